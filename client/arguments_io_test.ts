@@ -1,5 +1,4 @@
-// Arguments that no broker can read are refused where they are given, and nobody else notices: the
-// calls beside them share their streams.
+// Unencodable arguments fail only their own call, not the other calls that share its stream.
 
 import { assertEquals } from "@std/assert";
 import type { FelixClient } from "./client_types.ts";
@@ -12,7 +11,7 @@ const CUT = "Zoë 👩".slice(0, -1);
 const HUGE = "k".repeat(9000);
 const record = { shard: 0, offset: 0n };
 
-/** Calls with an argument that cannot be meant. */
+/** Calls with an invalid argument. */
 const CALLS: Record<string, (client: FelixClient) => unknown> = {
   "get half": (client) => client.cache("sessions").get(CUT),
   "get huge": (client) => client.cache("sessions").get(HUGE),
@@ -48,7 +47,7 @@ const CALLS: Record<string, (client: FelixClient) => unknown> = {
   "nack": (client) => client.group("orders", "g").claimed(record).nack({ delayMs: 2 ** 64 }),
 };
 
-networkTest("what cannot be sent is refused alone, without another try", async () => {
+networkTest("an unencodable argument fails only its own call, without a retry", async () => {
   await using broker = await ScriptedBroker.start();
   const retried: string[] = [];
   await using client = await connectTo(broker, {

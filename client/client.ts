@@ -1,5 +1,5 @@
-// The client: puts the parts together, keeps the clockwork going (time limits, discovery) and
-// ends everything in order (spec/client.md §3, §15).
+// The client: assembles its components, runs periodic work (timeouts, discovery) and shuts down in
+// order (spec/client.md §3, §15).
 
 import { requireName } from "./internal/bytes.ts";
 import { CacheEngine } from "./cache/cache_engine.ts";
@@ -62,9 +62,9 @@ import { createUserToken } from "./token/user_token.ts";
 import type { CreateTokenOptions } from "./token/user_token.ts";
 import type { BrokerInfo, CallOptions, ConnectionInfo, ShardOwner } from "./types.ts";
 
-/** Milliseconds between two looks at time limits. */
+/** Interval between timeout checks. */
 const SWEEP_MS = 250;
-/** Milliseconds between two questions about the topology. */
+/** Interval between topology refreshes. */
 const DISCOVERY_MS = 60_000;
 
 class Core implements ClientCore {
@@ -104,7 +104,7 @@ function tokenProvider(
   });
 }
 
-/** The client behind the interface. */
+/** Implements `FelixClient`. */
 export class Client implements FelixClient {
   readonly tenant: string;
   readonly inspect: FelixClient["inspect"];
@@ -163,7 +163,7 @@ export class Client implements FelixClient {
     return (client as Client).#fleet;
   }
 
-  /** Connects to the first broker that can be reached, for as long as the policy says. */
+  /** Connects to the first reachable broker, retrying according to the policy. */
   async open(options: CallOptions): Promise<void> {
     const { settings } = this.#core;
     const guard = new CallGuard("connect", options, Infinity);

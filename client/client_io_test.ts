@@ -1,5 +1,4 @@
-// The whole of the client in one go: publish, subscribe, cache. Details have tests of their own
-// beside the files that they belong to.
+// End-to-end smoke test: publish, subscribe, cache. Detailed tests are next to each module.
 
 import { assert, assertEquals } from "@std/assert";
 import { ScriptedBroker } from "./testing/scripted_broker.ts";

@@ -1,5 +1,4 @@
-// The client as the application sees it. Only interfaces: what a program may rely on is here, how
-// it is done is not.
+// The client's public interfaces; implementations are elsewhere.
 
 import type { CacheHandle } from "./cache/cache_handle.ts";
 import type { CounterHandle } from "./cache/counter_handle.ts";
@@ -15,11 +14,12 @@ import type { BrokerInfo, CallOptions, ConnectionInfo, ShardOwner } from "./type
 
 /** Options of `stream`, `cache` and `counters`. */
 export interface HandleOptions {
-  /** Default: the client's. */
+  /** Default: the client's namespace. */
   namespace?: string;
   /**
-   * Creates it at the first call if it is missing, with default settings; a stream is durable.
-   * That takes `stream.manage` or `cache.manage`, and credentials or `felix dev`. Default false.
+   * Create the stream or cache on first use if it is missing, with default settings; a stream is
+   * durable. Needs `stream.manage` or `cache.manage`, and credentials or `felix dev`. Default
+   * false.
    */
   create?: boolean;
 }
@@ -28,54 +28,54 @@ export interface HandleOptions {
 export interface NamespaceView {
   /** Its name. */
   readonly name: string;
-  /** A stream in it. */
+  /** Returns a handle for a stream in this namespace. */
   stream(name: string, options?: Omit<HandleOptions, "namespace">): StreamHandle;
-  /** A cache in it. */
+  /** Returns a handle for a cache in this namespace. */
   cache(name: string, options?: Omit<HandleOptions, "namespace">): CacheHandle;
-  /** The counters of a cache in it. */
+  /** Returns a handle for a cache's counters in this namespace. */
   counters(cache: string, options?: Omit<HandleOptions, "namespace">): CounterHandle;
-  /** A job queue in it, to which the input type of its schema can be added. */
+  /** A job queue with a schema: `add` takes its input type, and handlers get its output type. */
   queue<Data = unknown, Result = unknown, Input = Data>(
     name: string,
     options: Omit<QueueOptions<Data>, "namespace"> & { readonly schema: SchemaInput<Input> },
   ): QueueHandle<Data, Result, Input | Data>;
-  /** A job queue in it. */
+  /** Returns a handle for a job queue in this namespace. */
   queue<Data = unknown, Result = unknown>(
     name: string,
     options?: Omit<QueueOptions<Data>, "namespace">,
   ): QueueHandle<Data, Result>;
-  /** The job queues in it that the token may consume from, by name and then by group. */
+  /** Lists the job queues that the token may consume from, sorted by name and group. */
   queues(options?: CallOptions): Promise<QueueSummary[]>;
-  /** A consumer group on a stream in it. */
+  /** Returns a handle for a consumer group on a stream in this namespace. */
   group(stream: string, group: string, options?: StreamGroupOptions): GroupHandle;
 }
 
-/** A client of one tenant. Meant to be shared: everything may be called concurrently. */
+/** A client for one tenant. Share it: all methods may be called concurrently. */
 export interface FelixClient extends AsyncDisposable {
-  /** Tenant that everything happens in. */
+  /** The tenant of all operations. */
   readonly tenant: string;
   /** Whether it was closed. */
   readonly closed: boolean;
   /** Whether it can reach its brokers; the hook `onStatus` reports changes. */
   readonly status: ClientStatus;
-  /** An operator's questions about shards and subscriptions. */
+  /** Diagnostics of brokers, shards and subscriptions, for operators. */
   readonly inspect: Inspector;
   /** A view on one namespace. */
   namespace(name: string): NamespaceView;
-  /** A stream; nothing is asked of a broker yet. */
+  /** Returns a handle for a stream; sends no request. */
   stream(name: string, options?: HandleOptions): StreamHandle;
-  /** A cache; nothing is asked of a broker yet. */
+  /** Returns a handle for a cache; sends no request. */
   cache(name: string, options?: HandleOptions): CacheHandle;
-  /** The counters of a cache; nothing is asked of a broker yet. */
+  /** Returns a handle for a cache's counters; sends no request. */
   counters(cache: string, options?: HandleOptions): CounterHandle;
-  /** A consumer group on a stream: the stream as a queue; nothing is asked of a broker yet. */
+  /** Returns a handle for a consumer group, which reads a stream as a queue; sends no request. */
   group(stream: string, group: string, options?: GroupOptions): GroupHandle;
   /** A job queue with a schema: `add` takes its input type, and handlers get its output type. */
   queue<Data = unknown, Result = unknown, Input = Data>(
     name: string,
     options: QueueOptions<Data> & { readonly schema: SchemaInput<Input> },
   ): QueueHandle<Data, Result, Input | Data>;
-  /** A job queue on the durable stream `name`; nothing is asked of a broker yet. */
+  /** Returns a handle for a job queue on the durable stream `name`; sends no request. */
   queue<Data = unknown, Result = unknown>(
     name: string,
     options?: QueueOptions<Data>,
@@ -92,26 +92,26 @@ export interface FelixClient extends AsyncDisposable {
    * @throws {AdminError} `forbidden`: the client does not have one of the permissions itself
    */
   createToken(options: CreateTokenOptions): Promise<string>;
-  /** Addresses that it may use: the ones it was given and the ones it learned. */
+  /** The known broker addresses, both configured and discovered. */
   endpoints(): readonly string[];
-  /** Asks the entry broker which brokers there are. @throws {UnsupportedError} it does not say */
+  /** Fetches the cluster's brokers. @throws {UnsupportedError} the broker lacks `topology` */
   refreshTopology(options?: CallOptions): Promise<readonly BrokerInfo[]>;
-  /** Asks who owns the shards of a stream or cache. @throws {UnsupportedError} */
+  /** Fetches the shard owners of a stream or cache. @throws {UnsupportedError} */
   shardOwners(
     kind: "stream" | "cache",
     name: string,
     options?: CallOptions & { readonly namespace?: string },
   ): Promise<readonly ShardOwner[]>;
-  /** Whether the entry broker serves a feature. */
+  /** Whether the entry broker, which handles requests not tied to a shard, supports a feature. */
   supports(feature: FeatureName): boolean;
   /** All connections. */
   connections(): readonly ConnectionInfo[];
   /** Resolves once every publish with ack `none` has been taken by the transport. */
   flush(options?: CallOptions): Promise<void>;
-  /** Counters so far. */
+  /** A snapshot of the client's counters. */
   metrics(): ClientMetrics;
   /**
-   * Refuses new calls, waits up to `drainMs` (default 5000) for what is under way, then ends
+   * Rejects new calls, waits up to `drainMs` (default 5000) for those in flight, then closes
    * subscriptions and connections. Idempotent; never throws.
    */
   close(options?: { readonly drainMs?: number }): Promise<void>;

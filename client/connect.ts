@@ -23,11 +23,11 @@ import type { ConnectOptions, CredentialConnectOptions } from "./config/options.
  * });
  * await client.stream("orders").publish("hello");
  * ```
- * @throws {InvalidArgumentError} an option makes no sense
+ * @throws {InvalidArgumentError} an option is invalid
  * @throws {UnsupportedError} `runtime_unsupported`: `transport: "quic"` without QUIC in Deno
  * @throws {AuthError} the token was refused
- * @throws {ConnectionError} no broker could be reached, however often `reconnect` let it try
- * @throws {TimeoutError} nor within `timeoutMs`
+ * @throws {ConnectionError} no broker could be reached within the `reconnect` policy
+ * @throws {TimeoutError} no broker could be reached within `timeoutMs`
  */
 export async function connect(
   options?: ConnectOptions | CredentialConnectOptions,

@@ -1,6 +1,6 @@
-// Options from the environment and from the file that `FELIX_CLIENT_CONFIG` names. The rule: the
-// environment wins over the file, options in code win over both, and what cannot be read or is not
-// known is an error, never a silent default (spec/client.md §17).
+// Options from the environment and the file at `FELIX_CLIENT_CONFIG`. Precedence: code,
+// environment, file. An unreadable or unknown setting is an error, never a silent default
+// (spec/client.md §17).
 
 import type { QuicTransport } from "@felix/transport";
 import { isLocal, parseAddresses } from "./internal/address.ts";
@@ -16,7 +16,7 @@ import { environmentVariable, readTextFileSync } from "./runtime/runtime.ts";
 import type { OverflowPolicy } from "./subscribe/subscribe_options.ts";
 import { tokenFile } from "./token/token_file.ts";
 
-/** Setting by the name of its variable; the second word is its key in the file, if it has one. */
+/** Maps each variable to its key in the configuration file, if any. */
 const SETTINGS = {
   FELIX_BROKERS: null,
   FELIX_AUTH_TENANT: null,
@@ -126,7 +126,7 @@ function readFile(path: string): Map<string, string> {
   return values;
 }
 
-/** Leaves out members that are not set, because an option that is there must have a value. */
+/** Omits undefined members, because an option that is present must have a value. */
 export function present<T extends object>(members: { [K in keyof T]: T[K] | undefined }): T {
   const entries = Object.entries(members).filter(([, value]) => value !== undefined);
   return Object.fromEntries(entries) as T;
@@ -216,7 +216,7 @@ function tls(source: Source): ConnectOptions["tls"] {
  *
  * const options = configFromEnv({ FELIX_BROKERS: "localhost:5000", FELIX_AUTH_TENANT: "t1" });
  * ```
- * @throws {InvalidArgumentError} an unknown key in the file, or a value that makes no sense
+ * @throws {InvalidArgumentError} an unknown key in the file, or an invalid value
  */
 export function configFromEnv(
   env?: Readonly<Record<string, string | undefined>>,
@@ -258,7 +258,7 @@ function under(
   return { ...defaults, ...given, tls: { ...defaults.tls, ...given.tls } };
 }
 
-/** The options that a development file stands for; none if its brokers are on other machines. */
+/** Options from a development file; empty if the brokers are on other machines. */
 export function developmentOptions(
   { broker, tenant, namespace, caFile, admin, ...file }: Development,
   addresses: ConnectOptions["addresses"] = broker,
@@ -304,8 +304,8 @@ function complete(options: Partial<ConnectOptions>, advice = ""): ConnectOptions
 }
 
 /**
- * Connects with what `configFromEnv` finds; `overrides` win over it.
- * @throws {InvalidArgumentError} addresses, tenant or token are set nowhere
+ * Connects with the options of `configFromEnv`; `overrides` take precedence.
+ * @throws {InvalidArgumentError} the addresses, tenant or token are missing
  */
 export async function connectFromEnv(
   overrides: Partial<ConnectOptions> = {},

@@ -18,11 +18,11 @@ function withFile(text: string, run: (path: string) => void): void {
   }
 }
 
-Deno.test("nothing set, nothing configured", () => {
+Deno.test("an empty environment yields no options", () => {
   assertEquals(configFromEnv({}), {});
 });
 
-Deno.test("every variable has its place", () => {
+Deno.test("every variable maps to its option", () => {
   const options = configFromEnv({
     FELIX_BROKERS: "a:1,b:2",
     FELIX_AUTH_TENANT: "t1",
@@ -98,7 +98,7 @@ Deno.test("an unknown key is an error that names it", () => {
   });
 });
 
-Deno.test("what cannot be read is an error, not a default", () => {
+Deno.test("an invalid value is an error, not a default", () => {
   const wrong: Record<string, string>[] = [
     { FELIX_EVENT_CONN_POOL: "many" },
     { FELIX_EVENT_CONN_POOL: "0" },
@@ -125,6 +125,6 @@ Deno.test("YAML that is not flat is refused", () => {
   }
 });
 
-Deno.test("a byte order mark, which Node leaves in a file's text, is no part of a key", () => {
+Deno.test("a byte order mark is not part of the first key", () => {
   assertEquals([...parseFlatYaml("\ufeffa: 1\n")], [["a", "1"]]);
 });

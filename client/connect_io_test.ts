@@ -10,7 +10,7 @@ import { connectTo, networkTest, until } from "./testing/fixture.ts";
 import { testCertificates } from "../tests/support/certificates.ts";
 import { ScriptedBroker } from "./testing/scripted_broker.ts";
 
-/** An address where nobody answers and the port is closed. */
+/** An address whose port is closed. */
 async function deadAddress(): Promise<string> {
   const broker = await ScriptedBroker.start();
   const { address } = broker;
@@ -18,7 +18,7 @@ async function deadAddress(): Promise<string> {
   return address;
 }
 
-networkTest("one connection, one authenticated stream, at once", async () => {
+networkTest("connect opens one connection with one authenticated stream", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker, { tenant: "acme" });
   assertEquals(broker.connections.length, 1);
@@ -32,7 +32,7 @@ networkTest("one connection, one authenticated stream, at once", async () => {
   assert(!client.supports("topology"));
 });
 
-networkTest("a dead first address does not keep it from the second", async () => {
+networkTest("a dead first address does not prevent using the second", async () => {
   await using broker = await ScriptedBroker.start();
   const dead = await deadAddress();
   await using client = await connectTo(broker, {
@@ -43,7 +43,7 @@ networkTest("a dead first address does not keep it from the second", async () =>
   assertEquals(client.endpoints(), [dead, broker.address]);
 });
 
-networkTest("nobody there: ConnectionError after the policy's attempts", async () => {
+networkTest("with no broker, ConnectionError follows the policy's attempts", async () => {
   const dead = await deadAddress();
   const { ca } = await testCertificates();
   let failures = 0;
@@ -88,7 +88,7 @@ networkTest("a token that is too long is refused at once, with its size", async 
   await using _client = await connectTo(broker, { token: "x".repeat(60_000) });
 });
 
-networkTest("white space around a token is none of its own", async () => {
+networkTest("white space around a token is trimmed", async () => {
   await using broker = await ScriptedBroker.start();
   for (const token of ["kept\n", () => " kept\r\n", { token: () => Promise.resolve("kept ") }]) {
     await using _client = await connectTo(broker, { token });
@@ -153,7 +153,7 @@ networkTest("a plain `ok` is a broker without features", async () => {
   await assertRejects(() => client.cache("sessions").delete("k"));
 });
 
-networkTest("what answers auth with nonsense is no broker", async () => {
+networkTest("an invalid response to auth fails the connection", async () => {
   await using broker = await ScriptedBroker.start({
     auth(stream) {
       stream.raw(new TextEncoder().encode("HTTP/1.1 400 Bad Request\r\n\r\n"));
@@ -164,14 +164,14 @@ networkTest("what answers auth with nonsense is no broker", async () => {
   assertEquals((error as { code?: string }).code, "protocol");
 });
 
-networkTest("an auth that is never answered ends with the dial's time", async () => {
+networkTest("an unanswered auth fails at the dial timeout", async () => {
   await using broker = await ScriptedBroker.start({ auth: () => true });
   const options: Partial<ConnectOptions> = { dialTimeoutMs: 200, reconnect: { attempts: 1 } };
   const error = await assertRejects(() => connectTo(broker, options), ConnectionError);
   assertEquals(error.phase, "auth");
 });
 
-networkTest("connect can be given up", async () => {
+networkTest("connect can be aborted", async () => {
   await using broker = await ScriptedBroker.start({ auth: () => true });
   const abort = new AbortController();
   const reason = new Error("not today");
@@ -213,7 +213,7 @@ networkTest("several client ports are used in turn", async () => {
   assert(other.connections.length > 0);
 });
 
-networkTest("eager pools are there at once", async () => {
+networkTest("eager pools are opened during connect", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker, { pools: { eager: true } });
   const roles = client.connections().map(({ role }) => role).sort();
@@ -266,7 +266,7 @@ Deno.test("options are checked before anything is dialled", async () => {
   }
 });
 
-networkTest("names are checked, handles cost nothing", async () => {
+networkTest("names are validated, and handles send no requests", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   const makes = [() => client.stream(""), () => client.cache(""), () => client.namespace("")];

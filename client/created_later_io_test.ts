@@ -21,7 +21,7 @@ const CALLS: Record<string, (client: FelixClient, name: string) => Promise<unkno
   shards: (client, name) => client.cache(name).shards(),
 };
 
-networkTest("what is created a moment later is found", async () => {
+networkTest("a stream or cache that is created a moment later is found", async () => {
   const memory = new MemoryBroker();
   await using broker = await ScriptedBroker.start({}, { memory });
   await using client = await connectTo(broker, {

@@ -1,20 +1,20 @@
-// How a program watches a client: a logger and hooks. The rule: neither may disturb the client; an
-// exception from a hook is logged once and dropped (spec/client.md §16).
+// Observability: a logger and hooks. Neither can disrupt the client; an exception from a hook is
+// logged once and ignored (spec/client.md §16).
 
 import type { FelixError } from "./errors/felix_error.ts";
 import { OptionNames, printWarning } from "./internal/option_names.ts";
 import type { Offset } from "./types.ts";
 
-/** Named facts of a log line; the names are stable. */
+/** Structured fields of a log line; the names are stable. */
 export type LogFields = Record<string, string | number | bigint | boolean | undefined>;
 
-/** Where log lines go; the default logger drops them. */
+/** Receives log lines; by default they are discarded. */
 export interface FelixLogger {
-  /** Detail for finding faults. */
+  /** Diagnostic detail. */
   debug(message: string, fields?: LogFields): void;
   /** Normal events. */
   info(message: string, fields?: LogFields): void;
-  /** Something to look at that the client dealt with. */
+  /** A problem that the client handled. */
   warn(message: string, fields?: LogFields): void;
   /** A failure that lost something. */
   error(message: string, fields?: LogFields): void;
@@ -31,11 +31,11 @@ export interface ClientStatus {
   readonly error: FelixError | null;
 }
 
-/** Called as things happen; all optional, none may throw. */
+/** Callbacks for client events; all are optional and none should throw. */
 export interface ClientHooks {
   /** The `state` of `client.status` has changed. */
   onStatus?(status: ClientStatus): void;
-  /** A connection was opened and authenticated; `ms` it took. */
+  /** A connection was opened and authenticated, which took `ms` milliseconds. */
   onConnect?(info: {
     broker: string;
     role: string;
@@ -50,7 +50,7 @@ export interface ClientHooks {
     reason?: string;
     error?: FelixError;
   }): void;
-  /** A request was sent on to the shard's owner. */
+  /** A request was redirected to the shard's owner. */
   onRedirect?(info: {
     operation: string;
     resource: string;
@@ -91,7 +91,7 @@ export interface ClientHooks {
   onTokenRefresh?(info: { expiresAt: Date | null; error?: Error }): void;
 }
 
-/** Calls hooks so that none of them can do harm. */
+/** Calls hooks and the logger, catching their exceptions. */
 export class HookRunner {
   /** Warns about unknown options. */
   readonly optionNames: OptionNames = new OptionNames((message) => this.warn(message));
@@ -102,7 +102,7 @@ export class HookRunner {
   readonly #client: LogFields;
   readonly #complained = new Set<string>();
 
-  /** Runs `hooks`; complaints go to `logger`, every line with the client's name if it has one. */
+  /** Hook failures go to `logger`; every line includes `clientName` if it is set. */
   constructor(hooks?: ClientHooks, logger?: FelixLogger, clientName?: string) {
     this.#hooks = hooks ?? {};
     this.#logger = logger;
@@ -135,7 +135,7 @@ export class HookRunner {
     this.call("onStatus", this.status);
   }
 
-  /** Reports what must not go unnoticed: to the logger, or without one as a process warning. */
+  /** Logs a warning, or emits a process warning if there is no logger. */
   warn(message: string): void {
     if (this.#logger === undefined) printWarning(message);
     else this.log("warn", message);

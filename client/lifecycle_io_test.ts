@@ -1,5 +1,5 @@
-// Closing, giving up, disposal, hooks and logs (spec/client.md §15, §16; `client.*` of §22). Leak
-// sanitizers are on: what a closed client leaves behind fails the test.
+// Closing, cancellation, disposal, hooks and logs (spec/client.md §15, §16; `client.*` of §22).
+// Leak sanitizers fail a test if a closed client leaves anything behind.
 
 import { assert, assertEquals, assertInstanceOf, assertRejects } from "@std/assert";
 import { ClosedError, ConnectionError, OutcomeUnknownError } from "./errors/classes.ts";
@@ -36,7 +36,7 @@ networkTest("close refuses new calls and is idempotent [client.close_is_idempote
   assertEquals(client.metrics().connections.open, 0);
 });
 
-networkTest("close waits for what is under way", async () => {
+networkTest("close waits for in-flight calls", async () => {
   const held: (() => void)[] = [];
   await using broker = await ScriptedBroker.start({
     publish(stream, frame) {
@@ -54,7 +54,7 @@ networkTest("close waits for what is under way", async () => {
   await closing;
 });
 
-networkTest("what is unanswered after the drain: reads closed, writes in doubt", async () => {
+networkTest("after the drain, pending reads fail as closed and writes as unknown", async () => {
   let seen = 0;
   await using broker = await ScriptedBroker.start({
     publish: () => ++seen > 0,
@@ -71,7 +71,7 @@ networkTest("what is unanswered after the drain: reads closed, writes in doubt",
   await get;
 });
 
-networkTest("unacked publishes have left before close is over", async () => {
+networkTest("unacked publishes are sent before close resolves", async () => {
   await using broker = await ScriptedBroker.start();
   const client = await connectTo(broker);
   const orders = client.stream("orders");
@@ -80,7 +80,7 @@ networkTest("unacked publishes have left before close is over", async () => {
   await until(() => broker.memory.shard("orders").records.length === 200);
 });
 
-networkTest("abort before hand-over sends nothing and frees its bytes", async () => {
+networkTest("an abort before sending sends nothing and frees its budget", async () => {
   const streams: BrokerStream[] = [];
   await using broker = await ScriptedBroker.start({
     publish(stream) {
@@ -103,7 +103,7 @@ networkTest("abort before hand-over sends nothing and frees its bytes", async ()
   assertEquals([streams.length, client.metrics().publish.inflightBytes], [1, 0]);
 });
 
-networkTest("abort after hand-over: a publish is in doubt", async () => {
+networkTest("an abort after sending leaves a publish's outcome unknown", async () => {
   let seen = 0;
   await using broker = await ScriptedBroker.start({ publish: () => ++seen > 0 });
   await using client = await connectTo(broker);
@@ -148,7 +148,7 @@ networkTest("concurrent calls of all kinds [client.concurrent_calls]", async () 
   assertEquals(broker.connections.length, 3);
 });
 
-networkTest("hooks and logs hear of it; one that throws does no harm", async () => {
+networkTest("hooks and logs report events; a hook that throws is harmless", async () => {
   await using broker = await ScriptedBroker.start();
   const heard: string[] = [];
   const lines: string[] = [];
@@ -187,7 +187,7 @@ networkTest("hooks and logs hear of it; one that throws does no harm", async () 
   assertEquals([connections.dialed, connections.closed, connections.open], [2n, 2n, 0]);
 });
 
-networkTest("a stream that ends without an answer is no answer", async () => {
+networkTest("a stream that ends without a response fails the call", async () => {
   await using broker = await ScriptedBroker.start({
     message(stream, { type }) {
       if (type === "stream_shards") stream.finish();

@@ -1,5 +1,5 @@
-// What a client counts. Inside, counters are plain numbers that hot paths bump; `snapshot` turns
-// them into the public shape (spec/client.md §16).
+// Client metrics. Hot paths increment plain numbers; `snapshot` converts them to the public shape
+// (spec/client.md §16).
 
 /** A snapshot of a client's counters. */
 export interface ClientMetrics {

@@ -1,5 +1,5 @@
-// Every call ends by its own time limit, whatever it waits for. All other limits are minutes here,
-// so that a call which minds another one never ends within the test's patience.
+// Every call ends at its own timeout, whatever it is waiting for. All other timeouts are minutes
+// here, so a call that obeys the wrong one fails the test.
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { FEATURE_IDEMPOTENT_PRODUCER, FEATURE_SHARD_OWNERS, FEATURE_TOPOLOGY } from "@felix/wire";
@@ -54,7 +54,7 @@ interface Phase {
 
 const never = <Value>(): Promise<Value> => new Promise(() => undefined);
 
-/** Phases that begin when `isOn` says so. */
+/** Phases that begin when `isOn` returns true. */
 function phases(isOn: () => boolean): Record<string, Phase> {
   const refuse: Script["message"] = (stream) => {
     if (isOn()) stream.refuse("overloaded", "retry_after");
@@ -121,7 +121,7 @@ for (const name of Object.keys(phases(() => false))) {
   });
 }
 
-networkTest("a limit of weeks is no limit of a moment", async () => {
+networkTest("a timeout of weeks does not fire at once", async () => {
   await using broker = await ScriptedBroker.start({}, { features: FEATURES });
   const weeks = { timeoutMs: 2 ** 31 + 1 };
   await using client = await connectTo(broker, {
@@ -151,7 +151,7 @@ networkTest("a limit of weeks is no limit of a moment", async () => {
   assertEquals(await stopped, true);
 });
 
-/** An address where packets arrive and nobody says a word. */
+/** An address that receives packets but never responds. */
 class Silence implements Disposable {
   readonly #socket = Deno.listenDatagram({ transport: "udp", hostname: "127.0.0.1", port: 0 });
 
@@ -164,7 +164,7 @@ class Silence implements Disposable {
   }
 }
 
-networkTest("connecting ends by its own limit, and says what each broker did", async () => {
+networkTest("connect times out by its own limit and reports each broker's failure", async () => {
   using first = new Silence();
   using second = new Silence();
   await using broker = await ScriptedBroker.start();
@@ -197,7 +197,7 @@ networkTest("a silent broker does not keep a client from the next one", async ()
   assertEquals((await client.stream("orders").publish("x")).broker, broker.address);
 });
 
-networkTest("the first broker that lets a client in is its own, the others go", async () => {
+networkTest("the first broker to accept is used, and the other dials are closed", async () => {
   const { promise: faster, resolve: goOn } = Promise.withResolvers<void>();
   await using slow = await ScriptedBroker.start({ auth: () => faster.then(() => false) });
   await using fast = await ScriptedBroker.start();

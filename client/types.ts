@@ -1,5 +1,4 @@
-// Words that every part of the public API uses. Offsets are 64 bits wide, so they are `bigint`
-// throughout.
+// Types shared across the public API. Offsets are 64-bit, so they are always `bigint`.
 
 /** Bytes as the caller has them; a string is encoded as UTF-8. */
 export type BytesLike = Uint8Array | ArrayBuffer | string;
@@ -16,9 +15,9 @@ export type AckMode = "none" | "perMessage" | "perBatch";
 /** Where a subscription starts; an offset is the first record wanted. */
 export type StartPosition = "latest" | "earliest" | Offset;
 
-/** What every call takes. */
+/** Options that every call accepts. */
 export interface CallOptions {
-  /** Gives the call up. Before anything was sent it rejects with the signal's reason. */
+  /** Cancels the call. If nothing was sent yet, it rejects with the signal's reason. */
   readonly signal?: AbortSignal;
   /** Milliseconds for the call, retries included. Default: the client's `requestTimeoutMs`. */
   readonly timeoutMs?: number;
@@ -32,22 +31,22 @@ export interface BrokerInfo {
   readonly addr: string;
 }
 
-/** Who owns a shard. */
+/** The owner of a shard. */
 export interface ShardOwner {
   /** Shard number from 0. */
   readonly shard: number;
-  /** Name of the owning node; empty when nobody can serve the shard. */
+  /** Name of the owning node; empty if no broker can serve the shard. */
   readonly nodeId: string;
-  /** Its client address; `null` when not told. */
+  /** Its client address; `null` if not reported. */
   readonly addr: string | null;
-  /** Assignment epoch. */
+  /** Generation of the assignment. */
   readonly generation: bigint;
 }
 
 /** What a connection is used for. */
 export type ConnectionRole = "event" | "cache" | "publish" | "shared";
 
-/** One QUIC connection of a client. */
+/** One connection of a client. */
 export interface ConnectionInfo {
   /** Address as `host:port`. */
   readonly broker: string;
@@ -55,13 +54,13 @@ export interface ConnectionInfo {
   readonly role: ConnectionRole;
   /** Streams and subscriptions it carries. */
   readonly streams: number;
-  /** `draining`: finishes what it carries and takes nothing new. */
+  /** `draining`: finishes its open streams and accepts no new ones. */
   readonly state: "open" | "draining" | "closed";
   /** When the handshake was done. */
   readonly openedAt: Date;
 }
 
-/** Width of a stream and how keys map to its shards. */
+/** A stream's shard count and key mapping. */
 export interface StreamRouting {
   /** Number of shards. */
   readonly shards: number;
@@ -69,12 +68,12 @@ export interface StreamRouting {
   readonly mapping: "modulo" | "jumpHash";
 }
 
-/** What an ack on a stream is worth at least, on its weakest shard. */
+/** The minimum durability that an ack guarantees on any shard of a stream. */
 export interface AckDurability {
-  /** When it is given: once the records are queued, or once they are written. */
+  /** When the ack is sent: once the records are queued, or once they are written. */
   readonly ackAt: "enqueue" | "write";
-  /** Who has them then. */
+  /** Which replicas have the records at that point. */
   readonly copies: "leader" | "quorum";
-  /** When the log goes to the device; `null`: the stream has no log. */
+  /** The log's fsync policy; `null` if the stream has no log. */
   readonly fsync: "none" | "periodic" | "onCommit" | null;
 }

@@ -1,5 +1,4 @@
-// The control plane's REST API as an object, by subject. It opens nothing by itself and uses
-// nothing but `fetch`, so it works wherever that does.
+// Client for the control plane's REST API, grouped by resource. It needs only `fetch`.
 
 import { currentRoots, fetchFollowing } from "../token/current_roots.ts";
 import type { TrustingFetch } from "../runtime/fetch.ts";
@@ -40,23 +39,23 @@ import type { Tokens } from "./tokens.ts";
 import { issuersOver, keysOver } from "./trust.ts";
 import type { Issuers, Keys } from "./trust.ts";
 
-/** Whom to ask, and how. */
+/** Options of {@link AdminClient}. */
 export interface AdminOptions {
-  /** Address of the control plane, as `https://10.0.0.4:8443`; several: of its members. */
+  /** Control plane URL, such as `https://10.0.0.4:8443`, or the URLs of several members. */
   readonly url: string | readonly string[];
-  /** A token for the audience `felix-controlplane`; empty: ask without one. */
+  /** A token for the audience `felix-controlplane`; if empty, requests are unauthenticated. */
   readonly token: string | TokenProvider;
-  /** Default: the token's own. */
+  /** Default: the token's tenant. */
   readonly tenant?: string;
   /** Default `default`. */
   readonly namespace?: string;
   /** Root certificates of a private control plane, in PEM; not in browsers. */
   readonly caCerts?: readonly string[];
-  /** Milliseconds that one request may take; default 10 000. */
+  /** Request timeout in milliseconds; default 10 000. */
   readonly timeoutMs?: number;
-  /** How often a request that only reads is sent again; default 2. */
+  /** Retries of a read-only request; default 2. */
   readonly retries?: number;
-  /** What sends requests; default the global `fetch`. */
+  /** HTTP implementation; default the global `fetch`. */
   readonly fetch?: typeof fetch;
   /** Receives warnings about settings that have no effect; default `process.emitWarning`. */
   readonly onWarning?: (message: string) => void;
@@ -64,11 +63,11 @@ export interface AdminOptions {
 
 /** The control plane's Raft group, as one member sees it. */
 export interface ConsensusStatus {
-  /** Id of that member. */
+  /** Id of the responding member. */
   readonly id: number;
   /** Its role, as `leader` or `follower`. */
   readonly role: string;
-  /** Id of the leader; 0: none is known. */
+  /** Id of the leader; 0 if unknown. */
   readonly leader: number;
   /** Members that vote, with the addresses of their peer listeners. */
   readonly voters: readonly { readonly id: number; readonly address: string }[];
@@ -82,7 +81,7 @@ export interface CredentialAdminOptions extends Partial<Omit<AdminOptions, "toke
   readonly credentials: CredentialsSource;
 }
 
-/** The options that a credential stands for; those that are passed win. */
+/** Derives options from a credential; explicit options take precedence. */
 export function adminOptionsOf({ credentials, ...given }: CredentialAdminOptions): AdminOptions {
   const { controlPlanes: url, tenant, namespace = "default", ca } = readCredentials(credentials);
   const caCerts = [...ca === undefined ? [] : [ca], ...given.caCerts ?? []];
@@ -110,7 +109,7 @@ const OPTIONS: Known<AdminOptions> = {
 
 /**
  * The control plane. Every method rejects with {@link AdminError} when it is refused, with
- * `ConnectionError` or `TimeoutError` when nobody answers, and with `OutcomeUnknownError` when a
+ * `ConnectionError` or `TimeoutError` when unreachable, and with `OutcomeUnknownError` when a
  * change was sent and no answer came.
  *
  * @example
@@ -139,17 +138,17 @@ export class AdminClient implements Disposable {
   readonly shards: Shards;
   /** What placement does. */
   readonly placement: Placement;
-  /** Who may do what in the tenant. */
+  /** Shard assignments and moves. */
   readonly rbac: Rights;
-  /** Credentials of the tenant. */
+  /** Shard placement and replication status. */
   readonly credentials: CredentialAdmin;
-  /** Identity providers that the tenant trusts. */
+  /** The tenant's policies and role bindings. */
   readonly idp: Issuers;
   /** Keys that sign the tenant's tokens. */
   readonly keys: Keys;
   /** Tokens of the tenant. */
   readonly tokens: Tokens;
-  /** What the whole fleet can do. */
+  /** Fleet-wide features. */
   readonly features: Features;
   /** Cluster-wide settings. */
   readonly settings: ClusterSettings;
@@ -188,7 +187,7 @@ export class AdminClient implements Disposable {
     this.bridges = bridgesOver(rest);
   }
 
-  /** Whether the control plane answers, and whether it may be asked; `reason` says why not. */
+  /** Checks the control plane's liveness and readiness; `reason` explains a failure. */
   async health(): Promise<{ live: boolean; ready: boolean; reason?: string }> {
     try {
       await this.#rest.get("/v1/system/ready");
@@ -199,7 +198,7 @@ export class AdminClient implements Disposable {
     }
   }
 
-  /** How the member that answers sees the Raft group. Needs `node.view` over the cluster. */
+  /** Raft status as the responding member sees it. Needs `node.view` over the cluster. */
   consensus(): Promise<ConsensusStatus> {
     return this.#rest.get("/v1/system/raft");
   }
@@ -212,13 +211,13 @@ export class AdminClient implements Disposable {
     return (await this.#rest.get<{ items: Finding[] }>("/v1/fleet/findings")).items;
   }
 
-  /** Gives back connections; only a client with `caCerts` has any of its own. */
+  /** Closes connections; only a client with `caCerts` owns any. */
   [Symbol.dispose](): void {
     this.#trusting?.close();
   }
 }
 
-/** The REST API that `options` name. The caller closes `trusting`. */
+/** Creates the REST client for `options`. The caller closes `trusting`. */
 export function restOf(options: AdminOptions, trusting: TrustingFetch | null): Rest {
   const { url, token, tenant } = options;
   return new Rest({

@@ -16,7 +16,10 @@ type Ambient =
     | { readonly url: readonly string[]; readonly token: string | TokenProvider }
   );
 
-/** @throws {InvalidArgumentError} nothing names a control plane */
+/**
+ * Reads the options from the environment.
+ * @throws {InvalidArgumentError} no control plane is set
+ */
 export function ambientAdminOptions(
   env: Environment = (globalThis as { process?: { env: Environment } }).process?.env ?? {},
 ): Ambient {
@@ -33,7 +36,7 @@ export function ambientAdminOptions(
     const { FELIX_AUTH_TOKEN: token, FELIX_AUTH_TOKEN_FILE: file } = env;
     return { ...given, url: given.url, token: token || (file ? tokenInFile(file) : "") };
   }
-  // With brokers named, the development broker is not what the program means.
+  // Ignore the development broker if brokers are configured explicitly.
   const admin = env["FELIX_BROKERS"]
     ? undefined
     : readDevelopment(env["FELIX_DEV_FILE"] || undefined)?.admin;

@@ -1,5 +1,5 @@
-// How a cluster begins, before anybody has a token (spec/controlplane.md §13, spec/auth.md §12): a
-// listener of its own, opened by a secret that its operator set.
+// Cluster bootstrap, before any token exists (spec/controlplane.md §13, spec/auth.md §12). It uses
+// a separate listener, protected by a secret that the operator sets.
 
 import { staticToken } from "../token/token_provider.ts";
 import { Rest } from "./http/rest.ts";
@@ -7,33 +7,33 @@ import type { Grouping, Policy } from "./rbac.ts";
 import type { Audience, TokenPair } from "./tokens.ts";
 import type { IdpIssuer } from "./trust.ts";
 
-/** What a tenant begins with. */
+/** A tenant's initial configuration. */
 export interface BootstrapSpec {
-  /** What people call it. */
+  /** Human-readable name. */
   readonly displayName: string;
   /** Identity providers that it trusts; default none. */
   readonly idpIssuers?: readonly IdpIssuer[];
   /** Principals that may do everything in the tenant; at least one. */
   readonly initialAdminPrincipals: readonly string[];
-  /** Further policies: the only way to give rights over the cluster without having any. */
+  /** Additional policies: the only way to grant the first cluster-wide permissions. */
   readonly policies?: readonly Policy[];
-  /** Further roles. */
+  /** Additional role bindings. */
   readonly groupings?: readonly Grouping[];
 }
 
-/** Where the bootstrap listener is, and what about. */
+/** Connection options for the bootstrap listener. */
 export interface BootstrapAccess {
   /** Address of the bootstrap listener, not of the API; or of several members. */
   readonly url: string | readonly string[];
-  /** The secret that opens it. */
+  /** The bootstrap token. */
   readonly token: string;
   /** Id of the tenant. */
   readonly tenant: string;
 }
 
 /**
- * Creates a tenant with its first administrators, or initializes one that is there. Until one of
- * them has had a token it can be done again: identity providers, policies and roles are replaced.
+ * Creates or initializes a tenant with its first administrators. Until one of them has obtained a
+ * token, the call can be repeated and replaces identity providers, policies and roles.
  * @throws {AdminError} `already_initialized`
  */
 export async function bootstrap(options: BootstrapAccess & { spec: BootstrapSpec }): Promise<void> {

@@ -1,4 +1,4 @@
-// Caches of the catalog (spec/controlplane.md §4.2). Their keys and values are for the client.
+// Cache management (spec/controlplane.md §4.2). Keys and values are accessed through the client.
 
 import type { Known } from "../internal/option_names.ts";
 import { ensured } from "./http/ensured.ts";
@@ -7,29 +7,29 @@ import { pathOf } from "./http/rest.ts";
 import type { Rest } from "./http/rest.ts";
 import type { Consistency } from "./streams.ts";
 
-/** A cache to be made. */
+/** Settings of a new cache. */
 export interface CacheSpec {
   /** 1 to 128 letters, digits, `-`, `_` and `.`, the first a letter or digit. */
   readonly name: string;
-  /** Default: the client's. */
+  /** Default: the client's namespace. */
   readonly namespace?: string;
-  /** What people call it; default the name. */
+  /** Human-readable name; defaults to `name`. */
   readonly displayName?: string;
   /** 1 to 1024; default 1. */
   readonly shards?: number;
-  /** Copies of each shard, its leader's included, 1 to 9; default 1, with `felix server` 3. */
+  /** Replicas per shard, leader included, 1 to 9; default 1, or 3 with `felix server`. */
   readonly replicationFactor?: number;
   /** Default `quorum` for three or more replicas if the cluster replicates, else `leader`. */
   readonly consistency?: Consistency;
 }
 
-/** What may change of a cache. */
+/** The mutable settings of a cache. */
 export interface CachePatch {
-  /** What people call it. */
+  /** Human-readable name. */
   readonly displayName?: string;
-  /** When a write counts as done. */
+  /** Whether a write is acknowledged by the leader alone or by a quorum. */
   readonly consistency?: Consistency;
-  /** Copies of each shard, its leader's included, 1 to 9; they come and go one at a time. */
+  /** Replicas per shard, leader included, 1 to 9; they are added or removed one at a time. */
   readonly replicationFactor?: number;
 }
 
@@ -41,13 +41,13 @@ export interface CacheInfo {
   readonly namespace: string;
   /** Its name. */
   readonly name: string;
-  /** What people call it. */
+  /** Human-readable name. */
   readonly displayName: string;
   /** How many shards it has. */
   readonly shards: number;
-  /** Copies of each shard, its leader's included. */
+  /** Replicas per shard, leader included. */
   readonly replicationFactor: number;
-  /** When a write counts as done. */
+  /** Whether a write is acknowledged by the leader alone or by a quorum. */
   readonly consistency: Consistency;
   /** Distinguishes it from earlier ones of the same name; may be absent. Not enumerable. */
   readonly incarnation?: bigint;
@@ -55,28 +55,28 @@ export interface CacheInfo {
 
 /** Caches of the client's namespace. Needs `cache.manage` over them. */
 export interface Caches {
-  /** All that the token may manage, by name. */
+  /** Lists the caches that the token may manage, sorted by name. */
   list(): AsyncIterable<CacheInfo>;
-  /** One. @throws {AdminError} `not_found` */
+  /** Gets a cache. @throws {AdminError} `not_found` */
   get(name: string): Promise<CacheInfo>;
-  /** Makes one, or finds it with the same settings. @throws {AdminError} `conflict` */
+  /** Creates a cache, or returns an existing identical one. @throws {AdminError} `conflict` */
   create(spec: CacheSpec): Promise<CacheInfo>;
   /**
-   * Makes one, or finds it: only its shards have to be the same,
-   * and it must have at least the requested replication factor.
+   * Creates a cache, or returns an existing one with the same shard count and at least the
+   * requested replication factor.
    * @throws {AdminError} `conflict`
    */
   ensure(spec: CacheSpec): Promise<CacheInfo>;
-  /** Changes what may change. @throws {AdminError} `not_found` */
+  /** Updates a cache's settings. @throws {AdminError} `not_found` */
   update(name: string, patch: CachePatch): Promise<CacheInfo>;
-  /** Deletes one with its keys. @throws {AdminError} `not_found` */
+  /** Deletes a cache and its keys. @throws {AdminError} `not_found` */
   delete(name: string): Promise<void>;
 }
 
 const PATCH: Known<CachePatch> = { displayName: true, consistency: true, replicationFactor: true };
 const SPEC: Known<CacheSpec> = { ...PATCH, name: true, namespace: true, shards: true };
 
-/** Caches over `rest`, in `space` where nothing else is said. */
+/** Implements `Caches`; `space` is the default namespace. */
 export function cachesOver(rest: Rest, space: string): Caches {
   const all = (namespace = space) =>
     `${pathOf("/v1/tenants/{tenant}/namespaces", namespace)}/caches`;

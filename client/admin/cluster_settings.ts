@@ -9,15 +9,15 @@ export interface ClusterSetting {
   readonly name: string;
   /** The value in force. */
   readonly value: number;
-  /** False: the value is the configuration of the member that answered. */
+  /** False if the value comes from the responding member's configuration. */
   readonly stored: boolean;
 }
 
 /** Cluster-wide settings. Needs `node.view` over the cluster, and `node.manage` to change one. */
 export interface ClusterSettings {
-  /** All of them, by name. */
+  /** Lists the settings, sorted by name. */
   list(): Promise<readonly ClusterSetting[]>;
-  /** Stores a value; `null` returns to the configuration. @throws {AdminError} `not_found` */
+  /** Stores a value; `null` reverts to the configured one. @throws {AdminError} `not_found` */
   set(name: string, value: number | null): Promise<ClusterSetting>;
 }
 
@@ -31,11 +31,11 @@ export interface Bridge {
 
 /** Region bridges. Needs `node.view` over the cluster, and `node.manage` to change them. */
 export interface Bridges {
-  /** All of them. */
+  /** Lists the bridges. */
   list(): Promise<readonly Bridge[]>;
-  /** Adds one, unless it exists. */
+  /** Adds a bridge, unless it exists. */
   add(bridge: Bridge): Promise<void>;
-  /** Removes one. @throws {AdminError} `not_found` */
+  /** Removes a bridge. @throws {AdminError} `not_found` */
   remove(bridge: Bridge): Promise<void>;
 }
 

@@ -15,7 +15,7 @@ export interface CredentialInfo {
   readonly createdAtMillis: number;
   /** When its secret was last replaced. */
   readonly rotatedAtMillis?: number;
-  /** When the secret before that stops working. */
+  /** When the previous secret expires. */
   readonly previousExpiresAtMillis?: number;
 }
 
@@ -31,10 +31,10 @@ export interface IssuedCredential {
 
 /**
  * Credentials of the tenant. Reading one needs `rbac.view`, and changing one `rbac.policy.manage`,
- * over everything that it allows.
+ * over every object in its permissions.
  */
 export interface CredentialAdmin {
-  /** All that the token may see, by name. */
+  /** Lists the credentials that the token may view, sorted by name. */
   list(): AsyncIterable<CredentialInfo>;
   /** One credential. @throws {AdminError} `not_found` */
   get(name: string): Promise<CredentialInfo>;

@@ -1,40 +1,39 @@
-// What the whole fleet can do (spec/controlplane.md §7.6). Rule: a feature is switched on once and
-// for good.
+// Fleet-wide features (spec/controlplane.md §7.6). Enabling a feature is permanent.
 
 import { pathOf } from "./http/rest.ts";
 import type { Rest } from "./http/rest.ts";
 
-/** Something that brokers can do. */
+/** A broker capability that is enabled for the whole fleet. */
 export interface FleetFeature {
   /** Its name. */
   readonly name: string;
-  /** Whether every serving broker can do it. */
+  /** Whether every serving broker supports it. */
   readonly supported: boolean;
-  /** Whether it is in use. */
+  /** Whether it is enabled. */
   readonly enabled: boolean;
 }
 
-/** What became of a feature, or would. */
+/** The result of finalizing a feature, or of a dry run. */
 export interface FinalizeReport {
-  /** Its name. */
+  /** The feature's name. */
   readonly feature: string;
-  /** Nothing was done. */
+  /** Whether this was a dry run that changed nothing. */
   readonly dryRun: boolean;
-  /** Whether it is in use now. */
+  /** Whether the feature is now enabled. */
   readonly enabled: boolean;
-  /** Whether it could be switched on now. */
+  /** Whether the feature can be enabled now. */
   readonly wouldEnable: boolean;
-  /** Serving brokers that cannot do it. */
+  /** Serving brokers that do not support the feature. */
   readonly lacking: readonly string[];
-  /** How many brokers serve. */
+  /** Number of serving brokers. */
   readonly servingNodes: number;
 }
 
-/** Features. Needs `node.view` over the cluster, and `node.manage` to switch one on. */
+/** Fleet features. Needs `node.view` over the cluster, and `node.manage` to enable one. */
 export interface Features {
-  /** Those that are supported or in use, by name. */
+  /** Lists the supported or enabled features, sorted by name. */
   list(): Promise<readonly FleetFeature[]>;
-  /** Switches one on for good. @throws {AdminError} a serving broker lacks it */
+  /** Enables a feature permanently. @throws {AdminError} a serving broker does not support it */
   finalize(name: string, options?: { dryRun?: boolean }): Promise<FinalizeReport>;
 }
 

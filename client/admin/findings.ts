@@ -1,6 +1,6 @@
-// What the control plane finds wrong with a cluster (spec/controlplane.md §7.9).
+// Cluster problems that the control plane detects (spec/controlplane.md §7.9).
 
-/** One thing that an operator should know. */
+/** A cluster condition that needs an operator's attention. */
 export interface Finding {
   /** A stable name, such as `disk_full`. Later releases add codes. */
   readonly code: string;

@@ -13,9 +13,9 @@ export interface MemberGroup {
   readonly removed: readonly number[];
 }
 
-/** The shards that named a broker when it was evicted. */
+/** The shards still assigned to a broker that is being evicted. */
 export interface Eviction {
-  /** Their number. */
+  /** Number of such shards. */
   readonly remaining: number;
   /** Up to 100 of them, with what each waits for; first those with a `remedy` for an operator. */
   readonly shards: readonly (ShardKey & { readonly reason: string; readonly remedy?: string })[];
@@ -36,7 +36,7 @@ export interface Members {
 
 const MEMBERS = "/v1/system/members";
 
-/** The members behind `rest`. */
+/** Members over `rest`. */
 export function membersOver(rest: Rest): Members {
   return {
     group: () => rest.get(MEMBERS),

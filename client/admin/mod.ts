@@ -1,5 +1,5 @@
 /**
- * The control plane from TypeScript: tenants, streams, caches, brokers, shards, rights and tokens,
+ * The control plane from TypeScript: tenants, streams, caches, brokers, shards, roles and tokens,
  * over its REST API. Needs `fetch` and no QUIC.
  *
  * @example

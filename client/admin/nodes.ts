@@ -3,10 +3,10 @@
 import { pathOf } from "./http/rest.ts";
 import type { Rest } from "./http/rest.ts";
 
-/** Where a broker is in its life. */
+/** A broker's lifecycle state. */
 export type Lifecycle = "live" | "draining" | "down" | "left";
 
-/** What a broker says of itself. */
+/** The addresses, location and capacity that a broker registers. */
 export interface NodeSpec {
   /** Where other brokers reach it. */
   readonly advertiseAddr: string;
@@ -18,19 +18,19 @@ export interface NodeSpec {
   readonly region: string;
   /** Its zone. */
   readonly zone?: string;
-  /** Whatever its operator wrote on it. */
+  /** Operator-defined labels. */
   readonly labels: Readonly<Record<string, string>>;
-  /** `weight` is its part of the shards beside that of others; `maxShards` `null`: no bound. */
+  /** `weight`: its relative share of shards. `maxShards`: `null` means unlimited. */
   readonly capacity: { readonly maxShards: number | null; readonly weight: number };
 }
 
-/** A broker and how it stands. */
+/** A broker and its status. */
 export interface NodeInfo {
-  /** What is stored of it. */
+  /** The stored registration. */
   readonly node: {
     /** Its id. */
     readonly nodeId: string;
-    /** What it says of itself. */
+    /** The settings that the broker registered. */
     readonly spec: NodeSpec;
     /** Times are milliseconds since 1970. */
     readonly status: {
@@ -42,7 +42,7 @@ export interface NodeInfo {
       readonly storeId?: string;
     };
   };
-  /** Whether it gets new shards, and whether others forward to it; `reasons` says why not. */
+  /** Whether it can receive new shards and forwarded requests; `reasons` explains why not. */
   readonly placement: {
     readonly eligible: boolean;
     readonly routable: boolean;
@@ -61,28 +61,29 @@ export interface NodeInfo {
     };
     /** `offsetMs`: how far it is ahead of the majority of brokers; `null`: no majority agrees. */
     readonly clock?: { readonly offsetMs: number | null; readonly isWrong: boolean };
-    /** Of its certificate that expires first. */
+    /** Earliest expiry of its certificates. */
     readonly certificateExpiresAtMillis?: number;
   };
 }
 
 /** Brokers. Needs `node.view` over the cluster, and `node.manage` to change them. */
 export interface Nodes {
-  /** All of them, by id. */
+  /** Lists the brokers, sorted by id. */
   list(): AsyncIterable<NodeInfo>;
-  /** One. @throws {AdminError} `not_found` */
+  /** Gets a broker. @throws {AdminError} `not_found` */
   get(id: string): Promise<NodeInfo>;
-  /** Has its shards move to others; it serves until they have. */
+  /** Moves a broker's shards to other brokers; it serves them until they have moved. */
   drain(id: string): Promise<void>;
-  /** Has one that drains stay after all. */
+  /** Cancels a drain. */
   activate(id: string): Promise<void>;
-  /** Takes one out of the cluster. */
+  /** Takes a broker out of the cluster. */
   deregister(id: string): Promise<void>;
-  /** Forgets one that is out and has no shards. @throws {AdminError} `conflict` */
+  /** Deletes a departed broker that has no shards. @throws {AdminError} `conflict` */
   delete(id: string): Promise<void>;
   /**
-   * Gives broker `id` the shards of broker `from`, whose data directory it was started with.
-   * Answers how many they were, and how many go on naming `from`. It may be repeated.
+   * Reassigns the shards of broker `from` to broker `id`, which was started with its data
+   * directory. Returns how many were adopted and how many remain assigned to `from`. Safe to
+   * repeat.
    * @throws {AdminError} `other_store`, `source_not_gone`, `destination_not_live`, `unknown_node`
    */
   adopt(id: string, from: string): Promise<{ readonly adopted: number; readonly skipped: number }>;

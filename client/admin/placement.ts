@@ -1,4 +1,4 @@
-// What placement does and would do (spec/controlplane.md §9.8).
+// Shard placement: plans, moves and replication status (spec/controlplane.md §9.8).
 
 import type { Rest } from "./http/rest.ts";
 import type { ShardAssignment, ShardKey } from "./shards.ts";
@@ -7,21 +7,21 @@ import type { ShardAssignment, ShardKey } from "./shards.ts";
 export interface PlanEntry extends ShardKey {
   /** `place`, `waiting`, `unplaceable` or a step of a move. */
   readonly action: string;
-  /** The shard behind that step. */
+  /** The shard's assignment after this step. */
   readonly assignment?: ShardAssignment;
-  /** Why, for people. */
+  /** Human-readable explanation. */
   readonly reason?: string;
 }
 
-/** A shard that is being moved, or given another copy. */
+/** A shard that is being moved or is gaining a replica. */
 export interface Move extends ShardKey {
   /** The broker that serves it. */
   readonly leader: string;
-  /** The broker that gets it or a copy of it. */
+  /** The broker that receives the shard or a replica of it. */
   readonly destination?: string;
-  /** The broker that loses its copy. */
+  /** The broker whose replica is being replaced. */
   readonly replacing?: string;
-  /** How far it is. */
+  /** The current phase of the move. */
   readonly step: "staged" | "fenced" | "replacing" | "restoring";
   /** Why it moves. */
   readonly reason?: string;
@@ -31,65 +31,65 @@ export interface Move extends ShardKey {
   readonly generation: bigint;
   /** Records that the destination still lacks. */
   readonly lagRecords?: bigint;
-  /** Whether the destination has everything. */
+  /** Whether the destination has all records. */
   readonly caughtUp: boolean;
   /** Whether the old leader has stopped. */
   readonly drained: boolean;
 }
 
-/** How many copies a shard has. */
+/** A shard's replication status. */
 export interface ShardCopies extends ShardKey {
-  /** `null`: nobody serves it. */
+  /** The leading broker; `null` if there is none. */
   readonly leader: string | null;
-  /** Copies that it should have, its leader's included. */
+  /** Target number of replicas, leader included. */
   readonly desiredReplicas: number;
-  /** Copies that it has. */
+  /** Current number of replicas. */
   readonly currentReplicas: number;
-  /** Whether it has too few, or one that is not in sync. */
+  /** Whether it has too few replicas, or one that is not in sync. */
   readonly underReplicated: boolean;
   /** Followers that are not known to be in sync. `unreported`: the leader has not reported. */
   readonly outOfSync?: readonly {
     readonly nodeId: string;
     readonly reason: "unreachable" | "lagging" | "unreported";
   }[];
-  /** Nobody can serve it. */
+  /** No broker can serve the shard. */
   readonly unavailable?: true;
-  /** Copies that do not follow any more. */
+  /** Replicas that have stopped replicating. */
   readonly halted?: readonly {
     readonly nodeId: string;
     readonly reason: string;
     readonly generation: bigint;
     readonly sinceMillis: number;
   }[];
-  /** The broker that is being given a copy. */
+  /** The broker that is receiving a new replica. */
   readonly restoring?: string;
-  /** More copies are asked for, and made once this feature is enabled. */
+  /** The fleet feature that must be enabled before the missing replicas are created. */
   readonly awaitsFeature?: string;
   /** What an operator can do, if the shard waits for brokers that are gone. */
   readonly remedy?: string;
 }
 
-/** The copies of all shards. */
+/** The replication status of all shards. */
 export interface ReplicationReport {
-  /** How many shards have too few. */
+  /** Number of under-replicated shards. */
   readonly underReplicated: number;
-  /** By shard. */
+  /** One entry per shard. */
   readonly items: readonly ShardCopies[];
 }
 
 /** Placement. Needs `node.view` over the cluster, and `node.manage` to pause it. */
 export interface Placement {
-  /** What it would do next; what stays as it is, is left out. */
+  /** The steps that placement would take next; unchanged shards are omitted. */
   plan(): Promise<readonly PlanEntry[]>;
-  /** What is being moved. */
+  /** The moves in progress. */
   moves(): Promise<readonly Move[]>;
-  /** How many copies there are; `onlyLacking` leaves out shards that have enough. */
+  /** Replication status; `onlyLacking` limits it to under-replicated shards. */
   replication(options?: { onlyLacking?: boolean }): Promise<ReplicationReport>;
-  /** Whether it starts no moves by itself. */
+  /** Whether automatic moves are paused. */
   isPaused(): Promise<boolean>;
-  /** Has it start no moves by itself; those under way go on. */
+  /** Pauses automatic moves; moves in progress continue. */
   pause(): Promise<void>;
-  /** Has it move shards again. */
+  /** Resumes automatic moves. */
   resume(): Promise<void>;
 }
 

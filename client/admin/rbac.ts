@@ -1,20 +1,20 @@
-// Who may do what in a tenant (spec/auth.md §8): policies say what a role may do, groupings who has
-// it.
+// A tenant's access control (spec/auth.md §8): policies grant permissions to roles, and groupings
+// bind roles to users.
 
 import { AdminError } from "./http/admin_error.ts";
 import type { Rest } from "./http/rest.ts";
 
-/** Allows something to a subject. */
+/** Grants a permission to a subject. */
 export interface Policy {
   /** A role or a principal, as `role:app`. */
   readonly subject: string;
-  /** What it is about, as `stream:t1/default/*`. */
+  /** The resource pattern, such as `stream:t1/default/*`. */
   readonly object: string;
-  /** What is allowed, as `stream.publish`. */
+  /** The permitted action, such as `stream.publish`. */
   readonly action: string;
 }
 
-/** Gives a role to somebody. */
+/** Binds a role to a user or group. */
 export interface Grouping {
   /** A principal or a group, as its identity provider names it. */
   readonly user: string;
@@ -22,19 +22,19 @@ export interface Grouping {
   readonly role: string;
 }
 
-/** Rights in the tenant. Needs `rbac.view`, and the right to hand out what is handed out. */
+/** The tenant's policies and roles. Needs `rbac.view`, and permission to grant what is granted. */
 export interface Rights {
   /** Policies within the token's own scopes. */
   policies(filter?: { subject?: string }): AsyncIterable<Policy>;
-  /** Allows something; there may be such a policy already. */
+  /** Adds a policy; succeeds if it already exists. */
   addPolicy(policy: Policy): Promise<void>;
-  /** Allows it no longer; false: there was no such policy. */
+  /** Removes a policy; false if it did not exist. */
   removePolicy(policy: Policy): Promise<boolean>;
-  /** Who has a role that the token may see. */
+  /** Lists the role bindings that the token may view. */
   groupings(filter?: { user?: string; role?: string }): AsyncIterable<Grouping>;
-  /** Gives a role; the role has to have a policy. */
+  /** Adds a role binding; the role must have a policy. */
   addGrouping(grouping: Grouping): Promise<void>;
-  /** Takes a role; false: nobody had it so. */
+  /** Removes a role binding; false if it did not exist. */
   removeGrouping(grouping: Grouping): Promise<boolean>;
 }
 

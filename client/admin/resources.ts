@@ -1,10 +1,10 @@
-// What the calls for streams and caches share (spec/client.md §18).
+// Helpers shared by the stream and cache calls (spec/client.md §18).
 
 import type { Query } from "./http/rest.ts";
 
 /**
- * Lets the control plane choose the consistency, unless one is given, of three or more replicas or
- * of the cluster's default number.
+ * Lets the control plane choose the consistency if none is given and the replication factor is at
+ * least 3 or left to the cluster's default.
  */
 export function createQuery(
   { consistency, replicationFactor = Infinity }: {

@@ -1,4 +1,4 @@
-// Who serves which shard, and how an operator moves one (spec/controlplane.md §6, §9.8).
+// Shard assignments and operator-initiated moves (spec/controlplane.md §6, §9.8).
 
 import { CursorError } from "../errors/classes.ts";
 import { pathOf } from "./http/rest.ts";
@@ -7,7 +7,7 @@ import type { KeyMapping } from "./streams.ts";
 
 /** Names a shard. */
 export interface ShardKey {
-  /** Whose shard it is. */
+  /** Whether the shard belongs to a stream or a cache. */
   readonly kind: "stream" | "cache";
   /** Tenant of its stream or cache. */
   readonly tenant: string;
@@ -19,115 +19,115 @@ export interface ShardKey {
   readonly shard: number;
 }
 
-/** Names a shard where the client's tenant and namespace, and `stream`, go without saying. */
+/** Identifies a shard; defaults to the client's tenant and namespace, and to kind `stream`. */
 export type ShardRef =
   & Pick<ShardKey, "name" | "shard">
   & Partial<Omit<ShardKey, "name" | "shard">>;
 
-/** Who serves a shard. */
+/** The brokers assigned to a shard. */
 export interface ShardAssignment extends ShardKey {
   /** The broker that serves it. */
   readonly leader: string;
-  /** The brokers that keep copies, without the leader. */
+  /** The followers; excludes the leader. */
   readonly replicas: readonly string[];
-  /** One more with every change. */
+  /** Incremented on every change. */
   readonly generation: bigint;
   /** `draining`: it is between two leaders. */
   readonly state: "assigning" | "active" | "draining";
   /** The next leader, while it moves. */
   readonly successor?: string;
-  /** A broker that is being given a copy. */
+  /** The broker that is receiving a new replica. */
   readonly joining?: string;
-  /** The one that loses its copy to it. */
+  /** The broker whose replica `joining` replaces. */
   readonly replacing?: string;
   /** Milliseconds since 1970. */
   readonly moveStartedAtMillis?: number;
   /** Why it moves. */
   readonly moveReason?: "drain" | "balance" | "operator" | "replace" | "restore";
-  /** Of a stream whose mapping is not `modulo`. */
+  /** Set for a stream whose mapping is not `modulo`. */
   readonly keyMapping?: KeyMapping;
-  /** The leader came with another data directory than the one with its copy, and refuses it. */
+  /** The leader restarted with a data directory that lacks the shard, and refuses to serve it. */
   readonly copyMissing?: true;
-  /** In `list`: each copy as the leader last reported it, its own first. */
+  /** Only in `list`: the replicas as the leader last reported them, leader first. */
   readonly copies?: readonly ShardReplicaInfo[];
 }
 
-/** How far a copy of a shard is. */
+/** The progress of one replica. */
 export interface ShardReplicaInfo {
-  /** The broker that keeps it. */
+  /** The broker that holds the replica. */
   readonly nodeId: string;
   /** One past its last record on disk. Absent: its leader has not reached it. */
   readonly durableOffset?: bigint;
-  /** Why it does not follow any more. */
+  /** Why it has stopped replicating. */
   readonly halted?: "diverged" | "needs_bootstrap";
 }
 
 /** All assignments at one moment. */
 export interface ShardSnapshot {
-  /** By shard. */
+  /** One entry per shard. */
   readonly items: readonly ShardAssignment[];
-  /** Number of the next change: where `watch` goes on. */
+  /** Sequence number of the next change; pass it to `watch`. */
   readonly nextSeq: bigint;
 }
 
 /** A change of an assignment. */
 export interface ShardChange {
-  /** Its number. */
+  /** Sequence number. */
   readonly seq: bigint;
   /** What happened. */
   readonly op: "assigned" | "updated" | "unassigned";
   /** Which shard. */
   readonly key: ShardKey;
-  /** As it is since; `null`: nobody serves it. */
+  /** The assignment after the change; `null` if the shard is unassigned. */
   readonly assignment: ShardAssignment | null;
 }
 
-/** What an operator's wish leads to. */
+/** The result of an operator's move request. */
 export interface MoveStep {
   /** `stage`, `fence`, `cancel`, `retake`, `discard` or `keep`. */
   readonly step: string;
-  /** The shard behind that step. */
+  /** The shard's assignment after this step. */
   readonly assignment: ShardAssignment;
-  /** Nothing was done. */
+  /** Set for a dry run, which changes nothing. */
   readonly dryRun?: true;
-  /** How many zones have a copy before it, where brokers have zones. */
+  /** Number of zones with a replica before the step, if brokers have zones. */
   readonly zonesBefore?: number;
-  /** And behind it. */
+  /** Number of zones with a replica after the step. */
   readonly zonesAfter?: number;
-  /** One past the newest record that the kept copy was last known to hold. */
+  /** One past the last record that the surviving replica was known to hold. */
   readonly keptBelow?: number;
 }
 
 /** Shards. Needs `node.view` over the cluster, and `node.manage` to move them. */
 export interface Shards {
-  /** Who serves what, by shard; of all tenants. */
+  /** Lists the shard assignments of all tenants. */
   list(
     filter?: { leader?: string; name?: string; kind?: "stream" | "cache" },
   ): AsyncIterable<ShardAssignment>;
-  /** The same as of one moment. */
+  /** Returns a consistent snapshot of all assignments. */
   snapshot(): Promise<ShardSnapshot>;
   /**
-   * Changes from number `since` on, as they come, until `signal` says stop: then it rejects with
-   * the signal's reason. One question waits up to `waitMs` (25 000) for an answer.
-   * @throws {CursorError} changes in between are gone: take another `snapshot()`
+   * Streams changes from sequence number `since` until `signal` aborts, then rejects with its
+   * reason. Each long poll waits up to `waitMs` (default 25 000).
+   * @throws {CursorError} changes are no longer available: take another `snapshot()`
    */
   watch(
     since: bigint,
     options?: { waitMs?: number; signal?: AbortSignal },
   ): AsyncIterable<ShardChange>;
-  /** Has broker `to` lead a shard. @throws {AdminError} the code says what is in the way */
+  /** Moves a shard's leadership to broker `to`. @throws {AdminError} the code gives the reason */
   move(shard: ShardRef, to: string, options?: { dryRun?: boolean }): Promise<MoveStep>;
-  /** Ends a move: the shard stays where it was. @throws {AdminError} `not_moving` */
+  /** Cancels a move; the shard keeps its leader. @throws {AdminError} `not_moving` */
   cancelMove(shard: ShardRef): Promise<MoveStep>;
   /**
-   * Begins a shard anew whose records nobody holds any more: they are lost.
-   * @throws {AdminError} `not_stranded` somebody holds them
+   * Resets a shard that has no surviving replica; its records are lost.
+   * @throws {AdminError} `not_stranded` a broker still holds them
    */
   abandon(shard: ShardRef): Promise<void>;
   /**
-   * Goes on with the copy that broker `node` has, because too many others are gone for good: what
-   * only they had is lost.
-   * @throws {AdminError} `not_stranded` the shard can be served without that
+   * Recovers a shard from the replica on broker `node` after too many others were lost permanently.
+   * Records that only they held are lost.
+   * @throws {AdminError} `not_stranded` the shard can be served without this
    */
   keep(shard: ShardRef, node: string): Promise<MoveStep>;
 }
@@ -135,7 +135,7 @@ export interface Shards {
 const ASSIGNMENTS = "/v1/shard-assignments";
 const MOVES = "/v1/shard-moves";
 
-/** Shards over `rest`, in `space` where nothing else is said. */
+/** Implements `Shards`; `space` is the default namespace. */
 export function shardsOver(rest: Rest, space: string): Shards {
   const keyOf = async (shard: ShardRef): Promise<ShardKey> => ({
     ...shard,

@@ -1,5 +1,5 @@
-// Streams of the catalog (spec/controlplane.md §4.2). Rule: how keys are spread over a stream's
-// shards is said when it is made and stays; what it promises and keeps may change.
+// Stream management (spec/controlplane.md §4.2). The key mapping is fixed at creation; guarantees
+// and retention can change.
 
 import type { Known } from "../internal/option_names.ts";
 import { ensured } from "./http/ensured.ts";
@@ -8,34 +8,34 @@ import { createQuery, serializable } from "./resources.ts";
 import { pathOf } from "./http/rest.ts";
 import type { Rest } from "./http/rest.ts";
 
-/** When a write counts as done. */
+/** Whether a write is acknowledged by the leader alone or by a quorum. */
 export type Consistency = "leader" | "quorum";
 
-/** What a subscriber may rely on. */
+/** The delivery guarantee for subscribers. */
 export type Delivery = "atLeastOnce" | "atMostOnce";
 
 /** How keys are spread over shards. */
 export type KeyMapping = "modulo" | "jumpHash";
 
-/** What a stream keeps; `null`: as much as the broker's own bound allows. */
+/** A stream's retention limits; `null` means that the broker's limit applies. */
 export interface StreamRetention {
   /** Seconds; at least 1. */
   readonly maxAgeSeconds: number | null;
-  /** Bytes of a shard; at least 1. */
+  /** Bytes per shard; at least 1. */
   readonly maxSizeBytes: number | null;
 }
 
-/** A stream to be made. */
+/** Settings of a new stream. */
 export interface StreamSpec {
   /** 1 to 128 letters, digits, `-`, `_` and `.`, the first a letter or digit. */
   readonly name: string;
-  /** Default: the client's. */
+  /** Default: the client's namespace. */
   readonly namespace?: string;
-  /** What it is mostly read as; default `stream`. */
+  /** The intended use; default `stream`. */
   readonly kind?: "stream" | "queue";
   /** 1 to 1024; default 1. */
   readonly shards?: number;
-  /** Copies of each shard, its leader's included, 1 to 9; default 1, with `felix server` 3. */
+  /** Replicas per shard, leader included, 1 to 9; default 1, or 3 with `felix server`. */
   readonly replicationFactor?: number;
   /** Default `quorum` for three or more replicas if the cluster replicates, else `leader`. */
   readonly consistency?: Consistency;
@@ -43,7 +43,7 @@ export interface StreamSpec {
   readonly delivery?: Delivery;
   /** Whether records go to a log; default true. */
   readonly durable?: boolean;
-  /** Default: no bounds of its own. */
+  /** Default: only the broker's limits apply. */
   readonly retention?: Partial<StreamRetention>;
   /** The only region that its brokers may be in; default any. */
   readonly region?: string;
@@ -51,17 +51,17 @@ export interface StreamSpec {
   readonly keyMapping?: KeyMapping;
 }
 
-/** What may change of a stream. */
+/** The mutable settings of a stream. */
 export interface StreamPatch {
-  /** When a write counts as done. */
+  /** Whether a write is acknowledged by the leader alone or by a quorum. */
   readonly consistency?: Consistency;
-  /** What a subscriber may rely on. */
+  /** The delivery guarantee for subscribers. */
   readonly delivery?: Delivery;
   /** Whether records go to a log. Fixed at creation: another value is a `conflict`. */
   readonly durable?: boolean;
-  /** A bound that is left out stays. */
+  /** An omitted limit is unchanged. */
   readonly retention?: Partial<StreamRetention>;
-  /** Copies of each shard, its leader's included, 1 to 9; they come and go one at a time. */
+  /** Replicas per shard, leader included, 1 to 9; they are added or removed one at a time. */
   readonly replicationFactor?: number;
 }
 
@@ -73,19 +73,19 @@ export interface StreamInfo {
   readonly namespace: string;
   /** Its name. */
   readonly name: string;
-  /** What it is mostly read as. */
+  /** The intended use. */
   readonly kind: "stream" | "queue" | "cache";
   /** How many shards it has. */
   readonly shards: number;
-  /** Copies of each shard, its leader's included. */
+  /** Replicas per shard, leader included. */
   readonly replicationFactor: number;
-  /** When a write counts as done. */
+  /** Whether a write is acknowledged by the leader alone or by a quorum. */
   readonly consistency: Consistency;
-  /** What a subscriber may rely on. */
+  /** The delivery guarantee for subscribers. */
   readonly delivery: Delivery;
   /** Whether records go to a log. */
   readonly durable: boolean;
-  /** What it keeps. */
+  /** Retention limits. */
   readonly retention: StreamRetention;
   /** The only region that its brokers may be in; absent: any. */
   readonly region?: string;
@@ -97,21 +97,21 @@ export interface StreamInfo {
 
 /** Streams of the client's namespace. Needs `stream.manage` over them. */
 export interface Streams {
-  /** All that the token may manage, by name. */
+  /** Lists the streams that the token may manage, sorted by name. */
   list(): AsyncIterable<StreamInfo>;
-  /** One. @throws {AdminError} `not_found` */
+  /** Gets a stream. @throws {AdminError} `not_found` */
   get(name: string): Promise<StreamInfo>;
-  /** Makes one, or finds it with the same settings. @throws {AdminError} `conflict` */
+  /** Creates a stream, or returns an existing identical one. @throws {AdminError} `conflict` */
   create(spec: StreamSpec): Promise<StreamInfo>;
   /**
-   * Makes one, or finds it: only its shards, region and key mapping have to be the same,
-   * and it must have at least the requested replication factor.
+   * Creates a stream, or returns an existing one with the same shard count, region and key mapping
+   * and at least the requested replication factor.
    * @throws {AdminError} `conflict`
    */
   ensure(spec: StreamSpec): Promise<StreamInfo>;
-  /** Changes what may change. @throws {AdminError} `not_found` */
+  /** Updates a stream's settings. @throws {AdminError} `not_found` */
   update(name: string, patch: StreamPatch): Promise<StreamInfo>;
-  /** Deletes one with its records. @throws {AdminError} `not_found` */
+  /** Deletes a stream and its records. @throws {AdminError} `not_found` */
   delete(name: string): Promise<void>;
 }
 
@@ -133,7 +133,7 @@ const SPEC: Known<StreamSpec> = {
 };
 const LASTING = ["shards", "region", "keyMapping"] as const;
 
-/** Streams over `rest`, in `space` where nothing else is said. */
+/** Implements `Streams`; `space` is the default namespace. */
 export function streamsOver(rest: Rest, space: string): Streams {
   const all = (namespace = space) =>
     `${pathOf("/v1/tenants/{tenant}/namespaces", namespace)}/streams`;
@@ -163,7 +163,7 @@ export function streamsOver(rest: Rest, space: string): Streams {
   };
 }
 
-/** The API leaves out the mapping that every stream had once. */
+/** Fills in `modulo`, the original key mapping, which the API omits. */
 function whole(stream: StreamInfo): StreamInfo {
   return serializable({ ...stream, keyMapping: stream.keyMapping ?? "modulo" });
 }

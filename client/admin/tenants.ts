@@ -7,11 +7,11 @@ import type { Rest } from "./http/rest.ts";
 export interface Tenant {
   /** Its id. */
   readonly tenant: string;
-  /** What people call it. */
+  /** Human-readable name. */
   readonly displayName: string;
 }
 
-/** A tenant to be made. */
+/** Settings of a new tenant. */
 export interface TenantSpec {
   /** 1 to 128 letters, digits, `-`, `_` and `.`, the first a letter or digit. */
   readonly tenant: string;
@@ -21,13 +21,13 @@ export interface TenantSpec {
 
 /** Tenants. Needs `tenant.manage` over the cluster. */
 export interface Tenants {
-  /** All of them, by id. */
+  /** Lists the tenants, sorted by id. */
   list(): AsyncIterable<Tenant>;
-  /** One. @throws {AdminError} `not_found` */
+  /** Gets a tenant. @throws {AdminError} `not_found` */
   get(tenant: string): Promise<Tenant>;
-  /** Makes one, with a key that signs its tokens. @throws {AdminError} `already_exists` */
+  /** Creates a tenant and its token signing key. @throws {AdminError} `already_exists` */
   create(spec: TenantSpec): Promise<Tenant>;
-  /** Deletes one with everything in it. @throws {AdminError} `not_found` */
+  /** Deletes a tenant and everything in it. @throws {AdminError} `not_found` */
   delete(tenant: string): Promise<void>;
 }
 
@@ -37,13 +37,13 @@ export interface Namespace {
   readonly tenant: string;
   /** Its name. */
   readonly namespace: string;
-  /** What people call it. */
+  /** Human-readable name. */
   readonly displayName: string;
 }
 
-/** A namespace to be made. */
+/** Settings of a new namespace. */
 export interface NamespaceSpec {
-  /** As a tenant's id. */
+  /** The name; follows the rules for a tenant id. */
   readonly namespace: string;
   /** Default: the name. */
   readonly displayName?: string;
@@ -51,13 +51,13 @@ export interface NamespaceSpec {
 
 /** Namespaces of the tenant. Needs `ns.manage` over them. */
 export interface Namespaces {
-  /** All that the token may manage, by name. */
+  /** Lists the namespaces that the token may manage, sorted by name. */
   list(): AsyncIterable<Namespace>;
-  /** One. @throws {AdminError} `not_found` */
+  /** Gets a namespace. @throws {AdminError} `not_found` */
   get(namespace: string): Promise<Namespace>;
-  /** Makes one. @throws {AdminError} `already_exists` */
+  /** Creates a namespace. @throws {AdminError} `already_exists` */
   create(spec: NamespaceSpec): Promise<Namespace>;
-  /** Deletes one with its streams and caches. @throws {AdminError} `not_found` */
+  /** Deletes a namespace with its streams and caches. @throws {AdminError} `not_found` */
   delete(namespace: string): Promise<void>;
 }
 

@@ -5,26 +5,29 @@ import type { Rest } from "./http/rest.ts";
 
 /** New tokens. */
 export interface TokenPair {
-  /** What brokers, or the control plane, take. */
+  /** The access token for brokers or the control plane. */
   readonly felixToken: string;
-  /** Good for one more pair. */
+  /** Single-use token for obtaining the next pair. */
   readonly refreshToken?: string;
-  /** Seconds that `felixToken` holds. */
+  /** Lifetime of `felixToken` in seconds. */
   readonly expiresIn: number;
-  /** How it is presented. */
+  /** The HTTP authorization scheme. */
   readonly tokenType: "Bearer";
 }
 
-/** Whom a token is for. */
+/** The service that accepts a token. */
 export type Audience = "felix-broker" | "felix-controlplane";
 
-/** What a token is narrowed to; it never allows more than its owner may do. */
+/** Narrows a token's permissions; they never exceed those of its owner. */
 export interface ExchangeOptions {
   /** Actions to keep; default all. */
   readonly requested?: readonly string[];
-  /** Objects to keep rights over, as `stream:t1/default/orders`; default all. */
+  /** Objects to keep permissions on, such as `stream:t1/default/orders`; default all. */
   readonly resources?: readonly string[];
-  /** Rights to keep, as `stream.publish:stream:t1/default/orders`, instead of the two above. */
+  /**
+   * Permissions to keep, such as `stream.publish:stream:t1/default/orders`. Use instead of
+   * `requested` and `resources`.
+   */
   readonly permissions?: readonly string[];
   /** Default `felix-broker`. */
   readonly audience?: Audience;
@@ -34,27 +37,27 @@ export interface ExchangeOptions {
 
 /** A token with which a gateway acts for a client. */
 export interface DelegatedToken {
-  /** What brokers take. */
+  /** The access token for brokers. */
   readonly accessToken: string;
-  /** Seconds that it holds. */
+  /** Lifetime in seconds. */
   readonly expiresIn: number;
 }
 
-/** Tokens of the tenant, which has to be named. */
+/** Token operations; the client's tenant must be set. */
 export interface Tokens {
-  /** Tokens for the token of an identity provider that the tenant trusts. */
+  /** Exchanges the token of a trusted identity provider for Felix tokens. */
   exchange(idToken: string, options?: ExchangeOptions): Promise<TokenPair>;
-  /** Tokens for a refresh token, which is spent by it. */
+  /** Exchanges a refresh token, which is consumed, for new tokens. */
   refresh(refreshToken: string, options?: { audience?: Audience }): Promise<TokenPair>;
   /**
-   * A token with which the owner of the admin client's token acts for the owner of `clientToken`,
-   * which names him as its gateway. `permissions`: the rights to keep; default all.
+   * Issues a token with which the caller acts for the owner of `clientToken`, which must name the
+   * caller as its gateway. `permissions` narrows it; default all.
    */
   delegate(
     clientToken: string,
     options?: { readonly permissions?: readonly string[] },
   ): Promise<DelegatedToken>;
-  /** Revokes every refresh token of a principal; answers how many there were. */
+  /** Revokes every refresh token of a principal and returns their number. */
   revoke(principal: string): Promise<number>;
 }
 

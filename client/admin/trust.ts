@@ -1,5 +1,5 @@
-// Whom a tenant trusts: identity providers whose tokens it takes (spec/auth.md §5), and the keys
-// that sign its own (§3). A key itself never leaves the control plane.
+// A tenant's trusted identity providers (spec/auth.md §5) and token signing keys (§3). Private keys
+// never leave the control plane.
 
 import { pathOf } from "./http/rest.ts";
 import type { Rest } from "./http/rest.ts";
@@ -8,25 +8,25 @@ import type { Rest } from "./http/rest.ts";
 export interface IdpIssuer {
   /** `iss` of its tokens. */
   readonly issuer: string;
-  /** `aud` that its tokens have to have one of. */
+  /** Accepted values of the `aud` claim. */
   readonly audiences: readonly string[];
-  /** Where its settings are; `null`: at the usual place under `issuer`. */
+  /** URL of the discovery document; `null`: the well-known path under `issuer`. */
   readonly discoveryUrl?: string | null;
-  /** Where its keys are; `null`: its settings say. */
+  /** URL of the key set; `null`: taken from the discovery document. */
   readonly jwksUrl?: string | null;
-  /** Claims that hold who somebody is (default `sub`), and the groups he is in (default none). */
+  /** Claims that hold the subject (default `sub`) and its groups (default none). */
   readonly claimMappings?: { readonly subjectClaim?: string; readonly groupsClaim?: string | null };
 }
 
 /** Identity providers of the tenant. Needs `tenant.manage` over it. */
 export interface Issuers {
-  /** All of them, by issuer. */
+  /** Lists the providers, sorted by issuer. */
   list(): Promise<readonly IdpIssuer[]>;
-  /** Trusts one; changing one takes `tenant.manage` over the cluster. */
+  /** Adds a provider; changing an existing one needs `tenant.manage` over the cluster. */
   put(issuer: IdpIssuer): Promise<void>;
   /**
-   * Trusts one no longer; takes `rbac.policy.manage` over the tenant and all that its policies are
-   * about, or `tenant.manage` over the cluster.
+   * Removes a provider. Needs `rbac.policy.manage` over the tenant and every object in its
+   * policies, or `tenant.manage` over the cluster.
    */
   delete(issuer: string): Promise<void>;
 }
@@ -41,15 +41,15 @@ export interface SigningKey {
 
 /** Signing keys of the tenant. Needs `tenant.manage` over it. */
 export interface Keys {
-  /** All of them; the one that signs comes first. */
+  /** Lists the keys, the active signing key first. */
   list(): Promise<readonly SigningKey[]>;
-  /** Publishes a new one that does not sign yet. */
+  /** Publishes a new key that does not sign yet. */
   stage(): Promise<SigningKey>;
-  /** Has a published one sign from now on. */
+  /** Makes a published key the signing key. */
   activate(kid: string): Promise<void>;
-  /** Removes one that does not sign: its tokens hold no longer. */
+  /** Removes an inactive key, which invalidates the tokens that it signed. */
   retire(kid: string): Promise<void>;
-  /** What brokers verify tokens with; needs no token. */
+  /** The public keys with which brokers verify tokens; needs no token. */
   jwks(): Promise<readonly JsonWebKey[]>;
 }
 

@@ -1,4 +1,4 @@
-// What is asked of a cache, one request at a time.
+// Types of a single cache request.
 
 import type { Message } from "@felix/wire";
 import type { FeatureName } from "../config/features.ts";
@@ -6,13 +6,13 @@ import type { CallWork, PendingCall } from "../connection/pending_call.ts";
 import type { Route } from "../routing/route.ts";
 import type { CachePieces } from "./cache_frames.ts";
 
-/** What is asked. */
+/** The operation of a request. */
 export type CacheKind = "get" | "put" | "delete" | "counterAdd" | "counterGet";
 
-/** What a request is answered with: a value, the sum of a counter, nothing. */
+/** A request's result: a value, a counter's sum or `null`. */
 export type CacheAnswer = Uint8Array | bigint | null;
 
-/** What a kind of request is called, and whether it only reads. */
+/** Each kind's operation name, and whether it is read-only. */
 const KINDS: Readonly<Record<CacheKind, { readonly operation: string; readonly reads: boolean }>> =
   {
     get: { operation: "cache.get", reads: true },
@@ -22,12 +22,12 @@ const KINDS: Readonly<Record<CacheKind, { readonly operation: string; readonly r
     counterGet: { operation: "counter.get", reads: true },
   };
 
-/** What requests of a kind are called in errors and hooks. */
+/** The operation name used in errors and hooks. */
 export function operationOf(kind: CacheKind): string {
   return KINDS[kind].operation;
 }
 
-/** One cache as requests see it. */
+/** Per-cache state that requests share. */
 export interface CacheScope {
   readonly namespace: string;
   readonly cache: string;
@@ -37,22 +37,22 @@ export interface CacheScope {
   readonly route: Route;
 }
 
-/** A request that the codec writes. */
+/** A request that uses the general codec instead of the fast path. */
 export interface OtherRequest {
   readonly feature: FeatureName;
   message(requestId: bigint): Message;
 }
 
-/** One cache request on its way. */
+/** A pending cache request. */
 export type CacheCall = PendingCall<CacheRequest, CacheAnswer>;
 
-/** What a request asks, and where it went. */
+/** A request's arguments and routing state. */
 export class CacheRequest implements CallWork {
   readonly idempotent: boolean;
   readonly retrySafe = true;
-  /** Where the value begins in its answer, less what the request id needs. */
+  /** Offset at which the key ends in a `cache_value` response. */
   keyEnd = 0;
-  /** Whether it went to a remembered owner. */
+  /** Whether it was sent to a cached shard owner. */
   viaOwner = false;
   /** Its shard; 0 where it does not matter. */
   shard = 0;
@@ -60,8 +60,8 @@ export class CacheRequest implements CallWork {
   counted = false;
 
   /**
-   * A request that was not sent yet; `mayRepeat`: also when its outcome is unknown. `other`, for
-   * kinds without a short cut: the message that asks, and what the broker must serve.
+   * `mayRepeat` allows a retry after an unknown outcome. `other` supplies the message and required
+   * feature for kinds without a fast path.
    */
   constructor(
     readonly scope: CacheScope,

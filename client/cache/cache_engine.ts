@@ -1,6 +1,6 @@
-// All cache requests of one client: which broker, which stream, how many at once, what is tried
-// again. The rule: few streams, because what costs is a read or a write and not a request; another
-// stream is opened only when each has plenty to do (spec/client.md §13.1).
+// Routes, limits and retries a client's cache requests. It uses few streams, because the cost is
+// per socket read or write rather than per request: another stream opens only when all are busy
+// (spec/client.md §13.1).
 
 import { Deque } from "../internal/deque.ts";
 import { ClosedError, ShardUnavailableError } from "../errors/classes.ts";
@@ -21,7 +21,7 @@ import type { CacheStreamHost } from "./cache_stream.ts";
 
 /** Unanswered requests from which a stream counts as busy. */
 const BUSY_REQUESTS = 64;
-/** Milliseconds without an answer after which a stream is given up, at least. */
+/** Minimum time without a response before a stream is abandoned. */
 const STALL_MS = 30_000;
 
 const encoder = new TextEncoder();
@@ -46,7 +46,7 @@ export class CacheEngine implements CacheStreamHost {
   #inflight = 0;
   #idle: (() => void)[] = [];
 
-  /** Nothing asked yet. */
+  /** Creates an engine; streams open on demand. */
   constructor(core: ClientCore, fleet: BrokerSet, routes: Routes) {
     this.#core = core;
     this.#fleet = fleet;
@@ -54,14 +54,14 @@ export class CacheEngine implements CacheStreamHost {
     this.stallMs = Math.max(STALL_MS, core.settings.requestTimeoutMs);
   }
 
-  /** One cache as requests see it. */
+  /** Creates the state that a cache's requests share. */
   scope(namespace: string, cache: string): CacheScope {
     const route = this.#routes.route("cache", namespace, cache);
     const pieces = new CachePieces(this.#core.settings.tenant, namespace, cache);
     return { namespace, cache, resource: `${namespace}/${cache}`, pieces, route };
   }
 
-  /** Asks one thing. */
+  /** Submits a request. */
   request(request: CacheRequest, options: CallOptions): Promise<CacheAnswer> {
     if (this.#core.closed) return Promise.reject(this.#closed(request.operation));
     if (options.signal?.aborted) return Promise.reject(options.signal.reason);
@@ -74,13 +74,13 @@ export class CacheEngine implements CacheStreamHost {
     return call.promise;
   }
 
-  /** Resolves once nothing is unsettled. */
+  /** Resolves once no request is pending. */
   drained(): Promise<void> {
     if (this.#inflight + this.#waiting.size === 0) return Promise.resolve();
     return new Promise((resolve) => this.#idle.push(resolve));
   }
 
-  /** Ends calls whose time is over. */
+  /** Expires calls that are past their deadline. */
   sweep(nowMs: number): void {
     for (const call of this.#waiting) call.expire(nowMs);
     for (const call of this.#parked) call.expire(nowMs);
@@ -89,7 +89,7 @@ export class CacheEngine implements CacheStreamHost {
     }
   }
 
-  /** Fails what is left and ends all streams. */
+  /** Fails pending calls and closes all streams. */
   close(): void {
     const error = this.#closed("cache");
     for (const call of this.#waiting.takeAll()) call.fail(error);
@@ -182,7 +182,7 @@ export class CacheEngine implements CacheStreamHost {
     }
     const { cacheConnections, cacheStreams } = this.#core.settings.pools;
     if (least !== undefined && streams.open.length < cacheConnections * cacheStreams) {
-      // All are busy: this request still goes out now, later ones will find one more.
+      // All streams are busy: send this request now and open another stream for later ones.
       streams.opening ??= this.#openStream(broker, streams).catch(() => undefined);
     }
     return least;

@@ -1,6 +1,6 @@
-// Cache requests and answers as bytes. They are JSON messages like all others (spec/wire.md §4.6);
-// because a cache call must cost next to nothing, requests are put together from pieces encoded
-// once per cache, and the usual answers are read in place. The rest goes through the codec.
+// Fast path for encoding cache requests and decoding responses, which are JSON messages
+// (spec/wire.md §4.6). Requests are assembled from pieces encoded once per cache, and common
+// responses are parsed in place. Everything else uses the general codec.
 
 import {
   base64Length,
@@ -48,7 +48,7 @@ export class CachePieces {
   }
 }
 
-/** Appends `key` as a JSON string; answers how many bytes it took. */
+/** Appends `key` as a JSON string; returns the bytes written. */
 function appendKey(out: ByteWriter, key: string): number {
   const { length } = key;
   out.ensure(length + 2);
@@ -57,7 +57,7 @@ function appendKey(out: ByteWriter, key: string): number {
   buffer[at++] = QUOTE;
   for (let index = 0; index < length; index++) {
     const unit = key.charCodeAt(index);
-    // Anything that JSON escapes or UTF-8 widens takes the general way.
+    // Use the slow path for characters that need JSON escaping or several UTF-8 bytes.
     if (unit < 0x20 || unit > 0x7e || unit === QUOTE || unit === BACKSLASH) {
       return out.utf8(JSON.stringify(key));
     }
@@ -68,10 +68,10 @@ function appendKey(out: ByteWriter, key: string): number {
   return length + 2;
 }
 
-/** Bytes of a request around its key and value, and of what a watch tells of them, at most. */
+/** Maximum overhead around a key and value, in a request or a watch event. */
 const AROUND_BYTES = 4096;
 
-/** Whether a frame of `most` bytes has room for a key and a value. */
+/** Whether a key and value fit in a frame of `most` bytes. */
 export function fitsFrame(
   pieces: CachePieces,
   key: string,
@@ -118,7 +118,7 @@ export function appendKeyRequest(
   return keyBytes;
 }
 
-/** Appends a `cache_put`; answers the bytes of its key. */
+/** Appends a `cache_put`; returns the encoded length of its key. */
 export function appendPut(
   out: ByteWriter,
   piece: Uint8Array,
@@ -147,14 +147,14 @@ function matches(bytes: Uint8Array, at: number, wanted: Uint8Array): boolean {
   return true;
 }
 
-/** What a frame looks like at first sight; `position` is where its request id begins. */
+/** A response's kind and request id; `position` is the offset of the id field. */
 export interface QuickAnswer {
   kind: "ok" | "value" | "raw" | "other";
   id: number;
   position: number;
 }
 
-/** Looks at an answer without decoding it; `into` is reused by the caller. */
+/** Classifies a response without decoding it; the caller reuses `into`. */
 export function glance(payload: Uint8Array, into: QuickAnswer): QuickAnswer {
   if (payload[0] === 0 && payload.length >= RAW_HEADER_BYTES) {
     into.kind = "raw";
@@ -188,8 +188,8 @@ export function rawValue(payload: Uint8Array, slab: ValueSlab): Uint8Array {
 }
 
 /**
- * The value in a `cache_value` whose key takes `keyBytes`: bytes, `null`, or `undefined` when the
- * message does not look as expected.
+ * Extracts the value of a `cache_value` whose key ends at `keyEnd`; `undefined` if the layout is
+ * unexpected.
  */
 export function quickValue(
   payload: Uint8Array,

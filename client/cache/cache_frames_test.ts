@@ -1,5 +1,4 @@
-// The short cuts for cache frames against the codec they stand in for. The codec is the reference:
-// whatever it writes or reads, the short cuts must too.
+// Compares the fast path for cache frames with the general codec, which is the reference.
 
 import { ValueSlab } from "../internal/value_slab.ts";
 import { assertEquals } from "@std/assert";
@@ -30,7 +29,7 @@ function frame(message: Message): Uint8Array {
   return out.take();
 }
 
-Deno.test("requests are the codec's, byte by byte", () => {
+Deno.test("encoded requests match the codec byte for byte", () => {
   const value = fc.uint8Array({ maxLength: 64 });
   const ttl = fc.option(fc.nat());
   fc.assert(
@@ -81,7 +80,7 @@ Deno.test("answers are read as the codec reads them", () => {
   );
 });
 
-Deno.test("a get that accepts a raw answer means the same to the codec, and reads one", () => {
+Deno.test("a get that accepts raw values matches the codec and reads one", () => {
   fc.assert(fc.property(text, id, fc.uint8Array(), (key, n, bytes) => {
     const out = new ByteWriter();
     appendKeyRequest(out, new CachePieces("t", "n", "c").get, key, n, true);
@@ -116,7 +115,7 @@ Deno.test("cache_ok is recognised, everything else is left to the codec", () => 
   for (const json of others) assertEquals(look(json).kind, "other", json);
 });
 
-Deno.test("an answer that is laid out otherwise is not misread", () => {
+Deno.test("a response with an unexpected layout is not misread", () => {
   const json =
     '{"type":"cache_value","key":"k","tenant_id":"t","namespace":"n","cache":"c","x":1,' +
     '"value":"dg==","request_id":5}';

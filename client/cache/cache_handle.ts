@@ -1,5 +1,5 @@
-// A cache as the application holds it. A miss is `null`, never an error (spec/client.md §9).
-// Arguments are checked here, before a request exists.
+// The public cache API. A miss is `null`, never an error (spec/client.md §9). Arguments are
+// validated here, before a request is created.
 
 import { fromUtf8, requireKey, toBytes } from "../internal/bytes.ts";
 import { CallGuard, checkTimeout } from "../call/call_guard.ts";
@@ -28,15 +28,15 @@ import type { Watches } from "./watches.ts";
 /** Settings of a cache write. */
 export interface CacheWriteOptions extends CallOptions {
   /**
-   * Send it again when its outcome is unknown; default false. Harmless unless another writer comes
-   * in between; a repeated `delete` may then answer `null`.
+   * Retry when the outcome is unknown; default false. Safe unless another writer intervenes; a
+   * retried `delete` may return `null`.
    */
   readonly idempotentRetry?: boolean;
 }
 
 /** Settings of `put`. */
 export interface CachePutOptions extends CacheWriteOptions {
-  /** Milliseconds until the entry expires, 1 or more; none: it does not. */
+  /** Time to live in milliseconds, at least 1; by default the entry never expires. */
   readonly ttlMs?: number;
 }
 
@@ -62,13 +62,13 @@ export interface CacheHandle {
    * @throws {OutcomeUnknownError} it may have been stored; it was not sent again
    */
   put(key: string, value: BytesLike, options?: CachePutOptions): Promise<void>;
-  /** The value of a key; `null` when there is none (any more). */
+  /** Gets a key's value; `null` if it is absent or expired. */
   get(key: string, options?: CallOptions): Promise<Uint8Array | null>;
   /** The value of a key as UTF-8 text. */
   getText(key: string, options?: CallOptions): Promise<string | null>;
-  /** Removes a key and answers the value it had. */
+  /** Removes a key and returns its previous value. */
   delete(key: string, options?: CacheWriteOptions): Promise<Uint8Array | null>;
-  /** The value of a key with its version. @throws {UnsupportedError} values have no versions */
+  /** Gets a key's value and version. @throws {UnsupportedError} the broker lacks versions */
   entry(key: string, options?: CallOptions): Promise<CacheEntry | null>;
   /**
    * Stores a value if the key has this version, or has no value (`"absent"`): its new version, or
@@ -84,7 +84,7 @@ export interface CacheHandle {
    * }
    * ```
    * @throws {OutcomeUnknownError} it may have been stored; it was not sent again
-   * @throws {UnsupportedError} values have no versions
+   * @throws {UnsupportedError} the broker lacks versions
    */
   putIf(
     key: string,
@@ -92,9 +92,9 @@ export interface CacheHandle {
     condition: bigint | "absent",
     options?: CallOptions & { readonly ttlMs?: number },
   ): Promise<bigint | null>;
-  /** Removes a key if it has this version; whether it had. @throws {UnsupportedError} */
+  /** Removes a key if it has this version; returns whether it did. @throws {UnsupportedError} */
   deleteIf(key: string, version: bigint, options?: CallOptions): Promise<boolean>;
-  /** The values of several keys, asked for at once; keys without a value are left out. */
+  /** Gets several keys concurrently; missing keys are omitted. */
   getMany(keys: readonly string[], options?: CallOptions): Promise<Map<string, Uint8Array>>;
   /**
    * Watches a key or a prefix.
@@ -117,19 +117,18 @@ export interface CacheHandle {
    */
   watch(options: WatchOptions): Promise<CacheWatch>;
   /**
-   * A copy of all keys that begin with `prefix`, kept up to date; resolves before it is complete,
-   * see `ready`. Entries leave it when their time is over, as this machine's clock told it when
-   * they came.
-   * @throws {UnsupportedError} the broker has no watches of current values
+   * Creates a local, continuously updated copy of the keys under `prefix`. Resolves before the copy
+   * is complete; see `ready`. Entries expire by the local clock as read when they arrived.
+   * @throws {UnsupportedError} the broker does not support retained watches
    */
   mirror(options: { readonly prefix: string } & CallOptions): Promise<CacheMirror>;
   /** One sorted page of keys. Each page costs the brokers one pass over all keys of the cache. */
   keys(options?: KeysOptions): Promise<KeyPage>;
-  /** Asks how many shards there are. */
+  /** Fetches the shard count. */
   shards(options?: CallOptions): Promise<number>;
 }
 
-/** What a cache handle is made of. */
+/** Dependencies of a cache handle. */
 export interface CacheParts {
   readonly core: ClientCore;
   readonly fleet: BrokerSet;
@@ -137,11 +136,11 @@ export interface CacheParts {
   readonly engine: CacheEngine;
   readonly queries: Queries;
   readonly watches: Watches;
-  /** What mirrors go by; default the clock of the machine. */
+  /** Clock for mirrors; default the system clock. */
   readonly clock?: MirrorClock;
 }
 
-/** The handle behind the interface. */
+/** Implements `CacheHandle`. */
 export class FelixCache implements CacheHandle {
   readonly namespace: string;
   readonly name: string;
@@ -254,7 +253,7 @@ export class FelixCache implements CacheHandle {
   async mirror(options: { readonly prefix: string } & CallOptions): Promise<CacheMirror> {
     this.#core.hooks.optionNames.check("cache.mirror", options, known.MIRROR);
     const passes = (item: FeedItem): item is FeedItem => item !== null;
-    // A mirror that is behind for a while is of more use than none.
+    // A temporarily stale mirror is more useful than a failed one.
     const purpose = { passes, resumeDeadlineMs: Infinity };
     const resolved = resolveWatch({ prefix: options.prefix, retained: true });
     const watch = await this.#watches.open(this.#scope.route, resolved, purpose, options);
@@ -289,7 +288,7 @@ export class FelixCache implements CacheHandle {
     } catch (error) {
       return Promise.reject(error);
     }
-    // The stream lets no other answer than a `cache_value` or `cache_ok` through to these.
+    // `CacheStream` accepts only `cache_value` or `cache_ok` for these requests.
     return this.#engine.request(request, options) as Promise<Uint8Array | null>;
   }
 

@@ -1,5 +1,5 @@
-// Caches against a scripted broker (spec/client.md §9; conformance ids of §22 in brackets). Each
-// test puts a script in front of the memory cache for what is to go wrong.
+// Caches against a scripted broker (spec/client.md §9; conformance ids of §22 in brackets). Scripts
+// inject the faults.
 
 import { assert, assertEquals, assertInstanceOf, assertRejects } from "@std/assert";
 import type { Message } from "@felix/wire";
@@ -74,7 +74,7 @@ networkTest("a time to live goes out in whole milliseconds", async () => {
   assertEquals(broker.of("cache_put").length, 3);
 });
 
-networkTest("many keys at once, misses left out", async () => {
+networkTest("getMany reads keys concurrently and omits misses", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   const sessions = client.cache("sessions");
@@ -116,7 +116,7 @@ networkTest("concurrent requests share few streams, answers come in any order", 
   assert(new Set(waiting.map(({ stream }) => stream)).size <= 4);
 });
 
-networkTest("no more than the limit is asked at once", async () => {
+networkTest("in-flight requests do not exceed the limit", async () => {
   const waiting: { stream: BrokerStream; id: bigint }[] = [];
   const script = first(6, (stream, { request_id }) => waiting.push({ stream, id: request_id! }));
   await using broker = await ScriptedBroker.start(script);
@@ -131,7 +131,7 @@ networkTest("no more than the limit is asked at once", async () => {
   }
 });
 
-networkTest("a coded refusal leaves the stream usable", async () => {
+networkTest("an error with a code leaves the stream usable", async () => {
   await using broker = await ScriptedBroker.start(
     first(1, (stream) => stream.refuse("forbidden", "fatal")),
   );
@@ -161,7 +161,7 @@ networkTest("an error answers the oldest request", async () => {
   await puts[1];
 });
 
-networkTest("requests behind a refusal that ended the stream were not applied", async () => {
+networkTest("requests after an error that ended the stream were not applied", async () => {
   await using broker = await ScriptedBroker.start({
     message(stream, message) {
       if (message.type !== "cache_put" || message.key !== "bad") return false;
@@ -180,7 +180,7 @@ networkTest("requests behind a refusal that ended the stream were not applied", 
   assertEquals(await sessions.getText("good"), "2");
 });
 
-networkTest("a read that was lost is asked again, a write is not", async () => {
+networkTest("a lost read is retried, a lost write is not", async () => {
   const script = first(2, (stream) => stream.connection.close());
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -201,7 +201,7 @@ networkTest("a read that was lost is asked again, a write is not", async () => {
   assertEquals(await sessions.getText("k"), "v");
 });
 
-networkTest("an unknown outcome of a write is reported, of a read it is asked again", async () => {
+networkTest("an unknown outcome is reported for a write and retried for a read", async () => {
   const script = first(1, (stream) => stream.refuse("internal", "outcome_unknown"));
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -213,7 +213,7 @@ networkTest("an unknown outcome of a write is reported, of a read it is asked ag
   assertEquals(script.seen, 2);
 });
 
-networkTest("a foreign request id breaks the stream", async () => {
+networkTest("an unknown request id breaks the stream", async () => {
   const script = first(2, (stream) => stream.send({ type: "cache_ok", request_id: 9999n }));
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -234,14 +234,14 @@ networkTest("an answer of the wrong kind breaks the stream", async () => {
   await assertRejects(() => client.cache("sessions").get("k"), ProtocolError);
 });
 
-networkTest("an unknown cache is typed", async () => {
+networkTest("an unknown cache fails with a typed error", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker, { reconnect: { attempts: 1 } });
   await assertRejects(() => client.cache("none").get("k"), NotFoundError);
   await assertRejects(() => client.cache("none").shards(), NotFoundError);
 });
 
-networkTest("an uncoded `forbidden` is terminal, other uncoded text is asked again", async () => {
+networkTest("without a code, `forbidden` is terminal and other errors are retried", async () => {
   const script = first(1, (stream) => stream.refuse(undefined, undefined, "Forbidden"));
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -262,7 +262,7 @@ networkTest("delete is not sent to a broker that does not know it", async () => 
   assertEquals(broker.messages.length, 0);
 });
 
-networkTest("abort before and after it was sent", async () => {
+networkTest("a request can be aborted before and after it is sent", async () => {
   const script = first(2, () => undefined);
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -294,7 +294,7 @@ networkTest("time limits: reads time out, writes are in doubt", async () => {
   assertEquals(swept.timeoutMs, 100);
   const write = await assertRejects(() => sessions.put("k", "v"), OutcomeUnknownError);
   assertInstanceOf(write.cause, TimeoutError);
-  // A read may have been given up before it was sent: from here on all are served.
+  // A read may have been cancelled before it was sent; serve all requests from here on.
   await until(() => broker.of("cache_put").length === 1);
   script.seen = 3;
   assertEquals(await sessions.get("k", { timeoutMs: 20_000 }), null);

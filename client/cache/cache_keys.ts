@@ -25,7 +25,7 @@ export interface KeyPage {
   readonly next: string | undefined;
 }
 
-/** Asks all `width` shards. */
+/** Queries all `width` shards and merges their keys. */
 export async function listKeys(
   context: LeaderContext,
   route: Route,

@@ -1,6 +1,5 @@
-// A copy of the keys under a prefix that follows the cache. The rule: it follows for as long as
-// anybody can be asked; when it has to give up, `failure` says why and everybody who reads its
-// changes is told (spec/client.md §9).
+// A local copy of the keys under a prefix. It reconnects indefinitely; a permanent error is exposed
+// as `failure` and rejects all readers of its changes (spec/client.md §9).
 
 import { ClosedError } from "../errors/classes.ts";
 import type { FelixError } from "../errors/felix_error.ts";
@@ -12,11 +11,11 @@ import type { CacheChangeItem, FeedItem } from "./watch_types.ts";
 
 /** A copy of the keys under a prefix. */
 export interface CacheMirror extends AsyncDisposable {
-  /** Resolves once all current values are here; rejects when that cannot happen any more. */
+  /** Resolves once all current values are loaded; rejects if the mirror ends first. */
   readonly ready: Promise<void>;
   /** Number of entries. */
   readonly size: number;
-  /** Why it does not follow the cache any more; `null` while it does and after `close`. */
+  /** The error that stopped the mirror; `null` while it runs and after `close`. */
   readonly failure: FelixError | null;
   /** The value of a key. */
   get(key: string): Uint8Array | undefined;
@@ -25,25 +24,25 @@ export interface CacheMirror extends AsyncDisposable {
   /** All entries; the mirror may change meanwhile. */
   entries(): IterableIterator<[string, Uint8Array]>;
   /**
-   * Changes from this call on, for one reader. One that falls behind is told the newest value of
-   * each key only. Rejects when the mirror stops following.
+   * Changes from now on, for one reader. A slow reader receives only the latest value of each key.
+   * Rejects if the mirror fails.
    */
   changes(): AsyncIterable<CacheChange>;
-  /** Ends it; the entries stay. Never throws. */
+  /** Stops updating; the entries remain readable. Never throws. */
   close(): Promise<void>;
 }
 
-/** The time, and calls at a time. */
+/** Clock and timer of a mirror. */
 export interface MirrorClock {
-  /** Milliseconds since a fixed point that never go back. */
+  /** Monotonic time in milliseconds. */
   now(): number;
-  /** Milliseconds since the Unix epoch, as brokers tell when an entry expires. */
+  /** Unix time in milliseconds, in which brokers report expiry. */
   wall(): number;
   /** Calls `run` once after `delayMs`; returns how to stop it. */
   after(delayMs: number, run: () => void): () => void;
 }
 
-/** What a mirror reads. */
+/** The watch that feeds a mirror. */
 export interface MirrorSource {
   next(): Promise<FeedItem | null>;
   close(): Promise<void>;
@@ -56,7 +55,7 @@ export const systemClock: MirrorClock = {
   after: (delayMs, run) => backgroundTimeout(run, delayMs),
 };
 
-/** The mirror behind the interface. */
+/** Implements `CacheMirror`. */
 export class LiveMirror implements CacheMirror {
   readonly ready: Promise<void>;
   readonly #source: MirrorSource;
@@ -146,7 +145,7 @@ export class LiveMirror implements CacheMirror {
       case "stateComplete":
         return this.#resolveReady();
       case "shardClosed":
-        // With a part of it missing it is no copy any more.
+        // A mirror that misses a shard is no longer valid.
         this.#end(item.error);
         return void this.#source.close();
       case "lagged":
@@ -155,10 +154,10 @@ export class LiveMirror implements CacheMirror {
     }
   }
 
-  /** When an entry expires. A clock that is set later on does not move it. */
+  /** An entry's expiry in monotonic time, so later wall clock changes do not affect it. */
   #expiryOf({ expiresAt }: CacheChangeItem): number | null {
     const atMs = expiresAt?.getTime() ?? NaN;
-    // A date beyond what dates can hold is as good as never.
+    // A time outside the range of `Date` means no expiry.
     return Number.isNaN(atMs) ? null : this.#clock.now() + atMs - this.#clock.wall();
   }
 

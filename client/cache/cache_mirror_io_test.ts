@@ -17,7 +17,7 @@ class TestClock implements MirrorClock {
   nowMs = 1000;
   #timers: { atMs: number; run: () => void }[] = [];
 
-  /** How far the clock on the wall is ahead. */
+  /** Offset of the wall clock. */
   wallMs = 0;
 
   now(): number {
@@ -38,7 +38,7 @@ class TestClock implements MirrorClock {
     return this.#timers.map(({ atMs }) => atMs);
   }
 
-  /** Moves on and fires what is due. */
+  /** Advances the clock and fires due timers. */
   to(nowMs: number): void {
     this.nowMs = nowMs;
     for (const timer of this.#timers.filter(({ atMs }) => atMs <= nowMs)) {
@@ -48,7 +48,7 @@ class TestClock implements MirrorClock {
   }
 }
 
-/** A watch that brings what the test gives it. */
+/** A watch whose items the test supplies. */
 class TestSource implements MirrorSource {
   closed = 0;
   #items: (FeedItem | null)[] = [];
@@ -65,7 +65,7 @@ class TestSource implements MirrorSource {
     return Promise.resolve();
   }
 
-  /** Brings items and waits until the mirror has taken them. */
+  /** Delivers items and waits until the mirror has applied them. */
   async bring(...items: (FeedItem | null)[]): Promise<void> {
     for (const item of items) {
       const wake = this.#wake;
@@ -115,7 +115,7 @@ function contents(mirror: CacheMirror): string[] {
   return [...mirror.entries()].map(([key, value]) => `${key}=${text.decode(value)}`).sort();
 }
 
-Deno.test("values come, change and go", async () => {
+Deno.test("values are added, updated and removed", async () => {
   const { source, mirror, told } = make();
   await source.bring(put("a", "1", 1), put("b", "", 2));
   let ready = false;
@@ -132,7 +132,7 @@ Deno.test("values come, change and go", async () => {
   assertEquals([mirror.failure, contents(mirror)], [null, ["a=2"]]);
 });
 
-Deno.test("an entry goes when its time has come, though nothing was sent", async () => {
+Deno.test("an entry expires locally without an event from the broker", async () => {
   const { source, clock, mirror, told } = make();
   await source.bring(put("a", "1", 1, 2000), put("b", "1", 2, 3000), put("c", "1", 3));
   assertEquals(clock.timers, [2000]);
@@ -146,7 +146,7 @@ Deno.test("an entry goes when its time has come, though nothing was sent", async
   assertEquals(clock.timers, [], "no timer outlives it");
 });
 
-Deno.test("a newer write renews an entry, or keeps it for ever [CA6, CA7]", async () => {
+Deno.test("a newer write extends or removes an entry's expiry [CA6, CA7]", async () => {
   const { source, clock, mirror } = make();
   await source.bring(put("a", "1", 1, 2000), put("b", "1", 2, 2000));
   await source.bring(put("a", "2", 3, 2900), put("b", "2", 4));
@@ -157,7 +157,7 @@ Deno.test("a newer write renews an entry, or keeps it for ever [CA6, CA7]", asyn
   await mirror.close();
 });
 
-Deno.test("what is expired is not read, even if the timer is late", async () => {
+Deno.test("an expired entry is not returned, even if the timer is late", async () => {
   const { source, clock, mirror, told } = make();
   await source.bring(put("a", "1", 1, 2000), put("old", "1", 2, 900));
   assertEquals(contents(mirror), ["a=1"]);
@@ -169,7 +169,7 @@ Deno.test("what is expired is not read, even if the timer is late", async () => 
   await mirror.close();
 });
 
-Deno.test("a clock that is set does not move an expiry", async () => {
+Deno.test("a wall clock change does not affect an expiry", async () => {
   const { source, clock, mirror } = make();
   clock.wallMs = 50_000;
   await source.bring(put("a", "1", 1, 52_000), put("never", "1", 2, Infinity));
@@ -180,7 +180,7 @@ Deno.test("a clock that is set does not move an expiry", async () => {
   await mirror.close();
 });
 
-Deno.test("a shard that starts again: what does not come again is gone", async () => {
+Deno.test("a new snapshot removes the keys that it omits", async () => {
   const { source, mirror, told } = make();
   await source.bring(put("a", "1", 1), put("b", "1", 2), put("c", "1", 3));
   await source.bring({ ...put("far", "1", 4), shard: 1 } as FeedItem);
@@ -195,7 +195,7 @@ Deno.test("a shard that starts again: what does not come again is gone", async (
   await mirror.close();
 });
 
-Deno.test("a shard that ends for good ends the mirror, and says so to all", async () => {
+Deno.test("a permanently closed shard fails the mirror and all its readers", async () => {
   const { source, mirror } = make();
   const changes = mirror.changes()[Symbol.asyncIterator]();
   await source.bring(put("a", "1", 1));
@@ -210,7 +210,7 @@ Deno.test("a shard that ends for good ends the mirror, and says so to all", asyn
   assertEquals(contents(mirror), ["a=1"], "the last that was known");
 });
 
-Deno.test("closed before it was ready", async () => {
+Deno.test("closing a mirror before it is ready rejects `ready`", async () => {
   const { source, mirror } = make();
   await source.bring(null);
   await assertRejects(() => mirror.ready, ClosedError);

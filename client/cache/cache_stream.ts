@@ -1,5 +1,5 @@
-// One stream that carries cache requests, many at a time. The usual answers are read in place;
-// what is unanswered, and how answers find their request, is in `connection/unanswered.ts`.
+// A stream of pipelined cache requests. Common responses are parsed in place;
+// `connection/unanswered.ts` matches responses to requests.
 
 import { ValueSlab } from "../internal/value_slab.ts";
 import { decodeMessage } from "@felix/wire";
@@ -14,7 +14,7 @@ import type { CacheAnswer, CacheCall, CacheKind } from "./cache_call.ts";
 import { appendKeyRequest, appendPut, glance, quickValue, rawValue } from "./cache_frames.ts";
 import type { QuickAnswer } from "./cache_frames.ts";
 
-/** What each kind is answered with. */
+/** Expected response type of each request kind. */
 const ANSWERS: Readonly<Record<CacheKind, Message["type"]>> = {
   get: "cache_value",
   put: "cache_ok",
@@ -23,9 +23,9 @@ const ANSWERS: Readonly<Record<CacheKind, Message["type"]>> = {
   counterGet: "counter_value",
 };
 
-/** What a stream reports. */
+/** Callbacks of a cache stream. */
 export interface CacheStreamHost {
-  /** A request was refused, or what became of it is not known. */
+  /** A request was rejected, or its outcome is unknown. */
   failed(call: CacheCall, error: FelixError): void;
   /** The broker ended the stream over an earlier request, without reading this one. */
   unread(call: CacheCall): void;
@@ -39,7 +39,7 @@ export interface CacheStreamHost {
 export class CacheStream implements ChannelUser {
   /** Address of its broker. */
   readonly broker: string;
-  /** What the broker serves. */
+  /** The underlying channel, with the negotiated features. */
   readonly channel: Channel;
   readonly #host: CacheStreamHost;
   readonly #pending: Unanswered<CacheCall>;
@@ -84,7 +84,7 @@ export class CacheStream implements ChannelUser {
     this.channel.flushSoon();
   }
 
-  /** Ends requests whose time is over, and the stream when it is stuck. */
+  /** Expires overdue requests, and ends the stream if it is stalled. */
   sweep(nowMs: number): void {
     this.#pending.sweep(nowMs, this.#host.stallMs, (call) => call.expire(nowMs));
   }
@@ -175,7 +175,7 @@ export class CacheStream implements ChannelUser {
 
   #unexpected(what: string, call: CacheCall | undefined): ProtocolError {
     const error = this.#pending.unexpected(what, call?.operation);
-    // It was taken out of the pending ones already, so it has to be settled here.
+    // The call is no longer in the pending set, so it must be settled here.
     if (call !== undefined) this.#host.failed(call, this.#lost(call, error));
     return error;
   }

@@ -1,5 +1,5 @@
-// A change as a watch hands it out. Its method lies on the prototype, so that an item can be cloned
-// and sent to a worker like any data.
+// A change yielded by a watch. Its method is on the prototype, so an item can be cloned and sent to
+// a worker.
 
 import type { CacheEventMessage } from "@felix/wire";
 import { fromUtf8 } from "../internal/bytes.ts";
@@ -8,7 +8,7 @@ import type { CacheChangeItem } from "./watch_types.ts";
 /** Latest time that a `Date` holds, in Unix milliseconds. */
 const LAST_DATE = 8_640_000_000_000_000n;
 
-/** The item behind the interface. */
+/** Implements `CacheChangeItem`. */
 export class ChangeItem implements CacheChangeItem {
   readonly type = "change";
   readonly key: string;
@@ -17,7 +17,7 @@ export class ChangeItem implements CacheChangeItem {
   readonly expiresAt: Date | null;
   readonly expired: boolean;
 
-  /** What `message` says of a key in `shard`. */
+  /** Builds the item from an event of `shard`. */
   constructor(message: CacheEventMessage, readonly shard: number, readonly retained: boolean) {
     const { key, value = null, offset, expires_at_millis: expires } = message;
     const at = expires > LAST_DATE ? LAST_DATE : expires;

@@ -1,5 +1,5 @@
-// The changes of a mirror as one reader sees them. The rule: a reader that falls behind holds at
-// most one change for each key, the newest; what came and went unseen is not told.
+// One reader's queue of mirror changes. A slow reader holds only the latest change per key; a key
+// that is added and removed before it is read is not reported.
 
 import { Deque } from "../internal/deque.ts";
 import type { CacheChange } from "./mirror_state.ts";
@@ -19,7 +19,7 @@ export class ChangeReader implements AsyncIterableIterator<CacheChange, undefine
   #ended = false;
   #failure: unknown = null;
 
-  /** Nothing changed yet; `onEnded` is told when the reader has had enough. */
+  /** `onEnded` is called when the reader stops iterating. */
   constructor(onEnded: (reader: ChangeReader) => void) {
     this.#onEnded = onEnded;
   }
@@ -29,7 +29,7 @@ export class ChangeReader implements AsyncIterableIterator<CacheChange, undefine
     return this.#pending.size;
   }
 
-  /** Takes a change in. */
+  /** Queues a change. */
   push(change: CacheChange): void {
     if (this.#ended) return;
     const waiter = this.#waiters.shift();
@@ -45,7 +45,7 @@ export class ChangeReader implements AsyncIterableIterator<CacheChange, undefine
     else this.#pending.set(key, { key, value, previous });
   }
 
-  /** Nothing more comes; `failure` is told once, behind what waits. */
+  /** Ends the reader; `failure` is thrown once, after the queued changes. */
   end(failure: unknown): void {
     if (this.#ended) return;
     this.#ended = true;

@@ -1,5 +1,4 @@
-// What one reader of a mirror's changes sees: all of them while it keeps up, the newest of each
-// key when it does not.
+// A reader of a mirror's changes gets all of them while it keeps up, else the latest per key.
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { ChangeReader } from "./change_reader.ts";
@@ -16,7 +15,7 @@ function change(
   return { key, value, previous };
 }
 
-Deno.test("changes come in order to who waits", async () => {
+Deno.test("a waiting reader gets changes in order", async () => {
   const reader = new ChangeReader(() => undefined);
   const waiting = [reader.next(), reader.next()];
   reader.push(change("k", a, undefined));
@@ -27,7 +26,7 @@ Deno.test("changes come in order to who waits", async () => {
   ]);
 });
 
-Deno.test("who is behind is told the newest of each key, and not what came and went", async () => {
+Deno.test("a slow reader gets the latest value per key, and no transient keys", async () => {
   const reader = new ChangeReader(() => undefined);
   reader.push(change("k", a, undefined));
   reader.push(change("gone", a, undefined));
@@ -41,7 +40,7 @@ Deno.test("who is behind is told the newest of each key, and not what came and w
   assertEquals(await reader.next(), { done: true, value: undefined });
 });
 
-Deno.test("a failure comes behind the rest, once", async () => {
+Deno.test("a failure is thrown once, after the queued changes", async () => {
   const reader = new ChangeReader(() => undefined);
   const failure = new Error("lost");
   reader.push(change("k", a, undefined));
@@ -52,7 +51,7 @@ Deno.test("a failure comes behind the rest, once", async () => {
   assertEquals((await reader.next()).done, true);
 });
 
-Deno.test("a reader that has had enough is forgotten", async () => {
+Deno.test("a reader that stops iterating is unregistered", async () => {
   const ended: ChangeReader[] = [];
   const reader = new ChangeReader((who) => ended.push(who));
   const waiting = reader.next();

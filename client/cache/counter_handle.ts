@@ -1,6 +1,5 @@
-// The counters of a cache: sums of 64 bits that the broker keeps. The rule: an `add` that may have
-// been applied is never sent again, because a second application would count twice
-// (spec/client.md §10).
+// A cache's 64-bit counters. An `add` that may have been applied is never retried, because it could
+// count twice (spec/client.md §10).
 
 import { requireKey } from "../internal/bytes.ts";
 import { checkTimeout } from "../call/call_guard.ts";
@@ -16,8 +15,8 @@ const LEAST = -(2n ** 63n);
 const MOST = 2n ** 63n - 1n;
 
 /**
- * The counters of a cache. Values are signed integers of 64 bits. A counter and a value of the
- * cache under the same key have nothing to do with each other.
+ * The counters of a cache: signed 64-bit integers. Counters and cache values have separate key
+ * spaces.
  */
 export interface CounterHandle {
   /** Its namespace. */
@@ -25,7 +24,7 @@ export interface CounterHandle {
   /** Name of the cache. */
   readonly cache: string;
   /**
-   * Adds `delta` and answers the sum with it.
+   * Adds `delta` and returns the new sum.
    *
    * @example
    * ```ts
@@ -35,16 +34,16 @@ export interface CounterHandle {
    *   return await client.counters("sessions").add("logins", 1);
    * }
    * ```
-   * @throws {InvalidArgumentError} `delta` is no safe integer, or as a bigint has over 64 bits
+   * @throws {InvalidArgumentError} `delta` is not a safe integer or a 64-bit bigint
    * @throws {OutcomeUnknownError} it may have been added; it was not sent again
-   * @throws {UnsupportedError} the broker keeps no counters
+   * @throws {UnsupportedError} the broker does not support counters
    */
   add(key: string, delta: bigint | number, options?: CallOptions): Promise<bigint>;
   /** The sum; `null` when the counter was never written. @throws {UnsupportedError} */
   get(key: string, options?: CallOptions): Promise<bigint | null>;
 }
 
-/** The handle behind the interface. */
+/** Implements `CounterHandle`. */
 export class FelixCounters implements CounterHandle {
   readonly namespace: string;
   readonly cache: string;
@@ -67,7 +66,7 @@ export class FelixCounters implements CounterHandle {
     this.#optionNames.check("counter.add", options, known.CALL);
     const wide = checkedDelta(delta);
     const scope = this.#names(key);
-    // The stream takes an answer without a sum for a breach of the protocol.
+    // `CacheStream` treats a response without a sum as a protocol error.
     return await this.#ask("counterAdd", key, {
       feature: "counters",
       message: (request_id) => ({ type: "counter_add", ...scope, delta: wide, request_id }),
@@ -96,7 +95,7 @@ export class FelixCounters implements CounterHandle {
     requireKey(key, "key", operationOf(kind));
     checkTimeout(options.timeoutMs, operationOf(kind));
     const request = new CacheRequest(this.#scope, kind, key, false, null, null, other);
-    // The stream lets no other answer than a `counter_value` through to these kinds.
+    // `CacheStream` accepts only `counter_value` for these requests.
     return await this.#engine.request(request, options) as bigint | null;
   }
 }

@@ -49,7 +49,7 @@ networkTest("sums [counter.add_returns_sum, get_absent_is_none, CA29, CA31]", as
   assertEquals(client.metrics().cache.hits, 0n, "a counter is no hit");
 });
 
-networkTest("deltas of 64 bits with a sign go out, others are refused here", async () => {
+networkTest("signed 64-bit deltas are sent, others are rejected locally", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   const counters = client.counters("sessions");
@@ -64,7 +64,7 @@ networkTest("deltas of 64 bits with a sign go out, others are refused here", asy
   assertEquals(await counters.add("zero", -0), 0n);
 });
 
-networkTest("an add that was lost is not sent again, a get is asked again", async () => {
+networkTest("a lost add is not retried, a lost get is", async () => {
   const lost = (stream: BrokerStream): void => stream.connection.close();
   await using broker = await ScriptedBroker.start(first(lost));
   await using client = await connectTo(broker);
@@ -88,7 +88,7 @@ networkTest("an add of unknown outcome is reported, a refused one is sent again"
   assertEquals(await counters.add("k", 1), 1n);
 });
 
-networkTest("an add that was given up after it was sent is in doubt", async () => {
+networkTest("an add that is cancelled after it was sent has an unknown outcome", async () => {
   await using broker = await ScriptedBroker.start(first(() => undefined));
   await using client = await connectTo(broker);
   const abort = new AbortController();
@@ -116,7 +116,7 @@ networkTest("an answer of the wrong kind, or without a sum, breaks the stream", 
   await assertRejects(() => client.cache("sessions").get("k"), ProtocolError);
 });
 
-networkTest("a broker without counters is not asked", async () => {
+networkTest("no counter request is sent to a broker without counters", async () => {
   await using broker = await ScriptedBroker.start({}, { features: 0x800 });
   const client = await connectTo(broker);
   const counters = client.counters("sessions");

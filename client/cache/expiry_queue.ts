@@ -1,6 +1,5 @@
-// Keys by the time they expire: a binary heap. Pure. A key that got another time leaves its old
-// place behind; the owner tells whether a place still counts, and the heap is rebuilt once most of
-// it does not.
+// A binary heap of keys ordered by expiry. Pure. Changing a key's expiry leaves a stale entry,
+// which the owner identifies; the heap is rebuilt once most entries are stale.
 
 /** A key and when it expires. */
 export interface Expiry {
@@ -9,7 +8,7 @@ export interface Expiry {
   readonly atMs: number;
 }
 
-/** Places that a heap may hold that count no more, before it is rebuilt. */
+/** Extra stale entries tolerated before a rebuild. */
 const SPARE = 64;
 
 /** The keys that expire, the next one first. */
@@ -17,17 +16,17 @@ export class ExpiryQueue {
   readonly #counts: (expiry: Expiry) => boolean;
   #heap: Expiry[] = [];
 
-  /** Empty; `counts` tells whether a key still expires at that time. */
+  /** `counts` returns whether an entry is still current. */
   constructor(counts: (expiry: Expiry) => boolean) {
     this.#counts = counts;
   }
 
-  /** Places held. */
+  /** Number of entries, including stale ones. */
   get size(): number {
     return this.#heap.length;
   }
 
-  /** Adds a key; `live` keys expire at present. */
+  /** Adds a key; `live` is the number of keys that currently have an expiry. */
   add(expiry: Expiry, live: number): void {
     if (this.#heap.length >= 2 * live + SPARE) this.#rebuild();
     this.#heap.push(expiry);
@@ -40,7 +39,7 @@ export class ExpiryQueue {
     return this.#heap[0];
   }
 
-  /** Takes the next key if its time has come. */
+  /** Removes and returns the next key if it has expired. */
   due(nowMs: number): Expiry | undefined {
     const first = this.peek();
     if (first === undefined || first.atMs > nowMs) return undefined;
@@ -51,7 +50,7 @@ export class ExpiryQueue {
   #rebuild(): void {
     const kept = new Map<string, Expiry>();
     for (const expiry of this.#heap) if (this.#counts(expiry)) kept.set(expiry.key, expiry);
-    // In order of time an array is a heap.
+    // A sorted array is a valid heap.
     this.#heap = [...kept.values()].sort((a, b) => a.atMs - b.atMs);
   }
 

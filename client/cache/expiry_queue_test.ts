@@ -4,7 +4,7 @@ import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { ExpiryQueue } from "./expiry_queue.ts";
 
-Deno.test("keys come due in order of their latest time, each once", () => {
+Deno.test("keys expire once each, in order of their latest expiry", () => {
   const step = fc.tuple(fc.constantFrom("a", "b", "c", "d", "e"), fc.nat({ max: 100 }));
   fc.assert(fc.property(fc.array(step, { maxLength: 300 }), fc.nat({ max: 110 }), (steps, now) => {
     const times = new Map<string, number>();
@@ -27,7 +27,7 @@ Deno.test("keys come due in order of their latest time, each once", () => {
   }));
 });
 
-Deno.test("a key that comes and goes with the same time does not fill the heap", () => {
+Deno.test("re-adding a key with the same expiry does not grow the heap", () => {
   const queue = new ExpiryQueue(() => true);
   for (let n = 0; n < 1000; n++) queue.add({ key: "k", atMs: 5 }, 1);
   assert(queue.size <= 67);

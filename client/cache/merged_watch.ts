@@ -1,6 +1,5 @@
-// A watch as it is read: the buffers of its shards, merged. The rule: shards take turns, a read
-// that is given up takes nothing, and nothing ends without an item that says why
-// (spec/client.md §9).
+// Merges the per-shard buffers of a watch, round robin. A cancelled read consumes nothing, and a
+// shard never ends without an item that gives the reason (spec/client.md §9).
 
 import { CallGuard } from "../call/call_guard.ts";
 import { Deque } from "../internal/deque.ts";
@@ -13,9 +12,9 @@ export interface MergeSetup<I extends FeedItem> {
   readonly shards: readonly ShardWatch[];
   readonly retained: boolean;
   readonly onLag: "rewatch" | "end";
-  /** What is handed out. */
+  /** Selects the items to yield. */
   readonly passes: (item: FeedItem) => item is I;
-  /** Told once when it was closed or has ended. */
+  /** Called once when the watch is closed or ends. */
   readonly onEnded: (watch: MergedWatch<I>) => void;
 }
 
@@ -30,7 +29,7 @@ export class MergedWatch<I extends FeedItem> implements AsyncIterable<I>, AsyncD
   readonly retainedCount: bigint | null;
   readonly #setup: MergeSetup<I>;
   readonly #waiters: Deque<Waiter<I>> = new Deque();
-  /** Shards whose current values were not all handed out; `null` = told already, or not asked. */
+  /** Shards whose snapshot is not fully delivered; `null` once reported or if not requested. */
   #incomplete: Set<number> | null;
   #turn = 0;
   #closed = false;
@@ -102,7 +101,7 @@ export class MergedWatch<I extends FeedItem> implements AsyncIterable<I>, AsyncD
   ): Promise<I | null> {
     const guard = new CallGuard("next", options, Infinity);
     this.#waiters.push(waiter);
-    // Taking an item and resolving are one step: a waiter that is gone has taken nothing.
+    // Taking an item and resolving are atomic, so a cancelled waiter consumes nothing.
     const given = guard.wait(waiting);
     guard.signal.addEventListener("abort", () => this.#waiters.remove(waiter), { once: true });
     try {
@@ -120,7 +119,7 @@ export class MergedWatch<I extends FeedItem> implements AsyncIterable<I>, AsyncD
     }
   }
 
-  /** The next item that is here; `null` = it has ended; `undefined` = wait. */
+  /** The next buffered item; `null` if the watch has ended, `undefined` if none is ready. */
   #poll(): I | null | undefined {
     if (this.#closed) return null;
     const { shards, passes } = this.#setup;

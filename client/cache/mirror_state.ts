@@ -1,6 +1,5 @@
-// What a mirror holds: the entries, what of them is doubtful, when they expire. Pure: time comes
-// in. The rule: an entry goes when its time has come, because a broker may say nothing when it
-// lapses (spec/client.md §9).
+// A mirror's entries and their expiry. Pure: the caller passes the time. Entries expire locally,
+// because a broker may not report an expiry (spec/client.md §9).
 
 import { ExpiryQueue } from "./expiry_queue.ts";
 import type { CacheChangeItem } from "./watch_types.ts";
@@ -27,13 +26,13 @@ interface Entry {
 export class MirrorState {
   readonly #changed: (change: CacheChange) => void;
   readonly #entries = new Map<string, Entry>();
-  /** Keys of shards that start again and that have not come again, by shard. */
+  /** Per shard, the keys that its new snapshot has not confirmed yet. */
   readonly #doubtful = new Map<number, Set<string>>();
   readonly #expiries: ExpiryQueue;
   /** Entries that expire. */
   #expiring = 0;
 
-  /** Empty; `changed` is told of each change after it was made. */
+  /** `changed` is called after each change. */
   constructor(changed: (change: CacheChange) => void) {
     this.#changed = changed;
     this.#expiries = new ExpiryQueue(({ key, atMs }) => this.#entries.get(key)?.expiresMs === atMs);
@@ -59,7 +58,7 @@ export class MirrorState {
     for (const [key, { value }] of this.#entries) yield [key, value];
   }
 
-  /** Takes a change in; its entry expires at `expiresMs` on the mirror's clock. */
+  /** Applies a change; its entry expires at `expiresMs` on the mirror's clock. */
   apply(item: CacheChangeItem, expiresMs: number | null, nowMs: number): void {
     const { key, value, offset, shard } = item;
     this.#doubtful.get(shard)?.delete(key);
@@ -70,13 +69,13 @@ export class MirrorState {
     this.#changed({ key, value, previous: before?.value });
   }
 
-  /** A shard starts again from its current values. */
+  /** Starts a new snapshot of a shard. */
   restart(shard: number): void {
     const keys = [...this.#entries].filter(([, entry]) => entry.shard === shard);
     this.#doubtful.set(shard, new Set(keys.map(([key]) => key)));
   }
 
-  /** All current values of a shard have come: what did not come again is gone. */
+  /** Ends a shard's snapshot and removes the keys that it did not contain. */
   complete(shard: number): void {
     const gone = this.#doubtful.get(shard) ?? [];
     this.#doubtful.delete(shard);

@@ -1,5 +1,5 @@
-// The entries of a mirror against a plain model (spec/client.md §9): whatever comes in whatever
-// order, what is told of changes adds up to what is held, and nothing expired is held.
+// Mirror entries against a model (spec/client.md §9): in any order of events, the reported changes
+// reproduce the entries, and none is expired.
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -35,7 +35,7 @@ function item(write: Write, offset: number, nowMs: number): CacheChangeItem {
   };
 }
 
-Deno.test("what is told adds up to what is held, and nothing expired is held", () => {
+Deno.test("reported changes reproduce the entries, and none is expired", () => {
   fc.assert(fc.property(fc.array(write, { maxLength: 100 }), (writes) => {
     const told = new Map<string, Uint8Array>();
     const model = new Map<string, { value: Uint8Array; expiresMs: number }>();
@@ -66,7 +66,7 @@ Deno.test("what is told adds up to what is held, and nothing expired is held", (
   }));
 });
 
-Deno.test("a shard that starts again twice: only what came the second time stays", () => {
+Deno.test("after two snapshots of a shard, only the second one's keys remain", () => {
   const state = new MirrorState(() => undefined);
   const at = (key: string, offset: number): void =>
     state.apply(item({ key, put: true, lifeMs: null, passMs: 0 }, offset, 0), null, 0);

@@ -1,6 +1,6 @@
-// Watches one shard of a cache: reads event streams one after the other into a bounded buffer and
-// opens the watch again after moves, losses and lags. The rule: what is in the buffer is complete
-// up to where it says, and every break that cannot be mended is told (spec/client.md §9).
+// Watches one cache shard: reads events into a bounded buffer and reopens the watch after a move, a
+// lost connection or a lag. The buffer has no silent gaps: every unrecoverable break is reported
+// (spec/client.md §9).
 
 import { decodeMessage } from "@felix/wire";
 import type { CacheEventMessage } from "@felix/wire";
@@ -22,7 +22,7 @@ import { discardWatch, openWatch, WATCH_OPERATION, watchContext } from "./watch_
 import type { OpenWatch, WatchTarget } from "./watch_request.ts";
 import type { FeedItem } from "./watch_types.ts";
 
-/** Bytes that an item counts for besides key and value. */
+/** Bytes charged per item in addition to key and value. */
 const ITEM_BYTES = 128;
 
 /** How one shard is watched. */
@@ -38,18 +38,18 @@ export interface ShardWatchSetup extends WatchTarget {
 interface Queued {
   readonly item: FeedItem;
   readonly bytes: number;
-  /** Where to go on once it was handed out. */
+  /** Resume offset once this item is delivered. */
   readonly resume: bigint | null;
 }
 
 /** The watch of one shard. */
 export class ShardWatch implements FrameReceiver {
   readonly shard: number;
-  /** Told when there is something to take, or it has ended. */
+  /** Called when an item is available or the watch has ended. */
   onChange: () => void = () => undefined;
-  /** Where to go on after what was handed out; `null` = only anew. */
+  /** Resume offset; `null` if the watch must restart. */
   resume: bigint | null = null;
-  /** Current values that were announced first; `null` when none were asked for. */
+  /** Size of the initial snapshot; `null` if none was requested. */
   retainedCount: bigint | null = null;
   readonly #setup: ShardWatchSetup;
   readonly #position: WatchPosition;
@@ -62,7 +62,7 @@ export class ShardWatch implements FrameReceiver {
   #open: OpenWatch | null = null;
   #resuming: CallGuard | null = null;
   #resumeReading: (() => void) | null = null;
-  /** Times it was opened again in a row without any change coming in. */
+  /** Consecutive reopens that delivered no change. */
   #fruitless = 0;
   /** Whether a change was ever put into the buffer. */
   #changed = false;
@@ -74,12 +74,12 @@ export class ShardWatch implements FrameReceiver {
     this.#position = new WatchPosition(setup.start);
   }
 
-  /** Whether nothing more will be handed out. */
+  /** Whether the watch has ended and its buffer is empty. */
   get done(): boolean {
     return this.#ended && this.#queue.size === 0;
   }
 
-  /** Whether reading waits for room in the buffer. */
+  /** Whether reading is paused because the buffer is full. */
   get paused(): boolean {
     return this.#resumeReading !== null;
   }
@@ -109,7 +109,7 @@ export class ShardWatch implements FrameReceiver {
     return queued.item;
   }
 
-  /** Ends it; what is in the buffer is dropped. */
+  /** Ends the watch and discards its buffer. */
   close(): void {
     this.#queue.takeAll();
     this.#bytes = 0;
@@ -190,7 +190,7 @@ export class ShardWatch implements FrameReceiver {
     }
   }
 
-  /** What comes after the end of an event stream: the next one, or `null`. */
+  /** Handles the end of an event stream; returns the next one, or `null`. */
   async #after(end: StreamEnd, broker: string): Promise<OpenWatch | null> {
     switch (end.kind) {
       case "moved": {
@@ -227,14 +227,14 @@ export class ShardWatch implements FrameReceiver {
     context.core.hooks.call("onShardMoved", moved);
   }
 
-  /** Opens it again where it stopped; `null` when that cannot be done, which is told. */
+  /** Resumes the watch; on failure, queues `shardClosed` and returns `null`. */
   async #again(hint: BrokerAddress | null, cause: unknown): Promise<OpenWatch | null> {
     const { core } = this.#setup.context;
     const policy = { ...core.settings.policy, attempts: Infinity, deadlineMs: Infinity };
     const guard = new CallGuard(WATCH_OPERATION, {}, this.#setup.resumeDeadlineMs);
     this.#resuming = guard;
     try {
-      // The first time at once; a broker that accepts only to break off again is given a rest.
+      // Retry at once the first time; back off if the broker keeps accepting and disconnecting.
       const rests = this.#fruitless++;
       if (rests > 0) await guard.delay(backoffDelayMs(policy, rests - 1, core.random()));
       const { asked, open } = await this.#askAgain(hint, guard, policy);
@@ -250,7 +250,7 @@ export class ShardWatch implements FrameReceiver {
     }
   }
 
-  /** A watch of current values that cannot go on where it stopped starts with them again. */
+  /** Reopens the watch. A retained watch that cannot resume requests a new snapshot. */
   async #askAgain(
     hint: BrokerAddress | null,
     guard: CallGuard,
@@ -261,7 +261,7 @@ export class ShardWatch implements FrameReceiver {
     const restarts = this.#setup.start.kind === "retained" && asked.kind === "from";
     try {
       const open = await this.#ask(asked, hint, guard, policy);
-      // Values that came uncounted would not say when they are complete.
+      // A resnapshot has no count, so its end could not be detected.
       if (!restarts || !open.started.resnapshot) return { asked, open };
       discardWatch(open);
     } catch (error) {

@@ -1,5 +1,5 @@
-// Values with versions, and writes that are made for one version only. They have streams of their
-// own, because on those of plain requests every answer would be longer by a version.
+// Versioned reads and conditional writes. They use separate streams, so that responses to plain
+// requests need not carry a version.
 
 import { FEATURE_CACHE_CONDITIONAL } from "@felix/wire";
 import type { CacheCondition, Message } from "@felix/wire";
@@ -10,11 +10,11 @@ import type { ShardAnswer } from "../routing/ask_shard.ts";
 import type { CallOptions } from "../types.ts";
 import type { CacheScope } from "./cache_call.ts";
 
-/** A value and which one it is. */
+/** A value and its version. */
 export interface CacheEntry {
   /** Its bytes. */
   readonly value: Uint8Array;
-  /** Another one after every write of the key. */
+  /** Changes on every write of the key. */
   readonly version: bigint;
   /** The value as UTF-8 text. */
   text(): string;
@@ -30,7 +30,7 @@ interface CacheFields {
 
 const encoder = new TextEncoder();
 
-/** Asks whoever leads the shard of `key`. */
+/** Sends a request to the leader of `key`'s shard. */
 async function ask<T extends Message["type"]>(
   context: LeaderContext,
   { route }: CacheScope,
@@ -89,7 +89,7 @@ export async function putIf(
   return applied ? version : null;
 }
 
-/** Removes a key if it has this version; whether it had. */
+/** Removes a key if it has this version; returns whether it did. */
 export async function deleteIf(
   context: LeaderContext,
   scope: CacheScope,

@@ -1,5 +1,5 @@
-// Watches of a cache against a scripted broker (spec/client.md §9; conformance ids of §22 in
-// brackets, scenarios of spec/semantics.md §12 by number): what is asked, what is handed out.
+// Cache watches against a scripted broker (spec/client.md §9; conformance ids of §22 in brackets,
+// scenarios of spec/semantics.md §12 by number): requests and delivered items.
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { shardForKey } from "@felix/wire";
@@ -91,7 +91,7 @@ networkTest("current values first [watch.retained_delivers_state_before_changes]
   assertEquals(watched.resumeOffset, 12n);
 });
 
-networkTest("no current value is a definite answer [CA20]", async () => {
+networkTest("an empty snapshot is reported as complete [CA20]", async () => {
   const { broker } = await watchBroker(inTurn({
     at: 4,
     play: (events) => events.change("a", "1", 4),
@@ -120,7 +120,7 @@ networkTest("changes from an offset on [watch.resumes_from_an_offset, CA18]", as
   assertEquals(watched.resumeOffset, 7n);
 });
 
-networkTest("history that was compacted away: current values, said first [CA19]", async () => {
+networkTest("compacted history yields a resnapshot, then current values [CA19]", async () => {
   const { broker } = await watchBroker(inTurn({
     at: 9,
     resnapshot: true,
@@ -139,7 +139,7 @@ networkTest("history that was compacted away: current values, said first [CA19]"
   assertEquals(watched.resumeOffset, 10n);
 });
 
-networkTest("all shards, one state [CA24 is never asked]", async () => {
+networkTest("a watch of all shards completes its state once [CA24 is never asked]", async () => {
   const { broker, asked } = await watchBroker(({ shard }) => ({
     at: 10 * shard!,
     retained: shard === 1 ? 1 : 0,
@@ -160,7 +160,7 @@ networkTest("all shards, one state [CA24 is never asked]", async () => {
   assertEquals(watched.resumeOffsets(), new Map([[0, 0n], [1, 10n], [2, 21n]]));
 });
 
-networkTest("one shard of several, and a key's own shard", async () => {
+networkTest("a watch opens only the named shard, or the key's shard", async () => {
   const { broker, asked } = await watchBroker((_message, index) => ({
     play: (events) => index === 1 && events.change("customer-1", "v", 0),
   }));
@@ -201,7 +201,7 @@ networkTest("options are checked before anything is asked [CA21, CA22]", async (
   assertEquals(broker.of("cache_watch").length, 0);
 });
 
-networkTest("a broker without watches is not asked [CA26]", async () => {
+networkTest("no watch is sent to a broker without watches [CA26]", async () => {
   for (const [features, missing] of [[0xc00, "cacheWatch"], [0xc40, "cacheWatchRetained"]]) {
     const { broker } = await watchBroker(inTurn(), { features: features as number });
     await using _broker = broker;
@@ -220,7 +220,7 @@ networkTest("a broker without watches is not asked [CA26]", async () => {
   assertEquals((await assertRejects(() => watch(client), UnsupportedError)).feature, "cacheShards");
 });
 
-networkTest("a start that cannot be read and refusals are typed", async () => {
+networkTest("an unreadable start offset and refusals fail with typed errors", async () => {
   await using broker = await ScriptedBroker.start({
     message(stream, message) {
       if (message.type !== "cache_watch") return false;
@@ -257,7 +257,7 @@ networkTest("a shard that cannot be opened fails all, and leaves nothing open", 
   );
 });
 
-networkTest("giving up a read loses nothing, reads are served in order", async () => {
+networkTest("cancelling a read loses nothing, and reads are served in order", async () => {
   const { broker, events } = await watchBroker(inTurn({}));
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -274,7 +274,7 @@ networkTest("giving up a read loses nothing, reads are served in order", async (
   assertEquals([brief(await first), brief(await second)], ["a=1@0", "a=2@1"]);
 });
 
-networkTest("opening can be given up, closing ends reads", async () => {
+networkTest("opening can be cancelled, and closing ends pending reads", async () => {
   // It never answers, nor does it end the stream.
   const silent = await ScriptedBroker.start({
     message: (_stream, { type }) => type === "cache_watch" && new Promise<boolean>(() => undefined),
@@ -306,7 +306,7 @@ networkTest("opening can be given up, closing ends reads", async () => {
   await assertRejects(() => watch(client), ClosedError);
 });
 
-networkTest("a full buffer stops reading, then it goes on [bounded in bytes]", async () => {
+networkTest("a full buffer pauses reading until it drains [bounded in bytes]", async () => {
   const count = 400;
   const value = "x".repeat(16 * 1024);
   let sent = 0;
@@ -324,7 +324,7 @@ networkTest("a full buffer stops reading, then it goes on [bounded in bytes]", a
   await using client = await connectTo(broker, { subscribe: { buffer: { maxBytes: 64 * 1024 } } });
   await using watched = await watch(client);
   assertEquals((await items(watched, 1))[0]!.endsWith("@0"), true);
-  // The transport holds what it may and then stops taking more.
+  // The transport's buffers fill up, and then it stops accepting data.
   let [before, still] = [0, 0];
   await until(() => {
     still = sent === before && sent > 0 ? still + 1 : 0;

@@ -1,4 +1,4 @@
-// Checks the settings of a watch before anything is asked (spec/client.md §9).
+// Validates watch options before any request is sent (spec/client.md §9).
 
 import { requireText } from "../internal/bytes.ts";
 import { InvalidArgumentError } from "../errors/classes.ts";
@@ -47,7 +47,7 @@ export function resolveWatch(options: WatchOptions): ResolvedWatch {
   };
 }
 
-/** Where one of the watched shards starts; `null` = not said. @throws {InvalidArgumentError} */
+/** A shard's start offset; `null` if `from` is unset. @throws {InvalidArgumentError} */
 export function fromOffset(from: WatchOptions["from"], shard: number): Offset | null {
   if (from === undefined) return null;
   const offset = typeof from === "bigint"

@@ -1,29 +1,29 @@
-// Where the watch of one shard is: what each change means and where to go on after an interruption
-// (spec/semantics.md §6.4). Pure. The rule: what was not announced as complete is asked for again
-// from its beginning, because current values come in no order that could be resumed.
+// Tracks the resume position of one shard's watch and classifies its events (spec/semantics.md
+// §6.4). Pure. An incomplete snapshot is requested again from the start, because its values arrive
+// in no resumable order.
 
-/** What to ask the broker for. */
+/** Where a watch starts. */
 export type WatchStart =
   | { readonly kind: "live" }
   | { readonly kind: "retained" }
   | { readonly kind: "from"; readonly offset: bigint };
 
-/** What the broker said when it accepted a watch. */
+/** The broker's response on accepting a watch. */
 export interface WatchStarted {
   readonly resumeOffset: bigint;
   readonly resnapshot: boolean;
   readonly retainedCount: bigint;
 }
 
-/** What a change is: a current value (perhaps the last one), news, or already known. */
+/** An event's role: a snapshot value (possibly the last), a new change or a duplicate. */
 export type ChangeKind = "current" | "lastCurrent" | "news" | "known";
 
 /** Follows one shard. */
 export class WatchPosition {
   readonly #first: WatchStart;
-  /** Announced current values that have not come. */
+  /** Snapshot values still to arrive. */
   #remaining = 0n;
-  /** While values come that nobody counted: those below this offset, asked for from `#since`. */
+  /** During a resnapshot: its end offset. `#since` is the offset that was requested. */
   #until: bigint | null = null;
   #since = 0n;
   /** First offset not seen; `null` until a watch was accepted. */
@@ -35,13 +35,13 @@ export class WatchPosition {
     if (start.kind === "from") this.#next = start.offset;
   }
 
-  /** Where another watch would go on; `null` = only from the beginning. */
+  /** Resume offset; `null` if the watch must restart. */
   get resume(): bigint | null {
     if (this.#remaining > 0n) return null;
     return this.#until === null ? this.#next : this.#since;
   }
 
-  /** What to ask for now. */
+  /** The start to request when reopening. */
   get start(): WatchStart {
     const { resume } = this;
     if (resume !== null) return { kind: "from", offset: resume };
@@ -60,7 +60,7 @@ export class WatchPosition {
     } else this.#next = asked.offset;
   }
 
-  /** Looks at a change. */
+  /** Classifies an event and advances the position. */
   see(offset: bigint): ChangeKind {
     if (this.#remaining > 0n) return --this.#remaining === 0n ? "lastCurrent" : "current";
     if (this.#until !== null && offset < this.#until) return "current";
@@ -77,7 +77,7 @@ export class WatchPosition {
     this.#next = resumeFrom;
   }
 
-  /** The shard went elsewhere; its old owner delivered everything below `resumeFrom`, if said. */
+  /** The shard moved; its old owner delivered everything below `resumeFrom`, if given. */
   moved(resumeFrom: bigint | undefined): void {
     if (this.resume !== this.#next || resumeFrom === undefined) return;
     if (this.#next === null || resumeFrom > this.#next) this.#next = resumeFrom;

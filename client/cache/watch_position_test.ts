@@ -1,4 +1,4 @@
-// Where a watch goes on, without any network (spec/semantics.md §6.4).
+// Resume positions of a watch, without a network (spec/semantics.md §6.4).
 
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -14,7 +14,7 @@ const from = (offset: bigint): WatchStart => ({ kind: "from", offset });
 const RETAINED: WatchStart = { kind: "retained" };
 const LIVE: WatchStart = { kind: "live" };
 
-Deno.test("a live watch goes on where it joined, then behind the last change", () => {
+Deno.test("a live watch resumes at its start, later after the last change", () => {
   const position = new WatchPosition(LIVE);
   assertEquals([position.start, position.resume], [LIVE, null]);
   position.accepted(LIVE, started(5n));
@@ -23,7 +23,7 @@ Deno.test("a live watch goes on where it joined, then behind the last change", (
   assertEquals([position.start, position.resume], [from(8n), 8n]);
 });
 
-Deno.test("current values are asked for again until all have come", () => {
+Deno.test("an incomplete snapshot is requested again", () => {
   const position = new WatchPosition(RETAINED);
   position.accepted(RETAINED, started(9n, 3n));
   assertEquals([position.see(8n), position.see(2n)], ["current", "current"]);
@@ -36,13 +36,13 @@ Deno.test("current values are asked for again until all have come", () => {
   assertEquals([position.see(11n), position.see(12n)], ["known", "news"]);
 });
 
-Deno.test("no current value at all is complete at once", () => {
+Deno.test("an empty snapshot is complete at once", () => {
   const position = new WatchPosition(RETAINED);
   position.accepted(RETAINED, started(9n));
   assertEquals(position.start, from(9n));
 });
 
-Deno.test("uncounted values are asked for again until something newer has come", () => {
+Deno.test("a resnapshot is requested again until a newer change arrives", () => {
   const position = new WatchPosition(from(3n));
   assertEquals(position.start, from(3n));
   position.accepted(from(3n), started(9n, 0n, true));
@@ -53,7 +53,7 @@ Deno.test("uncounted values are asked for again until something newer has come",
   assertEquals(position.start, from(10n));
 });
 
-Deno.test("a lag says where to go on, a move does if it is later", () => {
+Deno.test("a lag sets the resume offset; a move can only advance it", () => {
   const position = new WatchPosition(from(3n));
   position.accepted(from(3n), started(9n));
   position.see(5n);
@@ -70,7 +70,7 @@ Deno.test("a lag says where to go on, a move does if it is later", () => {
   assertEquals(position.start, from(30n));
 });
 
-Deno.test("whatever breaks off where: each change is news exactly once, in order", () => {
+Deno.test("each change is delivered once and in order across any interruption", () => {
   const log = fc.uniqueArray(fc.bigInt({ min: 0n, max: 60n }), { maxLength: 30 });
   const cuts = fc.array(fc.nat({ max: 8 }), { maxLength: 8 });
   fc.assert(fc.property(log, cuts, (offsets, lengths) => {
@@ -81,7 +81,7 @@ Deno.test("whatever breaks off where: each change is news exactly once, in order
       const asked = position.start;
       position.accepted(asked, started(61n));
       const start = asked.kind === "from" ? asked.offset : 0n;
-      // A broker that repeats itself does no harm.
+      // Duplicates from the broker are harmless.
       const sent = all.filter((offset) => offset >= start - 3n).slice(0, length);
       for (const offset of sent) if (position.see(offset) === "news") news.push(offset);
     }

@@ -1,5 +1,5 @@
-// The `cache_watch` request of one shard and what accepts it (spec/wire.md §4.6). It is built once
-// per start and then only sent, by every retry and every redirect hop alike.
+// The `cache_watch` request of one shard and its response (spec/wire.md §4.6). It is built once per
+// start and reused by every retry and redirect.
 
 import type { CacheWatchMessage } from "@felix/wire";
 import type { BrokerAddress } from "../internal/address.ts";
@@ -15,13 +15,13 @@ import type { LeaderContext } from "../routing/ask_leader.ts";
 import type { WatchFilter } from "./watch_options.ts";
 import type { WatchStart } from "./watch_position.ts";
 
-/** What errors and hooks call it. */
+/** Operation name in errors and hooks. */
 export const WATCH_OPERATION = "cache.watch";
 
 /** An open watch of one shard. */
 export type OpenWatch = OpenEventStream<"cache_watch_started">;
 
-/** What is watched. */
+/** The shard and keys to watch. */
 export interface WatchTarget {
   readonly context: LeaderContext;
   readonly route: Route;
@@ -29,19 +29,19 @@ export interface WatchTarget {
   readonly filter: WatchFilter;
 }
 
-/** How it is asked for. */
+/** Parameters of one attempt to open a watch. */
 export interface WatchAttempt {
   readonly start: WatchStart;
   /** The log that `start` refers to; empty if unknown. */
   readonly logId: string;
-  /** Where the shard is said to be now; tried first. */
+  /** The shard's reported new address; tried first. */
   readonly hint: BrokerAddress | null;
   readonly guard: CallGuard;
   /** Default: the client's. */
   readonly policy?: ResolvedPolicy;
 }
 
-/** What errors about a target say. */
+/** Error context for a target. */
 export function watchContext(target: WatchTarget): { operation: string; resource: string } {
   return { operation: WATCH_OPERATION, resource: `${target.route.resource}/${target.shard}` };
 }
@@ -70,7 +70,7 @@ export async function openWatch(target: WatchTarget, attempt: WatchAttempt): Pro
   });
 }
 
-/** Gives up a watch that nobody reads. */
+/** Cancels an opened watch that will not be read. */
 export function discardWatch(open: OpenWatch): void {
   open.source.stream.cancel();
   open.link.subscriptionEnded();

@@ -1,6 +1,6 @@
-// Watches that are interrupted (spec/client.md §7.3, §9; conformance ids of §22 in brackets,
-// scenarios of spec/semantics.md §12 by number). Nothing is lost or told twice; what cannot be
-// mended is an item.
+// Interrupted watches (spec/client.md §7.3, §9; conformance ids of §22 in brackets, scenarios of
+// spec/semantics.md §12 by number). Nothing is lost or duplicated; an unrecoverable break is an
+// item.
 
 import { assert, assertEquals, assertInstanceOf } from "@std/assert";
 import type { Message } from "@felix/wire";
@@ -9,7 +9,7 @@ import type { EventSender } from "../testing/broker_stream.ts";
 import { connectTo, networkTest, until } from "../testing/fixture.ts";
 import { inTurn, items, watch, watchBroker } from "../testing/watches.ts";
 
-/** What was asked, in short: where to start. */
+/** The start position of each request. */
 function starts(asked: readonly { from_offset?: bigint; retained: boolean }[]): unknown[] {
   return asked.map(({ from_offset, retained }) => retained ? "retained" : from_offset ?? "live");
 }
@@ -26,7 +26,7 @@ function moved(events: EventSender, addr: string, resumeFrom?: bigint): void {
   events.finish();
 }
 
-networkTest("a broken connection: on at the next offset, nothing twice", async () => {
+networkTest("a lost connection resumes at the next offset, without duplicates", async () => {
   const { broker, asked } = await watchBroker(inTurn(
     { at: 5, play: (events) => events.change("a", "1", 6) },
     {
@@ -53,7 +53,7 @@ networkTest("a broken connection: on at the next offset, nothing twice", async (
   assertEquals(client.metrics().subscribe.active, 0);
 });
 
-networkTest("a live watch that brought nothing goes on where it joined", async () => {
+networkTest("a live watch without events resumes at its start offset", async () => {
   const { broker, asked } = await watchBroker(inTurn({ at: 5 }, { at: 8 }));
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -63,7 +63,7 @@ networkTest("a live watch that brought nothing goes on where it joined", async (
   assertEquals(starts(asked), ["live", 5n]);
 });
 
-networkTest("current values that broke off come again, said so", async () => {
+networkTest("an interrupted snapshot restarts with a resnapshot item", async () => {
   const { broker, asked, events } = await watchBroker(inTurn(
     { at: 5, retained: 2, play: (sender) => sender.change("a", "1", 1) },
     {
@@ -90,7 +90,7 @@ networkTest("current values that broke off come again, said so", async () => {
   assertEquals(starts(asked), ["retained", "retained", 7n]);
 });
 
-networkTest("a retained watch whose history is gone starts anew, counted", async () => {
+networkTest("a retained watch whose history is gone requests a new snapshot", async () => {
   const { broker, asked } = await watchBroker(inTurn(
     { at: 5, retained: 1, play: (events) => events.change("a", "1", 1) },
     { at: 50, resnapshot: true, play: (events) => events.change("b", "1", 40) },
@@ -105,7 +105,7 @@ networkTest("a retained watch whose history is gone starts anew, counted", async
   assertEquals([starts(asked), watched.resumeOffset], [["retained", 5n, "retained"], 51n]);
 });
 
-networkTest("a log that lost its end: a retained watch starts anew, others say so", async () => {
+networkTest("after log truncation a retained watch restarts, and others fail", async () => {
   const { broker, asked } = await watchBroker((message) =>
     message.from_offset === undefined ? { at: 5, retained: 1, play: one } : undefined
   );
@@ -132,7 +132,7 @@ networkTest("a log that lost its end: a retained watch starts anew, others say s
   assertEquals([await live.next(), asked.length], [null, 3]);
 });
 
-networkTest("a lag is told, then gapless [watch.lag_is_reported, CA23]", async () => {
+networkTest("a lag is reported, then no gap [watch.lag_is_reported, CA23]", async () => {
   const { broker, asked } = await watchBroker(inTurn(
     {
       at: 5,
@@ -153,7 +153,7 @@ networkTest("a lag is told, then gapless [watch.lag_is_reported, CA23]", async (
   assertEquals(starts(asked), ["live", 9n]);
 });
 
-networkTest("a lag ends the watch if that is wanted", async () => {
+networkTest("a lag ends the watch with onLag end", async () => {
   const { broker, asked } = await watchBroker(inTurn({
     play: (events) => {
       events.send({ type: "cache_watch_lagged", resume_from: 9n });
@@ -167,7 +167,7 @@ networkTest("a lag ends the watch if that is wanted", async () => {
   assertEquals([asked.length, watched.resumeOffsets()], [1, new Map([[0, 9n]])]);
 });
 
-networkTest("a moved shard is followed to where it says", async () => {
+networkTest("a moved shard is followed to its new address", async () => {
   const other = await watchBroker(inTurn({
     at: 12,
     play: (events) => events.change("a", "2", 12),
@@ -192,7 +192,7 @@ networkTest("a moved shard is followed to where it says", async () => {
   assertEquals(told, [{ resource: "default/sessions/0", shard: 0, addr, generation: 2n }]);
 });
 
-networkTest("a move that says no offset: on behind the last change", async () => {
+networkTest("a move without an offset resumes after the last change", async () => {
   const { broker, asked } = await watchBroker((_message, index) => ({
     at: 5,
     play: (events) => {
@@ -228,7 +228,7 @@ networkTest("redirects carry the start through every hop [RO9]", async () => {
   assertEquals(client.metrics().redirects, 1n);
 });
 
-networkTest("what ends a shard for good is an item; the others go on", async () => {
+networkTest("a permanent shard failure is an item; the other shards continue", async () => {
   const { broker } = await watchBroker(({ shard }) => ({
     play: (events) => {
       if (shard === 0) {
@@ -255,7 +255,7 @@ networkTest("what ends a shard for good is an item; the others go on", async () 
   assertInstanceOf(failures.get(1), ClosedError);
 });
 
-networkTest("what is no watch is a lost stream: it is opened again", async () => {
+networkTest("an invalid frame counts as a lost stream, and the watch reopens", async () => {
   const { broker, asked } = await watchBroker(inTurn(
     { at: 1, play: (events) => events.raw(new TextEncoder().encode("garbage garbage")) },
     { at: 1, play: (events) => events.texts(["no watch"], 0) },
@@ -269,7 +269,7 @@ networkTest("what is no watch is a lost stream: it is opened again", async () =>
   assertEquals(starts(asked), ["live", 1n, 1n, 1n]);
 });
 
-networkTest("nobody to be asked in time: lost, with where to go on", async () => {
+networkTest("a resume that times out reports the loss and the resume offset", async () => {
   const { broker, asked } = await watchBroker(inTurn({
     at: 5,
     play: (events) => events.change("a", "1", 6),
@@ -286,7 +286,7 @@ networkTest("nobody to be asked in time: lost, with where to go on", async () =>
   assertEquals([await watched.next(), starts(asked.slice(0, 2))], [null, ["live", 7n]]);
 });
 
-networkTest("closing while it is being opened again leaves nothing behind", async () => {
+networkTest("closing during a resume leaks nothing", async () => {
   const { broker, asked } = await watchBroker(inTurn({}));
   await using _broker = broker;
   await using client = await connectTo(broker);

@@ -1,5 +1,5 @@
-// What a watch of a cache takes and gives (spec/client.md §9). Offsets of a watch are sparse: a
-// jump means nothing, only `lagged` says that something was missed.
+// Options and items of a cache watch (spec/client.md §9). Watch offsets are sparse: only `lagged`,
+// not a jump, indicates missed changes.
 
 import type { FelixError } from "../errors/felix_error.ts";
 import type { CallOptions, Offset } from "../types.ts";
@@ -13,21 +13,21 @@ export interface WatchOptions extends CallOptions {
   /** Current values come first, then `stateComplete`, then changes. */
   readonly retained?: boolean;
   /**
-   * First offset not seen, of the one shard that is watched or by shard; not together with
-   * `retained`. By shard, every watched shard has to be in it.
+   * First offset to deliver: one offset for a single shard, or one for every watched shard. Cannot
+   * be combined with `retained`.
    */
   readonly from?: Offset | Readonly<Record<number, Offset>> | ReadonlyMap<number, Offset>;
   /** Shard that a prefix is watched in; default all of them. */
   readonly shard?: number | "all";
-  /** What to do when the broker had to drop changes: watch again from there, or end. */
+  /** Whether to resume or to end when the broker drops changes because the watch lags. */
   readonly onLag?: "rewatch" | "end";
   /** Milliseconds that a resume may take, or `Infinity`; default 30 000, in browsers none. */
   readonly resumeDeadlineMs?: number;
 }
 
-/** A key got a value, or lost it. */
+/** A key was set or removed. */
 export interface CacheChangeItem {
-  /** Tells items apart. */
+  /** Discriminant. */
   readonly type: "change";
   /** The key. */
   readonly key: string;
@@ -39,9 +39,9 @@ export interface CacheChangeItem {
   readonly shard: number;
   /** When the value expires; `null` = never. */
   readonly expiresAt: Date | null;
-  /** Whether it was so before the watch began. */
+  /** Whether this is a current value from a snapshot rather than a live change. */
   readonly retained: boolean;
-  /** Removed because its time was over, not by a delete; false where a broker does not tell. */
+  /** Whether the key expired rather than was deleted; false if the broker does not report it. */
   readonly expired: boolean;
   /** The value as UTF-8 text; `null` = removed. */
   text(): string | null;
@@ -50,15 +50,15 @@ export interface CacheChangeItem {
 /** What a watch yields. */
 export type WatchItem =
   | CacheChangeItem
-  /** All current values were handed out; comes once, with `retained`. */
+  /** All current values have been delivered; sent once, with `retained`. */
   | { readonly type: "stateComplete" }
   /** The broker dropped changes from `resumeFrom` on. */
   | { readonly type: "lagged"; readonly shard: number; readonly resumeFrom: Offset }
-  /** A shard starts again from current values: keys that do not come again are gone. */
+  /** A new snapshot of the shard follows; keys that it omits were removed. */
   | { readonly type: "resnapshot"; readonly shard: number }
   /** A shard moved to another broker and is followed there. */
   | { readonly type: "shardMoved"; readonly shard: number; readonly addr: string | null }
-  /** Nothing more comes from a shard. */
+  /** The shard's watch has ended permanently. */
   | { readonly type: "shardClosed"; readonly shard: number; readonly error: FelixError };
 
 /**
@@ -66,26 +66,26 @@ export type WatchItem =
  * `next`; concurrent reads are served in the order they came.
  */
 export interface CacheWatch extends AsyncIterable<WatchItem>, AsyncDisposable {
-  /** How many current values were announced, of all shards; `null` without `retained`. */
+  /** Size of the initial snapshot across all shards; `null` without `retained`. */
   readonly retainedCount: bigint | null;
-  /** Where to go on after the last item, with one shard; else `null`. */
+  /** Offset to resume from after the last item; `null` unless exactly one shard is watched. */
   readonly resumeOffset: Offset | null;
   /**
-   * Where to go on after the last item, by shard: `from` of another watch. A shard whose current
-   * values were not all handed out is not in it: it has to start anew.
+   * Per-shard offsets to resume from after the last item; pass them as `from`. A shard whose
+   * snapshot is not fully delivered is omitted and must restart.
    */
   resumeOffsets(): Map<number, Offset>;
-  /** The next item; `null` once it has ended. Giving up (`timeoutMs`, `signal`) loses nothing. */
+  /** The next item; `null` once the watch has ended. A timeout or abort loses no item. */
   next(options?: CallOptions): Promise<WatchItem | null>;
-  /** Ends it. Never throws. */
+  /** Ends the watch. Never throws. */
   close(): Promise<void>;
 }
 
-/** Inside: all current values of a shard, as announced, were handed out. */
+/** Internal: a shard's snapshot has been fully delivered. */
 export interface SnapshotEnd {
   readonly type: "snapshotEnd";
   readonly shard: number;
 }
 
-/** What shards hand to whoever merges them. */
+/** An item that a shard passes to the merged watch. */
 export type FeedItem = WatchItem | SnapshotEnd;

@@ -1,5 +1,5 @@
-// All watches of one client: opens them, one shard each or all, and ends them with it. One that
-// ends leaves the set, so that nothing is kept for it.
+// Opens a client's watches and closes them with the client. An ended watch is removed from the set,
+// so it does not leak.
 
 import { CallGuard } from "../call/call_guard.ts";
 import { ClosedError, InvalidArgumentError } from "../errors/classes.ts";
@@ -15,14 +15,14 @@ import type { ResolvedWatch } from "./watch_options.ts";
 import { WATCH_OPERATION } from "./watch_request.ts";
 import type { FeedItem } from "./watch_types.ts";
 
-/** Bytes that the buffers of one watch hold, all shards together, unless the client says. */
+/** Default buffer size of one watch, across all its shards. */
 const BUFFER_BYTES = 8 * 1024 * 1024;
 
 const encoder = new TextEncoder();
 
-/** How a watch is opened besides its options. */
+/** Internal settings of a watch. */
 export interface WatchPurpose<I extends FeedItem> {
-  /** What is handed out. */
+  /** Selects the items to yield. */
   readonly passes: (item: FeedItem) => item is I;
   /** Milliseconds that an interruption may last. */
   readonly resumeDeadlineMs: number;
@@ -34,7 +34,7 @@ export class Watches {
   readonly #queries: Queries;
   readonly #open = new Set<{ close(): Promise<void> }>();
 
-  /** None yet. */
+  /** Creates an empty set. */
   constructor(context: LeaderContext, queries: Queries) {
     this.#context = context;
     this.#queries = queries;
@@ -70,7 +70,7 @@ export class Watches {
     }
   }
 
-  /** Ends all. */
+  /** Closes all watches. */
   close(): void {
     for (const watch of [...this.#open]) void watch.close();
   }
@@ -107,7 +107,7 @@ export class Watches {
   /** The shards to watch. */
   async #shards(route: Route, options: ResolvedWatch, guard: CallGuard): Promise<number[]> {
     const { key } = options.filter;
-    // What is known of owners saves a redirect; not knowing them is no failure.
+    // Knowing the owners saves a redirect, but is optional.
     await guard.wait(this.#context.routes.prepare(route, false) ?? Promise.resolve());
     if (options.shard !== null) return [options.shard];
     if (key === null) {

@@ -1,6 +1,5 @@
-// The time limit and the abort signal of one call. The rule: whatever a call waits for, it waits
-// for through its guard, so that both are honoured everywhere, and nothing is left behind when the
-// call is over (spec/client.md §15).
+// The timeout and abort signal of one call. A call awaits everything through its guard, so both
+// apply everywhere and no timer or listener outlives the call (spec/client.md §15).
 
 import { InvalidArgumentError, TimeoutError } from "../errors/classes.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
@@ -17,8 +16,8 @@ export function checkTimeout(timeoutMs: number | undefined, operation: string): 
 }
 
 /**
- * Watches the signal and the explicit time limit of a call on a hot path; `null` when it has
- * neither, so that such a call costs no listener, timer or closure that stays. Returns how to stop.
+ * Lightweight guard for hot paths: watches a call's signal and explicit timeout, and returns a
+ * cleanup function. Returns `null`, allocating nothing, if the call has neither.
  */
 export function watchCall(
   options: CallOptions,
@@ -36,7 +35,7 @@ export function watchCall(
   };
 }
 
-/** Time and abort of one call; `dispose` it when the call is over. */
+/** The timeout and abort signal of one call; `dispose` it when the call ends. */
 export class CallGuard {
   /** When the call began, on the monotonic clock. */
   readonly startedMs: number = monotonicMs();
@@ -65,7 +64,7 @@ export class CallGuard {
     }
   }
 
-  /** Fires when the call is given up, for things that take a signal. */
+  /** Aborts when the call is cancelled or times out. */
   get signal(): AbortSignal {
     return this.#abort.signal;
   }
@@ -80,12 +79,12 @@ export class CallGuard {
     return monotonicMs() - this.startedMs;
   }
 
-  /** Resolves as `promise` does, or rejects when the call is given up first. */
+  /** Awaits `promise`; rejects if the call is cancelled first. */
   wait<T>(promise: Promise<T>): Promise<T> {
     return Promise.race([promise, this.#cancelled]);
   }
 
-  /** Waits. */
+  /** Sleeps; rejects if the call is cancelled first. */
   async delay(delayMs: number): Promise<void> {
     let stopTimer: (() => void) | undefined;
     try {
@@ -99,19 +98,19 @@ export class CallGuard {
     }
   }
 
-  /** Throws when the call has been given up. */
+  /** Throws if the call has been cancelled. */
   check(): void {
     this.signal.throwIfAborted();
   }
 
-  /** Gives the call up for `reason`. */
+  /** Cancels the call with `reason`. */
   cancel(reason: unknown): void {
     this.#reject(reason);
     if (!this.#abort.signal.aborted) this.#abort.abort(reason);
     this.dispose();
   }
 
-  /** Stops the clock; the guard stays usable but nothing ends the call any more. */
+  /** Removes the timer and listener; the guard stays usable but no longer cancels the call. */
   dispose(): void {
     this.#stopTimer?.();
     this.#signal?.removeEventListener("abort", this.#onAbort);

@@ -10,9 +10,9 @@ export interface ReconnectPolicy {
    * also retried for 5 seconds while its shard has no leader.
    */
   readonly attempts?: number;
-  /** Milliseconds that the first wait is drawn below; doubles each time. Default 200. */
+  /** Upper bound of the first random backoff, in milliseconds; doubles per retry. Default 200. */
   readonly backoffMs?: number;
-  /** Milliseconds that no drawn wait exceeds; default 2000. */
+  /** Maximum backoff in milliseconds; default 2000. */
   readonly maxBackoffMs?: number;
   /** Milliseconds after which a call is not tried again; none by default. */
   readonly deadlineMs?: number;
@@ -48,7 +48,7 @@ export function resolvePolicy(policy: ReconnectPolicy = {}): ResolvedPolicy {
   };
 }
 
-/** `not_found` is worth asking again only while a broker may still be learning (trap 6). */
+/** `not_found` is retried only while a broker's metadata may still be catching up (trap 6). */
 export const NOT_FOUND_RETRY_MS = 5000;
 /** Time that a retry after `not_found` must have left for its answer. */
 const ANSWER_MARGIN_MS = 250;
@@ -65,14 +65,14 @@ export function backoffDelayMs(
   return random * Math.min(policy.maxBackoffMs, policy.backoffMs * 2 ** Math.min(retry, 30));
 }
 
-/** What is known when a call failed. */
+/** Input to a retry decision. */
 export interface FailedAttempt {
   readonly error: FelixError;
-  /** Sending it twice does no harm. */
+  /** The request is safe to send twice. */
   readonly idempotent: boolean;
   /** A write may be sent again when the answer says that nothing was applied. */
   readonly retrySafe: boolean;
-  /** It was sent to an owner that the client remembered, not to the entry broker. */
+  /** It was sent to a cached shard owner, not to the entry broker. */
   readonly viaOwner: boolean;
   /** Attempts so far, this one included. */
   readonly attempts: number;
@@ -84,10 +84,10 @@ export interface FailedAttempt {
   readonly notFoundMs: number;
 }
 
-/** What to do about it. */
+/** How to handle a failed attempt. */
 export type RetryDecision =
   | { readonly kind: "reject" }
-  /** Forget the remembered owner and go through the entry broker, now. */
+  /** Drop the cached owner and retry through the entry broker immediately. */
   | { readonly kind: "reroute" }
   | {
     readonly kind: "again";
@@ -103,12 +103,12 @@ function retryAfterMs(error: FelixError): number {
   return typeof told === "number" && told > 0 ? told : 0;
 }
 
-/** Whether no coded answer arrived: a coded one, `draining` aside, proves the broker is alive. */
+/** Whether the connection is suspect. Any broker error code but `draining` shows it is healthy. */
 function isConnectionTrouble(error: FelixError): boolean {
   return error.brokerCode === undefined || error.brokerCode === "draining";
 }
 
-/** Decides about a failed attempt. */
+/** Decides whether and how to retry a failed attempt. */
 export function decideRetry(
   failed: FailedAttempt,
   policy: ResolvedPolicy,

@@ -31,7 +31,7 @@ function decide(error: FelixError, more: Partial<FailedAttempt> = {}): RetryDeci
 
 const write = { idempotent: false };
 
-Deno.test("waits are uniform between nothing and a ceiling that doubles", () => {
+Deno.test("the backoff is uniform between zero and a ceiling that doubles", () => {
   fc.assert(fc.property(fc.nat(40), fc.double({ min: 0, max: 0.999, noNaN: true }), (n, random) => {
     const delay = backoffDelayMs(policy, n, random);
     const ceiling = Math.min(2000, 200 * 2 ** n);
@@ -48,7 +48,7 @@ Deno.test("fatal is never tried again", () => {
   }
 });
 
-Deno.test("retry and redirect from a remembered owner go through the entry at once", () => {
+Deno.test("retry and redirect from a cached owner reroute via the entry broker", () => {
   for (const [code, retry] of [["shard_unavailable", "retry"], ["not_leader", "redirect"]]) {
     const error = coded(code!, retry!);
     assertEquals(decide(error, { viaOwner: true }), { kind: "reroute" });
@@ -62,20 +62,20 @@ Deno.test("retry and redirect from a remembered owner go through the entry at on
   assertEquals(decide(coded("stale_claim", "retry"), { viaOwner: true }).kind, "again");
 });
 
-Deno.test("retry_after waits at least as long as was told", () => {
+Deno.test("retry_after waits at least the requested time", () => {
   const decision = decide(coded("overloaded", "retry_after", 500));
   assertEquals(decision, { kind: "again", delayMs: 500, elsewhere: false });
   const short = decide(coded("overloaded", "retry_after", 1));
   assertEquals(short, { kind: "again", delayMs: 100, elsewhere: false });
 });
 
-Deno.test("not_found is worth asking again for five seconds", () => {
+Deno.test("not_found is retried for five seconds", () => {
   const error = coded("not_found", "retry_after");
   assertEquals(decide(error, { notFoundMs: NOT_FOUND_RETRY_MS - 1 }).kind, "again");
   assertEquals(decide(error, { notFoundMs: NOT_FOUND_RETRY_MS }).kind, "reject");
 });
 
-Deno.test("an unknown outcome is sent again only when that does no harm", () => {
+Deno.test("an unknown outcome is retried only for idempotent calls", () => {
   const error = coded("quorum_timeout", "outcome_unknown");
   assertEquals(decide(error, write).kind, "reject");
   assertEquals(decide(error), { kind: "again", delayMs: 100, elsewhere: false });
@@ -84,7 +84,7 @@ Deno.test("an unknown outcome is sent again only when that does no harm", () => 
   assertEquals(decide(lost), { kind: "again", delayMs: 100, elsewhere: true });
 });
 
-Deno.test("connection trouble is tried elsewhere, a draining broker too", () => {
+Deno.test("connection errors and draining are retried on another broker", () => {
   const lost = new ConnectionError("dial", { message: "lost", operation: "test" });
   assertEquals(decide(lost), { kind: "again", delayMs: 100, elsewhere: true });
   assertEquals(decide(coded("draining", "retry")), {
@@ -94,7 +94,7 @@ Deno.test("connection trouble is tried elsewhere, a draining broker too", () => 
   });
 });
 
-Deno.test("an uncoded refusal of a write is final, of a read it is not", () => {
+Deno.test("an error without a code is final for a write, but not for a read", () => {
   const error = errorFromRefusal({ message: "no" }, { operation: "test" });
   assertEquals(decide(error).kind, "again");
   assertEquals(decide(error, write).kind, "reject");

@@ -4,7 +4,7 @@
 import { microtask } from "../internal/microtask.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 
-/** A clock that stands still within a turn. */
+/** A clock that is read once per event loop turn. */
 export class TurnClock {
   #ms = 0;
   #fresh = false;
@@ -23,7 +23,7 @@ export class TurnClock {
     this.now();
   }
 
-  /** Milliseconds since a fixed point that never go back. */
+  /** Monotonic time in milliseconds. */
   now(): number {
     if (this.#fresh) return this.#ms;
     this.#fresh = true;

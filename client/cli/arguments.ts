@@ -8,26 +8,26 @@ import type { FlagTable, FlagValues } from "./flags.ts";
 
 /** A claimed record as a command line names it. */
 export interface ClaimReference extends RecordReference {
-  /** Which delivery; 0 = not said. */
+  /** The delivery attempt; 0 if not given. */
   readonly attempts: number;
 }
 
-/** One shard instead of all. */
+/** The flag that restricts a command to one shard. */
 export const SHARD: FlagTable = { shard: { takes: "N", summary: "only this shard" } };
-/** Where to begin. */
+/** The flag for the start position. */
 export const FROM: FlagTable = {
   from: { takes: "POSITION", summary: "latest, earliest or an offset" },
 };
-/** Which shard is written to. */
+/** Flags that select the shard to write to. */
 export const KEY_OR_SHARD: FlagTable = {
   key: { takes: "KEY", summary: "the key that picks the shard" },
   shard: { takes: "N", summary: "the shard by its number, instead of --key" },
 };
-/** A write at one offset or not at all. */
+/** The flag that makes a write conditional on the next offset. */
 export const EXPECT: FlagTable = {
   expect: { takes: "N", summary: "only if this is the next offset of the shard" },
 };
-/** Do not ask. */
+/** The flag that skips confirmation. */
 export const YES: FlagTable = { yes: { short: "y", summary: "do not ask for confirmation" } };
 
 /** `latest`, `earliest` or an offset. @throws {InvalidArgumentError} */
@@ -47,12 +47,12 @@ export function readClaim(text: string): ClaimReference {
   return { shard: Number(shard), offset: BigInt(offset!), attempts: Number(attempts) };
 }
 
-/** The shards that `--shard` leaves. */
+/** The shards selected by `--shard`. */
 export function shardsOf(flags: FlagValues): { readonly shards: "all" | number } {
   return { shards: flags.count("shard") ?? "all" };
 }
 
-/** What `--key` or `--shard` says. @throws {InvalidArgumentError} */
+/** The shard selected by `--key` or `--shard`. @throws {InvalidArgumentError} */
 export function shardChoiceOf(flags: FlagValues): ShardChoice {
   const key = flags.text("key");
   const shard = flags.count("shard");

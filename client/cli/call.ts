@@ -1,5 +1,5 @@
-// One call of a command: its arguments, its connection, and how it prints and asks. Rule: a command
-// understands its arguments before it connects, so that a mistake never depends on a broker.
+// One invocation of a command: its arguments, connection, output and prompts. Commands validate
+// their arguments before connecting, so a usage error never depends on a broker.
 
 import { join } from "node:path";
 import { connect } from "../client.ts";
@@ -16,7 +16,7 @@ import { bytesMember, joinBytes, jsonLine, printable } from "./output/text.ts";
 import { visible } from "./output/visible_text.ts";
 import { decodeFile } from "../runtime/decode_file.ts";
 
-/** Quick enough for a person who waits, patient enough for a slow network. */
+/** Short enough for interactive use, long enough for a slow network. */
 const DIAL = { dialTimeoutMs: 3000, reconnect: { attempts: 2 } };
 
 /** One call of a command. */
@@ -25,25 +25,25 @@ export class Call {
   readonly args: readonly string[];
   readonly flags: FlagValues;
 
-  /** A call with arguments that were understood. */
+  /** Creates a call with parsed arguments. */
   constructor(host: CommandHost, args: readonly string[], flags: FlagValues) {
     this.host = host;
     this.args = args;
     this.flags = flags;
   }
 
-  /** Whether a script reads the output. */
+  /** Whether the output is JSON. */
   get json(): boolean {
     return this.flags.has("json") || this.flags.text("format") === "json";
   }
 
-  /** The contexts there are. @throws {InvalidArgumentError} */
+  /** The saved contexts. @throws {InvalidArgumentError} */
   async contexts(): Promise<Contexts> {
     const path = contextsPath(this.flags, this.host.environment);
     return readContexts(path === null ? "" : await this.textOf(path) ?? "");
   }
 
-  /** The context that counts: the one that is named, else the current one. */
+  /** The effective context: the named one, else the current one. */
   async context(): Promise<{ readonly isNamed: boolean; readonly flags: FlagValues }> {
     const name = this.flags.text("context") || this.host.environment["FELIX_CONTEXT"] || null;
     const contexts = await this.contexts();
@@ -59,20 +59,20 @@ export class Call {
     return { isNamed: name !== null, flags: chosenContext(contexts, name) };
   }
 
-  /** Where and as whom it connects. @throws {InvalidArgumentError} something is set nowhere */
+  /** Resolves the connect options. @throws {InvalidArgumentError} a required setting is missing */
   async connectOptions(): Promise<ConnectOptions> {
     const { isNamed, flags: context } = await this.context();
     return connectionOptions(this.flags, this.host.environment, {
-      // A context that is named is meant; the current one is only what is left.
+      // A named context overrides the development broker; the current one is only a fallback.
       development: isNamed ? null : await this.developmentText(),
       context,
     });
   }
 
-  /** Connects; the command closes. */
+  /** Connects; the caller closes the client. */
   async connect(defaults: Partial<ConnectOptions> = {}): Promise<FelixClient> {
     const options = await this.connectOptions();
-    // To the client a file that cannot be read is a token that was refused.
+    // Read the token first: the client would report an unreadable file as a refused token.
     if (typeof options.token === "object") await options.token.token();
     return await connect({ ...DIAL, ...defaults, ...options });
   }
@@ -92,17 +92,17 @@ export class Call {
     }
   }
 
-  /** Prints a result: an object for scripts, for people a line with tabs between `fields`. */
+  /** Prints a result: `object` as JSON, or `fields` as a tab-separated line. */
   printLine(object: object, ...fields: readonly string[]): void {
     this.print(object, `${fields.map((field) => visible(field)).join("\t")}\n`);
   }
 
-  /** Prints a result: an object for scripts, for people a text that is safe to show. */
+  /** Prints a result: `object` as JSON, or `text`, which must already be escaped. */
   print(object: object, text: string): void {
     this.host.out(this.json ? jsonLine(object) : text);
   }
 
-  /** Prints a record: `members` and its bytes for scripts, else `label`, a tab and the bytes. */
+  /** Prints a record: `members` and the bytes as JSON, or `label`, a tab and the bytes. */
   printRecord(members: object, name: string, bytes: Uint8Array, label: string | null): void {
     if (this.json) return this.host.out(jsonLine({ ...members, ...bytesMember(name, bytes) }));
     const shown = this.host.isOutputTerminal ? printable(bytes, label !== null) : bytes;
@@ -110,8 +110,8 @@ export class Call {
   }
 
   /**
-   * Goes on only with `--yes` or when a person says so.
-   * @throws {InvalidArgumentError} nobody can be asked
+   * Requires `--yes` or an interactive confirmation.
+   * @throws {InvalidArgumentError} prompting is not possible
    * @throws {FelixError} `declined`
    */
   confirm(question: string): void {

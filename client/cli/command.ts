@@ -1,5 +1,5 @@
-// What a sub-command is: data that parsing, help, completions and the documentation are made from,
-// and a function that runs it.
+// A subcommand: the data behind parsing, help, completions and documentation, and the function that
+// runs it.
 
 import type { Call } from "./call.ts";
 import type { FlagTable } from "./flags.ts";
@@ -12,17 +12,17 @@ export interface Command {
   readonly aliases?: readonly string[];
   /** Its arguments: `STREAM`, `[DATA]` if it may be left out, `CLAIM...` if there may be more. */
   readonly takes: string;
-  /** What it does, in a sentence without a full stop. */
+  /** One-line description without a full stop. */
   readonly summary: string;
   /** Flags besides the general ones. */
   readonly flags?: FlagTable;
   /** Command lines without `felix`. */
   readonly examples: readonly string[];
-  /** Runs it; whatever goes wrong is thrown. */
+  /** Runs the command; throws on failure. */
   run(call: Call): Promise<void>;
 }
 
-/** How many arguments a command takes, from what it says of them. */
+/** A command's minimum and maximum number of arguments, from its `takes`. */
 export function arity(takes: string): { least: number; most: number } {
   const words = takes.split(" ").filter((word) => word !== "");
   return {

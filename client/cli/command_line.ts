@@ -1,5 +1,5 @@
-// Understands a command line by the table of commands. Pure. Rule: what is not understood is
-// refused as a whole, before anything is connected, and says what was probably meant.
+// Parses a command line against the command table. Pure. An invalid one is rejected before
+// connecting, with a suggestion where possible.
 
 import { parseArgs } from "node:util";
 import { arity } from "./command.ts";
@@ -8,13 +8,13 @@ import { FlagValues, GENERAL_FLAGS, misused } from "./flags.ts";
 import type { FlagTable } from "./flags.ts";
 import { didYouMean } from "../internal/nearest.ts";
 
-/** A command line that was understood. */
+/** A parsed command line. */
 export type Parsed =
   | { readonly command: Command; readonly args: readonly string[]; readonly flags: FlagValues }
-  /** Help is wanted about the commands that begin with these words. */
+  /** A request for help on the commands that begin with these words. */
   | { readonly help: readonly string[] };
 
-/** Understands `args`. @throws {InvalidArgumentError} */
+/** Parses `args`. @throws {InvalidArgumentError} */
 export function parseCommandLine(commands: readonly Command[], args: readonly string[]): Parsed {
   const known: FlagTable = Object.assign({}, ...commands.map(({ flags }) => flags), GENERAL_FLAGS);
   const { words: written, given, unknown } = split(args, known);
@@ -67,7 +67,7 @@ function resolveAlias(commands: readonly Command[], words: readonly string[]): r
   return words;
 }
 
-/** As many of the first words as name a command or the beginning of some. */
+/** The longest prefix of `words` that begins a command's name. */
 function topicOf(commands: readonly Command[], words: readonly string[]): string[] {
   let length = 0;
   while (length < words.length && under(commands, words.slice(0, length + 1)).length > 0) length++;
@@ -92,7 +92,7 @@ function split(args: readonly string[], known: FlagTable) {
     if (token.kind !== "option" || token.index === numberAt) continue;
     const written = args[token.index]!;
     if (/^-\d+$/.test(written)) {
-      // A negative number, which would be taken for a row of letters.
+      // A negative number, which `parseArgs` would read as short flags.
       numberAt = token.index;
       words.push(written);
       continue;

@@ -1,4 +1,4 @@
-// Command lines as people write them, mistakes included, and what help and tables of commands say.
+// Command line parsing, including mistakes, and the help and command tables.
 
 import { assert, assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { InvalidArgumentError } from "../errors/classes.ts";
@@ -31,7 +31,7 @@ Deno.test("flags may stand anywhere, numbers below zero are arguments", () => {
   assertEquals(typeof dashes === "object" && dashes.args, ["events", "--json"]);
 });
 
-Deno.test("what is not known names what is", () => {
+Deno.test("an unknown command or flag gets a suggestion", () => {
   assertEquals(refusal("grop ls"), "no such command: grop; did you mean group?");
   assertEquals(refusal("group lst"), "no such command: group lst; did you mean list?");
   assertEquals(
@@ -55,7 +55,7 @@ Deno.test("arguments and values are checked before anything runs", () => {
   assertEquals(refusal("sub events --json=yes"), "--json takes no value");
 });
 
-Deno.test("help is about as much as was said", () => {
+Deno.test("help covers the command words that were given", () => {
   assertEquals(parsed(""), "help");
   assertEquals(parsed("--help"), "help");
   assertEquals(parsed("group"), "help group");
@@ -72,7 +72,7 @@ Deno.test("help is about as much as was said", () => {
   }
 });
 
-Deno.test("every example is understood, and a flag takes the same wherever it is", () => {
+Deno.test("every example parses, and a flag has the same type in all commands", () => {
   const kinds = new Map(Object.entries(GENERAL_FLAGS).map(([name, { takes }]) => [name, takes]));
   for (const { name, examples, flags = {} } of COMMANDS) {
     assert(examples.length > 0, name);
@@ -139,7 +139,7 @@ Deno.test("no alias hides a command or another alias", () => {
   }
 });
 
-Deno.test("positions and claims", () => {
+Deno.test("start positions and claims are parsed", () => {
   assertEquals(["latest", "earliest", "17"].map(readPosition), ["latest", "earliest", 17n]);
   assertThrows(() => readPosition("-1"), InvalidArgumentError);
   assertEquals(readClaim("3:17"), { shard: 3, offset: 17n, attempts: 0 });

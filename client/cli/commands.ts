@@ -68,10 +68,10 @@ const CONNECTED: readonly Command[] = [
   ...CONTEXT_COMMANDS,
 ];
 
-/** Every command of this room. */
+/** Every command of this package. */
 export const COMMANDS: readonly Command[] = [...CONNECTED, completionsCommand(CONNECTED)];
 
-/** What commands with a common first word are about. */
+/** Help summaries of command groups, by their leading words. */
 export const TOPICS: Readonly<Record<string, string>> = {
   job: "single jobs",
   queue: "counts and limits of job queues",

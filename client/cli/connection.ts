@@ -1,7 +1,7 @@
-// Where a command connects: the development broker of this directory or else a context, then the
-// environment, then flags; what comes later wins. Rule: the development file counts only while
-// every broker is on this machine, so that a folder from elsewhere can neither add trusted
-// certificates for a broker that matters nor send a token away.
+// Resolves a command's connection settings. In increasing precedence: this directory's development
+// broker or else a context, the environment, flags. The development file applies only if every
+// broker is on this machine, so an untrusted directory can neither add a trusted CA for a real
+// broker nor leak a token.
 
 import { configFromEnv, developmentOptions, present } from "../connect_from_environment.ts";
 import { credentialOptions } from "../config/credential_options.ts";
@@ -12,7 +12,7 @@ import type { TokenProvider } from "../token/token_provider.ts";
 import { misused } from "./flags.ts";
 import type { FlagValues } from "./flags.ts";
 
-/** What counts where neither flags nor the environment say anything. */
+/** Sources of the settings that neither flags nor the environment supply. */
 export interface Fallbacks {
   /** Text of the development file; `null` when there is none. */
   readonly development: string | null;
@@ -20,7 +20,7 @@ export interface Fallbacks {
   readonly context: FlagValues;
 }
 
-/** Everything that `connect` needs. @throws {InvalidArgumentError} something is set nowhere */
+/** Resolves the connect options. @throws {InvalidArgumentError} a required setting is missing */
 export function connectionOptions(
   flags: FlagValues,
   environment: Readonly<Record<string, string | undefined>>,
@@ -52,7 +52,7 @@ function merged(
   return { ...earlier, ...later, tls: { ...earlier.tls, ...later.tls } };
 }
 
-/** The token that flags give, or where it is. */
+/** The token from `--token` or `--token-file`. */
 export function tokenOf(flags: FlagValues): string | TokenProvider | undefined {
   const file = flags.text("token-file");
   return flags.text("token") ?? (file === undefined ? undefined : tokenFile(file));

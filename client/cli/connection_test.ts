@@ -1,4 +1,4 @@
-// Where a command connects, for every place that may say it.
+// How a command finds its broker, for each source of settings.
 
 import { assertEquals, assertThrows } from "@std/assert";
 import { InvalidArgumentError } from "../errors/classes.ts";
@@ -23,7 +23,7 @@ function options(
   return connectionOptions(values, environment, { development, context });
 }
 
-Deno.test("the development broker, the environment, flags: later wins", () => {
+Deno.test("flags override the environment, which overrides the dev broker", () => {
   const { addresses, tenant, tls } = options({}, {});
   assertEquals([addresses, tenant, tls], ["127.0.0.1:5000", "t1", { caFile: "/state/ca.pem" }]);
   const environment = { FELIX_AUTH_TENANT: "t2", FELIX_NAMESPACE: "n2", FELIX_CA_FILE: "ca2" };
@@ -32,7 +32,7 @@ Deno.test("the development broker, the environment, flags: later wins", () => {
   assertEquals([mixed.token, mixed.tls], ["secret", { caFile: "ca2", offerAlpn: true }]);
 });
 
-Deno.test("a broker elsewhere gets nothing of the development one", () => {
+Deno.test("a remote broker inherits no settings from the development broker", () => {
   const elsewhere = { FELIX_BROKERS: "broker.example:5000", FELIX_AUTH_TENANT: "t2" };
   assertThrows(() => options({}, elsewhere), InvalidArgumentError, "no token");
   assertEquals(options({ token: "secret" }, elsewhere).tls, {});
@@ -41,7 +41,7 @@ Deno.test("a broker elsewhere gets nothing of the development one", () => {
   assertEquals(options({ brokers: "localhost:7" }, {}).tls, { caFile: "/state/ca.pem" });
 });
 
-Deno.test("a context counts where there is no development broker", () => {
+Deno.test("a context is used when there is no development broker", () => {
   const context = new FlagValues(new Map([["brokers", "shop"], ["tenant", "t3"], ["token", "x"]]));
   assertEquals(options({}, {}, DEVELOPMENT, context).tenant, "t1");
   const { addresses, tenant } = options({ tenant: "t4" }, {}, null, context);
@@ -49,7 +49,7 @@ Deno.test("a context counts where there is no development broker", () => {
   assertEquals(options({ brokers: "elsewhere" }, {}, DEVELOPMENT, context).tenant, "t3");
 });
 
-Deno.test("what is set nowhere is named", () => {
+Deno.test("the error names a missing setting", () => {
   assertThrows(() => options({}, {}, null), InvalidArgumentError, "--brokers");
   assertThrows(() => options({}, {}, "{}"), InvalidArgumentError, "deno task dev");
 });

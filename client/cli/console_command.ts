@@ -1,5 +1,5 @@
-// `felix console`: the web console on this machine, signed in as the command is. Rule: the tokens
-// go only to the browser that opens the printed link.
+// `felix console`: serves the web console locally with the command's credentials. The tokens go
+// only to the browser that opens the printed link.
 
 import { InvalidArgumentError } from "../errors/classes.ts";
 import type { ConnectOptions } from "../config/options.ts";
@@ -19,7 +19,7 @@ async function serve(call: Call): Promise<void> {
   const port = flags.count("port") ?? 0;
   if (port > 65_535) misused("--port is at most 65535");
   const admin = await adminOptions(call, false);
-  // Fails here, rather than in the browser, if no token is to be had.
+  // Fail here, rather than in the browser, if no token is available.
   await tokenFrom(admin.token);
   // The control plane names the brokers, so access to it alone is enough to start.
   const brokers = await call.connectOptions().catch((error) => {

@@ -1,5 +1,5 @@
-// `felix context`: keeps connections under names. Rule: only flags are kept, never what the
-// environment happened to say, and nobody else may read the file.
+// `felix context`: saves named connection settings. Only flags are saved, never environment
+// variables, and only the owner can read the file.
 
 import { resolve } from "node:path";
 import { NotFoundError } from "../errors/classes.ts";
@@ -17,7 +17,7 @@ async function keep(call: Call, contexts: Contexts): Promise<void> {
   await call.host.writePrivateFile(path, contextsText(contexts));
 }
 
-/** The contexts there are, one of them called `name`. @throws {NotFoundError} there is none */
+/** The saved contexts, which must include `name`. @throws {NotFoundError} it is missing */
 async function contextsWith(call: Call, name: string): Promise<Contexts> {
   const contexts = await call.contexts();
   if (contexts.named.has(name)) return contexts;
@@ -76,7 +76,7 @@ async function remove(call: Call): Promise<void> {
   call.printLine({ context: name, done: "removed" }, `removed ${name}`);
 }
 
-/** Commands about connections with a name. */
+/** Commands that manage contexts. */
 export const CONTEXT_COMMANDS: readonly Command[] = [
   {
     name: "context create",

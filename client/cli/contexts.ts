@@ -1,6 +1,6 @@
-// Connections with a name, kept in a file of the person who runs the command. A context is a set of
-// flags. The file is the part of TOML that this needs: tables, text and `true`. Rule: what is not
-// understood is an error, because a setting that is silently left out connects to the wrong place.
+// Contexts: named sets of connection flags in a per-user file. The format is a TOML subset: tables,
+// strings and `true`. Anything else is an error, because silently ignoring a setting could connect
+// to the wrong cluster.
 
 import { FlagValues, misused } from "./flags.ts";
 import { didYouMean } from "../internal/nearest.ts";
@@ -23,15 +23,15 @@ export const CONTEXT_FLAGS = [
 /** The file that makes a directory a context. */
 export const CONTEXT_CREDENTIALS = "credentials.json";
 
-/** What the file holds. */
+/** The contents of the contexts file. */
 export interface Contexts {
-  /** Name of the one that counts when none is named. */
+  /** Name of the default context. */
   readonly current: string | null;
-  /** Flags by the context's name; a switch that is on is empty. */
+  /** Flags by context name; a boolean flag that is set has an empty value. */
   readonly named: ReadonlyMap<string, ReadonlyMap<string, string>>;
 }
 
-/** Where the file is; `null` without a home directory. */
+/** Path of the contexts file; `null` without a home directory. */
 export function contextsPath(
   flags: FlagValues,
   environment: Readonly<Record<string, string | undefined>>,

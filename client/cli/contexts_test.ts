@@ -1,4 +1,4 @@
-// The file of contexts: what is written is read again, and nothing in it is passed over in silence.
+// The contexts file round-trips, and invalid lines are never ignored.
 
 import { assertEquals, assertThrows } from "@std/assert";
 import { InvalidArgumentError } from "../errors/classes.ts";
@@ -17,14 +17,14 @@ Deno.test("contexts are read as they were written", () => {
   assertThrows(() => chosenContext(contexts, "shp"), InvalidArgumentError, "did you mean shop?");
 });
 
-Deno.test("a line that is not understood is named", () => {
+Deno.test("the error names an invalid line", () => {
   for (const line of ["brokers = 7", "colour = 'red'", 'colour = "red"', "[other]", "alpn"]) {
     const text = `[contexts.a]\n${line}\n`;
     assertThrows(() => readContexts(text), InvalidArgumentError, "line 2");
   }
 });
 
-Deno.test("where the file is", () => {
+Deno.test("the contexts file's path is resolved", () => {
   const environment = { HOME: "/h", XDG_CONFIG_HOME: "/x", FELIX_CLI_CONFIG: "/f" };
   const flags = new FlagValues(new Map([["config", "/c"]]));
   assertEquals(contextsPath(flags, environment), "/c");
@@ -37,7 +37,7 @@ Deno.test("where the file is", () => {
   assertEquals(contextsPath(NOTHING, {}), null);
 });
 
-Deno.test("a comment may follow what a line says", () => {
+Deno.test("a line may end with a comment", () => {
   const { named } = readContexts('[contexts.a] # ours\r\ntoken = "x # y"  # "new"\r\n');
   assertEquals(named, new Map([["a", new Map([["token", "x # y"]])]]));
 });

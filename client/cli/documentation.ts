@@ -1,6 +1,5 @@
-// Writes docs/commands.md from the table of commands, so that the page cannot say anything else
-// than the command does. A test compares the two; `FELIX_REGENERATE_DOCS=1` makes it write the
-// page.
+// Generates docs/commands.md from the command table, so that the two cannot diverge. A test
+// compares them; with `FELIX_REGENERATE_DOCS=1` it rewrites the page.
 
 import type { Command } from "./command.ts";
 import { COMMANDS, TOPICS } from "./commands.ts";

@@ -1,9 +1,9 @@
-// The page about the command says what the command does.
+// The command reference matches the command table.
 
 import { assertEquals } from "@std/assert";
 import { commandsPage } from "./documentation.ts";
 
-Deno.test("docs/commands.md says what the table of commands says", () => {
+Deno.test("docs/commands.md matches the command table", () => {
   const path = new URL("../../docs/commands.md", import.meta.url);
   if (Deno.env.get("FELIX_REGENERATE_DOCS") === "1") Deno.writeTextFileSync(path, commandsPage());
   assertEquals(

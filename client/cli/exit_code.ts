@@ -1,11 +1,11 @@
-// Which exit code a failure has (spec/operations.md §15). Rule: scripts go by the code, so it
-// follows from an error's own code and never from its text.
+// Maps errors to exit codes (spec/operations.md §15). Scripts depend on them, so the mapping uses
+// an error's code, never its message.
 
 import { TransportError } from "@felix/transport";
 import { FelixError } from "../errors/felix_error.ts";
 import { OutputClosedError } from "./host.ts";
 
-/** What the codes mean, for help and documentation. */
+/** The meaning of each exit code, for help and documentation. */
 export const EXIT_CODES: Readonly<Record<number, string>> = {
   0: "done",
   1: "other failure",

@@ -1,15 +1,14 @@
-// The flags of commands, as data and as one command line has them. Rule: a flag's name means the
-// same in every command that has it.
+// Flag definitions and parsed values. A flag's name has the same meaning in every command.
 
 import { InvalidArgumentError } from "../errors/classes.ts";
 
 /** A flag. */
 export interface Flag {
-  /** What its value is called; `N` and `MS` are whole numbers. None: it is a switch. */
+  /** Placeholder of its value; `N` and `MS` are integers. Absent for a boolean flag. */
   readonly takes?: string;
-  /** Its letter. */
+  /** One-letter alias. */
   readonly short?: string;
-  /** What it does, in a few words. */
+  /** Short help text. */
   readonly summary: string;
 }
 
@@ -44,18 +43,18 @@ export class FlagValues {
   readonly #values: ReadonlyMap<string, string>;
   readonly #given: readonly (readonly [string, string])[];
 
-  /** Switches that are on have an empty value. */
+  /** A boolean flag that is set has an empty value. */
   constructor(values: Iterable<readonly [name: string, value: string]>) {
     this.#given = [...values];
     this.#values = new Map(this.#given);
   }
 
-  /** Whether a flag is there. */
+  /** Whether a flag was given. */
   has(name: string): boolean {
     return this.#values.has(name);
   }
 
-  /** Its value. */
+  /** A flag's value. */
   text(name: string): string | undefined {
     return this.#values.get(name);
   }
@@ -65,7 +64,7 @@ export class FlagValues {
     return this.#given.filter(([given]) => given === name).map(([, value]) => value);
   }
 
-  /** Its value as a number. @throws {InvalidArgumentError} it is no whole number */
+  /** A flag's value as a number. @throws {InvalidArgumentError} it is not a whole number */
   count(name: string): number | undefined {
     const text = this.#values.get(name);
     if (text === undefined) return undefined;
@@ -75,7 +74,7 @@ export class FlagValues {
   }
 }
 
-/** Refuses a command line. @throws {InvalidArgumentError} always */
+/** Reports a usage error. @throws {InvalidArgumentError} always */
 export function misused(message: string): never {
   throw new InvalidArgumentError({ message, operation: "command line" });
 }

@@ -1,27 +1,27 @@
-// What the command knows of the machine it runs on. Everything else in this folder reads and prints
-// through it, so that tests need neither files nor a terminal.
+// The CLI's interface to its environment. Commands read and print through it, so tests need neither
+// files nor a terminal.
 
 import type { ServerRepairs } from "./cluster/server_repairs.ts";
 
-/** The machine, as a command sees it. */
+/** The environment, terminal and files available to a command. */
 export interface CommandHost {
-  /** Variables of the environment. */
+  /** Environment variables. */
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** Whether a person reads the output. */
+  /** Whether standard output is a terminal. */
   readonly isOutputTerminal: boolean;
-  /** Whether a person can be asked. */
+  /** Whether standard input is a terminal. */
   readonly isInputTerminal: boolean;
-  /** Prints a result. @throws {OutputClosedError} nobody reads it any more */
+  /** Writes to standard output. @throws {OutputClosedError} the pipe is closed */
   out(text: string | Uint8Array): void;
-  /** Prints what is not a result. */
+  /** Writes to standard error. */
   err(text: string): void;
-  /** Asks a question that is answered with yes or no. */
+  /** Prompts for yes or no. */
   confirm(question: string): boolean;
   /** Reads a file. */
   readFile(path: string): Promise<Uint8Array>;
-  /** Writes a file, and its folder, that nobody else may read. */
+  /** Writes a file that only its owner can read, creating its directory. */
   writePrivateFile(path: string, text: string): Promise<void>;
-  /** Standard input, or a file, piece by piece. */
+  /** Reads a file, or standard input, in chunks. */
   read(path: string | undefined): AsyncIterable<Uint8Array>;
   /** Absent in a program that does not include the web console. */
   readonly serveConsole?: ServeConsole | undefined;
@@ -39,7 +39,7 @@ export type ServeConsole = (options: {
   readonly onLink: (link: string) => void;
 }) => Promise<{ link(): string; readonly finished: Promise<void> }>;
 
-/** Whoever read the output has seen enough, as `head` has. */
+/** The reader closed standard output, as `head` does. */
 export class OutputClosedError extends Error {
   /** Name of the class. */
   override readonly name = "OutputClosedError";

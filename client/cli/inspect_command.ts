@@ -1,5 +1,5 @@
-// `felix shard show`: a shard as every broker sees it, without the control plane. Rule: a broker
-// that does not answer is a row like any other, unless none does.
+// `felix shard show`: every broker's view of a shard, without the control plane. An unresponsive
+// broker is reported as a row; the command fails only if none responds.
 
 import type { FelixClient } from "../client_types.ts";
 import type { InspectedShard, InspectedSubscription } from "../inspect/inspect_types.ts";
@@ -8,7 +8,7 @@ import type { Call } from "./call.ts";
 import type { Command } from "./command.ts";
 import { duration, table } from "./output/text.ts";
 
-/** How long one broker of several is waited for. */
+/** Timeout per broker when several are queried. */
 const ANSWER_MS = 10_000;
 
 interface Seen extends InspectedShard {
@@ -72,13 +72,13 @@ function subscriberRow(each: InspectedSubscription): object {
   };
 }
 
-/** A table whose heads are the names in its rows; none without a row. */
+/** Formats rows as a table headed by their keys; empty if there are no rows. */
 function tableOf(rows: readonly object[]): string[] {
   const cells = rows.map((row) => Object.values(row).map((cell) => String(cell ?? "-")));
   return rows.length === 0 ? [] : [table(Object.keys(rows[0]!), cells)];
 }
 
-/** The command. */
+/** `felix shard show`. */
 export const INSPECT_COMMAND: Command = {
   name: "shard show",
   aliases: ["shard inspect"],

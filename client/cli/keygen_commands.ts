@@ -1,6 +1,5 @@
-// `felix keygen`: certificates and tokens for those who have no authority or identity provider of
-// their own for them. Rule: a key that is there is used, never replaced, since what it signed would
-// hold no longer.
+// `felix keygen`: certificates and tokens for users without a CA or identity provider. An existing
+// signing key is reused, never replaced, which would invalidate what it signed.
 
 import { X509Certificate } from "node:crypto";
 import type { Call } from "./call.ts";
@@ -13,7 +12,7 @@ const AUTHORITY = { cert: "ca.pem", key: "ca_key.pem" };
 const SIGNING_KEY = "signing_key.json";
 const KEY_SET = "jwks.json";
 
-/** What a token allows unless it is told: all that brokers do for a tenant's clients. */
+/** Default permissions of a token: all client operations within the tenant. */
 const CLIENT_PERMISSIONS = [
   ...["publish", "subscribe", "manage"].map((verb) => [`stream.${verb}`, "stream", "*/*"]),
   ...["read", "write"].map((verb) => [`cache.${verb}`, "cache", "*/*"]),
@@ -35,7 +34,7 @@ async function makeCertificate(call: Call): Promise<void> {
   }
   if (file === "ca") misused("`ca` is reserved for the CA: choose another name");
   const wantedEnd = endOf(call);
-  // Loaded here: no other command needs the packages behind it.
+  // Imported lazily: no other command needs its dependencies.
   const certificates = await import("@felix/transport/certificates");
   const [cert, key] = await Promise.all([call.textOf(AUTHORITY.cert), call.textOf(AUTHORITY.key)]);
   if ((cert === null) !== (key === null)) {
@@ -85,7 +84,7 @@ function readSigningKey(text: string): SigningKey {
     const { kid, x, d } = JSON.parse(text);
     if ([kid, x, d].every((part) => typeof part === "string")) return { kid, x, d };
   } catch {
-    // Said below.
+    // Reported below.
   }
   return misused(`${SIGNING_KEY} is not a key from \`felix keygen token\``);
 }
@@ -128,7 +127,7 @@ function base64url(bytes: Uint8Array): string {
   return bytes.toBase64({ alphabet: "base64url", omitPadding: true });
 }
 
-/** Commands that make keys, in the folder that they are called in. */
+/** Commands that generate keys in the current directory. */
 export const KEYGEN_COMMANDS: readonly Command[] = [
   {
     name: "keygen certificate",

@@ -1,4 +1,4 @@
-// What `felix keygen` makes belongs together, and a second call breaks nothing that the first made.
+// The files from `felix keygen` are consistent, and a second run does not invalidate the first's.
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { X509Certificate } from "node:crypto";
@@ -6,7 +6,7 @@ import { testWith } from "../../tests/deploy/program.ts";
 import { done, fails, felixIn } from "../../tests/support/felix_command.ts";
 import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
 
-Deno.test("certificates of one folder have one authority", async () => {
+Deno.test("certificates in one directory share a CA", async () => {
   await using folder = await temporaryFolder();
   const felix = felixIn(folder.path);
   const read = (file: string) => Deno.readTextFile(`${folder.path}/${file}`);

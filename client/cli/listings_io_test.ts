@@ -1,5 +1,5 @@
-// Every command that lists or shows things, with names that would forge a row or move a cursor:
-// people get one line for each thing, scripts get the names exactly.
+// Runs every listing command with names that could forge a row or move the cursor. Text output has
+// one line per item; JSON has the exact names.
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import type { FelixClient } from "../client_types.ts";
@@ -27,7 +27,7 @@ const NAMELESS = [
   "shard show",
 ];
 
-/** One thing with the members of all things that the control plane lists. */
+/** An item with the fields of every resource that the control plane lists. */
 const THING = {
   ...Object.fromEntries(
     [
@@ -162,7 +162,7 @@ Deno.test("an error that echoes a name is one line, and exact for scripts", asyn
   assertEquals(JSON.parse(err).error, `no such command: ${HOSTILE}`);
 });
 
-Deno.test("a pipe gets a value as it is, behind a key on one line", async () => {
+Deno.test("piped values are verbatim, but on one line when preceded by a key", async () => {
   const watch = COMMANDS.find(({ name }) => name === "cache watch")!;
   const changes = `${SHOWN}\t(deleted)\n${SHOWN}\t${HOSTILE}\n`;
   assertEquals(await printed(watch, "", [], false), changes);

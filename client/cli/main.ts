@@ -10,7 +10,7 @@
  *
  * @module
  */
-// The only file of the client that prints, and that reads what a person types.
+// The only client module that writes to the terminal or reads from it.
 
 import { dirname } from "node:path";
 import process from "node:process";
@@ -21,7 +21,7 @@ import { runCommand } from "./run_command.ts";
 
 export type { Recovery, RecoveryRequest, ServeConsole, ServerRepairs };
 
-/** Writes everything, at once: what was printed stays printed whatever happens next. */
+/** Writes synchronously, so that the output survives an immediate exit. */
 function write(stream: { writeSync(bytes: Uint8Array): number }, text: string | Uint8Array): void {
   let bytes = typeof text === "string" ? new TextEncoder().encode(text) : text;
   try {
@@ -36,7 +36,7 @@ async function* read(path: string | undefined): AsyncIterable<Uint8Array> {
   yield* path === undefined ? Deno.stdin.readable : (await Deno.open(path)).readable;
 }
 
-/** Writes a file in one step: whoever reads it meanwhile finds the old one or the new one. */
+/** Replaces a file atomically. */
 async function writePrivateFile(path: string, text: string): Promise<void> {
   await Deno.mkdir(dirname(path), { recursive: true, mode: 0o700 });
   const unfinished = `${path}.${process.pid}`;
@@ -45,10 +45,10 @@ async function writePrivateFile(path: string, text: string): Promise<void> {
 }
 
 /**
- * Runs `felix ARGS` and resolves to the exit code. `others` are commands that somebody else runs,
- * with what they do: help lists them. Needs `--allow-net`, `--allow-env` and `--allow-read`, and
- * `--allow-write` for `felix context`. `felix console` works only with `serveConsole`, and
- * `felix cluster recover` and `create-admin` only with `loadRepairs`.
+ * Runs `felix ARGS` and resolves to the exit code. `others` maps commands implemented elsewhere to
+ * their help text. Needs `--allow-net`, `--allow-env` and `--allow-read`, and `--allow-write` for
+ * `felix context`. `felix console` works only with `serveConsole`, and `felix cluster recover` and
+ * `create-admin` only with `loadRepairs`.
  */
 export async function runFelix(
   args: readonly string[],
@@ -56,7 +56,7 @@ export async function runFelix(
   serveConsole?: ServeConsole,
   loadRepairs?: () => Promise<ServerRepairs>,
 ): Promise<number> {
-  // A task runs in the project's directory and says here where it was called.
+  // `deno task` runs in the project root and passes the caller's directory in INIT_CWD.
   const { INIT_CWD } = process.env;
   if (INIT_CWD !== undefined) Deno.chdir(INIT_CWD);
   return await runCommand(

@@ -1,5 +1,4 @@
-// Runs a command line. Rules: it prints through what it is given, results on one side and failures
-// on the other, and answers with the exit code.
+// Runs a command line: prints results and errors through the host, and returns the exit code.
 
 import { Call } from "./call.ts";
 import { parseCommandLine } from "./command_line.ts";
@@ -26,7 +25,7 @@ export async function runCommand(
     const exit = exitCodeOf(error);
     if (exit === 0) return exit;
     const message = error instanceof Error ? error.message : String(error);
-    // Asked of the words themselves: the command line may be what was not understood.
+    // Check the raw arguments: parsing them may be what failed.
     const isForScripts = args.includes("--json");
     host.err(isForScripts ? jsonLine({ error: message, exit }) : `felix: ${visible(message)}\n`);
     return exit;

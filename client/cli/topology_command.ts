@@ -1,5 +1,5 @@
-// `felix topology`: who serves the shards of a stream or a cache, as the entry broker sees it. A
-// broker that stands alone tells neither owners nor brokers: then it serves everything itself.
+// `felix topology`: the shard leaders of a stream or cache, as the entry broker sees them. A
+// standalone broker reports neither owners nor brokers, and serves every shard itself.
 
 import type { FelixClient } from "../client_types.ts";
 import { NotFoundError } from "../errors/classes.ts";
@@ -53,7 +53,7 @@ async function topology(call: Call): Promise<void> {
   );
 }
 
-/** Commands about where things are. */
+/** `felix topology`. */
 export const TOPOLOGY_COMMANDS: readonly Command[] = [{
   name: "topology",
   takes: "NAME",

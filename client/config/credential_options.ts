@@ -1,5 +1,5 @@
-// Connect options from a credentials file (spec/client.md §14). Rule: an option that the caller
-// passes wins over the file, and CA certificates add up.
+// Connect options from a credentials file (spec/client.md §14). Explicit options override the file;
+// CA certificates are combined.
 
 import { InvalidArgumentError, TimeoutError } from "../errors/classes.ts";
 import type { ConnectOptions, CredentialConnectOptions } from "./options.ts";
@@ -8,7 +8,7 @@ import { credentialTokens, readCredentials } from "../token/credentials.ts";
 import type { CredentialsSource } from "../token/credentials.ts";
 import type { TokenProvider } from "../token/token_provider.ts";
 
-/** The options that a credential stands for. @throws {InvalidArgumentError} */
+/** Derives connect options from a credential. @throws {InvalidArgumentError} */
 export function credentialOptions(
   source: CredentialsSource,
 ): Partial<ConnectOptions> & { readonly tenant: string; readonly token: TokenProvider } {

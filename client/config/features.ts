@@ -1,6 +1,5 @@
-// What this client offers in `auth`, and the names under which `supports()` tells what a broker
-// serves (spec/wire.md §3.5, spec/client.md §2). Only bits whose messages this client implements
-// are offered.
+// The features that this client offers in `auth`, and their names in `supports()` (spec/wire.md
+// §3.5, spec/client.md §2). It offers only bits whose messages it implements.
 
 import {
   EXTENSION_RECORD_HEADERS,
@@ -61,7 +60,7 @@ import {
   FLAG_EXTENDED,
 } from "@felix/wire";
 
-/** What a broker may or may not serve; see `FelixClient.supports`. */
+/** An optional broker feature; see `FelixClient.supports`. */
 export type FeatureName =
   | "ackDurability"
   | "ackOffset"
@@ -107,17 +106,17 @@ export type FeatureName =
   | "topology"
   | "unsupported";
 
-/** The two words of a broker's features and its flags, as one stream was told them. */
+/** The broker's flags and feature bits, as negotiated on one stream. */
 export interface Negotiated {
   /** Flag bits the broker understands. */
   readonly flags: number;
-  /** First word of its features, as an unsigned number. */
+  /** Low 32 feature bits, unsigned. */
   readonly features: number;
-  /** Second word. */
+  /** High 32 feature bits. */
   readonly featuresHigh: number;
   /** Frame extensions that it reads. */
   readonly extensions?: number;
-  /** Unanswered acked publishes that it allows; 0 = it granted no window. */
+  /** Maximum unacknowledged publishes; 0 if the broker granted no window. */
   readonly publishWindow: number;
   /** Client ports it listens on besides the one dialled; usually empty. */
   readonly listenerPorts: readonly number[];
@@ -210,7 +209,7 @@ const OFFERED_FEATURES_HIGH = FEATURE_HI_STREAM_DELETED | FEATURE_HI_PUBLISH_WID
   FEATURE_HI_EXPLICIT_SHARD | FEATURE_HI_HEAD_TRIM | FEATURE_HI_SUBSCRIBE_END |
   FEATURE_HI_ACK_DURABILITY;
 
-/** The offer of a client with these wishes. */
+/** Builds the offer for these options. */
 export function offerOf(
   wishes: { ackOnCommit: boolean; publishers: boolean; times: boolean },
 ): Offer {

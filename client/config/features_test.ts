@@ -29,7 +29,7 @@ Deno.test("what this client does not implement is not offered", () => {
   assert(plain.client_features > 0x7fff_ffff, "the marker of the second word");
 });
 
-Deno.test("features by name", () => {
+Deno.test("features are looked up by name", () => {
   const negotiated = {
     flags: 0x1000,
     features: 0x0000_0004,

@@ -1,5 +1,5 @@
-// The part of YAML that a client's configuration file needs: one `key: value` a line, comments,
-// quoted or plain scalars. Anything else is refused with its line, never guessed at.
+// Parses the YAML subset of a client configuration file: one `key: value` per line, comments, and
+// quoted or plain scalars. Anything else is rejected with its line number.
 
 import { InvalidArgumentError } from "../errors/classes.ts";
 

@@ -1,5 +1,4 @@
-// What `connect` takes. Defaults and limits are in `settings.ts`, which turns these into one
-// checked object.
+// Options of `connect`. `settings.ts` validates them and applies defaults.
 
 import type { Transport } from "@felix/transport";
 import type { ClientHooks, FelixLogger } from "../hooks.ts";
@@ -26,7 +25,7 @@ export interface TlsOptions {
 
 /** How many connections and streams to keep. Sizes are maxima: each is opened when needed. */
 export interface PoolOptions {
-  /** Connections of their own for events, caches and publishes, or one for all. */
+  /** Separate connections for events, caches and publishes, or shared ones. */
   readonly topology?: "perWorkload" | "shared";
   /** Connections that carry subscriptions; default 8. */
   readonly event?: { readonly connections?: number };
@@ -38,7 +37,7 @@ export interface PoolOptions {
     readonly streamsPerConnection?: number;
     /** `hashStream` keeps one stream's publishes in order; `roundRobin` does not. */
     readonly sharding?: "hashStream" | "roundRobin";
-    /** Shards with a stream of their own per broker; default 16. */
+    /** Maximum shards per broker that get a dedicated stream; default 16. */
     readonly shardStreams?: number;
   };
   /** `shared` topology: connections (default 8) and streams on each (default 1024). */
@@ -47,15 +46,15 @@ export interface PoolOptions {
   readonly eager?: boolean;
 }
 
-/** Bounds on what may be on its way. */
+/** Limits on in-flight work. */
 export interface FlowLimits {
   /** Unanswered publishes on a stream whose broker granted no window; default 64. */
   readonly publishQueueDepth?: number;
-  /** Bytes of publish frames on their way; default 4 MiB. */
+  /** Bytes of publish frames in flight; default 4 MiB. */
   readonly publishInflightBytes?: number;
   /** Unanswered cache requests; further ones wait. Default 1024. */
   readonly cacheInflight?: number;
-  /** Event streams and subscriptions on a connection that wait for each other; default 16384. */
+  /** Event streams and subscriptions per connection that are not yet paired; default 16384. */
   readonly eventRouterMaxPending?: number;
 }
 
@@ -66,25 +65,25 @@ export interface ConnectOptions {
    * A `wss://` URL, or `ws://` for this machine, selects WebSocket.
    */
   readonly addresses: string | readonly string[];
-  /** Tenant that everything happens in. */
+  /** The tenant of all operations. */
   readonly tenant: string;
-  /** Namespace of handles that name none; default `default`. */
+  /** Default namespace of handles; default `default`. */
   readonly namespace?: string;
-  /** Access token, or where it comes from. A function is called again before the token ends. */
+  /** An access token or its source. A function is called again before the token expires. */
   readonly token: string | TokenProvider | (() => string | Promise<string>);
   /** Name on every broker's certificate. Default: the host dialled; `localhost` for an IP. */
   readonly serverName?: string;
-  /** TLS. */
+  /** TLS settings. */
   readonly tls?: TlsOptions;
   /** Free text for logs. */
   readonly clientName?: string;
   /** Learn about further brokers from the first; default true. */
   readonly discovery?: boolean;
-  /** Connections and streams. */
+  /** Connection and stream pool sizes. */
   readonly pools?: PoolOptions;
-  /** Retries. */
+  /** Retry policy. */
   readonly reconnect?: ReconnectPolicy;
-  /** Bounds. */
+  /** Limits on in-flight work. */
   readonly limits?: FlowLimits;
   /** Defaults of publishes; `ackOnCommit` asks brokers to answer only after the write. */
   readonly publish?: { readonly ack?: AckMode; readonly ackOnCommit?: boolean };
@@ -93,13 +92,13 @@ export interface ConnectOptions {
     SubscribeOptions,
     "buffer" | "onGap" | "onCursorError" | "resumeDeadlineMs"
   >;
-  /** Ask who published each record; default false. */
+  /** Request each record's publisher; default false. */
   readonly publishers?: boolean;
-  /** Ask when each record was appended; default false. */
+  /** Request each record's append time; default false. */
   readonly times?: boolean;
   /** Publish the active OpenTelemetry span, if any, as header `traceparent`; default true. */
   readonly tracing?: boolean;
-  /** Milliseconds for a call; default 30 000. */
+  /** Default timeout of a call in milliseconds; default 30 000. */
   readonly requestTimeoutMs?: number;
   /** Milliseconds for the handshake and the first authentication; default 5000. */
   readonly dialTimeoutMs?: number;
@@ -109,9 +108,9 @@ export interface ConnectOptions {
   readonly idleTimeoutMs?: number;
   /** Largest frame payload in bytes, sent or read; default 16 MiB. */
   readonly maxFrameBytes?: number;
-  /** Log lines; none by default. */
+  /** Receives log lines; none by default. */
   readonly logger?: FelixLogger;
-  /** Called as things happen. */
+  /** Callbacks for client events. */
   readonly hooks?: ClientHooks;
   /**
    * How to reach brokers. The default, `auto`, prefers QUIC in Deno with `--unstable-net` and TCP
@@ -144,11 +143,14 @@ export interface ConnectOptions {
     /** Bytes that may wait for the socket; TCP only, default 512 KiB. */
     readonly sendBytes?: number;
   };
-  /** Where `{ create: true }` creates things. Credentials and `.felix/dev.json` supply it. */
+  /** The control plane for `{ create: true }`. Credentials and `.felix/dev.json` supply it. */
   readonly controlPlane?: ControlPlaneAccess;
-  /** Gives up connecting; has no effect afterwards. */
+  /** Aborts connecting; has no effect afterwards. */
   readonly signal?: AbortSignal;
-  /** Milliseconds for connecting, retries included. Default none: `reconnect` says when it ends. */
+  /**
+   * Timeout for connecting in milliseconds, retries included. By default only `reconnect` limits
+   * it.
+   */
   readonly timeoutMs?: number;
 }
 

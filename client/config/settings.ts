@@ -1,5 +1,5 @@
-// `ConnectOptions` checked and completed: one object that everything in a client reads. Files are
-// read here, before the first packet, and so are all refusals of options.
+// Validates `ConnectOptions` and applies defaults. Files are read, and invalid options rejected,
+// before the first packet is sent.
 
 import type { CommonOptions } from "@felix/transport";
 import { parseAddresses } from "../internal/address.ts";

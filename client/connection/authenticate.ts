@@ -1,5 +1,5 @@
-// Authenticates one stream: `auth` goes out, nothing else until the answer is there. A refused
-// token is replaced once, on a fresh stream, if the provider has another one (spec/wire.md §3.1,
+// Authenticates one stream: sends `auth` and nothing else until the response arrives. A rejected
+// token is replaced once, on a new stream, if the provider has another (spec/wire.md §3.1,
 // spec/client.md §14).
 
 import {
@@ -23,11 +23,11 @@ import { refusalOf } from "./refusal.ts";
 
 /** Largest frame that a broker reads from a stream before `auth` (spec/wire.md §1.6). */
 const MAX_AUTH_BYTES = 65_536;
-/** Minimum time between two looks for a newer token for one stream. */
+/** Minimum interval between a stream's checks for a newer token. */
 const RENEW_MS = 5000;
 const EXPIRED = "the token has expired by the broker's clock, and its provider has no newer one";
 
-/** What a broker that answers with a plain `ok` is taken to be (spec/wire.md §3.2). */
+/** The features assumed for a broker that responds with a plain `ok` (spec/wire.md §3.2). */
 const PLAIN: Negotiated = {
   flags: ORIGINAL_FLAGS,
   features: 0,
@@ -122,7 +122,7 @@ async function authenticateOnce(
   encodeMessage({
     type: "auth",
     tenant_id: tenant,
-    // Whoever kept it in a file has most likely kept the end of a line as well.
+    // A token read from a file usually ends with a newline.
     token: token.trim(),
     ...offer,
     client_features: (offer.client_features | more) >>> 0,
@@ -192,7 +192,7 @@ async function authenticateWithRenewal(
   }
 }
 
-/** Whether a source that can replace its token is late in doing so, or a clock is wrong. */
+/** Whether the token expired although its provider can renew it: late renewal or clock skew. */
 function isOverdue({ tokens }: ClientCore, token: string, refusal: AuthError): boolean {
   if (tokens.invalidate === undefined) return false;
   // Older brokers give no reason.

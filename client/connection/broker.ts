@@ -1,5 +1,5 @@
-// One broker as this client sees it: its address, its connections by kind, and what it serves.
-// Connections are opened when needed, and whoever closes a broker waits until they have ended.
+// The client's view of one broker: its address, connection pools and features. Connections open on
+// demand, and `close` waits for them to end.
 
 import type { CloseInfo } from "@felix/transport";
 import type { BrokerAddress } from "../internal/address.ts";
@@ -15,9 +15,9 @@ import { LinkPool } from "./connection_pool.ts";
 /** What a stream is opened for. */
 export type Workload = Exclude<ConnectionRole, "shared">;
 
-/** Subscriptions from which another event connection is opened. */
+/** Subscriptions per event connection at which another one is opened. */
 const EVENT_BUSY = 64;
-/** Patience of the first dial after a broker was lost. */
+/** Timeout of the first dial after a broker was lost. */
 const REDIAL_MS = 1500;
 /** A dial that takes longer than this suggests that the broker is down. */
 const SLOW_DIAL_MS = 400;
@@ -33,17 +33,17 @@ interface Dial {
 
 /** One broker. */
 export class Broker {
-  /** Where it is. */
+  /** Its address. */
   readonly address: BrokerAddress;
-  /** What it serves, as last told; `null` before the first connection. */
+  /** The most recently negotiated features; `null` before the first connection. */
   negotiated: Negotiated | null = null;
-  /** Whether the last thing heard was that it is shutting down, or that it cannot be reached. */
+  /** Whether it was last seen shutting down or unreachable. */
   suspect = false;
-  /** When it was lost, or said that it goes, on the monotonic clock. */
+  /** When it was lost or announced its shutdown, on the monotonic clock. */
   lostMs = -Infinity;
   /** When it was last found to have lost a shard to another broker, on the monotonic clock. */
   replacedMs = -Infinity;
-  /** What came of the last attempt to connect, unless that worked; `null` before the first. */
+  /** Why the last connection attempt did not succeed; `null` if it did, or before the first. */
   trouble: string | null = null;
   /** It has never been connected, and a dial failed while another broker was connected. */
   isUnreached = false;
@@ -99,7 +99,7 @@ export class Broker {
     return await this.pool("publish").acquire();
   }
 
-  /** Closes everything and gives up what is being opened; resolves once it has ended. */
+  /** Closes all connections and cancels dials; resolves once they have ended. */
   async close(): Promise<void> {
     this.#closing.abort(new ClosedError({ message: "client closed", operation: "connect" }));
     for (const { abort } of this.#dials.values()) abort.abort(this.#closing.signal.reason);
@@ -133,7 +133,7 @@ export class Broker {
       .filter(({ startedMs }) => monotonicMs() - startedMs >= SLOW_DIAL_MS);
   }
 
-  /** Whether the network, not an outage, seems to be in the way: calls do not wait for a dial. */
+  /** Whether the address seems unroutable rather than down; calls then fail without waiting. */
   get isOutOfReach(): boolean {
     return this.isUnreached && this.#isUnproven();
   }
@@ -171,7 +171,7 @@ export class Broker {
     const { dialTimeoutMs } = this.#core.settings;
     this.trouble ??= `${this.address.text} has not answered yet`;
     try {
-      // It is gone rather than slow, and others may have its shards by now.
+      // A lost broker is probably down, not slow, and its shards may have moved.
       const timeoutMs = this.#isLost ? Math.min(REDIAL_MS, dialTimeoutMs) : dialTimeoutMs;
       this.#isLost = false;
       const target = { address: this.address, port: this.#port(), role, timeoutMs };

@@ -1,7 +1,6 @@
-// The brokers that this client knows and which of them is the entry, the one that requests for no
-// particular shard go to. The rule: seeds are never forgotten, everything else is what the entry
-// last told; and after a failure the other brokers are tried before the one that failed
-// (spec/client.md §12.1, §12.2).
+// The known brokers and the entry broker, which handles requests not tied to a shard. Seeds are
+// never forgotten; the other addresses come from the latest discovery. After a failure, other
+// brokers are tried before the failed one (spec/client.md §12.1, §12.2).
 
 import { parseAdvertisedAddress } from "../internal/address.ts";
 import type { BrokerAddress } from "../internal/address.ts";
@@ -21,7 +20,7 @@ export class BrokerSet {
   #entry: Broker;
   #reaching: Promise<Broker> | null = null;
 
-  /** Knows the seeds; `onEntryChanged` is told about every connection to a new entry. */
+  /** Starts with the seeds; `onEntryChanged` is called on each connection to a new entry broker. */
   constructor(core: ClientCore, onEntryChanged: (entry: Broker) => void) {
     this.#core = core;
     this.#seeds = core.settings.addresses;
@@ -34,7 +33,7 @@ export class BrokerSet {
     return this.#entry;
   }
 
-  /** Brokers that were told by the entry. */
+  /** Brokers that the entry broker reported. */
   get discovered(): readonly BrokerInfo[] {
     return this.#discovered;
   }
@@ -60,7 +59,7 @@ export class BrokerSet {
     return [...all.values()];
   }
 
-  /** Replaces what was discovered. */
+  /** Replaces the discovered brokers. */
   discover(brokers: readonly BrokerInfo[]): void {
     this.#discovered = brokers;
   }
@@ -89,16 +88,16 @@ export class BrokerSet {
   }
 
   /**
-   * A connected entry broker. Tries the present one first unless it is suspect, then the others.
+   * Returns a connected entry broker. Tries the current one first unless it is suspect.
    * @throws {AuthError} a token was refused; no further broker is tried
-   * @throws {ConnectionError} nobody could be reached
+   * @throws {ConnectionError} no broker could be reached
    */
   async reach(): Promise<Broker> {
     if (this.#entry.connected && !this.#entry.suspect) return this.#entry;
     return await (this.#reaching ??= this.#reachAny().finally(() => this.#reaching = null));
   }
 
-  /** What came of each broker that was tried, for people. */
+  /** Human-readable failure of each broker that was tried. */
   get troubles(): string[] {
     return [...this.#brokers.values()].flatMap(({ trouble }) => trouble ?? []);
   }

@@ -29,7 +29,7 @@ networkTest(
   },
 );
 
-networkTest("failures in transport are tried on another broker first", async () => {
+networkTest("transport failures are retried on another broker first", async () => {
   const memory = new MemoryBroker();
   await using bad = await ScriptedBroker.start({
     message(stream, message) {
@@ -44,7 +44,7 @@ networkTest("failures in transport are tried on another broker first", async () 
   assertEquals(good.of("cache_get").length, 1);
 });
 
-networkTest("the same broker again when there is no other", async () => {
+networkTest("the same broker is retried when there is no other", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   const sessions = client.cache("sessions");
@@ -127,7 +127,7 @@ networkTest("requests go to the owner that the entry names", async () => {
   ]);
 });
 
-networkTest("an owner that no longer leads is forgotten, the entry takes it at once", async () => {
+networkTest("a deposed owner is forgotten, and the entry broker is used at once", async () => {
   const memory = new MemoryBroker();
   await using owner = await ScriptedBroker.start({
     publish(stream, frame) {

@@ -1,7 +1,6 @@
-// One authenticated stream in both directions: frames are appended to one buffer and leave in as
-// few writes as possible; frames that arrive are handed to the channel's user as they lie in the
-// read buffer. The rule: the cost is per read and per write, so everything appended in one turn
-// leaves in one write, and what is appended while a write is under way leaves in the next.
+// One authenticated bidirectional stream. Outgoing frames are appended to one buffer; incoming
+// frames are passed to the channel's user without a copy. The cost is per read and write, so
+// everything appended in one turn, or during a write, is sent in a single write.
 
 import { assertKnownFlags, ByteWriter, encodeMessage, FrameReader } from "@felix/wire";
 import type { Message } from "@felix/wire";
@@ -12,18 +11,18 @@ import type { Negotiated } from "../config/features.ts";
 import { microtask } from "../internal/microtask.ts";
 import { backgroundTimeout } from "../runtime/runtime.ts";
 
-/** A write buffer that grew past this is not kept. */
+/** A write buffer larger than this is not reused. */
 const KEEP_BYTES = 1024 * 1024;
-/** How long a reader may still find out why a write was refused. */
+/** How long to keep reading after a failed write, in case the broker sent the reason. */
 const STOP_GRACE_MS = 250;
 
-/** What uses a channel. */
+/** Receives a channel's frames and events. */
 export interface ChannelUser {
   /** One frame; `payload` is valid until this returns. Throwing breaks the channel. */
   onFrame(flags: number, payload: Uint8Array): void;
   /** Everything appended so far is being handed to the transport. */
   onFlush?(): void;
-  /** What was being handed over has been taken. */
+  /** The transport has accepted the flushed bytes. */
   onFlushed?(): void;
   /** Called once: `null` at the peer's clean end, else why it broke. */
   onEnd(cause: unknown): void;
@@ -38,7 +37,7 @@ const NOBODY: ChannelUser = {
 
 /** An open stream in both directions. */
 export class Channel {
-  /** What the broker said in `auth_ok`; set once authenticated. */
+  /** The features from `auth_ok`; set once authenticated. */
   negotiated: Negotiated | null = null;
   /** Its token, and when to look for a newer one, on the monotonic clock. */
   credential: { readonly token: string; renewAtMs: number } | null = null;
@@ -46,7 +45,7 @@ export class Channel {
   isSuperseded = false;
   /** Address of the broker. */
   readonly broker: string;
-  /** Call when it gave no proper answer: its connection takes nothing new from then on. */
+  /** Call after a missing or invalid response; retires the connection. */
   readonly distrust: () => void;
   /** Resolves once it has ended. */
   readonly whenEnded: Promise<void>;
@@ -65,7 +64,7 @@ export class Channel {
   #drained: (() => void)[] = [];
   #resolveEnded!: () => void;
 
-  /** Takes over a stream; `closed` is told once when it has ended. */
+  /** Takes ownership of a stream; `closed` is called once when it ends. */
   constructor(
     stream: ByteStream,
     options: {
@@ -121,8 +120,7 @@ export class Channel {
   }
 
   /**
-   * Appends a request whole, or nothing of it: what a broker cannot read would end the stream for
-   * everybody who shares it.
+   * Appends a request atomically: a malformed frame would end the stream for every call on it.
    * @throws {InvalidArgumentError} an argument is out of range, or too large for a frame
    */
   append(
@@ -145,7 +143,7 @@ export class Channel {
     }
   }
 
-  /** Lets everything appended in this turn leave in one write. */
+  /** Schedules one write for everything appended in this turn. */
   flushSoon(): void {
     if (this.#scheduled || this.#writing !== null) return;
     this.#scheduled = true;
@@ -159,7 +157,7 @@ export class Channel {
     return new Promise((resolve) => this.#drained.push(resolve));
   }
 
-  /** Ends our side cleanly after everything appended; reading goes on. Never rejects. */
+  /** Flushes and closes the sending side; reading continues. Never rejects. */
   async finish(): Promise<void> {
     if (this.#finishing) return;
     this.#finishing = true;
@@ -167,7 +165,7 @@ export class Channel {
     if (!this.#ended) await this.#stream.finish().catch((error) => this.#end(error));
   }
 
-  /** Ends both sides at once; the user is told `cause`. */
+  /** Aborts both directions and reports `cause` to the user. */
   abandon(cause: unknown): void {
     if (this.#ended) return;
     this.#stream.cancel();
@@ -206,7 +204,7 @@ export class Channel {
   readonly #onBroken = (error: unknown): void => {
     this.#writing = null;
     if (this.#ended) return;
-    // A broker that stops reading has usually said why: leave the reader a moment to find it.
+    // A broker that stops reading has usually sent the reason; give the reader time to see it.
     this.#stopGrace = backgroundTimeout(() => this.#end(error), STOP_GRACE_MS);
   };
 

@@ -1,5 +1,5 @@
-// What every part of one client shares: settings, counters, hooks, tokens and request numbers. It
-// is handed to each part; nothing is reached through globals.
+// State shared by a client's components: settings, counters, hooks, tokens and request ids. It is
+// passed explicitly; there are no globals.
 
 import type { HookRunner } from "../hooks.ts";
 import type { Counters } from "../metrics.ts";
@@ -15,7 +15,7 @@ export interface ClientCore {
   readonly hooks: HookRunner;
   readonly tokens: TokenProvider;
   readonly tokenRequests: TokenRequests;
-  /** The time, as calls need it. */
+  /** Clock for call deadlines. */
   readonly clock: TurnClock;
   /** Uniform in `[0, 1)`. */
   readonly random: () => number;

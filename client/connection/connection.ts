@@ -1,6 +1,5 @@
-// One QUIC connection to one broker. The rule: it is opened together with one authenticated stream
-// (a broker drops connections that stay silent), and once retired it takes nothing new and closes
-// itself when the last thing it carries has ended.
+// One connection to a broker. It opens with one authenticated stream, because brokers drop silent
+// connections. Once retired, it accepts no new streams and closes when its last one ends.
 
 import type { CloseInfo, Connection } from "@felix/transport";
 import { isIpLiteral } from "../internal/address.ts";
@@ -28,11 +27,11 @@ const TCP_STALL_MS = 30_000;
 const REJECTED = /refused to accept a new connection|disconnected before secure TLS/;
 const REJECTED_HINT = "the broker may be at FELIX_MAX_CLIENT_CONNECTIONS, or shutting down";
 
-/** Who is told about a connection. */
+/** Receives a connection's events. */
 export interface LinkObserver {
-  /** It has ended. */
+  /** The connection has ended. */
   onClosed(link: Link, info: CloseInfo): void;
-  /** It gave no proper answer: other brokers come first from now on. */
+  /** A response was missing or invalid, so other brokers should be preferred. */
   onDistrusted(): void;
 }
 
@@ -85,7 +84,7 @@ export class Link {
     return this.#state === "open";
   }
 
-  /** What the broker serves, as the first stream was told. */
+  /** The features negotiated on the first stream. */
   get negotiated(): Negotiated | null {
     return this.#negotiated;
   }
@@ -95,7 +94,7 @@ export class Link {
     return this.#channels.size + this.subscriptions + this.#opening;
   }
 
-  /** What a user of the client sees. */
+  /** The connection's public description. */
   info(): ConnectionInfo {
     return {
       broker: this.broker,
@@ -142,7 +141,7 @@ export class Link {
     return this.#negotiated = channel.negotiated!;
   }
 
-  /** Looks after time limits and expired tokens. */
+  /** Enforces timeouts and renews expired tokens. */
   sweep(nowMs: number): void {
     this.router.sweep(nowMs);
     for (const channel of this.#channels) renewIfExpired(this.#core, channel, nowMs);
@@ -153,22 +152,22 @@ export class Link {
     if (!this.#connection.isTcp || blockedMs > TCP_STALL_MS) this.retire();
   }
 
-  /** Takes nothing new from now on; closes when what it carries has ended. */
+  /** Stops accepting new streams; closes when the existing ones end. */
   retire(): void {
     if (this.#state !== "open") return;
     this.#state = "draining";
     this.#closeIfIdle();
   }
 
-  /** Closes it unless somebody else has come to use it: whoever asked for it has another. */
+  /** Retires a redundant connection unless another caller has started to use it. */
   retireUnused(): void {
-    // Others that waited for it begin in this turn.
+    // Defer the check: other callers waiting for this connection start in the current turn.
     setTimeout(() => {
       if (this.#opening === 0 && this.info().streams === 0) this.retire();
     });
   }
 
-  /** It gave no proper answer (or said that it drains): nothing new goes this way. */
+  /** Retires the connection after a missing, invalid or `draining` response. */
   distrust(): void {
     this.#observer.onDistrusted();
     this.retire();
@@ -285,7 +284,7 @@ async function connectTransport(
     keepAliveMs: settings.keepAliveMs,
     idleTimeoutMs: settings.idleTimeoutMs,
     maxUnidirectionalStreams: MAX_EVENT_STREAMS,
-    // The whole attempt is limited by `dial`; this is what a timer of the engine can take.
+    // `dial` limits the whole attempt; this only keeps the value within a timer's range.
     handshakeTimeoutMs: Math.min(settings.dialTimeoutMs, LONGEST_TIMER_MS),
     caCerts: settings.caCerts(),
     ...(settings.clientCert === undefined ? {} : { clientCertificate: settings.clientCert }),
@@ -293,7 +292,7 @@ async function connectTransport(
   });
 }
 
-/** Where a connection is to go. */
+/** Parameters of a dial. */
 export interface DialTarget {
   readonly address: BrokerAddress;
   readonly port: number;
@@ -319,7 +318,7 @@ export async function dial(
   let connection: Connection | null = null;
   let dialling: Promise<Connection> | null = null;
   try {
-    // A slow WebSocket handshake means a busy proxy or a slow network, which more of them worsen.
+    // A slow WebSocket handshake means a busy proxy or slow network; parallel dials worsen it.
     const isWebSocket = endpointFor(core.settings, address, port).webSocket !== undefined;
     dialling = hedgedDial(
       (signal) => connectTransport(core, address, port, signal),
@@ -327,7 +326,7 @@ export async function dial(
       undefined,
       !isWebSocket,
     );
-    // A handshake that completes after its time must not leave a connection behind.
+    // Close a connection whose handshake completes after the timeout.
     dialling.then((late) => guard.signal.aborted && late.close(0, "too late"), () => undefined);
     connection = await guard.wait(dialling);
     if (core.closed) throw new ClosedError({ message: "client closed", operation: "connect" });

@@ -1,6 +1,6 @@
-// The connections of one kind to one broker. The rule: the first is opened when it is needed,
-// another when all open ones are busy, up to the maximum; among open ones the choice goes round
-// robin; concurrent callers share a dial (spec/client.md §13.1).
+// A pool of connections of one kind to one broker. It opens the first on demand and another when
+// all are busy, up to the maximum. Selection is round robin, and concurrent callers share a dial
+// (spec/client.md §13.1).
 
 import { OverloadedError } from "../errors/classes.ts";
 import type { Link } from "./connection.ts";
@@ -11,7 +11,7 @@ export interface LinkPoolOptions {
   readonly maximum: number;
   /** Load from which a connection counts as busy. */
   readonly busyLoad: number;
-  /** Opens one. */
+  /** Opens a connection. */
   readonly dial: () => Promise<Link>;
 }
 
@@ -63,14 +63,14 @@ export class LinkPool {
     try {
       return await this.#dial();
     } catch (error) {
-      // Over a quota of connections, writers share those that are open.
+      // If the connection quota is exceeded, writers share the open ones.
       const usable = error instanceof OverloadedError ? this.anyOpen : undefined;
       if (usable === undefined) throw error;
       return usable;
     }
   }
 
-  /** Takes a connection out that has ended. */
+  /** Removes a connection that has ended. */
   remove(link: Link): void {
     const at = this.#links.indexOf(link);
     if (at >= 0) this.#links.splice(at, 1);

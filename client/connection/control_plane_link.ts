@@ -1,4 +1,4 @@
-// A client's way to the control plane, which it uses to create streams, caches and tokens.
+// A client's connection to the control plane, used to create streams, caches and tokens.
 
 import { Rest } from "../admin/http/rest.ts";
 import type { ControlPlaneAccess } from "../config/options.ts";

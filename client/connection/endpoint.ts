@@ -11,7 +11,7 @@ import {
 import { InvalidArgumentError } from "../errors/classes.ts";
 import type { Settings } from "../config/settings.ts";
 
-/** The address to dial for `broker`; `listenerPort` is that of the listener whose turn it is. */
+/** The address to dial for `broker`; `listenerPort` is the port chosen for this connection. */
 export function endpointFor(
   { addresses, webSocketUrl, mapAddress }:
     & Pick<Settings, "addresses" | "webSocketUrl">

@@ -7,7 +7,7 @@ import { resolveSettings } from "../config/settings.ts";
 import { endpointFor } from "./endpoint.ts";
 import { isUnreachable } from "./hedged_dial.ts";
 
-Deno.test("a WebSocket URL is an address; paths tell brokers behind one proxy apart", () => {
+Deno.test("WebSocket URLs are addresses; paths distinguish proxied brokers", () => {
   assertEquals(parseAddresses("ws://[::1]:5000, wss://proxy/a, wss://proxy/b").map((a) => a.text), [
     "[::1]:5000",
     "wss://proxy/a",
@@ -35,7 +35,7 @@ Deno.test("an advertised address inherits the seed's path, and ws:// only on loo
   }
 });
 
-Deno.test("a URL does not go with another transport", async () => {
+Deno.test("a WebSocket URL cannot be combined with another transport", async () => {
   const options = { addresses: "wss://a", tenant: "t", token: "x", transport: "tcp" } as const;
   await assertRejects(() => resolveSettings(options), InvalidArgumentError, "auto or websocket");
 });

@@ -1,6 +1,5 @@
-// Brings together the two halves of a subscription on one connection: the answer on the request
-// stream and the event stream that the broker opens, in either order. The rule: what waits for its
-// other half is bounded in number and in time (spec/client.md §7.1).
+// Pairs a subscription's response with the event stream that the broker opens; they can arrive in
+// either order. Unpaired entries are bounded in number and in time (spec/client.md §7.1).
 
 import { decodeMessage, FrameReader } from "@felix/wire";
 import type { ReceiveStream } from "@felix/transport";
@@ -10,7 +9,7 @@ import { monotonicMs } from "../runtime/runtime.ts";
 /** An event stream after its hello. */
 export interface EventStream {
   readonly stream: ReceiveStream;
-  /** Holds what was read behind the hello. */
+  /** Holds the bytes read after the hello. */
   readonly reader: FrameReader;
 }
 
@@ -23,7 +22,7 @@ interface Waiting {
   reject(error: unknown): void;
 }
 
-/** How long half a subscription is kept, in milliseconds. */
+/** How long an unpaired event stream is retained. */
 const UNMATCHED_MS = 30_000;
 
 /** The router of one connection. */
@@ -37,7 +36,7 @@ export class EventRouter {
   readonly #greeting = new Map<ReceiveStream, number>();
   #closed = false;
 
-  /** `dropped` is told why a stream was given up. */
+  /** `dropped` receives the reason whenever a stream is discarded. */
   constructor(options: {
     broker: string;
     maxFrameBytes: number;
@@ -50,7 +49,7 @@ export class EventRouter {
     this.#dropped = options.dropped;
   }
 
-  /** Entries that wait for their other half. */
+  /** Number of unpaired entries. */
   get pending(): number {
     return this.#unmatched.size + this.#waiting.size + this.#greeting.size;
   }
@@ -83,7 +82,7 @@ export class EventRouter {
     return new Promise((resolve, reject) => this.#waiting.set(id, { resolve, reject }));
   }
 
-  /** Nobody waits for subscription `id` any more. */
+  /** Stops waiting for subscription `id`. */
   forget(id: bigint): void {
     this.#waiting.delete(id);
     const ready = this.#unmatched.get(id);
@@ -92,7 +91,7 @@ export class EventRouter {
     ready.stream.cancel();
   }
 
-  /** Drops what has waited for too long. */
+  /** Drops event streams that stayed unpaired for too long. */
   sweep(nowMs: number): void {
     for (const [id, entry] of this.#unmatched) {
       if (nowMs - entry.sinceMs < UNMATCHED_MS) continue;

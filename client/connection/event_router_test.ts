@@ -1,5 +1,5 @@
-// The router of one connection with hand-made streams: both orders, bounds in number and time, and
-// what happens to halves when the connection ends (spec/client.md §7.1).
+// The event router with fake streams: both arrival orders, bounds in number and time, and unpaired
+// entries when the connection ends (spec/client.md §7.1).
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { ByteWriter, encodeMessage } from "@felix/wire";
@@ -51,7 +51,7 @@ function router(maxPending = 10): { router: EventRouter; dropped: string[] } {
   return { router: made, dropped };
 }
 
-Deno.test("hello first or subscriber first, each gets its own", async () => {
+Deno.test("a stream is paired with its subscriber in either arrival order", async () => {
   const { router: events } = router();
   const [one, two] = [hello(1n), hello(2n)];
   await events.accept(one);
@@ -63,7 +63,7 @@ Deno.test("hello first or subscriber first, each gets its own", async () => {
   assertEquals(events.pending, 0);
 });
 
-Deno.test("a stream that does not greet, or greets wrongly, is given up", async () => {
+Deno.test("a stream with a missing or invalid hello is cancelled", async () => {
   const { router: events, dropped } = router();
   const wrong = saying({ type: "ok" });
   await events.accept(wrong);
@@ -75,7 +75,7 @@ Deno.test("a stream that does not greet, or greets wrongly, is given up", async 
   assertEquals(dropped.length, 2);
 });
 
-Deno.test("what waits is bounded in number", async () => {
+Deno.test("the number of unpaired entries is bounded", async () => {
   const { router: events, dropped } = router(3);
   const streams = [1n, 2n, 3n, 4n].map(hello);
   for (const stream of streams) await events.accept(stream);
@@ -83,7 +83,7 @@ Deno.test("what waits is bounded in number", async () => {
   assertEquals([events.pending, dropped.length], [3, 1]);
 });
 
-Deno.test("what waits is bounded in time, a silent stream as well", async () => {
+Deno.test("unpaired and silent streams time out", async () => {
   const { router: events, dropped } = router();
   const matched = hello(1n);
   const silent = new HandMadeStream(null);
@@ -97,7 +97,7 @@ Deno.test("what waits is bounded in time, a silent stream as well", async () => 
   assertEquals([events.pending, dropped.length], [0, 2]);
 });
 
-Deno.test("one that nobody waits for any more is cancelled", async () => {
+Deno.test("the stream of an abandoned subscription is cancelled", async () => {
   const { router: events } = router();
   const stream = hello(1n);
   await events.accept(stream);
@@ -108,7 +108,7 @@ Deno.test("one that nobody waits for any more is cancelled", async () => {
   assertEquals(events.pending, 0);
 });
 
-Deno.test("the end of the connection ends both halves", async () => {
+Deno.test("closing the connection ends unpaired streams and subscribers", async () => {
   const { router: events } = router();
   const stream = hello(1n);
   await events.accept(stream);

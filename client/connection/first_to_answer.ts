@@ -1,16 +1,14 @@
-// Finds a broker that lets this client in, without waiting long for one that is silent: each is
-// tried a moment after the one before, or when that has failed (in the manner of RFC 8305). The
-// rule: the first answer counts, and a refused token is an answer.
+// Finds a reachable broker with staggered attempts, as in RFC 8305: each starts shortly after the
+// previous one, or when that fails. The first success wins; a rejected token ends the search.
 
 import { AuthError, ClosedError } from "../errors/classes.ts";
 
-/** Milliseconds that one is tried alone. */
+/** Delay before the next attempt starts. */
 const STAGGER_MS = 250;
 
 /**
- * Asks `candidates`, one or more, in their order; resolves as the first that succeeds. `isLate`
- * tells an attempt that another was faster. Rejects at once when a token is refused, else as the
- * last one that failed.
+ * Tries `candidates`, at least one, in order and resolves with the first success. `isLate` tells an
+ * attempt that another has won. Rejects at once if a token is refused, else with the last failure.
  */
 export function firstToAnswer<Candidate, Result>(
   candidates: readonly Candidate[],

@@ -1,16 +1,16 @@
-// Dials a broker that may be coming back this very moment. QUIC repeats a first packet that nobody
-// took after 1, 2 and 4 seconds; a fresh attempt beside the old one finds the broker sooner. The
-// rule: one connection comes out, every other attempt is given up.
+// Dials a broker that may be restarting. QUIC retransmits its first packet after 1, 2 and 4
+// seconds, so a parallel new attempt connects sooner. One connection wins; the other attempts are
+// cancelled.
 
 import type { Connection } from "@felix/transport";
 
-/** Milliseconds after which another attempt begins beside those under way. */
+/** Delay before another attempt starts in parallel. */
 const STAGGER_MS = 500;
 
-/** Whether a dial failed because a TCP port was closed or unreachable, where QUIC hears nothing. */
+/** Whether a dial failed on a closed or unreachable TCP port, where QUIC would time out. */
 export function isUnreachable(error: unknown): error is Error {
   if (!(error instanceof Error)) return false;
-  // A WebSocket dial says so where a proxy or the browser hides the TCP error.
+  // A WebSocket dial reports this code when a proxy or the browser hides the TCP error.
   if ("code" in error && error.code === "server_unavailable") return true;
   return ("syscall" in error && error.syscall === "connect") || isUnreachable(error.cause);
 }
@@ -53,7 +53,7 @@ export function hedgedDial(
       }, (error) => {
         inflight--;
         if (!signal.aborted || !isUnreachable(lastError)) lastError = error;
-        // A quick refusal is an answer: only silence is worth another attempt.
+        // An explicit rejection is final; only an unreachable broker is dialled again.
         if (signal.aborted || !isUnreachable(error)) giveUp();
       });
     };

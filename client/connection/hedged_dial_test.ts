@@ -1,15 +1,15 @@
-// One connection comes out of several attempts, whichever is first; the others are given up.
+// Of several dial attempts, the first to connect wins and the others are cancelled.
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import type { Connection } from "@felix/transport";
 import { hedgedDial } from "./hedged_dial.ts";
 
-/** Something that can be told apart and closed. */
+/** A named fake connection that records being closed. */
 function connection(closed: string[], name: string): Connection {
   return { close: () => closed.push(name) } as unknown as Connection;
 }
 
-Deno.test("an attempt that hears nothing is joined by others; the first answer wins", async () => {
+Deno.test("a silent dial is hedged with more attempts; the first success wins", async () => {
   const signals: AbortSignal[] = [];
   const closed: string[] = [];
   const late: (() => void)[] = [];
@@ -30,7 +30,7 @@ Deno.test("an attempt that hears nothing is joined by others; the first answer w
   assertEquals(closed, ["late", "late"]);
 });
 
-Deno.test("a refusal is final when nothing else is under way", async () => {
+Deno.test("a rejection is final when no other attempt is in flight", async () => {
   let attempts = 0;
   const refused = new Error("refused");
   const dial = (): Promise<Connection> => {
@@ -41,7 +41,7 @@ Deno.test("a refusal is final when nothing else is under way", async () => {
   assertEquals(attempts, 1);
 });
 
-Deno.test("giving up ends every attempt", async () => {
+Deno.test("aborting cancels every attempt", async () => {
   const abort = new AbortController();
   const dial = (signal: AbortSignal): Promise<Connection> =>
     new Promise((_, reject) => {

@@ -1,5 +1,5 @@
-// A request that has a stream to itself until it is answered, so that an answer can never be
-// mistaken for another one's. `oneShot`, for what is asked rarely, opens and ends the stream too.
+// A request with exclusive use of a stream, so that responses cannot be confused. `oneShot`, for
+// rare requests, also opens and closes the stream.
 
 import { decodeMessage } from "@felix/wire";
 import type { Message } from "@felix/wire";
@@ -11,7 +11,7 @@ import type { Channel, ChannelUser } from "./channel.ts";
 import type { Link } from "./connection.ts";
 import { refusalOf } from "./refusal.ts";
 
-/** What is being asked, for errors. */
+/** Error context of a request. */
 export type OneShotContext = Omit<FailureContext, "broker">;
 
 class OneShot implements ChannelUser {
@@ -63,11 +63,11 @@ class OneShot implements ChannelUser {
 }
 
 /**
- * Sends `request` on a stream that carries nothing else meanwhile and resolves with the answer,
- * which is never `error` or `unsupported`. A failure ends the stream.
+ * Sends `request` on an otherwise idle stream and resolves with the response; `error` and
+ * `unsupported` reject. A failure ends the stream.
  *
- * When `givenUp` fires our side ends, which tells the broker that nobody waits any more. An answer
- * that was under way still resolves; that none comes is then not held against the broker.
+ * When `givenUp` fires, the sending side closes, which tells the broker to stop waiting. A response
+ * already in flight still resolves, and a missing one does not make the broker suspect.
  */
 export async function exchange(
   channel: Channel,
@@ -101,9 +101,9 @@ export async function exchange(
 }
 
 /**
- * An `exchange` on a stream of its own. With `finish` our side ends right after the request (as
- * for `subscribe`), else after the answer. `more`: features offered on top of the client's.
- * `hurry` ends our side early, so that a request that waits is answered as it stands.
+ * An `exchange` on a new stream. With `finish`, the sending side closes right after the request (as
+ * for `subscribe`), else after the response. `more`: additional features to offer. `hurry` closes
+ * the sending side early, so that a long poll returns immediately.
  */
 export async function oneShot(
   link: Link,

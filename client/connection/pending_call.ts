@@ -1,6 +1,5 @@
-// One call from its start to its settlement, whatever it is about. The rule: it is settled exactly
-// once, and once its frame was handed over a failure is only reported as "nothing applied" when the
-// broker said so (spec/client.md §5.3, §15).
+// The state of one call, which settles exactly once. After its frame is sent, a failure is reported
+// as "nothing applied" only if the broker confirmed that (spec/client.md §5.3, §15).
 
 import { watchCall } from "../call/call_guard.ts";
 import { OutcomeUnknownError, TimeoutError } from "../errors/classes.ts";
@@ -10,21 +9,21 @@ import type { RetryState } from "./retrier.ts";
 import { startTimeout } from "../internal/timeout.ts";
 import type { CallOptions } from "../types.ts";
 
-/** What a call is about. */
+/** Describes a call's request. */
 export interface CallWork {
-  /** What errors and hooks call it. */
+  /** Operation name in errors and hooks. */
   readonly operation: string;
   /** `namespace/name`, with the shard where that matters. */
   readonly resource: string;
-  /** It changes nothing. */
+  /** The request is read-only. */
   readonly reads: boolean;
-  /** Sending it twice does no harm. */
+  /** The request is safe to send twice. */
   readonly idempotent: boolean;
-  /** It may be sent again after an answer that says that nothing was applied. */
+  /** It may be retried once the broker confirms that nothing was applied. */
   readonly retrySafe: boolean;
 }
 
-/** One call. What it is about is one object that is made with it, so that it costs no more. */
+/** A pending call. Its request is one object, `work`, to keep allocations low. */
 export class PendingCall<Work extends CallWork, Answer> implements RetryState {
   readonly work: Work;
   readonly startedMs: number;
@@ -37,7 +36,7 @@ export class PendingCall<Work extends CallWork, Answer> implements RetryState {
   ambiguous = false;
   /** When its frame was appended, on the monotonic clock. */
   sentMs = 0;
-  /** Its number on the stream it was sent on. */
+  /** Its request id on the stream that carried it. */
   requestId = 0;
   readonly #settled: (call: PendingCall<Work, Answer>, answer: Answer | undefined) => void;
   readonly #stopWatching: (() => void) | null;
@@ -45,7 +44,7 @@ export class PendingCall<Work extends CallWork, Answer> implements RetryState {
   #reject!: (error: unknown) => void;
   #stopTimer: (() => void) | undefined;
 
-  /** A call that nothing was done for yet; `settled` is told once, with the answer if any. */
+  /** `settled` is called once, with the response if there is one. */
   constructor(
     work: Work,
     options: CallOptions,
@@ -82,7 +81,7 @@ export class PendingCall<Work extends CallWork, Answer> implements RetryState {
     return this.work.retrySafe;
   }
 
-  /** It was answered. */
+  /** Resolves the call. */
   succeed(answer: Answer): void {
     if (this.state === "done") return;
     this.#done();
@@ -90,7 +89,7 @@ export class PendingCall<Work extends CallWork, Answer> implements RetryState {
     this.#settled(this, answer);
   }
 
-  /** It failed for good. */
+  /** Rejects the call. */
   fail(error: unknown): void {
     if (this.state === "done") return;
     this.#done();
@@ -98,13 +97,13 @@ export class PendingCall<Work extends CallWork, Answer> implements RetryState {
     this.#settled(this, undefined);
   }
 
-  /** It failed for good with `error`, but an earlier attempt may have been applied. */
+  /** Rejects with `error`, or as outcome unknown if an earlier attempt may have been applied. */
   giveUp(error: FelixError): void {
     if (!this.ambiguous || error.outcomeUnknown) return this.fail(afterRetries(error, this));
     this.fail(this.unknown(error, error.broker, "an earlier attempt may have been applied"));
   }
 
-  /** Gives it up: `reason` is what the caller sees unless something may have been applied. */
+  /** Rejects with `reason`, or as outcome unknown if the write may have been applied. */
   cancel(reason: unknown): void {
     if (this.state === "done") return;
     const isCertain = this.work.reads || (this.state !== "sent" && !this.ambiguous);
@@ -112,12 +111,12 @@ export class PendingCall<Work extends CallWork, Answer> implements RetryState {
     this.fail(this.unknown(reason, undefined, "cancelled before the response arrived"));
   }
 
-  /** Gives it up when its time is over. */
+  /** Cancels the call if its deadline has passed. */
   expire(nowMs: number): void {
     if (this.state !== "done" && nowMs >= this.deadlineMs) this.cancel(this.#expired());
   }
 
-  /** The failure that says that it may have been applied. */
+  /** Builds the call's `OutcomeUnknownError`. */
   unknown(cause: unknown, broker: string | undefined, message: string): OutcomeUnknownError {
     return new OutcomeUnknownError({
       message,

@@ -1,5 +1,4 @@
-// Reads the refusals that the wire spells in several ways into one shape. Only the shape changes
-// here; what a refusal means is decided elsewhere.
+// Normalizes the wire's error messages to one shape, without interpreting them.
 
 import type { ErrorMessage, PublishErrorMessage } from "@felix/wire";
 import type { BrokerRefusal } from "../errors/broker_failure.ts";

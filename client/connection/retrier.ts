@@ -1,5 +1,5 @@
-// Judges failed calls: asks the policy, counts, tells hooks. Calls on hot paths keep their own
-// state and ask here only when something failed; `withRetries` is the loop for everything else.
+// Applies the retry policy to failed calls, updates counters and calls hooks. Hot paths hold their
+// own state and call `judge` on failure; all other calls use `withRetries`.
 
 import type { CallGuard } from "../call/call_guard.ts";
 import { ConnectionError } from "../errors/classes.ts";
@@ -9,7 +9,7 @@ import type { ResolvedPolicy, RetryDecision } from "../call/retry_policy.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import type { ClientCore } from "./client_core.ts";
 
-/** What a call keeps about its failures. */
+/** A call's retry state. */
 export interface RetryState {
   readonly operation: string;
   readonly resource: string | undefined;
@@ -17,9 +17,9 @@ export interface RetryState {
   readonly startedMs: number;
   /** When it times out, on the monotonic clock; absent: never. */
   readonly deadlineMs?: number;
-  /** Sending it twice does no harm. */
+  /** The request is safe to send twice. */
   readonly idempotent: boolean;
-  /** It may be sent again after an answer that says that nothing was applied. */
+  /** It may be retried once the broker confirms that nothing was applied. */
   readonly retrySafe: boolean;
   /** Attempts so far, the present one included. */
   attempts: number;
@@ -27,7 +27,7 @@ export interface RetryState {
   notFoundSinceMs: number;
 }
 
-/** Decides what becomes of a failed attempt and counts it. */
+/** Decides whether to retry a failed attempt, and records the retry. */
 export function judge(
   core: ClientCore,
   state: RetryState,
@@ -84,11 +84,11 @@ export function afterRetries(error: FelixError, { attempts, startedMs }: RetrySt
 export interface Attempt {
   /** Attempts so far, this one included. */
   readonly attempts: number;
-  /** Set by the attempt when it goes to a remembered owner: how to forget it. */
+  /** Set by an attempt that uses a cached shard owner; removes that owner from the cache. */
   forgetOwner: (() => void) | null;
 }
 
-/** Makes a FelixError of anything thrown while a request was on its way. */
+/** Converts anything thrown during a request to a `FelixError`. */
 export function asFelixError(error: unknown, operation: string): FelixError {
   if (error instanceof FelixError) return error;
   return new ConnectionError("request", {

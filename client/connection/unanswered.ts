@@ -1,6 +1,6 @@
-// The unanswered requests of a stream that carries many at a time. Answers are matched by request
-// id; an `error` names none and answers the oldest request (spec/wire.md §4.2). What is left when
-// the stream ends was touched, unless the end came right behind a refusal.
+// The pending requests of a pipelined stream. Responses are matched by request id; an `error` has
+// none and applies to the oldest request (spec/wire.md §4.2). Requests pending when the stream ends
+// may have been processed, unless it ended right after an `error`.
 
 import type { ErrorMessage } from "@felix/wire";
 import { Deque } from "../internal/deque.ts";
@@ -11,13 +11,13 @@ import type { Channel } from "./channel.ts";
 import type { Link } from "./connection.ts";
 import { refusalOf } from "./refusal.ts";
 
-/** What is kept of a request while it waits for its answer. */
+/** The state of a request that awaits its response. */
 export interface PipelinedCall {
   readonly operation: string;
   readonly resource: string;
   /** How often it was sent. */
   readonly attempts: number;
-  /** Its number on the stream it was sent on. */
+  /** Its request id on the stream that carried it. */
   readonly requestId: number;
   /** When it was sent, on the monotonic clock. */
   readonly sentMs: number;
@@ -33,7 +33,7 @@ export class Unanswered<C extends PipelinedCall> {
   /** A missing permission ends the stream (spec/wire.md §4.2), but its end may arrive later. */
   #wasForbidden = false;
 
-  /** Nothing sent yet; `what` the requests are, for errors. */
+  /** `what` names the kind of requests in error messages. */
   constructor(link: Link, channel: Channel, what: string) {
     this.#link = link;
     this.#channel = channel;
@@ -45,7 +45,7 @@ export class Unanswered<C extends PipelinedCall> {
     return this.#channel.usable && this.#link.open && !this.#wasForbidden;
   }
 
-  /** How many there are. */
+  /** Number of pending requests. */
   get size(): number {
     return this.#calls.size;
   }
@@ -55,7 +55,7 @@ export class Unanswered<C extends PipelinedCall> {
     this.#calls.push(call);
   }
 
-  /** Takes the request that an answer names. @throws {ProtocolError} nobody asked */
+  /** Takes the request with this id. @throws {ProtocolError} there is none */
   take(id: number): C {
     this.#refusedLast = false;
     const first = this.#calls.peek();
@@ -74,13 +74,13 @@ export class Unanswered<C extends PipelinedCall> {
     return call;
   }
 
-  /** Takes the request that an `error` answers, and what it means. */
+  /** Takes the request that an `error` applies to, and builds its error. */
   refused(message: ErrorMessage): { call: C; error: FelixError } {
     const call = this.takeOldest("error");
     this.#refusedLast = true;
     const refusal = refusalOf(message);
     this.#wasForbidden ||= refusal.code === "forbidden";
-    // Without a code nothing proves that the broker is well (spec/client.md §12.5).
+    // An error without a code does not show that the broker is healthy (spec/client.md §12.5).
     if (refusal.code === undefined || refusal.code === "draining") this.#channel.distrust();
     const { operation, resource, attempts } = call;
     const context = { operation, resource, attempts, broker: this.#channel.broker };
@@ -92,7 +92,7 @@ export class Unanswered<C extends PipelinedCall> {
     return requestId === undefined ? this.takeOldest("unsupported") : this.take(Number(requestId));
   }
 
-  /** Ends the stream when a request waits for `stallMs` or it is retired; visits each request. */
+  /** Visits each request; ends the stream if one has waited `stallMs`, or if retired and idle. */
   sweep(nowMs: number, stallMs: number, visit: (call: C) => void): void {
     if (!this.usable && this.size === 0) void this.#channel.finish();
     for (const call of this.#calls) {
@@ -112,7 +112,7 @@ export class Unanswered<C extends PipelinedCall> {
     }
   }
 
-  /** Takes what is left at the end of the stream; `untouched`: the broker did none of it. */
+  /** Takes the requests pending at the stream's end; `untouched`: the broker processed none. */
   ended(cause: unknown): { owed: C[]; untouched: boolean } {
     const owed = this.#calls.takeAll();
     const untouched = cause === null && this.#refusedLast;
@@ -144,7 +144,7 @@ export class Unanswered<C extends PipelinedCall> {
     });
   }
 
-  /** The failure of a stream on which `answer` came without sense. */
+  /** The error for an unexpected response. */
   unexpected(answer: string, operation: string = this.#what): ProtocolError {
     return new ProtocolError({
       message: `unexpected ${answer} on a ${this.#what} stream`,

@@ -1,5 +1,5 @@
 // `{ create: true }`: creates a missing stream or cache through the control plane, and waits until
-// brokers serve it (spec/client.md §19). What exists is left as it is and needs no permission.
+// brokers serve it (spec/client.md §19). An existing one is unchanged and needs no permission.
 
 import { AdminError } from "../admin/http/admin_error.ts";
 import { cachesOver } from "../admin/caches.ts";
@@ -25,7 +25,7 @@ export class Creator {
   readonly #setUps = new WeakMap<Route, Map<string, Creation>>();
   readonly #running = new Map<Promise<void>, CallGuard>();
 
-  /** Without `access`, only what exists can be used. */
+  /** Without `access`, only existing streams and caches can be used. */
   constructor(core: ClientCore, queries: Queries, access: ControlPlaneAccess | undefined) {
     this.#core = core;
     this.#queries = queries;
@@ -54,7 +54,7 @@ export class Creator {
       .then(() => new Promise((resolve) => setTimeout(resolve)));
   }
 
-  /** Fails the creations that are under way. */
+  /** Fails the creations in progress. */
   close(): void {
     for (const guard of this.#running.values()) guard.cancel(closed());
   }

@@ -1,6 +1,5 @@
-// Turns what a broker answered into an error class. The rule: code and class decide; text is read
-// for one word only, `forbidden`, and only from brokers that send no codes (spec/client.md §4,
-// rules 1 and 2).
+// Maps a broker's error response to an error class, by code and retry class. The message is matched
+// only for `forbidden`, and only if the broker sends no codes (spec/client.md §4, rules 1 and 2).
 
 import { retryFromText } from "@felix/wire";
 import {
@@ -26,7 +25,7 @@ export interface BrokerRefusal {
   readonly retryAfterMs?: number | undefined;
 }
 
-/** What was being done when a failure happened. */
+/** The context of a failure. */
 export interface FailureContext {
   readonly operation: string;
   readonly resource?: string | undefined;

@@ -55,7 +55,7 @@ for (const [code, retry, type, ours, retryable] of TABLE) {
   });
 }
 
-Deno.test("the class that was sent wins over the code's own", () => {
+Deno.test("the broker's retry class overrides the code's default", () => {
   const error = errorFromRefusal({ message: "m", code: "forbidden", retry: "retry" }, context);
   assertInstanceOf(error, classes.AuthError);
   assert(error.retryable);
@@ -85,7 +85,7 @@ Deno.test("details are carried over", () => {
   assertEquals(error.detail, { reason: "publish_queue_full", retry_after_ms: 10 });
 });
 
-Deno.test("of uncoded text only `forbidden` is terminal", () => {
+Deno.test("of errors without a code, only `forbidden` is terminal", () => {
   const make = (message: string): FelixError => errorFromRefusal({ message }, context);
   for (const text of ["Forbidden", "publish FORBIDDEN here"]) {
     assertInstanceOf(make(text), classes.AuthError);

@@ -1,5 +1,5 @@
-// One class for each kind of failure (the table of spec/client.md §4). A class adds the facts that
-// a caller acts on and the answer to "may I send it again?" where the broker gave none.
+// One class per kind of failure (the table in spec/client.md §4). Each adds the fields that a
+// caller acts on, and a default for `retryable` when the broker sends no retry class.
 
 import { FelixError } from "./felix_error.ts";
 import type { FelixErrorInit } from "./felix_error.ts";
@@ -8,8 +8,8 @@ import type { FelixErrorInit } from "./felix_error.ts";
 export type ConnectionPhase = "dial" | "handshake" | "auth" | "request";
 
 /**
- * No connection, or it went away before the request was sent (`detail.phase` says when), or the
- * broker is shutting down. Nothing was applied.
+ * The connection failed or was lost before the request was sent (see `phase`), or the broker is
+ * shutting down. Nothing was applied.
  */
 export class ConnectionError extends FelixError {
   /** Name of the class. */
@@ -40,11 +40,11 @@ export class TimeoutError extends FelixError {
   }
 }
 
-/** Nobody can serve the shard at the moment; `reason` says why. */
+/** No broker can serve the shard at the moment; see `reason`. */
 export class ShardUnavailableError extends FelixError {
   /** Name of the class. */
   override readonly name: string = "ShardUnavailableError";
-  /** `not_assigned`, `owner_unavailable`, `not_ready`, `moving`, …; empty when not said. */
+  /** `not_assigned`, `owner_unavailable`, `not_ready`, `moving`, …; empty if not reported. */
   readonly reason: string;
   /** Builds the failure; `code` is `not_leader` for the subclass. */
   constructor(
@@ -60,11 +60,11 @@ export class ShardUnavailableError extends FelixError {
 export class NotLeaderError extends ShardUnavailableError {
   /** Name of the class. */
   override readonly name = "NotLeaderError";
-  /** Node that owns the shard, as far as the last broker knew; empty when not said. */
+  /** The shard's owner according to the last broker; empty if not reported. */
   readonly nodeId: string;
-  /** Its client address; `null` when not told. */
+  /** The owner's client address; `null` if not reported. */
   readonly addr: string | null;
-  /** Assignment epoch of the answer. */
+  /** Generation of the assignment in the redirect. */
   readonly generation: bigint;
   /** Builds the failure from the redirect that ended the attempt. */
   constructor(
@@ -81,9 +81,9 @@ export class NotLeaderError extends ShardUnavailableError {
 export class OverloadedError extends FelixError {
   /** Name of the class. */
   override readonly name = "OverloadedError";
-  /** `publish_queue_full`, `tenant_quota`, …; empty when not said. */
+  /** `publish_queue_full`, `tenant_quota`, …; empty if not reported. */
   readonly reason: string;
-  /** Milliseconds to wait before trying again; 0 when not said. */
+  /** Milliseconds to wait before retrying; 0 if not reported. */
   readonly retryAfterMs: number;
   /** Builds the failure. */
   constructor(init: FelixErrorInit) {
@@ -138,7 +138,7 @@ export class CursorError extends FelixError {
   readonly requested: bigint;
   /** Oldest readable offset (`cursor_too_old`) or the tail (`cursor_in_future`). */
   readonly available: bigint;
-  /** What the trim that removed the offset left for its readers. */
+  /** The headers of the trim that removed the offset, if any. */
   readonly trimHeaders?: Uint8Array | undefined;
   /** Builds the failure. */
   constructor(
@@ -156,7 +156,7 @@ export class CursorError extends FelixError {
   }
 }
 
-/** A publish that was to begin at one offset: the shard goes on at another. Nothing was written. */
+/** A conditional write expected another offset than the shard's next. Nothing was written. */
 export class OffsetMismatchError extends FelixError {
   /** Name of the class. */
   override readonly name = "OffsetMismatchError";
@@ -169,13 +169,13 @@ export class OffsetMismatchError extends FelixError {
   }
 }
 
-/** Records were lost on the way, and the subscription is to stop at that (`onGap: "throw"`). */
+/** The subscription missed records and has `onGap: "throw"`. */
 export class SubscriptionLaggedError extends FelixError {
   /** Name of the class. */
   override readonly name = "SubscriptionLaggedError";
   /** First offset to read again. */
   readonly resumeFrom: bigint | null;
-  /** Last offset handed out. */
+  /** Last offset delivered. */
   readonly lastOffset: bigint | null;
   /** Builds the failure. */
   constructor(init: FelixErrorInit & { resumeFrom: bigint | null; lastOffset: bigint | null }) {
@@ -189,7 +189,7 @@ export class SubscriptionLaggedError extends FelixError {
 export class SubscriptionLostError extends FelixError {
   /** Name of the class. */
   override readonly name = "SubscriptionLostError";
-  /** Offset to start from to go on without a gap; `null` on a stream without offsets. */
+  /** Offset to resume from without a gap; `null` on a stream without offsets. */
   readonly resumeFrom: bigint | null;
   /** Builds the failure. */
   constructor(init: FelixErrorInit & { resumeFrom: bigint | null }) {
@@ -198,7 +198,7 @@ export class SubscriptionLostError extends FelixError {
   }
 }
 
-/** An idempotent producer cannot go on as it is; `code` says why. */
+/** An idempotent producer cannot continue; see `code`. */
 export class ProducerError extends FelixError {
   /** Name of the class. */
   override readonly name = "ProducerError";
@@ -217,7 +217,7 @@ export class ProducerError extends FelixError {
   }
 }
 
-/** A claimed record is no longer this client's: its claim lapsed, or it was handed out again. */
+/** This client no longer holds a record's claim: it expired, or the record was redelivered. */
 export class StaleClaimError extends FelixError {
   /** Name of the class. */
   override readonly name = "StaleClaimError";
@@ -237,7 +237,7 @@ export class InvalidArgumentError extends FelixError {
   }
 }
 
-/** The broker (`unsupported`) or this runtime (`runtime_unsupported`) cannot do it. */
+/** The broker (`unsupported`) or this runtime (`runtime_unsupported`) lacks a feature. */
 export class UnsupportedError extends FelixError {
   /** Name of the class. */
   override readonly name = "UnsupportedError";
@@ -253,7 +253,7 @@ export class UnsupportedError extends FelixError {
   }
 }
 
-/** The broker sent something that is not the protocol; the stream it came on was closed. */
+/** The broker violated the protocol; the affected stream was closed. */
 export class ProtocolError extends FelixError {
   /** Name of the class. */
   override readonly name = "ProtocolError";

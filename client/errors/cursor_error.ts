@@ -1,4 +1,4 @@
-// The failure behind an answer that says which offsets can be read.
+// Builds a `CursorError` from the broker's response.
 
 import type { SubscribeCursorErrorMessage } from "@felix/wire";
 import type { FailureContext } from "./broker_failure.ts";

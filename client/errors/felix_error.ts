@@ -1,6 +1,5 @@
-// The root of every failure this package rejects with. The rule: the broker's retry class, when it
-// sent one, decides whether a call may be sent again; the class of the error only where it did not
-// (spec/client.md §4).
+// The base class of this package's errors. The broker's retry class, if sent, decides whether a
+// call may be retried; otherwise the error's class does (spec/client.md §4).
 
 /** How a failed request may be sent again (spec/wire.md §7.1). */
 export type RetryClass = "retry" | "retry_after" | "redirect" | "outcome_unknown" | "fatal";
@@ -49,13 +48,13 @@ export type FelixErrorCode =
 /** Further facts about a failure, such as `reason` or `retry_after_ms`. */
 export type ErrorDetail = Readonly<Record<string, string | number>>;
 
-/** What is known about a failure when it is made. */
+/** Constructor arguments of {@link FelixError}. */
 export interface FelixErrorInit {
-  /** Prose for people; not stable. */
+  /** Human-readable message; not stable. */
   readonly message: string;
-  /** What was being done: `publish`, `cache.get`, `subscribe`. */
+  /** The operation, such as `publish`, `cache.get` or `subscribe`. */
   readonly operation: string;
-  /** What it was done to: `default/orders`, with the shard when known `default/orders/3`. */
+  /** The target, such as `default/orders`, or `default/orders/3` if the shard is known. */
   readonly resource?: string | undefined;
   /** Address that answered or failed last, as `host:port`. */
   readonly broker?: string | undefined;
@@ -67,9 +66,9 @@ export interface FelixErrorInit {
   readonly retry?: RetryClass | undefined;
   /** Further facts. */
   readonly detail?: ErrorDetail | undefined;
-  /** Used where the broker sent no retry class; default as the class of the error says. */
+  /** Used if the broker sent no retry class; the default depends on the error's class. */
   readonly retryable?: boolean | undefined;
-  /** What led to this failure. */
+  /** The underlying error. */
   readonly cause?: unknown;
 }
 
@@ -100,9 +99,9 @@ export class FelixError extends Error {
   readonly retryable: boolean;
   /** The write may have been applied. */
   readonly outcomeUnknown: boolean;
-  /** What was being done: `publish`, `cache.get`, `subscribe`. */
+  /** The operation, such as `publish`, `cache.get` or `subscribe`. */
   readonly operation: string;
-  /** What it was done to: `default/orders`, with the shard when known `default/orders/3`. */
+  /** The target, such as `default/orders`, or `default/orders/3` if the shard is known. */
   readonly resource?: string;
   /** Address that answered or failed last. */
   readonly broker?: string;

@@ -1,9 +1,9 @@
-// What one broker tells an operator of a shard and of its subscribers (spec/wire.md §4.11). Words
-// are the broker's own, and a newer one may have more of them.
+// One broker's diagnostics of shards and subscribers (spec/wire.md §4.11). String values come from
+// the broker, and newer brokers may add more.
 
 import type { CallOptions } from "../types.ts";
 
-/** Whom to ask, and about whose streams. */
+/** Selects the broker to query and the tenant and namespace to inspect. */
 export interface InspectOptions extends CallOptions {
   /** Address of the broker to ask, as `host:port`; default: the entry broker. */
   readonly broker?: string;
@@ -13,7 +13,7 @@ export interface InspectOptions extends CallOptions {
   readonly namespace?: string;
 }
 
-/** Which subscriptions to tell; what is left out does not narrow them. */
+/** Filters for subscriptions; an omitted filter matches all. */
 export interface InspectSubscriptionsOptions extends InspectOptions {
   /** Name of their stream. */
   readonly stream?: string;
@@ -25,45 +25,45 @@ export interface InspectSubscriptionsOptions extends InspectOptions {
   readonly dropping?: boolean;
 }
 
-/** Another broker's copy, as the leader sees it. */
+/** A follower's replica, as the leader sees it. */
 export interface InspectedReplica {
   /** Its broker. */
   readonly nodeId: string;
-  /** `follower`, or `learner` while it counts for no majority. */
+  /** `follower`, or `learner` if it does not count towards a quorum. */
   readonly role: string;
   /** `shipping`, `copying`, `stalled` or `halted`. */
   readonly state: string;
   /** Records that it lacks. */
   readonly lag: bigint | null;
-  /** Why it cannot go on. */
+  /** Why it has stopped replicating. */
   readonly halted: string | null;
 }
 
-/** A shard as one broker sees it; `null` is what does not apply. */
+/** A shard as one broker sees it; fields that do not apply are `null`. */
 export interface InspectedShard {
   /** The broker that answered; empty outside a cluster. */
   readonly nodeId: string;
-  /** Width of the stream or cache. */
+  /** Shard count of the stream or cache. */
   readonly shards: number;
   /** `leader`, `follower` or `none`. */
   readonly role: string;
-  /** How far it is as the leader: `active` when all is well. */
+  /** The broker's phase as leader; `active` when healthy. */
   readonly phase: string;
   /** Whether it serves the shard to clients. */
   readonly serving: boolean;
-  /** Why it does not, in a word. */
+  /** Short code for why it is not serving. */
   readonly reason: string | null;
-  /** The same for people. */
+  /** Human-readable explanation of `reason`. */
   readonly detail: string | null;
-  /** Who leads, as far as it knows. */
+  /** The leader, according to this broker. */
   readonly leader: string | null;
-  /** The generation that it goes by. */
+  /** The shard's generation, according to this broker. */
   readonly generation: bigint | null;
   /** Offset of its next record. */
   readonly tail: bigint | null;
-  /** One past the last record that it knows to be kept as promised. */
+  /** One past the last record known to be committed. */
   readonly committed: bigint | null;
-  /** The other copies, where it leads. */
+  /** The other replicas, if this broker leads. */
   readonly copies: readonly InspectedReplica[];
 }
 
@@ -71,21 +71,21 @@ export interface InspectedShard {
 export interface InspectedSubscription {
   /** Tenant of the stream. */
   readonly tenant: string;
-  /** Its namespace. */
+  /** Namespace of the stream. */
   readonly namespace: string;
-  /** Its name. */
+  /** Name of the stream. */
   readonly stream: string;
   /** Index of the shard. */
   readonly shard: number;
   /** Subject of the subscriber's token. */
   readonly principal: string | null;
-  /** Where it connects from. */
+  /** The subscriber's remote address. */
   readonly address: string | null;
-  /** What a full queue does: `block`, `drop_new` or `drop_old`. */
+  /** Overflow policy of its queue: `block`, `drop_new` or `drop_old`. */
   readonly policy: string;
   /** Batches in its queue. */
   readonly depth: number;
-  /** Batches that fit. */
+  /** Queue capacity in batches. */
   readonly capacity: number;
   /** Events that it has lost. */
   readonly dropped: bigint;
@@ -119,21 +119,21 @@ export interface InspectedBroker {
   readonly damagedLogs: number;
   /** The file system of its data directory; `null` if it has none or cannot measure it. */
   readonly disk: { readonly bytes: number; readonly freeBytes: number } | null;
-  /** Its certificate that expires first; `null` if it does not say. */
+  /** Its certificate that expires first; `null` if not reported. */
   readonly certificate: { readonly listener: string; readonly expiresAt: Date } | null;
 }
 
-/** An operator's questions to one broker. They need the right `node.view:cluster:*`. */
+/** Diagnostic queries to one broker. They need the permission `node.view:cluster:*`. */
 export interface Inspector {
   /** The broker's traffic and health. @throws {AuthError} @throws {UnsupportedError} */
   broker(options?: Omit<InspectOptions, "tenant" | "namespace">): Promise<InspectedBroker>;
-  /** How a shard is. @throws {AuthError} @throws {NotFoundError} @throws {UnsupportedError} */
+  /** A shard's status. @throws {AuthError} @throws {NotFoundError} @throws {UnsupportedError} */
   shard(
     kind: "stream" | "cache",
     name: string,
     shard: number,
     options?: InspectOptions,
   ): Promise<InspectedShard>;
-  /** Who subscribes there, by stream and shard. @throws {AuthError} @throws {UnsupportedError} */
+  /** The subscriptions, by stream and shard. @throws {AuthError} @throws {UnsupportedError} */
   subscriptions(options?: InspectSubscriptionsOptions): Promise<InspectedSubscription[]>;
 }

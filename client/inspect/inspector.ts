@@ -1,5 +1,5 @@
-// An operator's questions (spec/wire.md §4.11). Rule: each is answered by the one broker that was
-// asked, also page after page: what another one sees is another answer.
+// Diagnostic queries (spec/wire.md §4.11). All pages of a query go to the same broker, because each
+// broker has its own view.
 
 import type {
   BrokerStatsInfoMessage,
@@ -21,7 +21,7 @@ import type {
   Inspector,
 } from "./inspect_types.ts";
 
-/** Runs a call within its time limit, and again where that may help. */
+/** Runs a call with its timeout and retries. */
 type Guarded = <Result>(
   operation: string,
   resource: string | undefined,
@@ -31,7 +31,7 @@ type Guarded = <Result>(
 
 const operation = "inspect";
 
-/** The questions of one client. */
+/** Creates a client's `Inspector`. */
 export function inspectorOf(
   { core, fleet }: { readonly core: ClientCore; readonly fleet: BrokerSet },
   queries: Queries,

@@ -8,7 +8,7 @@ export const DEFAULT_PORT = 5000;
 
 const WEBSOCKET_SCHEME = /^wss?:\/\//i;
 
-/** A broker address taken apart. */
+/** A parsed broker address. */
 export interface BrokerAddress {
   /** Name or IP literal, an IPv6 one without brackets. */
   readonly host: string;
@@ -36,7 +36,7 @@ export function isLocal(host: string): boolean {
 }
 
 /**
- * Takes a `ws://` or `wss://` URL apart. Errors do not quote it, since it may contain a secret.
+ * Parses a `ws://` or `wss://` URL. Errors do not quote it, since it may contain a secret.
  * @throws {InvalidArgumentError}
  */
 export function parseWebSocketUrl(text: string): BrokerAddress {
@@ -75,10 +75,7 @@ function readPort(digits: string, whole: string): number {
   return port;
 }
 
-/**
- * Takes one address apart.
- * @throws {InvalidArgumentError}
- */
+/** Parses one address. @throws {InvalidArgumentError} */
 export function parseAddress(text: string): BrokerAddress {
   const trimmed = text.trim();
   if (WEBSOCKET_SCHEME.test(trimmed)) return parseWebSocketUrl(trimmed);
@@ -102,7 +99,7 @@ export function parseAddress(text: string): BrokerAddress {
 }
 
 /**
- * Takes a list apart; duplicates are dropped, order is kept.
+ * Parses a list, dropping duplicates and preserving order.
  * @throws {InvalidArgumentError} when it is empty or one entry is not an address
  */
 export function parseAddresses(input: string | readonly string[]): BrokerAddress[] {
@@ -116,7 +113,7 @@ export function parseAddresses(input: string | readonly string[]): BrokerAddress
   return [...seen.values()];
 }
 
-/** Address told by a broker; `null` when it cannot be dialled (no port). */
+/** Parses an advertised address; `null` if it cannot be dialled (no port). */
 export function parseAdvertisedAddress(text: string | undefined | null): BrokerAddress | null {
   if (text === undefined || text === null || !/^[^/]*:\d+$/.test(text)) return null;
   try {

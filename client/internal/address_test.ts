@@ -21,7 +21,7 @@ Deno.test("addresses in all their forms", () => {
   }
 });
 
-Deno.test("what is no address is refused", () => {
+Deno.test("invalid addresses are rejected", () => {
   const wrong = ["", ":1", "host:", "host:0", "host:65536", "host:x", "a b:1", "[::1", "[1]:2"];
   for (const text of [...wrong, "http://h:1", "host:1:2x"]) {
     assertThrows(() => parseAddress(text), InvalidArgumentError);
@@ -37,7 +37,7 @@ Deno.test("lists keep their order and drop duplicates", () => {
   assertThrows(() => parseAddresses("a:1,,b:2"), InvalidArgumentError);
 });
 
-Deno.test("an address that a broker told needs its port", () => {
+Deno.test("an advertised address must have a port", () => {
   assertEquals(parseAdvertisedAddress("n:1")?.text, "n:1");
   assertEquals(parseAdvertisedAddress("[::1]:9")?.host, "::1");
   assertEquals(parseAdvertisedAddress("name"), null);
@@ -45,7 +45,7 @@ Deno.test("an address that a broker told needs its port", () => {
   assertEquals(parseAdvertisedAddress("not an address:1"), null);
 });
 
-Deno.test("IP literals are told from names", () => {
+Deno.test("IP literals are distinguished from host names", () => {
   assertEquals(["10.0.0.1", "::1", "host", "1.example"].map(isIpLiteral), [
     true,
     true,

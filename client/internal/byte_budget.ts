@@ -1,12 +1,11 @@
-// How many publish bytes may be on their way at once. The rule: first come first served, and a
-// frame larger than the whole budget waits until nothing is in flight, then takes all of it
-// (spec/client.md §5.2).
+// Limits the publish bytes in flight. Waiters are served in order; a frame larger than the whole
+// budget waits until nothing is in flight (spec/client.md §5.2).
 
-/** Someone who waits for bytes. */
+/** A request waiting for budget. */
 export interface BudgetWaiter {
   /** Bytes wanted. */
   readonly budgetBytes: number;
-  /** Called once when the bytes are theirs. */
+  /** Called once when the bytes are granted. */
   admitted(): void;
 }
 
@@ -28,7 +27,7 @@ export class ByteBudget {
     return this.#used;
   }
 
-  /** Takes the bytes if nobody waits and they fit; otherwise queues `waiter` and returns false. */
+  /** Takes the bytes if they fit and the queue is empty; else queues `waiter` and returns false. */
   acquire(waiter: BudgetWaiter): boolean {
     if (this.#head === this.#waiting.length && this.#fits(waiter.budgetBytes)) {
       this.#used += waiter.budgetBytes;

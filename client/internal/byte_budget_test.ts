@@ -1,5 +1,5 @@
-// The publish budget: order, oversized frames, giving up (spec/client.md §5.2). The model is a sum
-// of what is held, checked after every step.
+// The publish budget: order, oversized frames and cancellation (spec/client.md §5.2). The model
+// sums the held bytes after every step.
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -21,7 +21,7 @@ class Waiter {
   }
 }
 
-Deno.test("a frame larger than the budget waits for nothing in flight, then takes all", () => {
+Deno.test("an oversized frame waits until nothing is in flight", () => {
   const budget = new ByteBudget(100);
   const order: number[] = [];
   const small = new Waiter(10, order, 0);
@@ -39,7 +39,7 @@ Deno.test("a frame larger than the budget waits for nothing in flight, then take
   assertEquals(budget.usedBytes, 0);
 });
 
-Deno.test("one that gives up makes way", () => {
+Deno.test("a cancelled waiter unblocks the next one", () => {
   const budget = new ByteBudget(100);
   const order: number[] = [];
   assert(budget.acquire(new Waiter(60, order, 0)));
@@ -51,7 +51,7 @@ Deno.test("one that gives up makes way", () => {
   assertEquals(order, [2]);
 });
 
-Deno.test("first come first served, and never above the limit but for one frame", () => {
+Deno.test("waiters are served in order; only a lone frame may exceed the limit", () => {
   const sizes = fc.array(fc.integer({ min: 1, max: 300 }), { minLength: 1, maxLength: 60 });
   fc.assert(fc.property(sizes, fc.infiniteStream(fc.nat(100)), (bytes, picks) => {
     const budget = new ByteBudget(200);

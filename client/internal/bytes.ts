@@ -1,7 +1,6 @@
-// Turns what callers pass as bytes into a view, without a copy where there is one already. What is
-// neither bytes nor text is refused. So is a name or a key that UTF-8 cannot hold: half of a
-// character that is written as two, as cutting text by length leaves it, would be replaced, and two
-// different keys would become one.
+// Converts arguments to bytes, without copying where possible, and validates them. Names and keys
+// with a lone surrogate are rejected: UTF-8 encoding would replace it, so two different keys could
+// collide.
 
 import type { BytesLike } from "../types.ts";
 import { InvalidArgumentError } from "../errors/classes.ts";
@@ -28,23 +27,23 @@ export function fromUtf8(bytes: Uint8Array): string {
   return decoder.decode(bytes);
 }
 
-/** Most bytes of a name: what the binary frames have room for. */
+/** Maximum length of a name in binary frames. */
 const NAME_BYTES = 0xffff;
 
-/** Refuses text that would arrive as another one. @throws {InvalidArgumentError} */
+/** Requires a well-formed string. @throws {InvalidArgumentError} */
 export function requireText(value: string, what: string, operation: string): string {
   if (typeof value === "string" && value.isWellFormed()) return value;
   const wrong = typeof value === "string" ? "a string with a lone surrogate" : `a ${typeof value}`;
   throw new InvalidArgumentError({ message: `${what} must be text, not ${wrong}`, operation });
 }
 
-/** Refuses an empty key, and what `requireText` does. @throws {InvalidArgumentError} */
+/** Requires a non-empty, well-formed string. @throws {InvalidArgumentError} */
 export function requireKey(value: string, what: string, operation: string): string {
   if (requireText(value, what, operation) !== "") return value;
   throw new InvalidArgumentError({ message: `${what} must not be empty`, operation });
 }
 
-/** Refuses a name that is too long, and what `requireKey` does. @throws {InvalidArgumentError} */
+/** Like `requireKey`, and also limits the length. @throws {InvalidArgumentError} */
 export function requireName(value: string, what: string, operation: string): string {
   requireKey(value, what, operation);
   const fits = value.length * 3 <= NAME_BYTES || encoder.encode(value).length <= NAME_BYTES;
@@ -64,7 +63,7 @@ export function routingKey(key: BytesLike | undefined, operation: string): Uint8
   throw new InvalidArgumentError({ message: `key is longer than ${NAME_BYTES} bytes`, operation });
 }
 
-/** A time in microseconds since the epoch; 0 = not known. */
+/** Converts Unix microseconds to a `Date`; 0 means unknown. */
 export function timeOf(micros: bigint): Date | undefined {
   return micros === 0n ? undefined : new Date(Number(micros / 1000n));
 }

@@ -1,5 +1,5 @@
-// A first-in first-out queue without shifting: taking from the front moves an index. The space in
-// front is given back once it is most of the array.
+// A FIFO queue whose `shift` only advances an index. The array is compacted once most of it is
+// consumed.
 
 /** A queue. */
 export class Deque<T> {
@@ -16,7 +16,7 @@ export class Deque<T> {
     this.#items.push(item);
   }
 
-  /** The first item, which stays. */
+  /** The first item, without removing it. */
   peek(): T | undefined {
     return this.#items[this.#head];
   }

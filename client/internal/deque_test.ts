@@ -1,11 +1,10 @@
-// The queue against an array that does the same: order, removal, and that space in front of the
-// head is given back.
+// The deque against an array model: order, removal and compaction.
 
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { Deque } from "./deque.ts";
 
-Deno.test("it does what an array does", () => {
+Deno.test("a deque behaves like an array", () => {
   const step = fc.oneof(
     fc.record({ do: fc.constant("push" as const), value: fc.nat(50) }),
     fc.record({ do: fc.constant("shift" as const) }),

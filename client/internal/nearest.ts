@@ -1,5 +1,5 @@
-// What somebody meant who mistyped a name. Rule: a guess is made only where most of the name is
-// right, because a wrong guess is worse than none.
+// Suggests a correction for a mistyped name, but only if most of it matches: a wrong suggestion is
+// worse than none.
 
 /** The known name that is closest to `name`; `null` when none is close. */
 export function nearest(name: string, known: Iterable<string>): string | null {

@@ -1,16 +1,13 @@
-// What was sent and waits for its answer, by consecutive numbers. An array and no `Map`: a map that
-// entries keep passing through is rebuilt again and again, and each dead table keeps the next one
-// and its entries alive until a full collection, which cost a fifth of a publisher's time.
+// Pending requests, indexed by consecutive ids. An array rather than a `Map`: a map with high churn
+// is rehashed constantly, and each dead table retains the next and its entries until a full
+// collection, which cost a fifth of a publisher's time.
 
-/**
- * Items by number: 1 for the first one, then always one more. It has a place for every number since
- * the oldest item.
- */
+/** Items numbered consecutively from 1. It holds a slot for every number since the oldest item. */
 export class NumberedQueue<T> {
   #items: (T | undefined)[] = [];
-  /** Number of the first place of `#items`. */
+  /** Number of the first slot in `#items`. */
   #first = 1;
-  /** Places at the front that are empty for good. */
+  /** Count of consumed slots at the front. */
   #head = 0;
   #size = 0;
 

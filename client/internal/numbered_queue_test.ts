@@ -1,4 +1,4 @@
-// Numbers count on whatever was taken, and only what is there can be taken.
+// Numbers stay consecutive across removals, and only present items can be taken.
 
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -14,7 +14,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   { weight: 1, arbitrary: fc.constant<Step>({ all: true }) },
 );
 
-Deno.test("a numbered queue does what a map from numbers does", () => {
+Deno.test("a numbered queue behaves like a map keyed by number", () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 5000, size: "max" }), (steps) => {
       const queue = new NumberedQueue<string>();

@@ -43,7 +43,7 @@ export class OptionNames {
   }
 }
 
-/** Where warnings about a program's own mistakes go when it has no logger. */
+/** Emits a process warning about API misuse; used when there is no logger. */
 export function printWarning(message: string): void {
   // Not imported: the admin client also runs in browsers, which have no `process`.
   const runtime = globalThis as { process?: { emitWarning?(text: string, type: string): void } };

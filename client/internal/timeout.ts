@@ -1,13 +1,12 @@
-// Timers for any time. The runtime's own take at most 2^31 - 1 milliseconds, and fire at once when
-// they are given more: a limit of thirty days would be none. The rule: whatever waits for a time
-// that somebody sets waits by this.
+// Timers of any length. The runtime's timers fire immediately for delays above 2^31 - 1
+// milliseconds, so every user-configured delay must use this module.
 
-/** Most milliseconds that a timer of the runtime waits. */
+/** Maximum delay of a runtime timer. */
 export const LONGEST_TIMER_MS: number = 2 ** 31 - 1;
 
 /**
- * Calls `run` once after `delayMs`; returns how to stop it. `started` is told each timer of the
- * runtime that it takes; `stepMs`: the longest of them.
+ * Calls `run` once after `delayMs` and returns a cancel function. `started` receives each
+ * underlying timer; `stepMs` is the maximum delay of one.
  */
 export function startTimeout(
   run: () => void,

@@ -16,7 +16,7 @@ Deno.test("a time limit of weeks does not end at once", async () => {
   assertEquals(ended, 0);
 });
 
-Deno.test("a long wait is made of short ones, and ends once", async () => {
+Deno.test("a long delay is split into short timers and fires once", async () => {
   const startedMs = performance.now();
   await fired(25, 10);
   assert(performance.now() - startedMs >= 24);

@@ -1,11 +1,11 @@
-// Memory for small cache values and jobs: views of shared buffers, because a buffer of its own
-// costs more than its bytes do. The application may keep a value; it keeps at most one buffer.
+// Allocates small cache values and jobs as views of shared buffers, because a separate buffer costs
+// more than its bytes. A value that the application retains pins at most one buffer.
 
 const SLAB_BYTES = 8 * 1024;
 /** From this size on a value gets a buffer of its own; applications may rely on `value.buffer`. */
 const OWN_BYTES = 1024;
 
-/** Hands out memory that is never handed out again. */
+/** A bump allocator; memory is never reused. */
 export class ValueSlab {
   #buffer: Uint8Array<ArrayBuffer> = new Uint8Array(0);
   #used = 0;

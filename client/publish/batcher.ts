@@ -1,5 +1,5 @@
-// Collects records into frames: per shard, in order, until a frame is full or its time is over.
-// What is added is never reordered within a shard.
+// Batches records per shard until a frame is full or its delay expires. Order within a shard is
+// preserved.
 
 import { routingKey } from "../internal/bytes.ts";
 import { Deque } from "../internal/deque.ts";
@@ -15,7 +15,7 @@ import type { PublishScope } from "./publish_call.ts";
 import { blocksOf, hasFields, payloadOf } from "./record_blocks.ts";
 import type { KeyedRecord, RecordBlocks, RecordLike } from "./record_blocks.ts";
 
-/** Each byte as a letter of its own: keys as text, for looking them up. */
+/** Decodes binary keys to strings, one character per byte, for map lookups. */
 const latin1 = new TextDecoder("latin1");
 const NO_BLOCK = new Uint8Array(0);
 
@@ -37,17 +37,17 @@ export interface BatcherOptions {
 export interface Batcher extends AsyncDisposable {
   /** Adds a record; resolves with its own offset once its frame is acknowledged. */
   add(record: RecordLike, key?: BytesLike): Promise<PublishResult>;
-  /** Sends what is there and resolves once everything added is settled, well or badly. */
+  /** Sends buffered records and resolves once all have succeeded or failed. */
   flush(): Promise<void>;
   /** Payload bytes added and not settled. */
   readonly pendingBytes: number;
 }
 
 interface Group {
-  /** Of each record. */
+  /** Each record's routing key. */
   readonly keys: (Uint8Array | null)[];
   readonly payloads: Uint8Array[];
-  /** By index of the payload, of those that have one. */
+  /** Header blocks by payload index, for the records that have one. */
   readonly blocks: Map<number, RecordBlocks>;
   bytes: number;
   readonly result: Promise<PublishResult>;
@@ -60,7 +60,7 @@ function positive(value: number | undefined, name: string, fallback: number): nu
   throw new InvalidArgumentError({ message: `${name} must be positive`, operation: "batcher" });
 }
 
-/** The batcher behind the interface. */
+/** Implements `Batcher`. */
 export class RecordBatcher implements Batcher {
   /** Payload bytes that make a frame full. */
   readonly maxBytes: number;
@@ -137,7 +137,7 @@ export class RecordBatcher implements Batcher {
 
   #groupFor(key: Uint8Array | null, bytes: number): Group {
     const { width } = this.#scope.route;
-    // Groups by key and groups by shard must not be filled side by side: order would be lost.
+    // Mixing groups by key with groups by shard would reorder records.
     if (width !== this.#width) this.#sendAll();
     this.#width = width;
     const shard = this.#scope.route.shardOf(key);

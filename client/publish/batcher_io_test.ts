@@ -40,7 +40,7 @@ networkTest("records share frames; each gets its own offset", async () => {
   assertEquals(broker.memory.texts("orders"), Array.from({ length: 10 }, (_, n) => `r${n}`));
 });
 
-networkTest("bytes and time send a frame as well", async () => {
+networkTest("the byte and delay limits also send a frame", async () => {
   const { broker, frames } = await counting();
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -53,7 +53,7 @@ networkTest("bytes and time send a frame as well", async () => {
   assertEquals(frames.length, 4);
 });
 
-networkTest("per shard once the width is known, per key before", async () => {
+networkTest("batches are per shard once the shard count is known, else per key", async () => {
   const { broker, frames } = await counting(new MemoryBroker({ wide: 2 }));
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -94,7 +94,7 @@ networkTest("a failed frame fails its records, flush does not", async () => {
   await assertRejects(() => batcher.add("x"), ClosedError);
 });
 
-networkTest("a web stream publishes all of it, and fails with the first failure", async () => {
+networkTest("a web stream publishes every record and fails on the first error", async () => {
   let refuse = false;
   await using broker = await ScriptedBroker.start({
     publish(stream, frame) {

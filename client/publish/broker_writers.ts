@@ -1,5 +1,5 @@
-// The publish streams to one broker: one for each of the first shards that were published to, and a
-// fixed number that all others share (spec/client.md §13.2).
+// The publish streams to one broker: a dedicated one for each of the first shards used, and a fixed
+// pool for the rest (spec/client.md §13.2).
 
 import { serves } from "../config/features.ts";
 import type { Broker } from "../connection/broker.ts";
@@ -9,7 +9,7 @@ import { PublishWriter } from "./publish_writer.ts";
 import type { Window, WriterHost } from "./publish_writer.ts";
 import type { PublishLane } from "./publish_lane.ts";
 
-/** A number from text that differs from client to client by its seed. */
+/** Hashes text with a per-client seed. */
 function hashText(text: string, seed: number): number {
   let hash = seed | 0;
   for (let at = 0; at < text.length; at++) {
@@ -51,7 +51,7 @@ export class BrokerWriters {
     return this.#writers;
   }
 
-  /** The stream for a lane. @throws {FelixError} none can be had */
+  /** The stream for a lane. @throws {FelixError} no stream could be opened */
   async writerFor(lane: PublishLane): Promise<PublishWriter> {
     const { roundRobin, shardStreams, publishStreams } = this.#pools;
     const own = !roundRobin && lane.shard !== null &&

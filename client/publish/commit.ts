@@ -34,7 +34,7 @@ export interface CommitResult {
   readonly shard: number;
 }
 
-/** A value that commits keep. */
+/** A state value written by a commit. */
 export interface StateValue {
   /** Its bytes; `null`: there is none. */
   readonly value: Uint8Array | null;
@@ -48,7 +48,7 @@ export interface StateValue {
 
 type Context = LeaderContext & { readonly queries: Queries };
 
-/** The shard of an entity, the members that tell it to a broker, and what that must serve. */
+/** Resolves an entity's shard, the request fields that select it and the features they need. */
 async function placeOf(context: Context, route: Route, options: StateOptions, operation: string) {
   const named = namedShard(options, operation);
   const key = routingKey(options.key, operation);

@@ -1,5 +1,5 @@
-// An idempotent producer: its id, its shards, and who of a client's producers is to be waited for
-// when the client closes (spec/client.md §6).
+// The idempotent producer, and the set of producers that a client drains when it closes
+// (spec/client.md §6).
 
 import { routingKey } from "../internal/bytes.ts";
 import type { ByteBudget } from "../internal/byte_budget.ts";
@@ -33,7 +33,7 @@ import type { PublishScope } from "./publish_call.ts";
 import { blocksOf, payloadOf, refuseBlocks } from "./record_blocks.ts";
 import type { RecordLike } from "./record_blocks.ts";
 
-/** What goes around a batch in its frame: header, producer and sequence. */
+/** Frame overhead per batch: header, producer id and sequence number. */
 const AROUND_BYTES = 12 + 16;
 
 /** What producers need from their client. */
@@ -52,12 +52,12 @@ export class Producers {
   readonly #parts: ProducerParts;
   readonly #open = new Set<Producer>();
 
-  /** None yet. */
+  /** Creates an empty set. */
   constructor(parts: ProducerParts) {
     this.#parts = parts;
   }
 
-  /** A new producer. @throws {FelixError} no id or no width could be had */
+  /** Opens a producer. @throws {FelixError} fetching its id or the shard count failed */
   async open(scope: PublishScope, options: ProducerOptions): Promise<IdempotentProducer> {
     const { core, queries } = this.#parts;
     const operation = "producer";
@@ -95,12 +95,12 @@ export class Producers {
     }
   }
 
-  /** Resolves once nothing of any producer is under way. */
+  /** Closes all producers and waits for their in-flight batches. */
   async drained(): Promise<void> {
     await Promise.allSettled([...this.#open].map((producer) => producer.close()));
   }
 
-  /** Fails what is left. */
+  /** Fails all pending batches. */
   close(): void {
     const error = new ClosedError({ message: "the client is closed", operation: "publish" });
     for (const producer of this.#open) producer.end(error);
@@ -146,7 +146,7 @@ class Producer implements IdempotentProducer, ShardHost {
   readonly #host: ProducerHost;
   readonly #scope: PublishScope;
   readonly #shards = new Map<number, ProducerShard>();
-  /** Wait for bytes of the budget. */
+  /** Batches waiting for byte budget. */
   readonly #waiting = new Set<ProducerBatch>();
   #id: bigint;
   #stoppedBy: ProducerError | null = null;
@@ -230,7 +230,7 @@ class Producer implements IdempotentProducer, ShardHost {
     this.end(error);
   }
 
-  /** Fails everything that is under way. */
+  /** Fails all pending batches. */
   end(error: FelixError): void {
     for (const batch of this.#waiting) {
       this.budget.cancel(batch);

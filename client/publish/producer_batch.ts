@@ -1,6 +1,6 @@
-// One batch of an idempotent producer from the call until it is known to be written. The rule: its
-// caller may give it up, but once it has a number it is kept and finished, because nothing else may
-// ever be sent under that number (spec/client.md §6).
+// One batch of an idempotent producer, from the call until it is acknowledged. The caller may
+// cancel it, but once it has a sequence number it is retained and completed, because that number
+// must never carry other data (spec/client.md §6).
 
 import type { BudgetWaiter } from "../internal/byte_budget.ts";
 import { watchCall } from "../call/call_guard.ts";
@@ -9,7 +9,7 @@ import type { CallOptions } from "../types.ts";
 import type { FrameContent } from "./publish_frame.ts";
 import type { PublishResult } from "./publish_options.ts";
 
-/** What a batch is made of. */
+/** A batch's records and metadata. */
 export interface BatchContent extends FrameContent {
   readonly operation: string;
   readonly resource: string;
@@ -20,14 +20,14 @@ export interface BatchContent extends FrameContent {
 export class ProducerBatch implements BudgetWaiter {
   readonly content: BatchContent;
   readonly promise: Promise<PublishResult>;
-  /** Its number on its shard; `null` until it is first sent. */
+  /** Its sequence number on its shard; `null` until it is first sent. */
   sequence: bigint | null = null;
-  /** Its number on the present stream. */
+  /** Its request id on the current stream. */
   requestId = 0;
   attempts = 0;
-  /** An attempt of it was not answered, or not with certainty. */
+  /** Whether the outcome of any attempt is unknown. */
   ambiguous = false;
-  /** Its caller has been told. */
+  /** Whether the caller's promise is settled. */
   settled = false;
   readonly #onAdmitted: (batch: ProducerBatch) => void;
   readonly #onGivenUp: (batch: ProducerBatch) => void;
@@ -35,7 +35,7 @@ export class ProducerBatch implements BudgetWaiter {
   #resolve!: (result: PublishResult) => void;
   #reject!: (error: unknown) => void;
 
-  /** `onAdmitted`: it got its bytes; `onGivenUp`: its caller waits no longer. */
+  /** `on.admitted` is called when it gets its budget, `on.givenUp` on a timeout or abort. */
   constructor(
     content: BatchContent,
     options: CallOptions,
@@ -65,12 +65,12 @@ export class ProducerBatch implements BudgetWaiter {
     return this.content.budgetBytes;
   }
 
-  /** The budget let it in. */
+  /** Called when the budget grants its bytes. */
   admitted(): void {
     this.#onAdmitted(this);
   }
 
-  /** It is written. */
+  /** Resolves the caller's promise. */
   succeed(offset: bigint | null, shard: number, broker: string): void {
     if (!this.#settle()) return;
     const { attempts, content: { payloads } } = this;
@@ -85,7 +85,7 @@ export class ProducerBatch implements BudgetWaiter {
     });
   }
 
-  /** Its caller is told `error`, or that the outcome is unknown where it is. */
+  /** Rejects with `error`, or as outcome unknown if an attempt may have been written. */
   fail(error: unknown): void {
     if (!this.#settle()) return;
     this.#reject(

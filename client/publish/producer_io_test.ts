@@ -1,5 +1,5 @@
-// The idempotent producer against a scripted broker (spec/client.md §6): numbers, what is sent
-// again and how, what stops it, and what becomes of a batch that its caller gave up.
+// The idempotent producer against a scripted broker (spec/client.md §6): sequence numbers, resends,
+// fatal errors and cancelled batches.
 
 import { assert, assertEquals, assertInstanceOf, assertRejects } from "@std/assert";
 import {
@@ -26,10 +26,10 @@ import { DEFAULT_FEATURES, type Script, ScriptedBroker } from "../testing/script
 
 const FEATURES = (DEFAULT_FEATURES | FEATURE_IDEMPOTENT_PRODUCER) >>> 0;
 
-/** What a test lets happen to a batch instead. */
+/** A fault to inject for a batch. */
 type Interference = "lose_answer" | "drop" | "hold" | RefusedReason | { error: string };
 
-/** A broker that knows producers; `next` says what goes wrong with the next batches. */
+/** A broker that supports producers; `next` lists the faults for the next batches. */
 class World implements Script {
   readonly memory: MemoryBroker;
   /** `producer/shard/sequence` of every batch that came. */
@@ -116,7 +116,7 @@ networkTest("batches are numbered per shard and answered with offsets", async ()
   assertEquals(client.metrics().publish.inflightBytes, 0);
 });
 
-networkTest("many are in flight together, within the window", async () => {
+networkTest("batches are pipelined within the window", async () => {
   const world = new World();
   await using broker = await world.start();
   await using client = await connectTo(broker);
@@ -145,7 +145,7 @@ networkTest("without a granted window one batch is in flight", async () => {
   assertEquals((await results).map(({ offset }) => offset), [0n, 1n]);
 });
 
-networkTest("a lost answer: sent again under its number, written once", async () => {
+networkTest("a batch whose ack is lost is resent and written once", async () => {
   const world = new World();
   await using broker = await world.start();
   await using client = await connectTo(broker);
@@ -161,7 +161,7 @@ networkTest("a lost answer: sent again under its number, written once", async ()
   assertEquals(producer.state, "ready");
 });
 
-networkTest("answers that say that nothing was applied are tried again", async () => {
+networkTest("a batch is retried when the broker confirms that nothing was applied", async () => {
   const world = new World();
   await using broker = await world.start();
   await using client = await connectTo(broker);
@@ -171,7 +171,7 @@ networkTest("answers that say that nothing was applied are tried again", async (
   assertEquals(broker.memory.texts("orders"), ["a", "b"]);
 });
 
-networkTest("what was reported as refused is never written", async () => {
+networkTest("a batch reported as refused is never written", async () => {
   const world = new World();
   await using broker = await world.start();
   await using client = await connectTo(broker);
@@ -192,7 +192,7 @@ networkTest("what was reported as refused is never written", async () => {
   assertEquals([broker.memory.texts("orders"), producer.state], [["a", "c"], "ready"]);
 });
 
-networkTest("what was reported as in doubt is kept; it goes first the next time", async () => {
+networkTest("a batch reported as in doubt is retained and resent first", async () => {
   const world = new World();
   await using broker = await world.start();
   await using client = await connectTo(broker, { reconnect: { attempts: 2, backoffMs: 5 } });
@@ -208,7 +208,7 @@ networkTest("what was reported as in doubt is kept; it goes first the next time"
   assertEquals([broker.memory.texts("orders"), producer.state], [["a", "b", "c"], "ready"]);
 });
 
-networkTest("given up after it was sent: finished in the background", async () => {
+networkTest("a batch cancelled after sending is completed in the background", async () => {
   const world = new World();
   await using broker = await world.start();
   await using client = await connectTo(broker);
@@ -253,7 +253,7 @@ for (
   });
 }
 
-networkTest("a producer that a shard forgot begins anew where that was asked for", async () => {
+networkTest("a forgotten producer reinitialises if configured to", async () => {
   const world = new World();
   await using broker = await world.start();
   await using client = await connectTo(broker);
@@ -271,7 +271,7 @@ networkTest("a producer that a shard forgot begins anew where that was asked for
   assertEquals(producer.state, "stopped");
 });
 
-networkTest("it follows the leader it is told of", async () => {
+networkTest("a producer follows a redirect to the leader", async () => {
   const world = new World();
   await using leader = await world.start();
   await using entry = await world.start();
@@ -306,7 +306,7 @@ networkTest("brokers that take no binary batches get JSON", async () => {
   assertEquals(got, ["0: a", "1: b"]);
 });
 
-networkTest("what is not served is refused before anything is sent", async () => {
+networkTest("an unsupported feature is refused before anything is sent", async () => {
   for (const features of [DEFAULT_FEATURES, FEATURES & ~FEATURE_STREAM_SHARDS]) {
     const world = new World();
     await using broker = await world.start({ features: features >>> 0 });
@@ -322,7 +322,7 @@ networkTest("what is not served is refused before anything is sent", async () =>
   await assertRejects(() => producer.publishBatch([]), InvalidArgumentError);
 });
 
-networkTest("closing waits for what is under way, and then takes nothing", async () => {
+networkTest("close waits for in-flight batches, then rejects new ones", async () => {
   const world = new World();
   await using broker = await world.start();
   const client = await connectTo(broker);
@@ -343,7 +343,7 @@ networkTest("closing waits for what is under way, and then takes nothing", async
   await lost;
 });
 
-networkTest("a leader that is out of reach fails a producer with the remedy", async () => {
+networkTest("an unreachable leader fails a producer with advice on the fix", async () => {
   const world = new World();
   await using entry = await world.start();
   const gone = await world.start();

@@ -1,7 +1,7 @@
-// The batches of one producer to one shard, in order. The rule: a batch gets the next number when
-// it is first sent and keeps it; after any failure everything from the oldest unanswered batch on
-// is sent again, in order, under the same numbers. What a caller was told is refused is never sent
-// again, and what it was told is in doubt is kept (spec/client.md §6, §12.5).
+// One producer's ordered batches for one shard. A batch gets its sequence number when first sent;
+// after any failure, all unacknowledged batches are resent in order with the same numbers. A batch
+// reported as rejected is never resent; one reported as in doubt is retained (spec/client.md §6,
+// §12.5).
 
 import type { ByteBudget } from "../internal/byte_budget.ts";
 import { Deque } from "../internal/deque.ts";
@@ -29,7 +29,7 @@ import { shedTrace } from "./publish_frame.ts";
 /** Redirects followed before an attempt counts as failed (spec/client.md §12.4). */
 const MAX_HOPS = 3;
 
-/** What the shards of a producer share. */
+/** State shared by a producer's shards. */
 export interface ShardHost {
   readonly core: ClientCore;
   readonly fleet: BrokerSet;
@@ -38,9 +38,9 @@ export interface ShardHost {
   readonly window: number;
   readonly stallMs: number;
   readonly reinitialises: boolean;
-  /** A new id. @throws {FelixError} */
+  /** Requests a new producer id. @throws {FelixError} */
   newId(): Promise<bigint>;
-  /** The producer cannot go on. */
+  /** Stops the producer permanently. */
   stop(error: ProducerError): void;
 }
 
@@ -58,9 +58,9 @@ export class ProducerShard implements RetryState {
   readonly #shard: number;
   #producerId: bigint;
   #nextSequence = 0n;
-  /** Numbers behind a dropped batch were used: nothing more can be written under this id. */
+  /** Sequence numbers after a dropped batch were used, so a new producer id is needed. */
   #isSpent = false;
-  /** Have their numbers, oldest first; the first `unanswered` of the stream are on their way. */
+  /** Batches with sequence numbers, oldest first; the stream's `unanswered` is a prefix. */
   readonly #numbered: ProducerBatch[] = [];
   readonly #waiting: Deque<ProducerBatch> = new Deque();
   #stream: ProducerStream | null = null;
@@ -71,7 +71,7 @@ export class ProducerShard implements RetryState {
   #ended = false;
   #idle: { resolve: () => void; reject: (error: unknown) => void }[] = [];
 
-  /** Nothing sent yet. */
+  /** Starts at sequence number 0. */
   constructor(host: ShardHost, scope: PublishScope, shard: number, producerId: bigint) {
     this.#host = host;
     this.#scope = scope;
@@ -80,25 +80,25 @@ export class ProducerShard implements RetryState {
     this.resource = `${scope.resource}/${shard}`;
   }
 
-  /** Whether a batch is kept whose caller was told that its outcome is unknown. */
+  /** Whether a batch whose outcome was reported as unknown is still retained. */
   get inDoubt(): boolean {
     return this.#numbered.some((batch) => batch.settled);
   }
 
-  /** Sends a batch behind those before it. It holds its bytes. */
+  /** Queues a batch that already holds its byte budget. */
   enqueue(batch: ProducerBatch): void {
     this.#waiting.push(batch);
     this.#pump();
   }
 
-  /** A batch's caller waits no longer. */
+  /** Handles a batch whose call timed out or was aborted. */
   givenUp(batch: ProducerBatch): void {
     if (batch.sequence !== null) return;
     if (this.#waiting.remove(batch)) this.#host.budget.release(batch.budgetBytes);
     this.#notifyIdle();
   }
 
-  /** Resolves once everything is written, or rejects with what stands in the way. */
+  /** Resolves once all batches are written; rejects with the error that prevents it. */
   whenIdle(): Promise<void> {
     if (this.#numbered.length === 0 && this.#waiting.size === 0) return Promise.resolve();
     return new Promise((resolve, reject) => {
@@ -107,7 +107,7 @@ export class ProducerShard implements RetryState {
     });
   }
 
-  /** Sends nothing more; whoever still waits is told `error`. */
+  /** Stops sending and fails all pending batches with `error`. */
   end(error: FelixError): void {
     if (this.#ended) return;
     this.#ended = true;
@@ -121,7 +121,7 @@ export class ProducerShard implements RetryState {
     this.#rejectIdle(error);
   }
 
-  /** Ends the stream of a shard that is given nothing more and has nothing on its way. */
+  /** Closes the stream; the shard must be idle. */
   async finish(): Promise<void> {
     const stream = this.#stream;
     this.#stream = null;
@@ -150,7 +150,7 @@ export class ProducerShard implements RetryState {
       if (shedTrace(batch.content, refusal)) return this.#pump();
       const error = errorFromRefusal(refusal, init);
       if (refusal.code === "stale_width") {
-        // Its numbers count by shards that are no more.
+        // Sequence numbers are per shard, and the shards have changed.
         const message = "the stream's shard count has changed since the producer started";
         return this.#host.stop(new ProducerError("producer_stopped", { ...init, message }));
       }
@@ -191,7 +191,7 @@ export class ProducerShard implements RetryState {
     }
     const once = this.#numbered.every((batch) => batch.attempts <= 1);
     if (reason === "unknown_producer" && this.#host.reinitialises && once) {
-      // Nothing was taken under the old id, and nothing of it can be: no number but 0 would be.
+      // Safe: the broker wrote none of these batches, and accepts only sequence 0 for the old id.
       return void this.#reinitialise();
     }
     this.#host.stop(new ProducerError(reason, init));
@@ -249,7 +249,7 @@ export class ProducerShard implements RetryState {
     }, delayMs);
   }
 
-  /** Tells all callers. */
+  /** Fails all callers once the retries are exhausted. */
   #giveUp(error: FelixError): void {
     this.attempts = 0;
     this.notFoundSinceMs = 0;
@@ -259,7 +259,7 @@ export class ProducerShard implements RetryState {
     else this.#drop(error);
   }
 
-  /** The oldest batch may be written: what has a number goes first when somebody tries again. */
+  /** The oldest batch may be written: retain the numbered batches, to be resent first. */
   #keep(error: FelixError): void {
     const { counters } = this.#host.core;
     for (const batch of this.#numbered) {
@@ -279,8 +279,8 @@ export class ProducerShard implements RetryState {
   }
 
   /**
-   * The oldest batch was not written, so nothing behind it was: a shard takes no number before the
-   * one that it expects. Only what a caller already takes for possibly written is kept.
+   * The oldest batch was not written, so no later one was: a shard accepts numbers only in order.
+   * Retains only the batches already reported as possibly written.
    */
   #drop(error: FelixError): void {
     const batches = this.#numbered.splice(0);
@@ -323,7 +323,7 @@ export class ProducerShard implements RetryState {
       }
       const batch = this.#numbered[at]!;
       const error = stream.unserved(batch);
-      // It is refused in its turn, as by a broker: when all before it are answered.
+      // Reject it in order, as a broker would: after all earlier batches are answered.
       if (error !== null) return at === 0 ? this.#giveUp(error) : undefined;
       stream.send(batch, this.#producerId);
     }
@@ -366,7 +366,7 @@ export class ProducerShard implements RetryState {
   }
 }
 
-/** The failure of a stream that nothing was sent on. */
+/** The error for a stream that ended before anything was sent. */
 function unsent(error: FelixError): FelixError {
   return error.cause === undefined
     ? new ClosedError({ message: "the stream ended", operation: "publish" })

@@ -1,6 +1,6 @@
-// One stream that carries the batches of a producer to one shard. The rule: answers are taken in
-// the order the batches were sent, and a stream that answers otherwise is broken; whoever uses it
-// sends again on another one (spec/client.md §6, spec/wire.md §8.3).
+// A stream that carries a producer's batches to one shard. Responses must arrive in send order;
+// otherwise the stream is broken and the batches are resent on another (spec/client.md §6,
+// spec/wire.md §8.3).
 
 import { encodeMessage, encodePublishScoped } from "@felix/wire";
 import { ConnectionError, ProtocolError, UnsupportedError } from "../errors/classes.ts";
@@ -13,18 +13,18 @@ import type { PublishAnswer } from "./publish_answer.ts";
 import type { PublishScope } from "./publish_call.ts";
 import { blocksFor, DeclaredShardCount, unserved } from "./publish_frame.ts";
 
-/** Batches that a shard remembers of a producer. */
+/** Batches per producer that a shard remembers for deduplication. */
 export const MAX_WINDOW = 64;
 
-/** Who uses a stream. */
+/** Receives a producer stream's events. */
 export interface ProducerStreamUser {
-  /** The oldest batch that was unanswered is answered. */
+  /** The oldest pending batch got its response. */
   answered(batch: ProducerBatch, answer: PublishAnswer, stream: ProducerStream): void;
-  /** It has ended; what is unanswered may have been written. */
+  /** The stream has ended; unacknowledged batches may have been written. */
   lost(cause: unknown, stream: ProducerStream): void;
 }
 
-/** One stream. */
+/** A producer's stream to one shard. */
 export class ProducerStream implements ChannelUser {
   /** Address of its broker. */
   readonly broker: string;
@@ -77,12 +77,12 @@ export class ProducerStream implements ChannelUser {
     return !this.#left && this.#channel.writable && this.unanswered.length < this.window;
   }
 
-  /** Why its broker must not be sent a batch; `null`: it may. */
+  /** The error if the broker lacks a feature that the batch needs; otherwise `null`. */
   unserved(batch: ProducerBatch): UnsupportedError | null {
     return unserved(batch.content, this.#channel);
   }
 
-  /** Sends a batch, which has its number. */
+  /** Sends a batch that already has its sequence number. */
   send(batch: ProducerBatch, producerId: bigint): void {
     const { content: { payloads, key, shard } } = batch;
     const { out } = this.#channel;
@@ -115,7 +115,7 @@ export class ProducerStream implements ChannelUser {
     this.#channel.flushSoon();
   }
 
-  /** Ends it cleanly; everything is answered. */
+  /** Closes the stream cleanly; no batch may be pending. */
   async finish(): Promise<void> {
     this.#left = true;
     this.#stopStallTimer?.();
@@ -123,7 +123,7 @@ export class ProducerStream implements ChannelUser {
     await this.#channel.whenEnded;
   }
 
-  /** Gives it up without a word to its user. */
+  /** Aborts the stream without notifying its user. */
   leave(): void {
     this.#left = true;
     this.#stopStallTimer?.();
@@ -154,7 +154,7 @@ export class ProducerStream implements ChannelUser {
     this.#user.lost(cause, this);
   }
 
-  /** Ends the stream when it answers nothing for long. */
+  /** Aborts the stream if no response arrives for `#stallMs`. */
   #watch(sinceMs: number = monotonicMs()): void {
     this.#progressMs = sinceMs;
     const leftMs = this.#stallMs - (monotonicMs() - sinceMs);

@@ -1,4 +1,4 @@
-// What an idempotent producer takes and gives (spec/client.md §6).
+// Public types of the idempotent producer (spec/client.md §6).
 
 import type { ShardChoice } from "../routing/shard_choice.ts";
 import type { BytesLike, CallOptions } from "../types.ts";
@@ -7,11 +7,11 @@ import type { RecordFields, RecordLike } from "./record_blocks.ts";
 
 /** Settings of `StreamHandle.producer`. */
 export interface ProducerOptions extends CallOptions {
-  /** Batches in flight to a shard, 1 or more; default 64, and more count as 64. */
+  /** Batches in flight per shard, at least 1; default and maximum 64. */
   readonly window?: number;
   /**
-   * What to do when a shard no longer knows the producer, as when retention removed all its
-   * batches: fail (default), or go on under a new id where no batch is in doubt.
+   * If a shard no longer knows the producer, as when retention removed all its batches: fail
+   * (default), or continue with a new id provided that no batch is in doubt.
    */
   readonly onUnknownProducer?: "throw" | "reinitialise";
 }
@@ -20,8 +20,8 @@ export interface ProducerOptions extends CallOptions {
 export interface ProducerPublishOptions extends CallOptions, ShardChoice, RecordFields {}
 
 /**
- * Publishes every batch once, whatever becomes of connections and brokers: a batch whose outcome is
- * unknown is sent again under its own number, and the shard recognises it.
+ * Writes every batch exactly once despite connection and broker failures: a batch whose outcome is
+ * unknown is resent with the same sequence number, and the shard deduplicates it.
  *
  * @example
  * ```ts
@@ -35,9 +35,9 @@ export interface ProducerPublishOptions extends CallOptions, ShardChoice, Record
  * ```
  */
 export interface IdempotentProducer extends AsyncDisposable {
-  /** Its id; another one after it had to begin anew. */
+  /** The producer id; changes when the producer reinitialises. */
   readonly id: bigint;
-  /** `inDoubt`: a call was given up whose batch may have been written and is still kept. */
+  /** `inDoubt`: a call failed, but its batch may have been written and awaits a resend. */
   readonly state: "ready" | "inDoubt" | "stopped";
   /** Publishes one record. The bytes must not change until `resolve` or `close` has settled. */
   publish(payload: BytesLike, options?: ProducerPublishOptions): Promise<PublishResult>;
@@ -46,13 +46,13 @@ export interface IdempotentProducer extends AsyncDisposable {
     payloads: readonly RecordLike[],
     options?: ProducerPublishOptions,
   ): Promise<PublishResult>;
-  /** Publishes batches one behind the other, in flight together. */
+  /** Publishes several batches in order, pipelined. */
   publishBatches(
     batches: readonly (readonly RecordLike[])[],
     options?: ProducerPublishOptions,
   ): Promise<PublishResult[]>;
-  /** Sends again what is in doubt; resolves once nothing is. */
+  /** Resends the batches that are in doubt; resolves once none remain. */
   resolve(options?: CallOptions): Promise<void>;
-  /** Takes nothing more and waits for what is under way. */
+  /** Rejects new publishes and waits for those in flight. */
   close(): Promise<void>;
 }

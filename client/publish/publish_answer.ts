@@ -1,5 +1,4 @@
-// Reads what a broker answers to acked publishes, in binary or JSON. The common case, written or
-// queued without further ado, is read in place.
+// Parses binary and JSON publish responses. A plain success is parsed in place.
 
 import { decodeMessage, decodePublishAck, FLAG_BINARY_PUBLISH_ACK } from "@felix/wire";
 import { FLAG_BINARY_PUBLISH_ACK_OFFSET } from "@felix/wire";
@@ -13,11 +12,11 @@ import { refusalOf } from "../connection/refusal.ts";
 export interface PublishAnswer {
   /** Number of the publish on its stream. */
   readonly id: number;
-  /** Offset of its first record; `null` when not told. */
+  /** Offset of its first record; `null` if not reported. */
   readonly offset: bigint | null;
   /** Why it was refused. */
   readonly refusal?: BrokerRefusal;
-  /** Why a producer's batch was refused; `refusal` then says it in words. */
+  /** Why a producer's batch was refused; `refusal` holds the message. */
   readonly refused?: RefusedReason;
   /** The owner that the batch was forwarded to. */
   readonly owner?: {
@@ -42,7 +41,7 @@ function u64(bytes: Uint8Array, at: number): bigint {
     : (BigInt(high) << 32n) | BigInt(low);
 }
 
-/** Reads one answer. @throws {ProtocolError} it is none */
+/** Parses one response. @throws {ProtocolError} the frame is not a publish response */
 export function readAnswer(flags: number, payload: Uint8Array, broker: string): PublishAnswer {
   const plain = flags === WRITTEN ? 19 : flags === FLAG_BINARY_PUBLISH_ACK ? 11 : -1;
   if (
@@ -95,7 +94,7 @@ function readJson(payload: Uint8Array, broker: string): PublishAnswer {
       return { id: Number(message.request_id), offset: null, refusal, refused };
     }
     case "error":
-      // It names no publish, so all that are unanswered are in doubt; the stream is over.
+      // An `error` has no request id, so every pending publish is in doubt and the stream ends.
       throw errorFromRefusal(refusalOf(message), { operation: "publish", broker });
     default:
       throw new ProtocolError({

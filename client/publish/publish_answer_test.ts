@@ -1,5 +1,4 @@
-// Answers to publishes against the codec (spec/wire.md §5.5): the short cut must read what the
-// codec writes, and nothing else.
+// Publish responses (spec/wire.md §5.5): the fast path must read exactly what the codec writes.
 
 import { assertEquals, assertThrows } from "@std/assert";
 import fc from "fast-check";
@@ -67,7 +66,7 @@ Deno.test("JSON answers are read too", () => {
   assertEquals(refused.refusal?.retryAfterMs, 10);
 });
 
-Deno.test("anything else breaks the stream", () => {
+Deno.test("any other frame breaks the stream", () => {
   assertThrows(() => ofMessage({ type: "cache_ok", request_id: 1n }), ProtocolError);
   assertThrows(() => ofMessage({ type: "error", message: "no" }), FelixError);
   assertThrows(() => readAnswer(0x0004, new Uint8Array(8), "h:1"), ProtocolError);

@@ -1,5 +1,4 @@
-// One publish and the way that it takes. The rule: it holds its bytes of the budget until it is
-// settled (spec/client.md §5.2).
+// The state of one publish, which holds its byte budget until it settles (spec/client.md §5.2).
 
 import type { BudgetWaiter } from "../internal/byte_budget.ts";
 import type { FelixError } from "../errors/felix_error.ts";
@@ -11,14 +10,14 @@ import type { StreamScope } from "./stream_scope.ts";
 
 const HEADER_BYTES = 12;
 
-/** The way of a call to its shard; `PublishLane` is the one there is. */
+/** The ordered path of calls to one shard; implemented by `PublishLane`. */
 export interface CallLane {
   /** The last refusal for a quota, and the monotonic time until which nothing is sent. */
   overQuota: { readonly error: FelixError; readonly untilMs: number } | null;
   readonly scope: PublishScope;
-  /** `null`: the stream's width is not known. */
+  /** `null` if the stream's shard count is unknown. */
   readonly shard: number | null;
-  /** Whether its writer goes to a remembered owner. */
+  /** Whether its writer is connected to a cached shard owner. */
   readonly viaOwner: boolean;
   /** Calls that wait for a writer. */
   readonly waiting: Iterable<PublishCall>;
@@ -30,43 +29,43 @@ export interface CallLane {
   released(): void;
   /** Its writer is gone. */
   writerEnded(writer: object): void;
-  /** Fails what waits. */
+  /** Fails the waiting calls. */
   close(error: FelixError): void;
 }
 
-/** A stream, as its calls and lanes share it. */
+/** Per-stream state shared by calls and lanes. */
 export type PublishScope = StreamScope<PublishCall, CallLane>;
 
-/** One publish on its way. */
+/** A pending publish. */
 export type PublishCall = PendingCall<PublishWork, PublishResult>;
 
-/** What a caller says of a frame besides its payloads. */
+/** A frame's parameters other than its payloads. */
 export type PublishRequest =
   & Pick<PublishWork, "operation" | "key" | "shard" | "blocks" | "ack">
   & Partial<Pick<PublishWork, "staysTogether">>;
 
-/** What is published: one frame. */
+/** The contents of one publish frame. */
 export class PublishWork implements CallWork, BudgetWaiter {
   readonly operation: string;
   readonly key: Uint8Array | null;
   readonly shard: number;
   blocks: RecordBlocks | null;
-  /** Of records with several keys: whether one shard is still that of them all. */
+  /** For records with several keys: whether they all still map to one shard. */
   readonly staysTogether: (() => boolean) | undefined;
-  /** As on the wire; 0 = unanswered. */
+  /** Wire encoding of the ack mode; 0 means no ack. */
   readonly ack: 0 | 1 | 2;
-  /** Bytes of the frame behind its header. */
+  /** Frame size excluding the header. */
   readonly frameBytes: number;
   readonly reads = false;
   readonly idempotent: boolean;
   readonly retrySafe: boolean;
-  /** Where it goes; set when its shard is known. */
+  /** Its lane; set once its shard is known. */
   lane: CallLane | null = null;
   /** Whether it holds its bytes of the budget. */
   holdsBytes = false;
   readonly #admitted: (work: PublishWork) => void;
 
-  /** `admitted` is told when it had to wait for its bytes and got them. */
+  /** `admitted` is called when it gets its byte budget after waiting. */
   constructor(
     readonly scope: PublishScope,
     readonly payloads: readonly Uint8Array[],
@@ -96,7 +95,7 @@ export class PublishWork implements CallWork, BudgetWaiter {
     return lane === null || lane.shard === null ? resource : `${resource}/${lane.shard}`;
   }
 
-  /** The budget let it in. */
+  /** Called when the budget grants its bytes. */
   admitted(): void {
     this.holdsBytes = true;
     this.#admitted(this);

@@ -1,6 +1,6 @@
-// Lays a publish out as a frame (spec/wire.md §5.1 to §5.3), straight into the stream's buffer. Its
-// size is known before it is encoded, so that the budget can be asked first. Only JSON can name a
-// shard, and only a binary frame can carry blocks.
+// Encodes a publish frame (spec/wire.md §5.1 to §5.3) directly into the stream's buffer. Its size
+// is computed first, to reserve budget. Only JSON can name a shard, and only a binary frame can
+// carry header blocks.
 
 import { encodeMessage, encodePublishScoped } from "@felix/wire";
 import type { ByteWriter } from "@felix/wire";
@@ -11,9 +11,9 @@ import type { Channel } from "../connection/channel.ts";
 import type { RecordBlocks } from "./record_blocks.ts";
 import type { StreamScope } from "./stream_scope.ts";
 
-/** Bytes of a JSON publish besides its names and records, at most. */
+/** Maximum overhead of a JSON publish besides its names and records. */
 const JSON_AROUND_BYTES = 256;
-/** Bytes that JSON makes of one byte of a name, at most. */
+/** Maximum length of one byte of a name after JSON escaping. */
 const ESCAPE_BYTES = 6;
 
 type Scope = StreamScope<unknown, unknown>;
@@ -23,7 +23,7 @@ export interface FrameContent {
   readonly scope: Scope;
   readonly payloads: readonly Uint8Array[];
   readonly key: Uint8Array | null;
-  /** The shard of a batch without a key; 0 needs no naming. */
+  /** The shard of a batch without a key; 0 is the default and is not sent. */
   readonly shard: number;
   readonly ack: 0 | 1 | 2;
   blocks: RecordBlocks | null;
@@ -44,7 +44,7 @@ export function framePayloadBytes(content: FrameContent): number {
   return content.blocks.each.reduce((sum, block) => sum + 4 + block.length, bytes + 4);
 }
 
-/** Why the broker of `channel` must not be sent this; `null`: it may. */
+/** The error if the broker lacks a feature that the frame needs; otherwise `null`. */
 export function unserved(content: FrameContent, channel: Channel): UnsupportedError | null {
   const { shard, blocks, scope } = content;
   if (shard === 0 && (blocks === null || blocks.isTraceOnly)) return null;
@@ -61,12 +61,12 @@ export function blocksFor(
   channel: Channel,
 ): readonly Uint8Array[] | undefined {
   if (blocks === null || !blocks.isTraceOnly) return blocks?.each;
-  // A broker that cannot keep headers drops an unacked publish that has some, and nobody is told.
+  // A broker that cannot store headers silently drops an unacked publish that has any.
   const isSafe = ack !== 0 && !scope.refusedHeaders && serves(channel.negotiated!, "recordHeaders");
   return isSafe ? blocks.each : undefined;
 }
 
-/** Takes the trace context off a batch that was refused for nothing else; true if it did. */
+/** Removes the trace context if it alone caused the rejection; returns whether it did. */
 export function shedTrace(content: FrameContent, { reason }: BrokerRefusal): boolean {
   if (reason !== "record_headers" || !content.blocks?.isTraceOnly) return false;
   content.blocks = null;
@@ -90,13 +90,13 @@ export function appendPublish(channel: Channel, content: FrameContent, requestId
   }, channel.out);
 }
 
-/** What one stream declared last: a broker holds no more than that (spec/wire.md §4.4). */
+/** The last shard count declared on a stream; brokers remember only one (spec/wire.md §4.4). */
 export class DeclaredShardCount {
   #scope: Scope | null = null;
   #width = 0;
   #mapping = "";
 
-  /** States the width that the keyed batch that follows was routed by, unless it stands. */
+  /** Declares the shard count used to route the next keyed batch, unless it is unchanged. */
   declare(out: ByteWriter, scope: Scope): void {
     const { width, mapping } = scope.route;
     const stands = scope === this.#scope && width === this.#width && mapping === this.#mapping;

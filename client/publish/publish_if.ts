@@ -1,5 +1,5 @@
-// Publishes that are written at one offset or not at all. Each has a stream of its own, beside the
-// order of the others: who names the offset has seen the answers to what came before.
+// Conditional publishes, written at the expected offset or not at all. Each uses its own stream,
+// unordered with other publishes: a caller that knows the offset has already seen their responses.
 
 import type { PublishRefusedMessage } from "@felix/wire";
 import type { FailureContext } from "../errors/broker_failure.ts";
@@ -10,16 +10,16 @@ import type { Route } from "../routing/route.ts";
 import type { CallOptions, Offset } from "../types.ts";
 import type { PublishResult } from "./publish_options.ts";
 
-/** What is published, and where it has to begin. */
+/** The records and expected offset of a conditional publish. */
 export interface ConditionalPublish {
-  /** What errors and hooks call it. */
+  /** Operation name in errors and hooks. */
   readonly operation: string;
   readonly payloads: readonly Uint8Array[];
   readonly shard: number;
   readonly expectedOffset: Offset;
 }
 
-/** @throws {OffsetMismatchError} the shard's next offset is another one */
+/** Publishes at an offset. @throws {OffsetMismatchError} the shard's next offset differs */
 export async function publishIf(
   context: LeaderContext,
   route: Route,
@@ -51,7 +51,7 @@ export async function publishIf(
   });
 }
 
-/** The failure of a write that named the shard's next offset. */
+/** The error for a rejected conditional write. */
 export function conditionError(
   { reason, message }: PublishRefusedMessage,
   context: FailureContext,

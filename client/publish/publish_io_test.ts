@@ -1,5 +1,5 @@
 // Publishing against a scripted broker (spec/client.md §5, §13; conformance ids in §22 in
-// brackets). Each test puts a script in front of the memory broker for what is to go wrong.
+// brackets). Scripts inject the faults.
 
 import { assert, assertEquals, assertInstanceOf, assertRejects } from "@std/assert";
 import type { PublishFrame } from "@felix/wire";
@@ -109,7 +109,7 @@ networkTest("order is kept, answers may come in any order", async () => {
   assertEquals(new Set(held.frames.map(({ stream }) => stream)).size, 1);
 });
 
-networkTest("no more than the window is unanswered", async () => {
+networkTest("unacknowledged publishes never exceed the window", async () => {
   const held = new Held();
   await using broker = await ScriptedBroker.start(held, { publishWindow: 3 });
   await using client = await connectTo(broker);
@@ -121,7 +121,7 @@ networkTest("no more than the window is unanswered", async () => {
   }
 });
 
-networkTest("without a window the queue depth bounds it", async () => {
+networkTest("without a window, the queue depth limits unacknowledged publishes", async () => {
   const held = new Held();
   await using broker = await ScriptedBroker.start(held, { publishWindow: 0, features: 0x800 });
   await using client = await connectTo(broker, { limits: { publishQueueDepth: 4 } });
@@ -134,7 +134,7 @@ networkTest("without a window the queue depth bounds it", async () => {
   await Promise.all(sent);
 });
 
-networkTest("bytes on their way are bounded; a huge frame goes alone", async () => {
+networkTest("in-flight bytes are bounded; an oversized frame is sent alone", async () => {
   const held = new Held();
   await using broker = await ScriptedBroker.start(held);
   await using client = await connectTo(broker, { limits: { publishInflightBytes: 1000 } });
@@ -179,7 +179,7 @@ networkTest("keys pick shards, each on a stream of its own", async () => {
   assertEquals(await wide.routing(), { shards: 8, mapping: "jumpHash" });
 });
 
-networkTest("a key without a known width goes through the entry", async () => {
+networkTest("without a shard count, a keyed publish uses the entry broker", async () => {
   await using broker = await ScriptedBroker.start({}, { features: 0x800 });
   await using client = await connectTo(broker);
   assertEquals((await client.stream("orders").publish("x", { key: "" })).shard, null);
@@ -213,7 +213,7 @@ networkTest(
   },
 );
 
-networkTest("nothing applied is sent again, unless the caller says no", async () => {
+networkTest("an unapplied publish is retried, unless retrySafe is false", async () => {
   let frames = 0;
   await using broker = await ScriptedBroker.start({
     publish(stream, frame) {
@@ -255,7 +255,7 @@ networkTest("an unknown outcome is never sent again [retry.ambiguous_outcomes]",
   assertEquals(client.metrics().publish.outcomeUnknown, 1n);
 });
 
-networkTest("at least once sends it again and says so [ack.at_least_once]", async () => {
+networkTest("atLeastOnce resends and flags duplicates [ack.at_least_once]", async () => {
   let frames = 0;
   await using broker = await ScriptedBroker.start({
     publish(stream, frame) {
@@ -271,7 +271,7 @@ networkTest("at least once sends it again and says so [ack.at_least_once]", asyn
 });
 
 networkTest(
-  "a connection lost before the answer: outcome unknown, and the next works",
+  "a connection lost before the ack fails only that publish as unknown",
   async () => {
     let frames = 0;
     await using broker = await ScriptedBroker.start({
@@ -290,7 +290,7 @@ networkTest(
   },
 );
 
-networkTest("an answer to a publish that nobody sent breaks the stream", async () => {
+networkTest("a response to an unknown publish breaks the stream", async () => {
   let frames = 0;
   await using broker = await ScriptedBroker.start({
     publish(stream) {
@@ -306,7 +306,7 @@ networkTest("an answer to a publish that nobody sent breaks the stream", async (
   assertEquals((await orders.publish("b")).offset, 0n);
 });
 
-networkTest("an uncoded refusal is final and costs a new connection", async () => {
+networkTest("an error without a code is final and retires the connection", async () => {
   let frames = 0;
   await using broker = await ScriptedBroker.start({
     publish(stream, frame) {
@@ -342,7 +342,7 @@ networkTest("no answer in time: outcome unknown, a late answer does no harm", as
   assertEquals(broker.connections.length, 1);
 });
 
-networkTest("the client's own limit needs no timer per call", async () => {
+networkTest("the default timeout needs no timer per call", async () => {
   const held = new Held();
   await using broker = await ScriptedBroker.start(held);
   await using client = await connectTo(broker, { requestTimeoutMs: 100 });

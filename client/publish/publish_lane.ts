@@ -1,6 +1,5 @@
-// All publishes of this client to one shard of one stream. The rule: they go through one writer at
-// a time, and the writer changes only when nothing of the old one is unanswered, so that order is
-// kept (spec/client.md §13.2).
+// A lane: this client's publishes to one shard. To preserve order, they use one writer at a time,
+// and the writer changes only when it has no unacknowledged publishes (spec/client.md §13.2).
 
 import { Deque } from "../internal/deque.ts";
 import type { FelixError } from "../errors/felix_error.ts";
@@ -13,9 +12,9 @@ import type { PublishWriter } from "./publish_writer.ts";
 export interface LaneHost {
   /** A writer for the lane, to the shard's owner or to the entry broker. */
   bind(lane: PublishLane): Promise<{ writer: PublishWriter; viaOwner: boolean }>;
-  /** Address of the shard's remembered owner; `undefined` without one. */
+  /** Address of the shard's cached owner, if any. */
   ownerAddress(lane: PublishLane): string | undefined;
-  /** No writer could be had. Returns the calls that go on waiting and for how long. */
+  /** Handles a failure to get a writer; returns the calls to retry, and the delay. */
   bindFailed(
     lane: PublishLane,
     calls: readonly PublishCall[],
@@ -26,11 +25,11 @@ export interface LaneHost {
 /** The publishes to one shard. */
 export class PublishLane implements CallLane {
   readonly scope: PublishScope;
-  /** `null` = the stream's width is not known. */
+  /** `null` if the stream's shard count is unknown. */
   readonly shard: number | null;
   /** Which of several writers to use when publishes go round robin. */
   readonly turn: number;
-  /** Whether its writer goes to a remembered owner. */
+  /** Whether its writer is connected to a cached shard owner. */
   viaOwner = false;
   /** Calls given to the writer and not settled by it. */
   outstanding = 0;
@@ -68,7 +67,7 @@ export class PublishLane implements CallLane {
     const later = this.#queue.takeAll();
     for (const call of [...calls, ...later]) this.#queue.push(call);
     this.outstanding -= calls.length;
-    // A writer that ends because the client closes gives back what it never sent.
+    // When the client closes, its writers return their unsent calls.
     if (this.#closedWith !== null) this.#failQueued(this.#closedWith);
     else this.#advance();
   }
@@ -89,7 +88,7 @@ export class PublishLane implements CallLane {
     return this.#queue;
   }
 
-  /** Fails what waits; no further writer is asked for. */
+  /** Fails the waiting calls and stops requesting writers. */
   close(error: FelixError): void {
     this.#closedWith = error;
     this.#stopRetry?.();

@@ -1,5 +1,5 @@
-// Records of mixed routing keys in one call (spec/client.md §5.7). A frame has one key, so each key
-// gets a frame: the broker then places every record itself, whatever width the client believes in.
+// Publishes records with mixed routing keys (spec/client.md §5.7). Each key gets its own frame, so
+// the broker routes every record correctly even if the client's shard count is stale.
 
 import { routingKey } from "../internal/bytes.ts";
 import { resultOfRecord } from "./publish_options.ts";
@@ -10,7 +10,7 @@ import type { KeyedRecord } from "./record_blocks.ts";
 /** Settings of `publishMany`. */
 export type PublishManyOptions = Omit<PublishOptions, "key" | "shard" | "expectedOffset">;
 
-/** Publishes by `send`, all frames at once; answers for each record, in their order. */
+/** Sends all frames concurrently with `send`; returns one result per record, in order. */
 export async function publishMany(
   records: readonly KeyedRecord[],
   options: PublishManyOptions,

@@ -1,5 +1,5 @@
-// What publishing takes and gives (spec/client.md §5). Contradictions are refused here, before a
-// call exists.
+// Options and results of publishing (spec/client.md §5). Conflicting options are rejected here,
+// before a call is created.
 
 import { checkTimeout } from "../call/call_guard.ts";
 import { InvalidArgumentError } from "../errors/classes.ts";
@@ -12,15 +12,15 @@ export interface PublishOptions extends CallOptions, ShardChoice, RecordFields {
   /** When it resolves; default `perMessage` for one record, `perBatch` for a batch. */
   readonly ack?: AckMode;
   /**
-   * `report` (default) never sends a frame again whose outcome is unknown; `atLeastOnce` does until
-   * it is acknowledged, and says so in `mayBeDuplicated`.
+   * `report` (default) never resends a frame whose outcome is unknown. `atLeastOnce` resends it
+   * until it is acknowledged, and sets `mayBeDuplicated`.
    */
   readonly delivery?: "report" | "atLeastOnce";
-  /** Send again after an answer that says that nothing was applied; default true. */
+  /** Retry when the broker confirms that nothing was applied; default true. */
   readonly retrySafe?: boolean;
   /**
    * Write only if the shard's next offset is this one, else fail with `OffsetMismatchError`;
-   * durable streams only. `delivery` and `retrySafe` say nothing then.
+   * durable streams only. `delivery` and `retrySafe` are then ignored.
    */
   readonly expectedOffset?: Offset;
   /**
@@ -30,13 +30,13 @@ export interface PublishOptions extends CallOptions, ShardChoice, RecordFields {
   readonly delayMs?: number;
 }
 
-/** What became of a publish. */
+/** The result of a publish. */
 export interface PublishResult {
-  /** Offset of the first record (record *i* is at `offset + i`); `null` when not told. */
+  /** Offset of the first record (record *i* is at `offset + i`); `null` if not reported. */
   readonly offset: Offset | null;
   /** Records in the frame. */
   readonly count: number;
-  /** Shard it went to; `null` when the stream's width is unknown. */
+  /** The target shard; `null` if the stream's shard count is unknown. */
   readonly shard: number | null;
   /** Address of the broker that took it. */
   readonly broker: string;
@@ -82,7 +82,7 @@ export function checkPublishOptions(
   checkTimeout(options.timeoutMs, operation);
 }
 
-/** What became of record `index` of a frame. */
+/** The result for record `index` of a frame. */
 export function resultOfRecord(result: PublishResult, index: number): PublishResult {
   const offset = result.offset === null ? null : result.offset + BigInt(index);
   return { ...result, offset, count: 1 };

@@ -1,6 +1,6 @@
-// One stream that carries publishes. The rule: frames leave in the order they were given, at most
-// the granted window of acked ones is unanswered, and when the stream ends every frame that was
-// appended has an unknown outcome, every other one goes back to its lane (spec/client.md §5.2).
+// One stream that carries publishes, in order, with at most the granted window unacknowledged. When
+// the stream ends, appended frames have an unknown outcome and queued ones return to their lanes
+// (spec/client.md §5.2).
 
 import { Deque } from "../internal/deque.ts";
 import { ConnectionError, ProtocolError } from "../errors/classes.ts";
@@ -15,22 +15,22 @@ import { readAnswer } from "./publish_answer.ts";
 import type { PublishAnswer } from "./publish_answer.ts";
 import { appendPublish, DeclaredShardCount, unserved } from "./publish_frame.ts";
 
-/** Bytes appended and not yet taken from which further frames wait. */
+/** Buffered bytes at which further frames wait. */
 const HIGH_WATER_BYTES = 128 * 1024;
 
 /** Unanswered publishes: of one stream, or of all streams of a connection. */
 export interface Window {
   used: number;
   readonly limit: number;
-  /** Tells the streams that share it that there is room. */
+  /** Wakes the streams that share the window when it has space. */
   readonly pumps: Set<() => void>;
 }
 
-/** What a writer reports. */
+/** Callbacks of a writer. */
 export interface WriterHost {
   /** An acked frame was answered, or an unacked one accepted (`answer` is `null`). */
   answered(call: PublishCall, answer: PublishAnswer | null, writer: PublishWriter): void;
-  /** A frame is none that this broker reads. */
+  /** A frame was not sent because the broker lacks a feature that it needs. */
   unsent(call: PublishCall, error: FelixError): void;
   /** The outcome of a frame is unknown. */
   lost(call: PublishCall, cause: unknown, writer: PublishWriter): void;
@@ -78,7 +78,7 @@ export class PublishWriter implements ChannelUser {
     return this.#channel.usable && this.#link.open;
   }
 
-  /** Sends a call now or when there is room. */
+  /** Sends a call now, or queues it until there is capacity. */
   send(call: PublishCall): void {
     if (this.#queue.size === 0 && this.#hasCapacity(call)) this.#append(call);
     else this.#queue.push(call);
@@ -89,7 +89,7 @@ export class PublishWriter implements ChannelUser {
     return this.#channel.drained();
   }
 
-  /** Ends the stream; what is unanswered is lost. */
+  /** Aborts the stream; unacknowledged publishes have an unknown outcome. */
   close(cause: unknown): void {
     this.#channel.abandon(cause);
   }
@@ -109,7 +109,7 @@ export class PublishWriter implements ChannelUser {
     return this.#queue.size === 0 && this.#pending.size === 0;
   }
 
-  /** Ends calls whose time is over, and the stream when it is stuck. */
+  /** Expires overdue calls, and ends the stream if it is stalled. */
   sweep(nowMs: number): void {
     if (!this.usable && this.#isIdle) void this.#channel.finish();
     for (const call of this.#queue) call.expire(nowMs);
@@ -189,7 +189,7 @@ export class PublishWriter implements ChannelUser {
     for (const pump of this.#window.pumps) pump();
   }
 
-  /** Without a code nothing proves that the broker is well (spec/client.md §12.5). */
+  /** An error without a code does not show that the broker is healthy (spec/client.md §12.5). */
   #classifyRefusal(code: string | undefined): void {
     if (code === undefined || code === "draining") this.#channel.distrust();
   }

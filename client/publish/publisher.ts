@@ -1,6 +1,6 @@
-// All publishes of one client. Order of a call: route (asked once per stream), bytes of the budget
-// (first come first served), lane of its shard, writer, answer. The rule: a frame whose outcome is
-// unknown is never sent again unless the caller asked for `atLeastOnce` (spec/client.md §5).
+// All publishes of one client. A call resolves its route (once per stream), waits for byte budget,
+// and passes through its shard's lane to a writer. A frame whose outcome is unknown is resent only
+// with `atLeastOnce` (spec/client.md §5).
 
 import { ByteBudget } from "../internal/byte_budget.ts";
 import { errorFromRefusal } from "../errors/broker_failure.ts";
@@ -25,7 +25,7 @@ import type { PublishOptions, PublishResult } from "./publish_options.ts";
 import type { PublishWriter, WriterHost } from "./publish_writer.ts";
 import { StreamScope } from "./stream_scope.ts";
 
-/** Milliseconds without an answer after which a stream is given up, at least. */
+/** Minimum time without a response before a stream is abandoned. */
 const STALL_MS = 30_000;
 /** Longest time for which a refusal for a quota also applies to later publishes to its shard. */
 const MAX_HOLD_MS = 1000;
@@ -54,7 +54,7 @@ export class Publisher implements LaneHost, WriterHost {
   #unackedActive = 0;
   #idle: { done: () => void; unackedOnly: boolean }[] = [];
 
-  /** Nothing published yet. */
+  /** Creates a publisher; streams open on demand. */
   constructor(core: ClientCore, fleet: BrokerSet, routes: Routes) {
     this.#core = core;
     this.#fleet = fleet;
@@ -64,7 +64,7 @@ export class Publisher implements LaneHost, WriterHost {
     this.stallMs = Math.max(STALL_MS, core.settings.requestTimeoutMs);
   }
 
-  /** Bytes of publish frames on their way. */
+  /** Bytes of publish frames in flight. */
   get inflightBytes(): number {
     return this.budget.usedBytes;
   }
@@ -74,7 +74,7 @@ export class Publisher implements LaneHost, WriterHost {
     return this.#core.settings.tracing;
   }
 
-  /** The stream as publishes see it. */
+  /** The state that a stream's publishes share. */
   scope(namespace: string, stream: string): PublishScope {
     const key = JSON.stringify([namespace, stream]);
     let scope = this.#scopes.get(key);
@@ -118,15 +118,15 @@ export class Publisher implements LaneHost, WriterHost {
   }
 
   /**
-   * Resolves once nothing is unsettled and brokers have read all streams to their end: what the
-   * transport took but did not deliver would be lost with the connection.
+   * Resolves once no call is pending and brokers have read every stream to its end; data still in
+   * the transport would be lost with the connection.
    */
   async drained(): Promise<void> {
     await this.#whenIdle(false);
     await Promise.all(this.#allWriters().map((writer) => writer.finish()));
   }
 
-  /** Ends calls whose time is over. */
+  /** Expires calls that are past their deadline. */
   sweep(nowMs: number): void {
     for (const writer of this.#allWriters()) writer.sweep(nowMs);
     if (this.#active === 0) return;
@@ -138,7 +138,7 @@ export class Publisher implements LaneHost, WriterHost {
     }
   }
 
-  /** Fails what is left and ends all streams. */
+  /** Fails pending calls and closes all streams. */
   close(): void {
     const error = this.#closed("publish");
     const writers = this.#allWriters();
@@ -262,7 +262,7 @@ export class Publisher implements LaneHost, WriterHost {
   }
 
   #startWaiting(scope: PublishScope): void {
-    // Whatever could not be found out by now is not waited for again.
+    // Proceed even if the lookup failed; do not wait for another.
     for (const call of scope.starting.takeAll()) if (call.state !== "done") this.#acquire(call);
   }
 
@@ -312,7 +312,7 @@ export class Publisher implements LaneHost, WriterHost {
 
   #again(call: PublishCall): void {
     call.state = "waiting";
-    // The writer is still settling this call: it takes its place again right after.
+    // Defer the retry: the writer is still settling this call.
     microtask(() => call.state === "waiting" && this.#start(call));
   }
 

@@ -1,6 +1,6 @@
-// Keys and headers of records on their way out (spec/client.md §5.5, §5.6). The rule: what the
-// caller gave is published or the call fails; the trace context, which the client adds by itself,
-// is left out where it would make a publish fail.
+// Encodes record keys and headers as per-record blocks (spec/client.md §5.5, §5.6). The caller's
+// headers are published or the call fails; the automatic trace context is omitted if it would make
+// a publish fail.
 
 import { encodeRecordBlock, RESERVED_HEADER_PREFIX } from "@felix/wire";
 import type { RecordHeader } from "@felix/wire";
@@ -16,9 +16,9 @@ export type HeadersLike =
 
 /** What a record may carry besides its payload; subscribers get it. */
 export interface RecordFields {
-  /** Kept with the record. Unlike a routing key it picks no shard. */
+  /** A key stored with the record. Unlike a routing key, it does not select a shard. */
   readonly recordKey?: BytesLike | undefined;
-  /** Kept with the record. Names that begin with `felix.` are reserved. */
+  /** Headers stored with the record. Names that begin with `felix.` are reserved. */
   readonly headers?: HeadersLike | undefined;
 }
 
@@ -30,7 +30,7 @@ export type KeyedRecord =
   | BytesLike
   | (RecordFields & { readonly payload: BytesLike; readonly key?: BytesLike });
 
-/** The blocks of a batch. */
+/** The encoded keys and headers of a batch. */
 export interface RecordBlocks {
   /** One for each payload. */
   readonly each: readonly Uint8Array[];
@@ -38,7 +38,7 @@ export interface RecordBlocks {
   readonly isTraceOnly: boolean;
 }
 
-/** Whether a record is more than its payload. */
+/** Whether a record is an object with fields rather than a bare payload. */
 export function hasFields<T extends RecordLike>(record: T): record is Exclude<T, BytesLike> {
   return typeof record === "object" && !(record instanceof Uint8Array) && record !== null &&
     "payload" in record;
@@ -73,7 +73,7 @@ function headersOf(headers: HeadersLike | undefined, operation: string): RecordH
 }
 
 /**
- * The blocks of `records`, each with `shared` before what is its own; `null` where there are none.
+ * Encodes each record's key and headers, `shared` ones first; `null` if there are none.
  * @throws {InvalidArgumentError}
  */
 export function blocksOf(
@@ -102,7 +102,7 @@ export function blocksOf(
   return isTraceOnly && trace === undefined ? null : { each, isTraceOnly };
 }
 
-/** For a publish whose message has no place for blocks. @throws {InvalidArgumentError} */
+/** Rejects keys and headers where the message cannot carry them. @throws {InvalidArgumentError} */
 export function refuseBlocks(blocks: RecordBlocks | null, option: string, operation: string): void {
   if (blocks === null || blocks.isTraceOnly) return;
   const message = `a publish with ${option} cannot carry headers or a recordKey`;

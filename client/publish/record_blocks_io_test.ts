@@ -1,5 +1,5 @@
-// Keys, headers and trace context on their way to a broker and back, and with brokers that cannot
-// keep them (spec/client.md §5.5, §5.6).
+// Record keys, headers and trace context, end to end and with brokers that cannot store them
+// (spec/client.md §5.5, §5.6).
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import * as wire from "@felix/wire";
@@ -41,7 +41,7 @@ function noting(seen: string[], headers: "kept" | "unknown" | "refused" = "kept"
   });
 }
 
-/** What OpenTelemetry registers, with a text for a context. */
+/** A fake OpenTelemetry registration whose contexts are strings. */
 function telemetry(span: string) {
   const name = Symbol.for("opentelemetry.js.api.1");
   const before = Reflect.get(globalThis, name);
@@ -101,7 +101,7 @@ networkTest("headers that cannot be sent fail their call and no other", async ()
   assertEquals(broker.memory.texts("orders"), ["before", "after", "before", "after"]);
 });
 
-networkTest("the active span is published, unless another or none is asked for", async () => {
+networkTest("the active span is published, unless overridden or disabled", async () => {
   using _telemetry = telemetry("span");
   const seen: string[] = [];
   await using broker = await noting(seen);

@@ -1,4 +1,4 @@
-// How publishes find their stream of the connection: widths, windows, pooled writers, owner changes
+// Routing of publishes to streams: shard counts, windows, pooled writers and owner changes
 // (spec/client.md §13.2, spec/wire.md §4.4).
 
 import { assert, assertEquals } from "@std/assert";
@@ -14,7 +14,7 @@ import { MemoryBroker } from "../testing/memory_broker.ts";
 import { DEFAULT_FEATURES, ScriptedBroker } from "../testing/scripted_broker.ts";
 
 networkTest(
-  "the width is stated ahead of keyed batches, once; a stale one is asked again",
+  "the shard count is declared once, and fetched again when stale",
   async () => {
     const memory = new MemoryBroker({ wide: 4 });
     let stale = 0;
@@ -41,7 +41,7 @@ networkTest(
   },
 );
 
-networkTest("a keyed publish right after an unkeyed one still learns the width", async () => {
+networkTest("a keyed publish after an unkeyed one still fetches the shard count", async () => {
   const memory = new MemoryBroker({ wide: 4 });
   await using broker = await ScriptedBroker.start({
     message(stream, message) {
@@ -58,7 +58,7 @@ networkTest("a keyed publish right after an unkeyed one still learns the width",
   assertEquals(broker.of("stream_shards").length, 1);
 });
 
-networkTest("an entry broker that refuses a shard is asked again who serves it", async () => {
+networkTest("owners are looked up again when the entry broker refuses a shard", async () => {
   const memory = new MemoryBroker({ wide: 4 });
   let asked = 0;
   await using broker = await ScriptedBroker.start({
@@ -67,7 +67,7 @@ networkTest("an entry broker that refuses a shard is asked again who serves it",
       const owners = [0, 1, 2, 3].map((shard) => ({
         shard,
         generation: 1n,
-        // The others are not known yet when it is asked first.
+        // The first query returns only the owner of shard 0.
         ...(shard === 0 || asked > 0 ? { node_id: "b", addr: broker.address } : {}),
       }));
       asked++;
@@ -89,7 +89,7 @@ networkTest("an entry broker that refuses a shard is asked again who serves it",
   assertEquals(asked, 2);
 });
 
-networkTest("of an owner that was lost others are asked before it is dialled again", async () => {
+networkTest("other brokers are asked for the leader before a lost one is redialled", async () => {
   const memory = new MemoryBroker();
   const features = (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS | FEATURE_TOPOLOGY) >>> 0;
   const lost = await ScriptedBroker.start({}, { memory });
@@ -205,7 +205,7 @@ networkTest("a window of the connection is shared by its streams", async () => {
   await Promise.all(sent);
 });
 
-networkTest("the writer changes only when nothing of the old one is unanswered", async () => {
+networkTest("a lane changes writers only when the old one has no pending acks", async () => {
   const memory = new MemoryBroker();
   const order: string[] = [];
   await using owner = await ScriptedBroker.start({
@@ -238,9 +238,9 @@ networkTest("the writer changes only when nothing of the old one is unanswered",
   assertEquals(order, ["entry a", "entry b", "owner c"]);
 });
 
-networkTest("unacked frames that were not taken are counted as lost", async () => {
+networkTest("unacked frames that the transport did not take count as lost", async () => {
   await using broker = await ScriptedBroker.start({
-    // It never reads on, so that flow control stops the client.
+    // The broker stops reading, so flow control blocks the client.
     publish: () => new Promise<boolean>(() => undefined),
   });
   const losses: { frames: number; bytes: number }[] = [];
@@ -260,11 +260,11 @@ networkTest("unacked frames that were not taken are counted as lost", async () =
   const { publish } = client.metrics();
   assertEquals(publish.unackedLost, BigInt(losses.reduce((sum, { frames }) => sum + frames, 0)));
   await client.close({ drainMs: 10 });
-  // Also what waited for a writer when the client closed is settled.
+  // Calls that were waiting for a writer when the client closed are settled too.
   assertEquals((await settled).length, 30);
 });
 
-networkTest("a batch of several keys is not sent again to the shard of its first", async () => {
+networkTest("a multi-key batch is not resent to the shard of its first key", async () => {
   const memory = new MemoryBroker({ wide: 2 });
   await using broker = await ScriptedBroker.start({
     publish(stream, frame) {

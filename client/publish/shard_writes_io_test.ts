@@ -1,4 +1,4 @@
-// Writes that say where they go: named shards, mixed keys, declared widths, commits and trims
+// Targeted writes: named shards, mixed keys, declared shard counts, commits and trims
 // (spec/client.md §5.7 to §5.9).
 
 import { assertEquals, assertRejects } from "@std/assert";
@@ -11,7 +11,7 @@ import type { Script } from "../testing/scripted_broker.ts";
 
 const utf8 = (text: string) => new TextEncoder().encode(text);
 
-/** A broker that stands alone and gives `answers` in turn to what its memory does not serve. */
+/** A standalone broker that replies with `answers` to requests that it does not implement. */
 function answering(answers: (object | "lost")[], featuresHigh = 0x19f, script: Script = {}) {
   const features = DEFAULT_FEATURES | wire.FEATURE_ATOMIC_COMMIT | wire.FEATURE_SHARD_OWNERS |
     wire.FEATURE_PUBLISH_CONDITIONAL | wire.FEATURE_IDEMPOTENT_PRODUCER;
@@ -35,7 +35,7 @@ const MISMATCH = {
   reason: { offset_mismatch: { tail: 9n } },
 };
 
-networkTest("a shard is named; a broker alone is not asked who owns it", async () => {
+networkTest("a named shard needs no owner lookup on a standalone broker", async () => {
   await using broker = await answering([PRODUCER, WRITTEN, WRITTEN, WRITTEN]);
   await using client = await connectTo(broker);
   const orders = client.stream("orders");
@@ -54,7 +54,7 @@ networkTest("a shard is named; a broker alone is not asked who owns it", async (
   assertEquals(broker.of("shard_owners"), []);
 });
 
-networkTest("what a broker would pass over is not sent to it", async () => {
+networkTest("a field that the broker would ignore is not sent", async () => {
   await using broker = await answering([], 0);
   await using client = await connectTo(broker);
   const orders = client.stream("orders");
@@ -68,7 +68,7 @@ networkTest("what a broker would pass over is not sent to it", async () => {
   for (const call of calls) await assertRejects(call, errors.UnsupportedError);
 });
 
-networkTest("records of mixed keys go to their shards and fail apart", async () => {
+networkTest("records with mixed keys reach their shards and fail independently", async () => {
   await using broker = await answering([]);
   await using client = await connectTo(broker);
   const keyed = [..."abacdb"].map((key, at) => ({ key, payload: `${key}${at}` }));
@@ -88,7 +88,7 @@ networkTest("records of mixed keys go to their shards and fail apart", async () 
   );
 });
 
-networkTest("a width is declared again behind that of another stream", async () => {
+networkTest("a shard count is declared again after that of another stream", async () => {
   await using broker = await answering([]);
   const pools = { publish: { connections: 1, streamsPerConnection: 1, shardStreams: 0 } };
   await using client = await connectTo(broker, { pools });
@@ -98,7 +98,7 @@ networkTest("a width is declared again behind that of another stream", async () 
   assertEquals(broker.of("publish_width").map(({ shards }) => shards), [4, 2, 4]);
 });
 
-networkTest("a producer declares its width, and stops when that is stale", async () => {
+networkTest("a producer declares its shard count, and stops when it is stale", async () => {
   await using broker = await answering([PRODUCER], wire.FEATURE_HI_PUBLISH_WIDTH, {
     publish(stream, { requestId }) {
       stream.refusePublish(requestId, "stale_width", "retry");

@@ -1,11 +1,11 @@
-// One stream as publishes see it: its encoded name, its route, and its lanes. Publishes that must
-// wait for the route wait here, in order.
+// Per-stream publish state: encoded names, route and lanes. Publishes wait here, in order, for the
+// route.
 
 import { ByteWriter, encodeScope } from "@felix/wire";
 import { Deque } from "../internal/deque.ts";
 import type { Route } from "../routing/route.ts";
 
-/** One stream as publishes see it; `Call` and `Lane` are what it holds for them. */
+/** Per-stream publish state, generic over the call and lane types. */
 export class StreamScope<Call, Lane> {
   readonly tenant: string;
   readonly namespace: string;
@@ -17,11 +17,11 @@ export class StreamScope<Call, Lane> {
   readonly route: Route;
   /** Calls that wait for the route. */
   readonly starting: Deque<Call> = new Deque();
-  /** A broker that reads headers could not keep them: none are added unasked any more. */
+  /** A broker could not store headers, so the trace context is no longer added. */
   refusedHeaders = false;
   readonly #lanes = new Map<number, Lane>();
 
-  /** Nothing published yet. */
+  /** Encodes the stream's names. */
   constructor(tenant: string, route: Route) {
     this.tenant = tenant;
     this.namespace = route.namespace;

@@ -1,5 +1,5 @@
-// Gives up the oldest records of a shard (spec/client.md §5.9). A trim is a write at one offset:
-// like one it is never sent again when its outcome is unknown.
+// Removes a shard's oldest records (spec/client.md §5.9). A trim is a conditional write, so it is
+// never retried when its outcome is unknown.
 
 import { toBytes } from "../internal/bytes.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
@@ -13,21 +13,21 @@ import { conditionError } from "./publish_if.ts";
 export interface TrimOptions extends CallOptions {
   /** Default 0. */
   readonly shard?: number;
-  /** The shard's next offset; with another one nothing is trimmed. */
+  /** The shard's next offset; if it differs, nothing is trimmed. */
   readonly expectedOffset: Offset;
-  /** For whoever asks for a trimmed record, as `CursorError.trimHeaders`: where a snapshot is. */
+  /** Sent to readers of a trimmed offset as `CursorError.trimHeaders`, e.g. a snapshot location. */
   readonly headers?: BytesLike;
 }
 
-/** What a trim did. */
+/** The result of a trim. */
 export interface TrimResult {
   /** The offset that the trim itself took; `null`: there was nothing to trim. */
   readonly offset: Offset | null;
-  /** Where reads begin now. */
+  /** The oldest readable offset after the trim. */
   readonly oldest: Offset;
 }
 
-/** @throws {OffsetMismatchError} the shard's next offset is another one */
+/** Trims a shard. @throws {OffsetMismatchError} the shard's next offset differs */
 export async function trim(
   context: LeaderContext,
   route: Route,

@@ -1,6 +1,6 @@
-// Brings a request to the broker that leads its shard, following redirects. The rule: a redirect is
-// routing and no failure; at most three are followed in one attempt, no broker is asked twice, and
-// one that cannot serve yet sends the request back to the entry once (spec/client.md §12.4).
+// Sends a request to its shard's leader, following redirects, which do not count as failures. One
+// attempt follows at most three and asks no broker twice; if a target is not ready, the request
+// returns to the entry broker once (spec/client.md §12.4).
 
 import type { NotLeaderMessage } from "@felix/wire";
 import { parseAdvertisedAddress } from "../internal/address.ts";
@@ -24,9 +24,9 @@ export interface LeaderContext {
   readonly routes: Routes;
 }
 
-/** The answer that somebody else leads the shard. */
+/** A response that names another broker as the shard's leader. */
 export class Redirect {
-  /** What the broker said. */
+  /** The broker's response. */
   readonly message: NotLeaderMessage;
   /** Wraps the answer. */
   constructor(message: NotLeaderMessage) {
@@ -36,13 +36,13 @@ export class Redirect {
 
 /** A request for the leader of a shard. */
 export interface LeaderRequest<T> {
-  /** What errors and hooks call it. */
+  /** Operation name in errors and hooks. */
   readonly operation: string;
-  /** What it is about, with the shard. */
+  /** The target's name, including the shard. */
   readonly resource: string;
   readonly route: Route;
   readonly shard: number;
-  /** Where the shard is said to be now; tried first. */
+  /** The shard's reported new address; tried first. */
   readonly hint?: BrokerAddress | null;
   /** Asks one broker. */
   ask(broker: Broker): Promise<T | Redirect>;
@@ -113,7 +113,7 @@ class Search<T> {
       addr: message.addr ?? null,
       generation: message.generation,
     };
-    // An owner's own denial counts at any generation: the stream may have been recreated.
+    // Trust an owner's own denial at any generation: the stream may have been recreated.
     route.forget(shard, from.address.text);
     const known = route.owner(shard);
     const address = known !== undefined && known.generation > message.generation

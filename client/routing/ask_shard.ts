@@ -1,5 +1,5 @@
-// What is asked rarely of the leader of a shard. Each request has a stream of its own, and one that
-// must not be applied twice is not sent again when its outcome is unknown.
+// Infrequent requests to a shard's leader. Each uses its own stream; a non-idempotent one is not
+// retried when its outcome is unknown.
 
 import type { Message } from "@felix/wire";
 import { CallGuard } from "../call/call_guard.ts";
@@ -20,7 +20,7 @@ import { askLeader, Redirect } from "./ask_leader.ts";
 import type { LeaderContext } from "./ask_leader.ts";
 import type { Route } from "./route.ts";
 
-/** The names that every such message begins with. */
+/** The fields common to all shard requests. */
 export interface ShardFields {
   readonly tenant_id: string;
   readonly namespace: string;
@@ -29,30 +29,30 @@ export interface ShardFields {
   readonly request_id: bigint;
 }
 
-/** A question about one shard. */
+/** A request for one shard. */
 export interface ShardRequest<T extends Message["type"]> {
-  /** What errors and hooks call it. */
+  /** Operation name in errors and hooks. */
   readonly operation: string;
-  /** What the broker must serve. */
+  /** The feature that the broker must support. */
   readonly feature: FeatureName;
-  /** What else it must serve, lest it pass over a member that it does not know. */
+  /** Further required features, without which the broker would ignore unknown fields. */
   readonly alsoNeeds?: readonly FeatureName[];
   /** Features to offer on top of the client's; default none. */
   readonly offers?: number;
   /** Types of the answer. */
   readonly answers: readonly T[];
-  /** Whether sending it twice does no harm. */
+  /** Whether the request is safe to send twice. */
   readonly idempotent: boolean;
-  /** Makes the broker answer a request that waits. */
+  /** Makes the broker answer a long poll immediately. */
   readonly hurry?: AbortSignal | undefined;
-  /** The message. */
+  /** Builds the message. */
   message(fields: ShardFields): Message;
 }
 
-/** An answer of these types; all of them name their request. */
+/** A response of one of these types; each has a request id. */
 export type ShardAnswer<T extends Message["type"]> = Extract<Message, { type: T }>;
 
-/** An answer and who gave it. */
+/** A response and the broker that sent it. */
 export interface Answered<T extends Message["type"]> {
   readonly answer: ShardAnswer<T>;
   readonly broker: string;
@@ -65,7 +65,7 @@ interface About {
   readonly attempts: number;
 }
 
-/** Asks the leader of one shard of a stream or a cache, whose name is `stream` then. */
+/** Sends a request to a shard's leader. For a cache, the field `stream` holds the cache's name. */
 export async function askShard<T extends Message["type"]>(
   context: LeaderContext,
   route: Route,

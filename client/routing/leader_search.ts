@@ -1,5 +1,5 @@
-// Asks several brokers who leads the shards of a stream or cache. A broker that is cut off from its
-// cluster keeps giving outdated answers, so the newest generation wins (spec/client.md §12.3).
+// Asks several brokers for the shard leaders of a stream or cache. A partitioned broker keeps
+// giving stale answers, so the newest generation wins (spec/client.md §12.3).
 
 import type { Broker } from "../connection/broker.ts";
 import type { ClientCore } from "../connection/client_core.ts";

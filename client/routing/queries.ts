@@ -1,6 +1,5 @@
-// The questions a client asks about the cluster: widths, owners, other brokers. Each goes to the
-// entry broker on a stream of its own, and none is sent to a broker that did not say it knows it
-// (spec/wire.md §4.3).
+// Metadata queries: shard counts, owners and brokers. Each goes to the entry broker on its own
+// stream, and only if the broker advertises the feature (spec/wire.md §4.3).
 
 import { GROUP_LIST, readGroupListAnswer } from "@felix/wire";
 import type {
@@ -18,7 +17,7 @@ import type { Broker } from "../connection/broker.ts";
 import { oneShot } from "../connection/one_shot.ts";
 import type { AckDurability, BrokerInfo, ShardOwner, StreamRouting } from "../types.ts";
 
-/** Answers that name their question. */
+/** Responses that carry a request id. */
 type Numbered = Extract<
   Message,
   {
@@ -34,7 +33,7 @@ type Numbered = Extract<
   }
 >;
 
-/** Asks questions. */
+/** Sends metadata queries. */
 export class Queries {
   readonly #core: ClientCore;
   readonly #fleet: BrokerSet;
@@ -45,13 +44,13 @@ export class Queries {
     this.#fleet = fleet;
   }
 
-  /** Whether the entry broker answers a question; false before the first connection. */
+  /** Whether the entry broker supports a query; false before the first connection. */
   canAsk(feature: FeatureName): boolean {
     const with_ = this.#fleet.entry.negotiated;
     return with_ !== null && serves(with_, feature);
   }
 
-  /** Width and mapping of a stream. @throws {NotFoundError} when it is unknown */
+  /** A stream's shard count and key mapping. @throws {NotFoundError} when it is unknown */
   async streamRouting(
     namespace: string,
     stream: string,
@@ -67,7 +66,7 @@ export class Queries {
     return { shards, mapping: routing === "jump_hash" ? "jumpHash" : "modulo" };
   }
 
-  /** What an ack on a stream is worth. @throws {NotFoundError} when it is unknown */
+  /** The durability that a stream's acks guarantee. @throws {NotFoundError} when it is unknown */
   async ackDurability(namespace: string, stream: string): Promise<AckDurability> {
     const context = { operation: "ackDurability", resource: `${namespace}/${stream}` };
     const answer = await this.ask("ackDurability", "stream_shards_view", context, {
@@ -80,7 +79,7 @@ export class Queries {
     return { ackAt, copies, fsync: fsync === "on_commit" ? "onCommit" : fsync };
   }
 
-  /** Width of a cache. @throws {NotFoundError} when it is unknown */
+  /** A cache's shard count. @throws {NotFoundError} when it is unknown */
   async cacheShards(namespace: string, cache: string): Promise<number> {
     const context = { operation: "cache.shards", resource: `${namespace}/${cache}` };
     const { shards } = await this.ask("cacheShards", "cache_shards_view", context, {
@@ -118,7 +117,7 @@ export class Queries {
   ): Promise<GroupListAnswer> {
     const context = { operation: "groups", resource: `${namespace}/${stream}` };
     const { request_id, ...names } = this.#names(namespace);
-    // Whether a broker knows an extension shows only when it is asked.
+    // Extensions are not advertised; support shows only in the response.
     const { body } = await this.ask("unsupported", "extension", context, {
       type: "extension",
       name: GROUP_LIST,
@@ -139,7 +138,7 @@ export class Queries {
     return this.ask("unsupported", "deno.queue_page", context, request, broker);
   }
 
-  /** Brokers that a client may use, as `broker` tells. */
+  /** The cluster's brokers, as `broker` reports them. */
   async topology(broker: Broker): Promise<BrokerInfo[]> {
     const context = { operation: "topology", resource: undefined };
     const link = await broker.anyLink();
@@ -148,7 +147,7 @@ export class Queries {
     return message.brokers.map(({ node_id, addr }) => ({ nodeId: node_id, addr }));
   }
 
-  /** What every question names; each has a number of its own. */
+  /** The fields common to all queries, with a new request id. */
   #names(namespace: string): { tenant_id: string; namespace: string; request_id: bigint } {
     const request_id = BigInt(this.#core.nextRequestId());
     return { tenant_id: this.#core.settings.tenant, namespace, request_id };
@@ -186,7 +185,7 @@ function unexpected(context: { operation: string }, answer: Message): ProtocolEr
   return new ProtocolError({ message: `unexpected answer ${answer.type}`, ...context });
 }
 
-/** A broker may hear of it in a moment, so it is asked again (spec/client.md §12.5). */
+/** Retryable, because the broker's metadata may be lagging (spec/client.md §12.5). */
 function notFound(
   kind: "stream" | "cache",
   context: { readonly operation: string; readonly resource: string },

@@ -1,22 +1,21 @@
-// What is known about where one stream or cache lives: its width, how keys map to shards, and who
-// owns each shard. The rule: a newer generation wins, an older one is ignored
-// (spec/client.md §12.3).
+// Cached routing of one stream or cache: shard count, key mapping and shard owners. A newer
+// generation replaces an older one (spec/client.md §12.3).
 
 import { shardForKey } from "@felix/wire";
 import type { BrokerAddress } from "../internal/address.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import type { StreamRouting } from "../types.ts";
 
-/** Who owns a shard, as far as this client was told. */
+/** A shard's last reported owner. */
 export interface KnownOwner {
   readonly nodeId: string;
   readonly address: BrokerAddress;
   readonly generation: bigint;
-  /** When it was told, on the monotonic clock. */
+  /** When it was reported, on the monotonic clock. */
   readonly reportedMs: number;
 }
 
-/** Where one stream or cache lives. */
+/** Cached routing of one stream or cache. */
 export class Route {
   /** `stream` or `cache`. */
   readonly kind: "stream" | "cache";
@@ -30,9 +29,9 @@ export class Route {
   ownersLoaded = false;
   /** When owners were last asked for, on the monotonic clock. */
   ownersAskedMs = -Infinity;
-  /** When the width was last asked for. */
+  /** When the shard count was last requested. */
   shardCountAskedMs = -Infinity;
-  /** Load under way. */
+  /** The lookup in flight. */
   loading: Promise<void> | null = null;
   /** Creates it if it is missing; set by the first handle with `{ create: true }`. */
   ensure: (() => Promise<void>) | null = null;
@@ -40,7 +39,7 @@ export class Route {
   isEnsured = false;
   readonly #owners = new Map<number, KnownOwner>();
 
-  /** Nothing known yet. */
+  /** Creates an empty route. */
   constructor(kind: "stream" | "cache", namespace: string, name: string) {
     this.kind = kind;
     this.namespace = namespace;
@@ -52,7 +51,7 @@ export class Route {
     return `${this.namespace}/${this.name}`;
   }
 
-  /** Remembers the shards of a stream. Others than before mean that it was recreated. */
+  /** Stores a stream's shard count and mapping; a change means that it was recreated. */
   learnRouting({ shards, mapping }: StreamRouting): void {
     if (this.width !== null && (this.width !== shards || this.mapping !== mapping)) this.reset();
     this.width = shards;
@@ -60,7 +59,7 @@ export class Route {
     this.shardCountAskedMs = monotonicMs();
   }
 
-  /** The shard of a key; 0 without one; `null` when the width is not known. */
+  /** The shard of a key; 0 without a key, `null` if the shard count is unknown. */
   shardOf(key: Uint8Array | null): number | null {
     if (key === null) return 0;
     if (this.width === null) return null;
@@ -97,8 +96,8 @@ export class Route {
   }
 
   /**
-   * What is not known must be asked for again: a broker said that it does not serve a shard. What
-   * is remembered is as good as what it knows.
+   * Forces a new lookup after a broker reported a shard as unavailable. The cached owners count as
+   * freshly reported.
    */
   askAgain(): void {
     const reportedMs = monotonicMs();
@@ -115,12 +114,12 @@ export class Route {
     this.askAgain();
   }
 
-  /** The width must be asked for again. */
+  /** Invalidates the cached shard count. */
   forgetShardCount(): void {
     this.width = null;
     this.shardCountAskedMs = -Infinity;
   }
 }
 
-/** What calls wait for until it has succeeded once. */
+/** A creation step that calls wait for until it has succeeded once. */
 export type Creation = Pick<Route, "ensure" | "isEnsured">;

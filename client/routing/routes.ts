@@ -1,5 +1,5 @@
-// All routes of one client and how they are filled. The rule: not knowing is no failure; what
-// cannot be asked or is not answered in time goes through the entry broker, which forwards.
+// A client's route cache. A failed or slow lookup is not an error: the request goes to the entry
+// broker, which forwards it.
 
 import { parseAdvertisedAddress } from "../internal/address.ts";
 import { CallGuard } from "../call/call_guard.ts";
@@ -14,9 +14,9 @@ import { LeaderSearch } from "./leader_search.ts";
 import type { Queries } from "./queries.ts";
 import { Route } from "./route.ts";
 
-/** Milliseconds that a publish or a cache request waits for what it would like to know. */
+/** How long a publish or cache request waits for a route lookup. */
 const LOOK_UP_MS = 2000;
-/** Milliseconds between two questions about the owners of one resource. */
+/** Minimum interval between owner lookups for one resource. */
 const ASK_AGAIN_MS = 5000;
 /** Pause between background dials of an unreached leader, in dial timeouts. */
 const PROBE_PAUSE_DIALS = 2;
@@ -45,8 +45,8 @@ export class Routes {
   }
 
   /**
-   * What a request has to wait for before it can be routed; `null` = it can go out at once. The
-   * promise never rejects. Owners that were forgotten are asked for again without waiting.
+   * The lookup that a request must wait for, or `null` if it can be sent at once. The promise never
+   * rejects. Invalidated owners are refreshed in the background.
    */
   prepare(route: Route, needsShardCount: boolean): Promise<void> | null {
     if (route.ensure !== null && !route.isEnsured) {
@@ -54,7 +54,7 @@ export class Routes {
       const load = () => this.#loadOnce(route);
       return route.ensure().then(load, load);
     }
-    // Without a connection nobody knows yet what can be asked: connect first.
+    // The broker's features are unknown before the first connection, so connect first.
     if (this.#fleet.entry.negotiated === null) return this.#loadOnce(route);
     const wantsShardCount = needsShardCount && route.width === null && route.kind === "stream" &&
       this.#queries.canAsk("streamShards");
@@ -92,7 +92,7 @@ export class Routes {
     return broker.suspect && broker.lostMs > owner.reportedMs ? null : broker;
   }
 
-  /** Every broker that leads a shard; the entry broker for shards whose leader nobody knows. */
+  /** Every broker that leads a shard; the entry broker stands in for unknown leaders. */
   async leaders(route: Route): Promise<ReadonlySet<Broker>> {
     const entry = await this.#fleet.reach();
     if (!this.#hasKnownOwners) return new Set([entry]);
@@ -104,7 +104,7 @@ export class Routes {
     return new Set(owners.map(({ shard }) => this.#knownOwner(route, shard) ?? entry));
   }
 
-  /** Remembers what an answer told about a shard's owner. */
+  /** Caches a shard's reported owner. */
   learn(
     route: Route,
     shard: number,
@@ -125,7 +125,7 @@ export class Routes {
     });
   }
 
-  /** Asks other brokers who leads if a request failed in a way that a new leader could explain. */
+  /** Looks up the leaders on other brokers if a leader change could explain the failure. */
   failed(route: Route, error: unknown): void {
     if (!(error instanceof FelixError)) return;
     if (error.code === "not_found" && !error.retryable) route.reset();
@@ -163,7 +163,7 @@ export class Routes {
     search.start();
   }
 
-  /** A broker without a topology stands alone: it may answer for owners, but never names one. */
+  /** A standalone broker has no topology, and its owner responses never name an owner. */
   get #hasKnownOwners(): boolean {
     return this.#queries.canAsk("shardOwners") && this.#queries.canAsk("topology");
   }
@@ -183,7 +183,7 @@ export class Routes {
         this.#quietly(route, () => guard.wait(this.#loadShardCount(route))),
       ]);
     } catch (error) {
-      // Nobody could be reached: the request itself will find out and say so.
+      // No broker was reachable; the request itself will report the failure.
       this.#core.hooks.log("debug", "no route", { reason: String(error) });
     } finally {
       guard.dispose();

@@ -1,9 +1,9 @@
-// How a caller says which shard is meant, and where in it: by a routing key or by number, not both.
+// Selects a shard by routing key or by number, and validates offsets.
 
 import { InvalidArgumentError } from "../errors/classes.ts";
 import type { BytesLike, Offset } from "../types.ts";
 
-/** Which shard of a stream is meant; with neither member, shard 0. */
+/** Selects a shard of a stream; shard 0 if neither member is set. */
 export interface ShardChoice {
   /** Routing key: picks the shard. */
   readonly key?: BytesLike;
@@ -11,7 +11,7 @@ export interface ShardChoice {
   readonly shard?: number;
 }
 
-/** The shard that is named; 0 where none is. @throws {InvalidArgumentError} */
+/** The shard selected by number; default 0. @throws {InvalidArgumentError} */
 export function namedShard({ key, shard }: ShardChoice, operation: string): number {
   if (shard === undefined) return 0;
   if (key !== undefined) {
@@ -21,7 +21,7 @@ export function namedShard({ key, shard }: ShardChoice, operation: string): numb
   throw new InvalidArgumentError({ message: `no such shard: ${shard}`, operation });
 }
 
-/** Refuses what no log has. @throws {InvalidArgumentError} */
+/** Requires an unsigned 64-bit bigint. @throws {InvalidArgumentError} */
 export function requireOffset(value: Offset, what: string, operation: string): Offset {
   if (typeof value === "bigint" && value >= 0n && value < 2n ** 64n) return value;
   const message = `${what} must be an offset (a bigint from 0), not ${value}`;

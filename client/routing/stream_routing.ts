@@ -1,4 +1,4 @@
-// Asks how many shards a stream has, which is remembered, and what an ack on it is worth.
+// Fetches a stream's shard count, which is cached, and its ack durability.
 
 import { CallGuard } from "../call/call_guard.ts";
 import type { ClientCore } from "../connection/client_core.ts";
@@ -9,7 +9,9 @@ import type { AckDurability, CallOptions, StreamRouting } from "../types.ts";
 import type { Queries } from "./queries.ts";
 import type { Route } from "./route.ts";
 
-/** How long a width is used where no broker checks it; the stream may be recreated with another. */
+/**
+ * How long to trust a shard count that no broker checks; the stream may be recreated with another.
+ */
 const SHARD_COUNT_TTL_MS = 5000;
 
 interface Parts {
@@ -17,7 +19,7 @@ interface Parts {
   readonly queries: Queries;
 }
 
-/** Asks for the width of a stream. @throws {NotFoundError} when it is unknown */
+/** Fetches a stream's shard count and mapping. @throws {NotFoundError} when it is unknown */
 export async function askRouting(
   parts: Parts,
   route: Route,
@@ -40,7 +42,7 @@ export async function askRouting(
   }
 }
 
-/** Asks again in the background for a width that is old. After a failure the old one stays. */
+/** Refreshes a stale shard count in the background; on failure the old one remains. */
 export function refreshRouting({ queries }: Pick<Parts, "queries">, route: Route): void {
   if (!isOld(route)) return;
   route.shardCountAskedMs = monotonicMs();
@@ -52,7 +54,7 @@ function isOld(route: Route): boolean {
   return monotonicMs() - route.shardCountAskedMs >= SHARD_COUNT_TTL_MS;
 }
 
-/** The shard of a key; asks for the width if that is unknown or old. */
+/** The shard of a key; fetches the shard count if it is unknown or stale. */
 export async function shardOfKey(
   parts: Parts,
   route: Route,
@@ -63,7 +65,7 @@ export async function shardOfKey(
   return route.shardOf(key) ?? 0;
 }
 
-/** Asks what an ack is worth. @throws {UnsupportedError} the broker does not say */
+/** Fetches a stream's ack durability. @throws {UnsupportedError} the broker does not report it */
 export async function askDurability(
   { core, queries }: Parts,
   { namespace, name, resource }: Route,

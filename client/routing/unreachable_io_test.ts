@@ -59,7 +59,7 @@ networkTest("an unreachable leader is waited for once, and used when it answers"
   assertEquals((await orders.publish("e")).broker, ADVERTISED);
 });
 
-networkTest("a call that needs an unreachable leader fails with the remedy", async () => {
+networkTest("a call that needs an unreachable leader fails with advice on the fix", async () => {
   const target = await deadAddress();
   await using entry = await startEntry();
   await using client = await connectTo(entry, {

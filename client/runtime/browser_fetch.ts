@@ -1,5 +1,5 @@
-// What a bundler puts in place of `fetch.ts` for browsers (spec/client.md §1), which have neither
-// files nor root certificates of a page's own.
+// Replaces `fetch.ts` in browser bundles (spec/client.md §1): browsers have neither files nor
+// custom root certificates.
 
 import { UnsupportedError } from "../errors/classes.ts";
 import type { TrustingFetch } from "./fetch.ts";

@@ -1,5 +1,5 @@
-// What a bundler puts in place of `runtime.ts` for browsers (spec/client.md §1). It has the same
-// exports and imports nothing of Deno or Node: no files, no environment, and only WebSocket.
+// Replaces `runtime.ts` in browser bundles (spec/client.md §1). It has the same exports but imports
+// nothing from Deno or Node: no files, no environment, and only WebSocket.
 
 import { browserDialer } from "@felix/transport/browser";
 import { UnsupportedError } from "../errors/classes.ts";
@@ -37,7 +37,7 @@ export function environmentVariable(_name: string): string | undefined {
   return undefined;
 }
 
-/** Milliseconds since a fixed point that never go back. */
+/** Monotonic time in milliseconds. */
 export function monotonicMs(): number {
   return performance.now();
 }
@@ -53,7 +53,7 @@ export function backgroundInterval(run: () => void, periodMs: number): () => voi
   return () => clearInterval(id);
 }
 
-/** Calls `run` soon. A browser has no turn of the event loop that is cheap enough to wait for. */
+/** Calls `run` in a microtask; waiting for an event loop turn is too slow in browsers. */
 export function afterWrites(run: () => void): void {
   microtask(run);
 }

@@ -1,5 +1,5 @@
-// The text of a file that a person may have saved. Rule: a byte order mark, which Windows editors
-// and PowerShell write, selects the encoding and is not part of the text.
+// Decodes a user-edited text file. A byte order mark, as Windows editors and PowerShell write,
+// selects the encoding and is stripped.
 
 /** Decodes UTF-8, or UTF-16 that begins with a byte order mark. */
 export function decodeFile(bytes: Uint8Array): string {

@@ -1,5 +1,5 @@
-// `transport: "auto"`: dials with the runtime's preferred engine, and with the other one when that
-// fails or stays silent (spec/client.md §1). One connection comes out; the other is aborted.
+// `transport: "auto"`: dials with the runtime's preferred engine, then with the other if that fails
+// or is slow (spec/client.md §1). The first connection wins; the other dial is aborted.
 
 import { TransportError } from "@felix/transport";
 import type { Connection, ConnectOptions, Transport } from "@felix/transport";

@@ -44,7 +44,7 @@ Deno.test("a failed QUIC handshake is final", async () => {
   await assertRejects(() => winner(auto), TransportError, "quic");
 });
 
-Deno.test("a TCP port that is closed, filtered or another program's leads to QUIC", async () => {
+Deno.test("a closed, filtered or foreign TCP port falls back to QUIC", async () => {
   for (const outcome of ["dial_failed", "silent", "handshake_failed"] as const) {
     assertEquals(await winner(tcpFirst(scripted("tcp", outcome), scripted("quic", "ok"))), "quic");
   }

@@ -1,5 +1,5 @@
-// `fetch` with root certificates of one's own, and reading a file. Apart from `runtime.ts`, so that
-// a program that needs no QUIC loads none. Browser bundles have `browser_fetch.ts` instead.
+// `fetch` with custom root certificates, and file reading. Separate from `runtime.ts`, so that the
+// admin client does not load QUIC. Browser bundles use `browser_fetch.ts`.
 
 import { UnsupportedError } from "../errors/classes.ts";
 import { decodeFile } from "./decode_file.ts";

@@ -1,6 +1,6 @@
-// The only place that knows the runtime: files, environment, clock, timers that do not keep the
-// process alive, and which transport is the default. Everything else uses web standards and what
-// Node has too (spec/client.md §1). Browser bundles have `browser_runtime.ts` in its place.
+// Runtime-specific code: files, environment, clock, unreferenced timers and the default transport.
+// All other modules use only web standards that Node supports too (spec/client.md §1). Browser
+// bundles use `browser_runtime.ts`.
 
 import { readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
@@ -28,7 +28,7 @@ export const IS_BROWSER: boolean = false;
 /** Whether this is Deno, whose own functions know its permissions. */
 const isDeno: boolean = "Deno" in globalThis;
 
-/** quiche knows no platform store: it is given the authorities that the runtime brings. */
+/** quiche has no platform trust store, so it is given the runtime's root certificates. */
 const everywhereElse: Transport = {
   ...quicheTransport,
   connect: (options) =>
@@ -65,7 +65,7 @@ export async function readTextFile(path: string | URL): Promise<string> {
   return decodeFile(await (isDeno ? Deno.readFile(path) : readFile(path)));
 }
 
-/** Reads a text file at once; needs `--allow-read` for it. */
+/** Reads a text file synchronously; needs `--allow-read` for it. */
 export function readTextFileSync(path: string | URL): string {
   return decodeFile(isDeno ? Deno.readFileSync(path) : readFileSync(path));
 }
@@ -75,7 +75,7 @@ export function environmentVariable(name: string): string | undefined {
   return isDeno ? Deno.env.get(name) : process.env[name];
 }
 
-/** Milliseconds since a fixed point that never go back. */
+/** Monotonic time in milliseconds. */
 export function monotonicMs(): number {
   return performance.now();
 }

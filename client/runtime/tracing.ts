@@ -1,9 +1,8 @@
-// W3C trace context between record headers and OpenTelemetry (spec/client.md §5.6). Its API keeps
-// what an application registered under a global symbol, so nothing has to be imported; where
-// nothing is registered, nothing happens.
+// Propagates W3C trace context between record headers and OpenTelemetry (spec/client.md §5.6). It
+// uses the API's global registry, so it needs no import and does nothing without OpenTelemetry.
 
 const REGISTRY = Symbol.for("opentelemetry.js.api.1");
-/** Baggage stays out: a log would keep it, and show it to every reader. */
+/** Baggage is excluded: the log would store it and expose it to every reader. */
 const NAMES = ["traceparent", "tracestate"];
 
 type Pairs = [name: string, value: string][];

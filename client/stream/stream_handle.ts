@@ -1,5 +1,5 @@
-// A stream as the application holds it. Handles are cheap: they hold no connection, and a stream
-// that does not exist shows at the first operation.
+// The public stream API. Handles are cheap and hold no connection; a missing stream is detected by
+// the first operation.
 
 import { routingKey } from "../internal/bytes.ts";
 import { InvalidArgumentError } from "../errors/classes.ts";
@@ -71,7 +71,7 @@ export interface StreamHandle {
    */
   publish(payload: BytesLike, options?: PublishOptions): Promise<PublishResult>;
   /**
-   * Reads a page of one shard of what a durable stream holds, and keeps nothing open.
+   * Reads one page of a durable stream's shard, without subscribing.
    * @throws {CursorError} `from` is no longer, or not yet, in the log
    */
   read(options?: ReadOptions): Promise<StreamPage>;
@@ -83,8 +83,8 @@ export interface StreamHandle {
   /** Publishes records as one frame: they get offsets without a gap, or all fail. */
   publishBatch(payloads: readonly RecordLike[], options?: PublishOptions): Promise<PublishResult>;
   /**
-   * Publishes records that each have a routing key of their own. Those of one key keep their order
-   * and their fate; keys fail apart, so it tells of each record, as `Promise.allSettled` does.
+   * Publishes records with individual routing keys. Records with the same key stay in order and
+   * succeed or fail together. Returns one result per record, as `Promise.allSettled` does.
    */
   publishMany(
     records: readonly KeyedRecord[],
@@ -96,16 +96,16 @@ export interface StreamHandle {
    * @throws {OutcomeUnknownError} it may have been written; it was not sent again
    */
   commit(event: BytesLike, options?: CommitOptions): Promise<CommitResult>;
-  /** Reads a value that commits wrote; `key` or `shard` as they had it. */
+  /** Reads a state value; pass the `key` or `shard` of the commit that wrote it. */
   state(name: string, options?: StateOptions): Promise<StateValue>;
   /**
-   * Gives up the records of a shard below `before`, for good; needs the right `stream.trim`.
-   * @throws {OffsetMismatchError} `expectedOffset` did not hold
+   * Permanently removes a shard's records below `before`; needs the permission `stream.trim`.
+   * @throws {OffsetMismatchError} `expectedOffset` did not match
    */
   trim(before: Offset, options: TrimOptions): Promise<TrimResult>;
-  /** Asks what an ack on this stream is worth. @throws {UnsupportedError} */
+  /** Fetches the durability that an ack on this stream guarantees. @throws {UnsupportedError} */
   ackDurability(options?: CallOptions): Promise<AckDurability>;
-  /** A producer whose batches are written once, whatever fails. @throws {UnsupportedError} */
+  /** Opens an idempotent producer, whose retries write no duplicates. @throws {UnsupportedError} */
   producer(options?: ProducerOptions): Promise<IdempotentProducer>;
   /** Collects records into frames. */
   batcher(options?: BatcherOptions): Batcher;
@@ -125,17 +125,17 @@ export interface StreamHandle {
    * ```
    */
   subscribe(options?: SubscribeOptions): Promise<Subscription>;
-  /** Subscribes with what each shard does told, and where to go on: `resume`, `checkpoint`. */
+  /** Subscribes with per-shard status items and resumable positions (`resume`, `checkpoint`). */
   subscribeSharded(options?: ShardedSubscribeOptions): Promise<ShardedSubscription>;
-  /** A consumer group on it: the stream as a queue. */
+  /** Returns a handle for a consumer group, which reads the stream as a queue. */
   group(name: string, options?: StreamGroupOptions): GroupHandle;
   /**
-   * Asks which groups there are, and how far each is on every shard: by name, then by shard. Groups
-   * that the token may not consume from are left out.
-   * @throws {UnsupportedError} the broker keeps no such list
+   * Lists the consumer groups with their progress per shard, sorted by name and shard. Groups that
+   * the token may not consume from are omitted.
+   * @throws {UnsupportedError} the broker cannot list groups
    */
   groups(options?: CallOptions): Promise<StreamGroupShard[]>;
-  /** Asks how many shards there are and how keys map to them. */
+  /** Fetches the shard count and key mapping. */
   routing(options?: CallOptions): Promise<StreamRouting>;
 }
 
@@ -152,7 +152,7 @@ export interface StreamParts {
   group(name: string, options: StreamGroupOptions): GroupHandle;
 }
 
-/** The handle behind the interface. */
+/** Implements `StreamHandle`. */
 export class FelixStream implements StreamHandle {
   readonly namespace: string;
   readonly name: string;

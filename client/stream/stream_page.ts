@@ -1,5 +1,5 @@
-// What a stream holds, a page at a time, and where it was at a time. Reading so keeps nothing open;
-// a subscription is the way to everything that comes.
+// Paged reads of a stream and offset lookup by time. Neither holds anything open; use a
+// subscription to follow new records.
 
 import type { StreamRecord as WireRecord } from "@felix/wire";
 import { fromUtf8, timeOf } from "../internal/bytes.ts";
@@ -10,13 +10,13 @@ import type { Route } from "../routing/route.ts";
 import { namedShard } from "../routing/shard_choice.ts";
 import type { CallOptions, Offset } from "../types.ts";
 
-/** What to read. */
+/** Options of `StreamHandle.read`. */
 export interface ReadOptions extends CallOptions {
   /** Default 0. */
   readonly shard?: number;
-  /** First offset wanted; default: that of the oldest record. */
+  /** First offset to read; default: the oldest record. */
   readonly from?: Offset;
-  /** First offset not wanted. */
+  /** End offset, exclusive. */
   readonly end?: Offset;
   /** Records at most; default: as many as the broker puts into a page. */
   readonly maxRecords?: number;
@@ -32,15 +32,15 @@ export interface StoredRecord {
   readonly payload: Uint8Array;
   /** When it was appended, if the broker knows. */
   readonly time?: Date | undefined;
-  /** Who published it, if the broker kept that. */
+  /** The publisher's identity, if the broker stored it. */
   readonly publisher?: string;
   /** The payload as UTF-8 text. */
   text(): string;
-  /** The payload as JSON. @throws {SyntaxError} it is none */
+  /** The payload as JSON. @throws {SyntaxError} it is not valid JSON */
   json<T = unknown>(): T;
 }
 
-/** Records that follow each other. */
+/** A page of consecutive records. */
 export interface StreamPage {
   /** Empty at the end of the log. */
   readonly records: readonly StoredRecord[];

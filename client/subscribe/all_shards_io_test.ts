@@ -28,7 +28,7 @@ networkTest("a subscription reads all shards, in order within each", async () =>
   assertEquals(await read(all, 1), ["live"]);
 });
 
-networkTest("`shard` picks one, and an offset is a place in one", async () => {
+networkTest("`shard` selects one shard, and an offset applies to one shard", async () => {
   await using broker = await ScriptedBroker.start({}, { memory: wide(3, 4) });
   await using client = await connectTo(broker);
   const stream = client.stream("wide");
@@ -48,7 +48,7 @@ networkTest("the shards share the buffer", async () => {
   assertEquals(new Set(texts).size, 200);
 });
 
-networkTest("a shard that fails ends it, behind all that had come in", async () => {
+networkTest("a failed shard ends the subscription after the buffered events", async () => {
   const taken = Promise.withResolvers<void>();
   const script = accepting(async (events, { shard = 0 }) => {
     events.texts([`from ${shard}`], 0);
@@ -68,7 +68,7 @@ networkTest("a shard that fails ends it, behind all that had come in", async () 
   assertEquals([error.code, all.closed, await all.next()], ["forbidden", true, null]);
 });
 
-networkTest("it ends when all shards have ended", async () => {
+networkTest("a subscription ends when all its shards have ended", async () => {
   const script = accepting((events, { shard = 0 }) => {
     events.texts([`from ${shard}`], 0);
     events.finish();

@@ -1,5 +1,5 @@
-// How subscriptions end: cleanly, for a reason, by giving up, by being closed (spec/client.md §7.3,
-// §7.4; conformance ids of §22 in brackets). They never just stop because a connection died.
+// How subscriptions end: cleanly, with an error, by timeout or by closing (spec/client.md §7.3,
+// §7.4; conformance ids of §22 in brackets). A dead connection never ends one silently.
 
 import { assert, assertEquals, assertInstanceOf, assertRejects } from "@std/assert";
 import { FEATURE_HI_SUBSCRIBE_END } from "@felix/wire";
@@ -10,7 +10,7 @@ import { ScriptedBroker } from "../testing/scripted_broker.ts";
 import { open, read, scripted } from "../testing/turns.ts";
 import type { Turn } from "../testing/turns.ts";
 
-networkTest("a clean end is an end [client.subscription_ends_cleanly]", async () => {
+networkTest("a clean end stops iteration [client.subscription_ends_cleanly]", async () => {
   const deleted: Turn = (events) => {
     events.send({ type: "stream_deleted", subscription_id: 1n });
     events.finish();
@@ -25,7 +25,7 @@ networkTest("a clean end is an end [client.subscription_ends_cleanly]", async ()
   }
 });
 
-networkTest("a reason that is final is told", async () => {
+networkTest("a terminal error from the broker is thrown", async () => {
   const { broker } = await scripted((events) => {
     events.send({ type: "error", message: "gone", code: "forbidden", retry: "fatal" });
     events.finish();
@@ -37,7 +37,7 @@ networkTest("a reason that is final is told", async () => {
   assertEquals(error.code, "forbidden");
 });
 
-networkTest("no resume in time: lost, with where to go on; never a silent end", async () => {
+networkTest("a resume that times out throws with the resume offset", async () => {
   const { broker } = await scripted((events) => events.texts(["a"], 0));
   const client = await connectTo(broker, { dialTimeoutMs: 100 });
   const subscription = await open(client, { start: "earliest", resumeDeadlineMs: 300 });
@@ -49,7 +49,7 @@ networkTest("no resume in time: lost, with where to go on; never a silent end", 
   await client.close();
 });
 
-networkTest("without follow a loss is told at once", async () => {
+networkTest("without follow, a lost connection is thrown at once", async () => {
   const { broker, starts } = await scripted((events) => events.texts(["a"], 0));
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -60,7 +60,7 @@ networkTest("without follow a loss is told at once", async () => {
   assertEquals(starts.length, 1);
 });
 
-networkTest("a resume that comes too late: as onCursorError says", async () => {
+networkTest("a resume at a trimmed offset follows onCursorError", async () => {
   const turn: Turn = (events) => events.texts(["a"], 0);
   for (const onCursorError of ["throw", "nearest"] as const) {
     const { broker } = await scripted(turn);
@@ -107,7 +107,7 @@ networkTest("closing ends reads, resumes and `caughtUp`", async () => {
   assertInstanceOf(await caughtUp, ClosedError);
 });
 
-networkTest("one with an end goes on until the broker says that it is reached", async () => {
+networkTest("with an end offset, it resumes until the broker confirms the end", async () => {
   const { broker, starts } = await scripted((events) => {
     events.texts(["a"], 0);
     events.finish();

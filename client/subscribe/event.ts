@@ -1,5 +1,4 @@
-// One received record. It is a view: offset, text and JSON are worked out when asked for. A batch
-// is kept as it came and shared by the events in it.
+// A received record: a view into its batch. Offset, text and JSON are computed on demand.
 
 import { decodeRecordBlock, JOB_STAMP_HEADER } from "@felix/wire";
 import type { RecordBlock } from "@felix/wire";
@@ -25,11 +24,11 @@ export interface FelixEvent {
   readonly skippedBefore: bigint;
   /** Records lost before this one; normally 0. */
   readonly droppedBefore: bigint;
-  /** Who published it, if the client asked to be told. */
+  /** The publisher's identity; needs the connect option `publishers`. */
   readonly publisher?: string;
-  /** When it was appended, if the client asked to be told and the broker knows. */
+  /** The append time, if the broker knows it; needs the connect option `times`. */
   readonly time?: Date | undefined;
-  /** The key that was kept with it; a routing key is not. */
+  /** The record key; routing keys are not stored. */
   readonly recordKey: Uint8Array | undefined;
   /** Its headers in their order, in a form that `publish` takes; a name may repeat. */
   readonly headers: readonly (readonly [name: string, value: Uint8Array])[];
@@ -39,7 +38,7 @@ export interface FelixEvent {
   traced<T>(run: () => T): T;
   /** The bytes as UTF-8 text. */
   text(): string;
-  /** The bytes as JSON. @throws {SyntaxError} they are none */
+  /** The bytes as JSON. @throws {SyntaxError} they are not valid JSON */
   json<T = unknown>(): T;
 }
 
@@ -51,7 +50,7 @@ export interface EventOrigin {
   readonly shard: number;
 }
 
-/** The events of a batch, back to back, each behind `prefixBytes` bytes that end in its length. */
+/** A batch's events, contiguous; each follows a `prefixBytes` prefix that ends in its length. */
 export interface EventRun {
   readonly records: Uint8Array;
   readonly prefixBytes: number;
@@ -62,7 +61,7 @@ export interface EventRun {
   readonly eventBlocks?: readonly Uint8Array[];
 }
 
-/** A batch of events on its way to the application. */
+/** A buffered batch of events. */
 export interface QueuedBatch {
   readonly run: EventRun;
   /** Offset of the first payload; `null` on a stream without a log. */
@@ -70,9 +69,9 @@ export interface QueuedBatch {
   readonly skippedBefore: bigint;
   readonly droppedBefore: bigint;
   readonly publisher: string | undefined;
-  /** Event that comes next. */
+  /** Index of the next event. */
   next: number;
-  /** Where in the run it begins. */
+  /** Byte offset of the next event in the run. */
   at: number;
 }
 
@@ -90,7 +89,7 @@ export function placeOf(run: EventRun, index: number): number {
   return at;
 }
 
-/** A record as it lies in its batch. */
+/** Implements `FelixEvent` as a view into a batch. */
 export class ReceivedEvent implements FelixEvent {
   readonly #origin: EventOrigin;
   readonly #batch: QueuedBatch;

@@ -1,6 +1,6 @@
-// Fills a subscription's buffer and keeps it filled: reads event streams one after the other,
-// finds gaps, and opens the subscription again after moves, losses and lags. The rule: what is in
-// the buffer has no gap that is not counted, and history is never dropped (spec/client.md §7).
+// Fills a subscription's buffer: reads event streams, detects gaps, and resubscribes after a move,
+// a lost connection or a lag. Every gap is counted, and replayed history is never dropped
+// (spec/client.md §7).
 
 import { parseAdvertisedAddress } from "../internal/address.ts";
 import type { BrokerAddress } from "../internal/address.ts";
@@ -32,7 +32,7 @@ export interface FeedStats {
   moves: number;
 }
 
-/** Told when a shard moved to another broker. */
+/** Called when a shard moves to another broker. */
 export type MoveListener = (move: {
   readonly nodeId: string | null;
   readonly addr: string | null;
@@ -44,15 +44,15 @@ export class EventFeed implements EventSink {
   readonly origin: EventOrigin;
   readonly queue: EventQueue;
   readonly stats: FeedStats = { dropped: 0n, duplicatesDiscarded: 0n, resumes: 0, moves: 0 };
-  /** First offset delivered, as the broker said. */
+  /** First offset to be delivered, as the broker reported. */
   startOffset: bigint | null = null;
-  /** The tail when it joined. */
+  /** The shard's tail when the subscription opened. */
   liveOffset: bigint | null = null;
-  /** Told when events came in or it ended. */
+  /** Called when events arrive or the feed ends. */
   onChange: () => void = () => undefined;
-  /** Told when the shard moved. */
+  /** Called when the shard moves. */
   onMoved: MoveListener = () => undefined;
-  /** Whether reading waits for room in the buffer. */
+  /** Whether reading is paused because the buffer is full. */
   paused = false;
   logId = "";
   readonly #context: LeaderContext;
@@ -68,12 +68,12 @@ export class EventFeed implements EventSink {
   #failure: unknown = null;
   #receivedAny = false;
   #lastBase: bigint | null = null;
-  /** Records lost in the client's buffer and not yet told with an event. */
+  /** Records dropped from the buffer and not yet reported in `droppedBefore`. */
   #untold = 0n;
   /** Set when reading stopped at a gap. */
   #gapped = false;
 
-  /** A feed that is not open yet; `onEnded` is told once when it has ended. */
+  /** Creates an unopened feed; `onEnded` is called once when it ends. */
   constructor(
     context: LeaderContext,
     route: Route,
@@ -112,14 +112,14 @@ export class EventFeed implements EventSink {
     void this.#run(open);
   }
 
-  /** Why it failed, once: after that it has just ended. `take`: someone is told now. */
+  /** The feed's failure, or `null`. `take` clears it, so that it is reported once. */
   takeFailure(take: boolean): unknown {
     const failure = this.#failure;
     if (take) this.#failure = null;
     return failure;
   }
 
-  /** There is room again. */
+  /** Resumes reading after the buffer has drained. */
   resumeReading(): void {
     this.paused = false;
     const resume = this.#resumeReading;
@@ -127,13 +127,13 @@ export class EventFeed implements EventSink {
     resume?.();
   }
 
-  /** Ends it; what is in the buffer is dropped. */
+  /** Ends the feed and discards its buffer. */
   close(): void {
     this.queue.clear();
     this.stop();
   }
 
-  /** Ends it; what is in the buffer can still be taken. */
+  /** Ends the feed; buffered events remain readable. */
   stop(): void {
     if (this.#ended) return;
     this.#end(null);
@@ -195,7 +195,7 @@ export class EventFeed implements EventSink {
     return offset !== null && this.liveOffset !== null && offset < this.liveOffset;
   }
 
-  /** Makes room as the policy says; true = the new events are the ones that go. */
+  /** Applies the overflow policy; returns true if the new events are to be dropped. */
   #overflows(base: bigint | null, count: number): boolean {
     const { overflow } = this.#options;
     if (overflow === "block" || !this.queue.full || this.#inHistory(base)) return false;
@@ -223,7 +223,7 @@ export class EventFeed implements EventSink {
     this.#context.core.hooks.call("onDrop", info);
   }
 
-  /** Records are missing before `base`. False = reading stops here. */
+  /** Handles records missing before `base`; returns false to stop reading. */
   #gap(missing: bigint, base: bigint, skipped: bigint): boolean {
     const { core } = this.#context;
     core.counters.subscribe.gaps++;
@@ -253,7 +253,7 @@ export class EventFeed implements EventSink {
       this.#open = null;
       open = await this.#after(end, open);
     }
-    // Closed while it was being opened again: what was opened is not wanted any more.
+    // The feed was closed while resubscribing: discard the new subscription.
     if (open !== null) this.#discard(open);
   }
 
@@ -263,7 +263,7 @@ export class EventFeed implements EventSink {
     open.link.subscriptionEnded();
   }
 
-  /** What comes after the end of an event stream: the next one, or `null`. */
+  /** Handles the end of an event stream; returns the next one, or `null`. */
   async #after(end: StreamEnd, was: OpenSubscription): Promise<OpenSubscription | null> {
     if (this.#ended) return null;
     switch (end.kind) {

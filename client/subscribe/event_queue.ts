@@ -37,12 +37,12 @@ export class EventQueue {
     return this.#events >= this.#maxEvents || this.#bytes >= this.#maxBytes;
   }
 
-  /** Whether it has drained far enough for reading to go on. */
+  /** Whether it has drained enough to resume reading. */
   get roomy(): boolean {
     return this.#events * 2 <= this.#maxEvents && this.#bytes * 2 <= this.#maxBytes;
   }
 
-  /** Puts a batch in; answers its payload bytes. */
+  /** Adds a batch; returns its payload bytes. */
   push(batch: QueuedBatch): number {
     const { run, next, at } = batch;
     const events = run.count - next;

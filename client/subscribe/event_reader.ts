@@ -1,6 +1,5 @@
-// Reads one event stream of a subscription to its end: frames become batches. A frame is copied
-// once, into memory that the application may keep: cheaper than leaving it the read buffer, which
-// would have to be made anew every time.
+// Reads a subscription's event stream and decodes frames into batches. Each frame is copied once
+// into memory that the application may retain, which is cheaper than replacing the read buffer.
 
 import {
   ByteWriter,
@@ -24,13 +23,13 @@ export interface IncomingBatch {
   readonly publisher: string | undefined;
 }
 
-/** Who takes batches. */
+/** Receives batches. */
 export interface EventSink {
   /** Identifies the log being read; empty if unknown. The reader keeps it up to date. */
   logId: string;
   /** Takes a batch; false = read no further. */
   take(batch: IncomingBatch): boolean;
-  /** A promise to wait for before more is read; `null` = go on. */
+  /** A promise to await before reading more; `null` if there is no backpressure. */
   room(): Promise<void> | null;
 }
 
@@ -40,7 +39,7 @@ export class EventReader {
   readonly #id: bigint;
   readonly #context: StreamContext;
   readonly #slab = new PayloadSlab();
-  /** It was asked for an end, which the broker has not announced yet. */
+  /** An end offset was requested, and the broker has not yet reported reaching it. */
   #owesEnd: boolean;
 
   /** Reads `source`, the stream of subscription `id`, which may have an `end`. */
@@ -64,7 +63,7 @@ export class EventReader {
     };
   }
 
-  /** Gives the stream up. */
+  /** Cancels the stream. */
   cancel(): void {
     this.#source.stream.cancel();
   }
@@ -123,7 +122,7 @@ export class EventReader {
   }
 }
 
-/** Events that came one by one, laid out as those of a batch are. */
+/** Packs individual payloads into the layout of a binary batch. */
 function runOf(payloads: readonly Uint8Array[]): EventRun {
   const out = new ByteWriter();
   for (const payload of payloads) {

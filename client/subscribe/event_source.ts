@@ -1,12 +1,12 @@
-// What a subscription hands out from: the feed of one shard, or of several that take turns. The
-// rule: a shard that fails ends them all, behind everything that had come in (spec/client.md §7.5).
+// Merges the feeds of a subscription's shards, round robin. If one fails, all stop, and the error
+// is reported after the buffered events (spec/client.md §7.5).
 
 import type { ReceivedEvent } from "./event.ts";
 import type { EventFeed, FeedStats } from "./event_feed.ts";
 
 /** Feeds read as one. */
 export class EventSource {
-  /** Told when events came in or it ended. */
+  /** Called when events arrive or a feed ends. */
   onChange: () => void = () => undefined;
   /** The only feed; `null` where there are several. */
   readonly only: EventFeed | null;
@@ -26,7 +26,7 @@ export class EventSource {
     return this.#feeds[0]!.origin.stream;
   }
 
-  /** Events that are here. */
+  /** Number of buffered events. */
   get size(): number {
     let size = 0;
     for (const feed of this.#feeds) size += feed.queue.size;
@@ -50,7 +50,7 @@ export class EventSource {
     return sum;
   }
 
-  /** Shards that have history to hand out, with the offset at which it ends. */
+  /** The shards with history to deliver, and the offset at which it ends. */
   behind(): Map<number, bigint> {
     const behind = new Map<number, bigint>();
     for (const { origin, startOffset, liveOffset } of this.#feeds) {
@@ -75,7 +75,7 @@ export class EventSource {
     return undefined;
   }
 
-  /** Why it failed, once: after that it has just ended. `take`: someone is told now. */
+  /** The first feed failure, or `null`. `take` clears it, so that it is reported once. */
   takeFailure(take: boolean): unknown {
     for (const feed of this.#feeds) {
       const failure = feed.takeFailure(take);
@@ -84,7 +84,7 @@ export class EventSource {
     return null;
   }
 
-  /** Ends it; what is in the buffers is dropped. */
+  /** Ends all feeds and discards their buffers. */
   close(): void {
     for (const feed of this.#feeds) feed.close();
   }

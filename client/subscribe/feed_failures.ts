@@ -1,5 +1,5 @@
-// The two failures that end a subscription which could have gone on: both say where to go on from,
-// so that an application can open it again without losing or repeating anything.
+// The two errors that end a resumable subscription. Both carry the offset from which the
+// application can resubscribe without gaps or duplicates.
 
 import { AuthError, SubscriptionLaggedError, SubscriptionLostError } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
@@ -19,7 +19,7 @@ export function laggedError(
   });
 }
 
-/** It was interrupted and could not be opened again. */
+/** The subscription was interrupted and could not be resumed. */
 export function lostError(
   resource: string,
   resumeFrom: bigint | null,

@@ -1,5 +1,5 @@
-// Finds lost and repeated records from their offsets (spec/client.md §7.2). Pure. One rule:
-// whatever lies between the last offset and the next batch was skipped or lost.
+// Detects lost and duplicate records by offset (spec/client.md §7.2). Pure. Any offset between two
+// batches was either skipped or lost.
 
 /** What to do with a batch. */
 export type BatchVerdict =
@@ -11,7 +11,7 @@ const FINE: BatchVerdict = { duplicates: 0, dropped: 0n };
 /** Follows the offsets of one shard. */
 export class GapDetector {
   #expected: bigint | null = null;
-  /** Nothing below it is wanted any more. */
+  /** Offsets below this are duplicates. */
   #floor: bigint | null = null;
   #passed = 0n;
 
@@ -34,7 +34,7 @@ export class GapDetector {
     return gap > 0n ? { duplicates: 0, dropped: gap } : FINE;
   }
 
-  /** Reading starts again at `next`: what comes first is taken as it is, but nothing below it. */
+  /** Resumes at `next`: the first batch is not checked for a gap; lower offsets are duplicates. */
   resume(next: bigint): void {
     const was = this.next;
     if (was !== null && next > was) this.#passed += next - was;
@@ -42,14 +42,14 @@ export class GapDetector {
     this.#floor = next;
   }
 
-  /** Offsets that were passed since the last call because reading started again behind them. */
+  /** Returns and resets the number of offsets that resumes jumped over. */
   takePassed(): bigint {
     const passed = this.#passed;
     this.#passed = 0n;
     return passed;
   }
 
-  /** Reading starts again at a place that is not known. */
+  /** Resumes at an unknown position. */
   reset(): void {
     this.#expected = null;
     this.#floor = null;

@@ -12,7 +12,7 @@ Deno.test("the first batch is taken wherever it begins", () => {
   assertEquals(gaps.next, 42n);
 });
 
-Deno.test("a jump is a gap, unless the broker says what was skipped", () => {
+Deno.test("a jump is a gap, unless the broker reports the offsets as skipped", () => {
   const gaps = new GapDetector();
   gaps.see(0n, 1, 0n);
   assertEquals(gaps.see(3n, 1, 0n).dropped, 2n);
@@ -20,7 +20,7 @@ Deno.test("a jump is a gap, unless the broker says what was skipped", () => {
   assertEquals(gaps.see(10n, 1, 1n).dropped, 2n);
 });
 
-Deno.test("what came before is a duplicate, in whole or in part", () => {
+Deno.test("offsets already seen are duplicates, in whole or partial batches", () => {
   const gaps = new GapDetector();
   gaps.see(0n, 10, 0n);
   assertEquals(gaps.see(3n, 4, 0n), { duplicates: 4, dropped: 0n });

@@ -1,6 +1,6 @@
-// Opens the two halves of whatever a broker delivers on an event stream. The rule: the request is
-// one object that every hop and every retry sends again; nothing is rebuilt, so where it starts
-// cannot get lost (spec/client.md §7.1, §12.4).
+// Opens an event stream: sends the request and pairs its response with the stream. Every redirect
+// and retry resends the same request object, so the start position cannot be lost (spec/client.md
+// §7.1, §12.4).
 
 import type { CacheWatchStartedMessage, Message, SubscribedMessage } from "@felix/wire";
 import type { BrokerAddress } from "../internal/address.ts";
@@ -25,7 +25,7 @@ export interface StartedMessages {
   readonly cache_watch_started: CacheWatchStartedMessage;
 }
 
-/** Their types. */
+/** The types of `StartedMessages`. */
 export type StartedType = keyof StartedMessages;
 
 /** An event stream that was opened. */
@@ -33,20 +33,20 @@ export interface OpenEventStream<T extends StartedType> {
   readonly id: bigint;
   readonly source: EventStream;
   readonly link: Link;
-  /** What the broker accepted it with. */
+  /** The broker's accepting response. */
   readonly started: StartedMessages[T];
 }
 
-/** What to open. */
+/** A request to open an event stream. */
 export interface EventStreamRequest<T extends StartedType> {
-  /** What errors and hooks call it. */
+  /** Operation name in errors and hooks. */
   readonly operation: string;
   readonly message: Readonly<Message>;
   /** Type of the answer that accepts it. */
   readonly accepted: T;
   readonly route: Route;
   readonly shard: number;
-  /** Where the shard is said to be now; tried first. */
+  /** The shard's reported new address; tried first. */
   readonly hint: BrokerAddress | null;
   readonly guard: CallGuard;
   /** Default: the client's policy. */
@@ -58,7 +58,7 @@ export interface EventStreamRequest<T extends StartedType> {
 /**
  * Opens an event stream.
  * @throws {CursorError} the start cannot be read
- * @throws {FelixError} refused, or nobody could be reached
+ * @throws {FelixError} refused, or no broker could be reached
  */
 export async function openEventStream<T extends StartedType>(
   context: LeaderContext,
@@ -120,7 +120,7 @@ async function join<T extends StartedType>(
   }
 }
 
-/** The failure behind an answer that neither accepts nor redirects. */
+/** The error for a response that neither accepts nor redirects. */
 function refusedWith(
   message: Message,
   context: { operation: string; resource: string; attempts: number; broker: string },

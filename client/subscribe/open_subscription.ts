@@ -20,7 +20,7 @@ export interface OpenSubscription {
   readonly liveOffset: bigint | null;
 }
 
-/** What to open. */
+/** A request to open a subscription. */
 export interface OpenRequest
   extends Omit<EventStreamRequest<"subscribed">, "operation" | "accepted" | "check"> {
   readonly message: Readonly<SubscribeMessage>;
@@ -29,7 +29,7 @@ export interface OpenRequest
 /**
  * Opens a subscription.
  * @throws {CursorError} the start cannot be read
- * @throws {FelixError} refused, or nobody could be reached
+ * @throws {FelixError} refused, or no broker could be reached
  */
 export async function openSubscription(
   context: LeaderContext,

@@ -1,5 +1,4 @@
-// Where payloads lie that the application was given. A slab is filled once and never written
-// again; it goes away with the last view of it.
+// Memory for delivered payloads. A slab is never overwritten, and is collected with its last view.
 
 const SLAB_BYTES = 256 * 1024;
 
@@ -9,7 +8,7 @@ export class PayloadSlab {
   #used = 0;
   #slabBytes = 2048;
 
-  /** A copy of `bytes` that nobody writes to again. */
+  /** A copy of `bytes` that is never overwritten. */
   copy(bytes: Uint8Array): Uint8Array {
     const { length } = bytes;
     // Unlike `slice`, the constructor does not zero the memory first.

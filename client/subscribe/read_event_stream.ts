@@ -1,5 +1,5 @@
-// Reads any event stream to its end, frame by frame. The last frame, or its absence, says why it
-// ended (spec/wire.md §1.5, §4.5); what the frames before it mean is the caller's business.
+// Reads an event stream to its end and passes its frames to a receiver. The last frame, or its
+// absence, gives the reason for the end (spec/wire.md §1.5, §4.5).
 
 import { assertKnownFlags } from "@felix/wire";
 import type { Message, ShardMovedMessage } from "@felix/wire";
@@ -19,24 +19,24 @@ export type StreamEnd =
   | { readonly kind: "refused"; readonly error: FelixError }
   /** Reset, lost, or unreadable. */
   | { readonly kind: "lost"; readonly cause: unknown }
-  /** The receiver had enough. */
+  /** The receiver stopped reading. */
   | { readonly kind: "stopped" };
 
-/** What errors say about a stream. */
+/** Error context of a stream. */
 export interface StreamContext {
   readonly operation: string;
   readonly broker: string;
 }
 
-/** Who takes frames. */
+/** Receives frames. */
 export interface FrameReceiver {
-  /** Takes a frame; `payload` lives until it returns. Not `null` = read no further. May throw. */
+  /** Handles a frame; `payload` is valid until it returns. Non-null stops reading. May throw. */
   frame(flags: number, payload: Uint8Array): StreamEnd | null;
-  /** A promise to wait for before more is read; `null` = go on. */
+  /** A promise to await before reading more; `null` if there is no backpressure. */
   room(): Promise<void> | null;
 }
 
-/** Reads to the end. Never rejects; the stream is given up unless it ended by itself. */
+/** Reads to the end. Never rejects; cancels the stream unless it ended by itself. */
 export async function readEventStream(
   source: EventStream,
   context: StreamContext,
@@ -74,8 +74,8 @@ export async function readEventStream(
 }
 
 /**
- * The end that a message announces which may be the last one of any event stream.
- * @throws {ProtocolError} it has no business there
+ * Interprets an event stream's final message.
+ * @throws {ProtocolError} the message is not valid on an event stream
  */
 export function endOf(message: Message, context: StreamContext): StreamEnd {
   switch (message.type) {
@@ -88,7 +88,7 @@ export function endOf(message: Message, context: StreamContext): StreamEnd {
       return { kind: "deleted" };
     case "error": {
       const error = errorFromRefusal(refusalOf(message), context);
-      // The token's time is over: with another one it goes on, and with none it is refused.
+      // After `revoked`, resume with a new token; without one the resume is refused.
       const mayResume = error.code === "revoked" || error.retryable;
       return mayResume ? { kind: "lost", cause: error } : { kind: "refused", error };
     }
@@ -102,7 +102,7 @@ export function logIdIn(message: Message): string | null {
   return message.type === "extension" && message.name === "log_id" ? String(message.body) : null;
 }
 
-/** What came is not the protocol. */
+/** Builds a `ProtocolError`. */
 export function breach(context: StreamContext, message: string, cause?: unknown): ProtocolError {
   return new ProtocolError({ message, ...context, cause });
 }

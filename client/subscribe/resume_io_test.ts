@@ -9,7 +9,7 @@ import { ScriptedBroker } from "../testing/scripted_broker.ts";
 import { open, read, scripted } from "../testing/turns.ts";
 import type { Turn } from "../testing/turns.ts";
 
-networkTest("a lost connection: goes on at the next offset [reconnect.subscription]", async () => {
+networkTest("a lost connection resumes at the next offset [reconnect.subscription]", async () => {
   const { broker, starts } = await scripted(
     (events) => events.texts(["a", "b"], 0),
     (events) => events.texts(["c"], 2),
@@ -25,7 +25,7 @@ networkTest("a lost connection: goes on at the next offset [reconnect.subscripti
   assertEquals(client.metrics().subscribe.resumes, 1n);
 });
 
-networkTest("what is buffered is not asked for again", async () => {
+networkTest("buffered events are not requested again", async () => {
   const { broker, starts } = await scripted(
     (events) => events.texts(["a", "b", "c"], 0),
     (events) => events.texts(["d"], 3),
@@ -40,7 +40,7 @@ networkTest("what is buffered is not asked for again", async () => {
   assertEquals(starts, ["earliest", { offset: 3n }]);
 });
 
-networkTest("nothing received: the original start, `latest` as of the first time", async () => {
+networkTest("with no events yet, a resume uses the original start or first tail", async () => {
   for (const [start, again] of [["earliest", "earliest"], [0n, { offset: 0n }]] as const) {
     const { broker, starts } = await scripted(() => undefined, (events) => events.texts(["x"], 0));
     await using _broker = broker;
@@ -74,7 +74,7 @@ networkTest("duplicates after a resume are thrown away", async () => {
 });
 
 networkTest(
-  "a stream without offsets goes on at its tail and says that it may miss some",
+  "a stream without offsets resumes at its tail and reports a possible gap",
   async () => {
     const memory = new MemoryBroker();
     memory.durable = false;
@@ -96,7 +96,7 @@ networkTest(
   },
 );
 
-networkTest("a moved shard is followed to where it says, from the later offset", async () => {
+networkTest("a moved shard is followed to its new address, from the later offset", async () => {
   const other = await scripted((events) => events.texts(["c"], 5));
   await using _other = other.broker;
   const { broker } = await scripted((events) => {
@@ -127,7 +127,7 @@ networkTest("a moved shard is followed to where it says, from the later offset",
 });
 
 networkTest(
-  "a move is announced before the new owner serves: refusals are waited out",
+  "after a move, refusals are retried until the new owner serves",
   async () => {
     let refusals = 0;
     const other = await ScriptedBroker.start({
@@ -157,7 +157,7 @@ networkTest(
 );
 
 networkTest(
-  "lagged: goes on behind the last one received, not at resume_from (trap 5)",
+  "a lag resumes after the last event, not at resume_from (trap 5)",
   async () => {
     const { broker, starts } = await scripted((events) => {
       events.texts(["a", "b"], 0);
@@ -172,7 +172,7 @@ networkTest(
   },
 );
 
-networkTest("a gap is read again before anything behind it is handed out", async () => {
+networkTest("a gap is read again before any later event is delivered", async () => {
   const { broker, starts } = await scripted(
     (events) => {
       events.texts(["a"], 0);
@@ -189,7 +189,7 @@ networkTest("a gap is read again before anything behind it is handed out", async
   assertEquals(client.metrics().subscribe.gaps, 1n);
 });
 
-networkTest("a gap that stays is no endless loop", async () => {
+networkTest("a permanent gap does not cause an endless loop", async () => {
   const { broker, starts } = await scripted(
     (events) => {
       events.texts(["a"], 0);
@@ -252,7 +252,7 @@ networkTest("onGap throw: the next read rejects, then it has ended", async () =>
   }
 });
 
-networkTest("an unreadable event stream is left and read again from there", async () => {
+networkTest("an unreadable event stream is abandoned and resumed", async () => {
   const { broker, starts } = await scripted(
     (events) => {
       events.texts(["a"], 0);

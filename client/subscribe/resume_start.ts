@@ -1,17 +1,17 @@
-// Where a subscription that was interrupted starts again (spec/client.md §7.3). Pure. Asking for
-// too much is harmless (duplicates are thrown away), asking for too little loses.
+// Chooses where an interrupted subscription resumes (spec/client.md §7.3). Pure. Too early is
+// harmless, as duplicates are discarded; too late loses records.
 
 import type { StartPosition } from "../types.ts";
 
-/** What is known when it starts again. */
+/** A subscription's state at the time of a resume. */
 export interface ResumePoint {
   /** First offset not received; `null` when nothing with an offset was received. */
   readonly next: bigint | null;
-  /** Where it was meant to start. */
+  /** The originally requested start. */
   readonly start: StartPosition;
   /** The tail when it first joined; `null` on a stream without a log. */
   readonly liveOffset: bigint | null;
-  /** First offset that a broker which gave the shard away has not offered; only after a move. */
+  /** After a move: the first offset that the old owner did not deliver. */
   readonly movedFrom: bigint | undefined;
   /** Whether events without offsets were received. */
   readonly receivedAny: boolean;

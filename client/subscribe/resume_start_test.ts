@@ -1,5 +1,4 @@
-// Where an interrupted subscription goes on (spec/client.md §7.3). Each case is one way of having
-// been interrupted.
+// Where an interrupted subscription resumes (spec/client.md §7.3), for each kind of interruption.
 
 import { assertEquals } from "@std/assert";
 import { resumeStart } from "./resume_start.ts";
@@ -13,7 +12,7 @@ const nothing: ResumePoint = {
   receivedAny: false,
 };
 
-Deno.test("behind the last one received, or where a move says, whatever is later", () => {
+Deno.test("resumes after the last event or at a move's offset, if that is later", () => {
   assertEquals(resumeStart({ ...nothing, next: 8n, receivedAny: true }), 8n);
   assertEquals(resumeStart({ ...nothing, next: 8n, movedFrom: 5n }), 8n);
   assertEquals(resumeStart({ ...nothing, next: 8n, movedFrom: 9n }), 9n);
@@ -28,6 +27,6 @@ Deno.test("with nothing received the original start holds", () => {
   assertEquals(resumeStart({ ...nothing, start: 12n, movedFrom: 4n }), 12n);
 });
 
-Deno.test("a stream without offsets goes on at its tail", () => {
+Deno.test("a stream without offsets resumes at its tail", () => {
   assertEquals(resumeStart({ ...nothing, start: "earliest", receivedAny: true }), "latest");
 });

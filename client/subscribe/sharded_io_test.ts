@@ -37,7 +37,7 @@ networkTest("every shard is delivered, in order within a shard [sharded.delivers
   assertEquals(all.positions(), new Map([[0, 4n], [1, 4n], [2, 4n]]));
 });
 
-networkTest("some shards only, and the events alone", async () => {
+networkTest("a subset of shards can be read, and as plain events", async () => {
   await using broker = await ScriptedBroker.start({}, { memory: wide(4, 1) });
   await using client = await connectTo(broker);
   const stream = client.stream("wide");
@@ -80,7 +80,7 @@ networkTest("a checkpoint covers silent shards too [sharded.resumes_per_shard]",
   assertEquals(texts(await take(third, 2)).toSorted(), ["0/2", "1/1"]);
 });
 
-networkTest("a lost shard is said, then got back [sharded.a_lost_shard_is_surfaced]", async () => {
+networkTest("a lost shard is reported, recovers [sharded.a_lost_shard_is_surfaced]", async () => {
   let refuse = false;
   const memory = wide(2, 1);
   await using broker = await ScriptedBroker.start({
@@ -105,7 +105,7 @@ networkTest("a lost shard is said, then got back [sharded.a_lost_shard_is_surfac
   assertEquals(texts(await take(all, 1)), ["to shard 0"]);
 });
 
-networkTest("moves and ends are said; it ends when all have ended", async () => {
+networkTest("moves and ends are reported; it ends when all shards have ended", async () => {
   const script = accepting((events, { shard }, subscription_id) => {
     if (shard === 1 && subscription_id <= 2n) {
       events.send({ type: "shard_moved", subscription_id, generation: 9n });

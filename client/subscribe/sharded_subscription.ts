@@ -1,5 +1,5 @@
-// One subscription per shard, merged. The rule: shards take turns, a lost shard says so and is
-// opened again behind its own last offset while the others go on (spec/client.md §8).
+// Merges one subscription per shard, round robin. A lost shard is reported and resubscribed after
+// its last offset while the others continue (spec/client.md §8).
 
 import { CallGuard } from "../call/call_guard.ts";
 import { Deque } from "../internal/deque.ts";
@@ -20,7 +20,7 @@ import type {
 import type { SubscribeOptions } from "./subscribe_options.ts";
 import type { EventSubscription } from "./subscription.ts";
 
-/** What opening needs. */
+/** Dependencies of `openSharded`. */
 export interface ShardedContext {
   readonly core: ClientCore;
   readonly stream: string;
@@ -28,7 +28,7 @@ export interface ShardedContext {
   routing(): Promise<StreamRouting>;
 }
 
-/** Milliseconds that waits between attempts to get a lost shard back do not exceed. */
+/** Maximum backoff between attempts to recover a lost shard. */
 const MAX_RECOVERY_DELAY_MS = 30_000;
 
 interface Shard {
@@ -36,9 +36,9 @@ interface Shard {
   /** `null` while it is lost or after it has ended. */
   subscription: EventSubscription | null;
   ended: boolean;
-  /** Offset to go on from; `null` on a stream without a log. */
+  /** Resume offset; `null` on a stream without a log. */
   next: bigint | null;
-  /** Last offset handed out. */
+  /** Last offset delivered. */
   position: bigint | null;
 }
 
@@ -206,7 +206,7 @@ class MergedSubscription implements ShardedSubscription {
     this.#wakeUp();
   }
 
-  /** The next item that is here; `null` = all has ended; `undefined` = wait. */
+  /** The next buffered item; `null` if all shards have ended, `undefined` if none is ready. */
   #poll(): ShardItem | null | undefined {
     if (this.#closed) return null;
     const news = this.#news.shift();

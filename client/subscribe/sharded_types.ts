@@ -1,5 +1,5 @@
-// What a subscription to several shards takes and gives (spec/client.md §8). Positions and
-// checkpoints are plain values that an application can keep anywhere.
+// Public types of sharded subscriptions (spec/client.md §8). Positions and checkpoints are plain
+// values that an application can store.
 
 import type { FelixError } from "../errors/felix_error.ts";
 import type { CallOptions, Offset } from "../types.ts";
@@ -9,13 +9,13 @@ import type { SubscribeOptions } from "./subscribe_options.ts";
 /** Last offset handled, per shard. */
 export type ShardPositions = ReadonlyMap<number, Offset> | Readonly<Record<string, Offset>>;
 
-/** First offset wanted, per shard, in a form that can be kept as JSON. */
+/** The next offset to read per shard, serializable as JSON. */
 export interface StreamCheckpoint {
   /** Version of this form. */
   readonly v: 1;
   /** Name of the stream. */
   readonly stream: string;
-  /** First offset wanted by shard number, as decimal text. */
+  /** The next offset to read by shard number, as decimal text. */
   readonly next: Readonly<Record<string, string>>;
 }
 
@@ -23,7 +23,7 @@ export interface StreamCheckpoint {
 export interface ShardedSubscribeOptions extends Omit<SubscribeOptions, "shard" | "end"> {
   /** Shards to read; default all. */
   readonly shards?: "all" | readonly number[];
-  /** Where to go on; shards that are not in it start at `start`. */
+  /** Positions to resume from; shards without one start at `start`. */
   readonly resume?: ShardPositions | StreamCheckpoint;
 }
 
@@ -49,9 +49,9 @@ export interface ShardedSubscription extends AsyncIterable<ShardItem>, AsyncDisp
   next(options?: CallOptions): Promise<ShardItem | null>;
   /** The events alone; rejects when a shard is lost. */
   events(): AsyncIterable<FelixEvent>;
-  /** Last offset handed out, of every shard that handed out any. */
+  /** Last offset delivered, for each shard that has delivered an event. */
   positions(): Map<number, Offset>;
-  /** Where to go on, for every shard, also those that handed out nothing. */
+  /** The resume position of every shard, including those that have delivered nothing. */
   checkpoint(): StreamCheckpoint;
   /** Ends it. Never throws. */
   close(): Promise<void>;

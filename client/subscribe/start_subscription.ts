@@ -14,7 +14,7 @@ import type { OpenSubscription } from "./open_subscription.ts";
 import { subscribeMessage } from "./subscribe_message.ts";
 import type { ShardOptions } from "./subscribe_options.ts";
 
-/** What to open. */
+/** A request to start one shard's subscription. */
 export interface StartRequest {
   readonly origin: EventOrigin;
   readonly route: Route;
@@ -22,12 +22,12 @@ export interface StartRequest {
   readonly start: StartPosition;
   /** The log that `start` refers to; empty if unknown. */
   readonly logId: string;
-  /** Where the shard is said to be; tried first. */
+  /** The shard's reported new address; tried first. */
   readonly hint: BrokerAddress | null;
   readonly guard: CallGuard;
   /** Default: the client's. */
   readonly policy?: ResolvedPolicy;
-  /** Told when it starts elsewhere than it was asked to. */
+  /** Called when `onCursorError` changes the start position. */
   readonly moved: (error: CursorError) => void;
 }
 
@@ -46,7 +46,7 @@ export async function startSubscription(
       guard,
       ...(request.policy === undefined ? {} : { policy: request.policy }),
     });
-  // What the entry broker serves decides how the request is put; opening reports any failure.
+  // The request's form depends on the entry broker's features; `open` reports any failure.
   await guard.wait(context.fleet.reach().then(() => undefined, () => undefined));
   try {
     return await open(request.start);

@@ -67,7 +67,7 @@ networkTest("earliest: history, then live, in order [pubsub.*]", async () => {
   assertEquals(subscription.stats.delivered, 4n);
 });
 
-networkTest("latest, an offset, and what goes over the wire", async () => {
+networkTest("latest and offset starts are encoded correctly", async () => {
   await using broker = await ScriptedBroker.start({}, { memory: filled(["a", "b", "c"]) });
   await using client = await connectTo(broker);
   const orders = client.stream("orders");
@@ -83,7 +83,7 @@ networkTest("latest, an offset, and what goes over the wire", async () => {
   assertEquals(sent.map(({ shard }) => shard), [undefined, undefined]);
 });
 
-networkTest("JSON, legacy and offset-less batches are read; empty ones are nothing", async () => {
+networkTest("JSON, legacy and offset-less batches are read; empty ones are skipped", async () => {
   const { script, opened } = manual();
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -112,7 +112,7 @@ networkTest("JSON, legacy and offset-less batches are read; empty ones are nothi
   assert(subscription.closed);
 });
 
-networkTest("publishers, if asked for", async () => {
+networkTest("events carry their publisher on request", async () => {
   const { script, opened } = manual();
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker, { publishers: true });
@@ -124,7 +124,7 @@ networkTest("publishers, if asked for", async () => {
   assertEquals((await subscription.next())?.publisher, undefined);
 });
 
-networkTest("payloads stay as they are however much comes after", async () => {
+networkTest("delivered payloads are never overwritten", async () => {
   const { script, opened } = manual();
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -140,7 +140,7 @@ networkTest("payloads stay as they are however much comes after", async () => {
   for (const [n, { payload }] of got.entries()) assert(payload.every((byte) => byte === n % 251));
 });
 
-networkTest("giving up a read loses nothing", async () => {
+networkTest("cancelling a read loses nothing", async () => {
   const { script, opened } = manual();
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -169,7 +169,7 @@ networkTest("concurrent reads are served in their order", async () => {
   assertEquals((three as FelixEvent).text(), "d");
 });
 
-networkTest("as a web stream", async () => {
+networkTest("a subscription can be read as a web stream", async () => {
   await using broker = await ScriptedBroker.start({}, { memory: filled(["a", "b"]) });
   await using client = await connectTo(broker);
   const subscription = await client.stream("orders").subscribe({ start: "earliest" });
@@ -285,7 +285,7 @@ networkTest("the answer may come before the event stream", async () => {
   assertEquals((await subscription.next())?.text(), "x");
 });
 
-networkTest("an event stream that never comes ends with the call's time", async () => {
+networkTest("an event stream that never opens fails at the call's timeout", async () => {
   await using broker = await ScriptedBroker.start({
     message(stream, message) {
       if (message.type !== "subscribe") return false;
@@ -317,7 +317,7 @@ networkTest("a start that cannot be read is typed [error.bad_offset_is_typed]", 
   assertEquals(latest.startOffset, 4n);
 });
 
-networkTest("refusals of subscribe: retried if they may be, typed if not", async () => {
+networkTest("subscribe retries retryable refusals and throws typed errors otherwise", async () => {
   let times = 0;
   await using broker = await ScriptedBroker.start({
     message(stream, message) {
@@ -336,7 +336,7 @@ networkTest("refusals of subscribe: retried if they may be, typed if not", async
   );
 });
 
-networkTest("positions are not asked of a broker that has none", async () => {
+networkTest("no start position is sent to a broker without offsets", async () => {
   await using broker = await ScriptedBroker.start({}, { flags: 0x0007, features: 0x800 });
   await using client = await connectTo(broker);
   const orders = client.stream("orders");

@@ -16,7 +16,7 @@ export function subscribeMessage(
   { queueCapacity, end }: ShardOptions,
 ): Readonly<SubscribeMessage> {
   const with_ = context.fleet.entry.negotiated;
-  // A broker without positions only knows the plain form, which is its "latest".
+  // A broker without offsets accepts only a request without `start`, which means "latest".
   const plain = start === "latest" && (with_ === null || !serves(with_, "eventOffsets"));
   const asksQueue = queueCapacity !== undefined && with_ !== null &&
     serves(with_, "subscribeQueue");

@@ -1,5 +1,5 @@
-// What `subscribe` takes, and its defaults (spec/client.md §7). Refused before anything is asked of
-// a broker: what cannot be meant.
+// Options and defaults of `subscribe` (spec/client.md §7). Invalid options are rejected before any
+// request is sent.
 
 import { InvalidArgumentError } from "../errors/classes.ts";
 import { requireOffset } from "../routing/shard_choice.ts";
@@ -10,11 +10,11 @@ export type OverflowPolicy = "block" | "dropNew" | "dropOld";
 
 /** Settings of `StreamHandle.subscribe`. */
 export interface SubscribeOptions extends CallOptions {
-  /** Where to start; default `latest`, with an `end` `earliest`. */
+  /** Where to start; default `latest`, or `earliest` if `end` is set. */
   readonly start?: StartPosition;
-  /** First offset not wanted: it ends there. Durable streams only. */
+  /** End offset, exclusive: the subscription ends there. Durable streams only. */
   readonly end?: Offset;
-  /** Shard to read; default all. An offset (`start`, `end`) is in one shard: 0 unless named. */
+  /** Shard to read; default all, or 0 if `start` or `end` is an offset. */
   readonly shard?: number;
   /** Asks the broker for a queue of this many batches. */
   readonly queueCapacity?: number;
@@ -62,7 +62,7 @@ export interface ShardOptions extends ResolvedSubscribe {
   readonly shard: number;
 }
 
-/** What each of these shards is read with: they share the buffer. */
+/** Per-shard options; the buffer limits are divided among the shards. */
 export function optionsOfShards(
   options: ResolvedSubscribe,
   shards: readonly number[],

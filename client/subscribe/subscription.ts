@@ -1,6 +1,5 @@
-// A subscription as the application holds it. Reading from the network and handing out are apart:
-// `EventFeed` fills a shard's buffer and keeps it alive, this file hands out. The rule: one
-// that ends because of a fault says so; iteration never just stops because a connection died.
+// The public subscription, which delivers the events that `EventFeed` buffers. A fault is always
+// reported as an error; iteration never ends silently because a connection died.
 
 import { CallGuard } from "../call/call_guard.ts";
 import { Deque } from "../internal/deque.ts";
@@ -10,9 +9,9 @@ import type { FelixEvent, ReceivedEvent } from "./event.ts";
 import type { FeedStats } from "./event_feed.ts";
 import type { EventSource } from "./event_source.ts";
 
-/** What a subscription counted. */
+/** A subscription's counters. */
 export interface SubscriptionStats {
-  /** Events handed out. */
+  /** Events delivered. */
   readonly delivered: bigint;
   /** Records that were lost. */
   readonly dropped: bigint;
@@ -38,23 +37,23 @@ export interface Subscription extends AsyncIterable<FelixEvent>, AsyncDisposable
   readonly shard: number;
   /** First offset that it delivers; `null` on a stream without a log and over several shards. */
   readonly startOffset: Offset | null;
-  /** The tail when it joined; `null` on a stream without a log and over several shards. */
+  /** The shard's tail on subscribing; `null` on a stream without a log and over several shards. */
   readonly liveOffset: Offset | null;
-  /** Resolves once all that was there when it joined was handed out; rejects if that cannot be. */
+  /** Resolves once all records present on subscribing are delivered; rejects if it ends first. */
   readonly caughtUp: Promise<void>;
-  /** Last offset handed out; `null` over several shards. */
+  /** Last offset delivered; `null` over several shards. */
   readonly position: Offset | null;
   /** Counters. */
   readonly stats: SubscriptionStats;
   /** Whether it was closed or has ended. */
   readonly closed: boolean;
-  /** The next event; `null` once it has ended. Giving up (`timeoutMs`, `signal`) loses nothing. */
+  /** The next event; `null` once the subscription has ended. A timeout or abort loses no event. */
   next(options?: CallOptions): Promise<FelixEvent | null>;
-  /** 1 to `max` events that are there or the next to come; empty once it has ended. */
+  /** Up to `max` events, waiting for at least one; empty once the subscription has ended. */
   readBatch(max: number, options?: CallOptions): Promise<FelixEvent[]>;
   /** The events as a web stream. */
   readable(): ReadableStream<FelixEvent>;
-  /** Ends it. Never throws. */
+  /** Ends the subscription. Never throws. */
   close(): Promise<void>;
 }
 
@@ -66,21 +65,21 @@ interface Waiter {
 
 const DONE: IteratorReturnResult<undefined> = { done: true, value: undefined };
 
-/** The subscription behind the interface. */
+/** Implements `Subscription`. */
 export class EventSubscription implements Subscription {
   readonly caughtUp: Promise<void>;
-  /** Told when there is something for `poll`, or it has ended. */
+  /** Called when `poll` has an event, or the subscription has ended. */
   onReady: () => void = () => undefined;
   readonly #source: EventSource;
   readonly #waiters: Deque<Waiter> = new Deque();
   #last: ReceivedEvent | null = null;
   #delivered = 0;
-  /** Where the history of each shard ends that is still handed out; `null` = it has caught up. */
+  /** End offset of each shard's undelivered history; `null` once caught up. */
   #behind: Map<number, bigint> | null;
   #resolveCaughtUp!: () => void;
   #rejectCaughtUp!: (error: unknown) => void;
 
-  /** Hands out what `source` brings. */
+  /** Delivers the events of `source`. */
   constructor(source: EventSource) {
     this.#source = source;
     this.caughtUp = new Promise((resolve, reject) => {
@@ -163,7 +162,7 @@ export class EventSubscription implements Subscription {
     return this.#take();
   }
 
-  /** Once everything was handed out: why it ended, `null` for a clean end. */
+  /** How the subscription ended; `null` until all events are delivered. */
   outcome(): { readonly failure: unknown } | null {
     if (!this.#source.ended || this.#source.size > 0) return null;
     return { failure: this.#source.takeFailure(true) };
@@ -243,7 +242,7 @@ export class EventSubscription implements Subscription {
     }
     if (!source.ended) return;
     const failure = source.takeFailure(this.#waiters.size > 0 && source.size === 0);
-    // One that came to its `end` catches up by handing out what it holds.
+    // A subscription that reached its `end` still catches up by delivering its buffer.
     const isCatchingUp = source.end !== undefined && failure === null && source.size > 0;
     if (this.#behind !== null && !isCatchingUp) {
       this.#behind = null;

@@ -1,5 +1,5 @@
-// All subscriptions of one client: opens them, one shard each or all, and ends them with it. One
-// that ends leaves the set, so that nothing is kept for it.
+// Opens a client's subscriptions and closes them with the client. An ended one is removed from the
+// set, so it does not leak.
 
 import { CallGuard } from "../call/call_guard.ts";
 import { ClosedError } from "../errors/classes.ts";
@@ -20,7 +20,7 @@ export class Subscriptions {
   readonly #queries: Queries;
   readonly #feeds = new Set<EventFeed>();
 
-  /** None yet. */
+  /** Creates an empty set. */
   constructor(context: LeaderContext, queries: Queries) {
     this.#context = context;
     this.#queries = queries;
@@ -60,7 +60,7 @@ export class Subscriptions {
     }
   }
 
-  /** Ends all. */
+  /** Closes all subscriptions. */
   close(): void {
     for (const feed of [...this.#feeds]) feed.close();
   }
@@ -77,7 +77,7 @@ export class Subscriptions {
     throw failed?.reason ?? this.#closed();
   }
 
-  /** The shards of a stream; the first where the broker does not say how many there are. */
+  /** A stream's shards; only shard 0 if the broker does not report the count. */
   async #allShards(route: Route, guard: CallGuard): Promise<number[]> {
     const { core, fleet } = this.#context;
     const { namespace, name, resource } = route;

@@ -1,5 +1,5 @@
-// One stream of a scripted broker: what the client sent on it, and means to answer anything. Every
-// answer is one write, in the order given; failed writes are nobody's business.
+// One stream of a scripted broker: the client's requests, and helpers to respond. Each response is
+// one write, in order; failed writes are ignored.
 
 import { ByteWriter, encodeMessage, encodePublishAck, FrameReader } from "@felix/wire";
 import type { AuthMessage, ErrorCode, Message, PublishAck, RetryClass } from "@felix/wire";
@@ -111,7 +111,7 @@ export class EventSender {
 
 /** One stream that the client opened. */
 export class BrokerStream {
-  /** What it authenticated with; `null` before. */
+  /** Its `auth` message; `null` until authenticated. */
   auth: AuthMessage | null = null;
   /** Whether the client has ended its side. */
   finished = false;
@@ -183,7 +183,7 @@ export class BrokerStream {
     this.#sender.finish();
   }
 
-  /** Gives up both sides. */
+  /** Aborts both directions. */
   abandon(): void {
     this.#stream.cancel();
     this.#stream.finish().catch(() => undefined);
@@ -204,7 +204,7 @@ export class BrokerConnection {
     void connection.closed.then(() => this.ended = true);
   }
 
-  /** Opens an event stream and greets. */
+  /** Opens an event stream and sends its hello. */
   async events(subscriptionId: bigint): Promise<EventSender> {
     const events = new EventSender(await this.connection.openUnidirectional());
     events.send({ type: "event_stream_hello", subscription_id: subscriptionId });

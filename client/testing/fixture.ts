@@ -1,5 +1,5 @@
-// What tests of the client share: connecting to a scripted broker, and waiting for something.
-// Waiting always polls with a generous deadline; nothing depends on speed.
+// Shared test helpers: connecting to a scripted broker, and waiting for a condition. Waits poll
+// with a generous deadline, so no test depends on speed.
 
 import { assert } from "@std/assert";
 import { connect } from "../client.ts";

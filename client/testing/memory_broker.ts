@@ -1,5 +1,5 @@
-// What stands behind a scripted broker: streams with a log and caches, all in memory, with the
-// least code that behaves as the protocol says. Shared by several brokers it is a cluster.
+// The in-memory streams and caches of a scripted broker: a minimal implementation of the protocol.
+// Several brokers can share one to form a cluster.
 
 import { recordViews, shardForKey } from "@felix/wire";
 import type { Message, PublishFrame, SubscribeMessage } from "@felix/wire";
@@ -20,7 +20,7 @@ export class MemoryBroker {
   readonly streams: Map<string, MemoryShard[]> = new Map();
   /** Values by cache and key. */
   readonly caches: Map<string, Map<string, Uint8Array>> = new Map();
-  /** Shards that each cache says it has. */
+  /** Shard count reported for every cache. */
   cacheWidth = 1;
   /** Sums by cache and key. */
   readonly counters: Map<string, bigint> = new Map();
@@ -81,7 +81,7 @@ export class MemoryBroker {
     });
   }
 
-  /** Appends a batch and passes it on to subscribers; answers its first offset. */
+  /** Appends a batch and delivers it to subscribers; returns its first offset. */
   append(frame: PublishFrame, shard: MemoryShard): number {
     const base = shard.records.length;
     const records = recordViews(frame.records, frame.count).map((record) => record.slice());

@@ -1,6 +1,5 @@
-// Consumer groups of the broker for tests: claims, cursor and dead letters in memory, with the
-// least code that behaves as the protocol says (spec/semantics.md §8). One shard of a group is one
-// `MemoryGroup`.
+// In-memory consumer groups for the test broker: a minimal implementation of claims, cursor and
+// dead letters (spec/semantics.md §8). A `MemoryGroup` is one shard of a group.
 
 import type { GroupPollMessage, Message } from "@felix/wire";
 import type { BrokerStream } from "./broker_stream.ts";
@@ -18,7 +17,7 @@ export function isGroupMessage(message: Message): message is GroupMessage {
 
 interface Standing {
   untilMs: number;
-  /** A delayed nack is nobody's claim. */
+  /** False for a delayed nack. */
   readonly claimed: boolean;
   readonly consumer: string | undefined;
   readonly stream: BrokerStream | null;
@@ -28,7 +27,7 @@ interface Standing {
 export class MemoryGroup {
   /** Everything below is finished. */
   committed = 0;
-  /** Whether somebody placed it. */
+  /** Whether its start position has been set. */
   placed = false;
   /** Deliveries of unfinished records. */
   readonly attempts: Map<number, number> = new Map();
@@ -36,9 +35,9 @@ export class MemoryGroup {
   readonly standing: Map<number, Standing> = new Map();
   /** Finished records at or above `committed`. */
   readonly ahead: Set<number> = new Set();
-  /** Records that were set aside. */
+  /** Dead-lettered records. */
   readonly dead: Set<number> = new Set();
-  /** Records that come again although the cursor is past them. */
+  /** Redriven records, delivered again although the cursor is past them. */
   readonly redriven: Set<number> = new Set();
 
   /** Lets every claim lapse now. */
@@ -76,9 +75,9 @@ export class MemoryGroup {
 export class MemoryGroups {
   /** Milliseconds that claims hold when a poll does not say. */
   visibilityMs = 30_000;
-  /** Most milliseconds that a claim holds, whatever was asked for. */
+  /** Upper limit of a claim's duration, in milliseconds. */
   maxVisibilityMs = Infinity;
-  /** Deliveries after which a record is set aside. */
+  /** Deliveries after which a record is dead-lettered. */
   maxAttempts = 5;
   readonly #groups = new Map<string, MemoryGroup>();
   readonly #records: (stream: string, shard: number) => readonly Uint8Array[] | undefined;

@@ -1,5 +1,5 @@
-// A broker for tests. By itself it serves streams with a log and caches from memory; a test puts a
-// script in front of that for whatever it wants to go differently. Not part of the package's API.
+// A test broker that serves streams and caches from memory. A test overrides behavior with a
+// script. Not part of the package's API.
 
 import {
   decodeMessage,
@@ -35,7 +35,7 @@ import { testCertificates } from "../../tests/support/certificates.ts";
 import { BrokerConnection, BrokerStream } from "./broker_stream.ts";
 import { MemoryBroker } from "./memory_broker.ts";
 
-/** Goes first; true = it has dealt with it. */
+/** Handlers that run before the default behavior; true means handled. */
 export interface Script {
   /** Called for each `auth`. */
   auth?(stream: BrokerStream, message: AuthMessage): boolean | Promise<boolean>;
@@ -45,7 +45,7 @@ export interface Script {
   publish?(stream: BrokerStream, frame: PublishFrame): boolean | Promise<boolean>;
 }
 
-/** What a scripted broker says about itself. */
+/** The features that a scripted broker advertises. */
 export interface Advertised {
   flags: number;
   features: number;
@@ -69,11 +69,11 @@ export class ScriptedBroker implements AsyncDisposable {
   readonly address: string;
   /** CA that it can be verified with. */
   readonly ca: string;
-  /** What goes first. */
+  /** The test's overrides. */
   readonly script: Script;
-  /** What it tells clients about itself. */
+  /** The features that it advertises. */
   readonly advertised: Advertised;
-  /** What serves everything that the script leaves. */
+  /** Serves the requests that the script does not handle. */
   readonly memory: MemoryBroker;
   /** Connections in the order they came. */
   readonly connections: BrokerConnection[] = [];
@@ -141,7 +141,7 @@ export class ScriptedBroker implements AsyncDisposable {
     >[];
   }
 
-  /** Closes all connections; it goes on listening. */
+  /** Closes all connections but keeps listening. */
   drop(code = 0, reason = "broker shutting down"): void {
     for (const connection of this.open) connection.close(code, reason);
   }

@@ -1,5 +1,5 @@
-// A scripted broker for watches: each `cache_watch` is played by a function of the test, and what
-// was asked is noted. A watch that the test does not play is refused as "not ready".
+// A scripted broker for watches: it records each `cache_watch` and passes it to a test function. An
+// unscripted watch is refused as "not ready".
 
 import type { CacheWatchMessage, Message } from "@felix/wire";
 import type { FelixClient } from "../client_types.ts";
@@ -8,7 +8,7 @@ import type { BrokerStream, EventSender } from "./broker_stream.ts";
 import { ScriptedBroker } from "./scripted_broker.ts";
 import type { Advertised } from "./scripted_broker.ts";
 
-/** How one watch goes. */
+/** The script of one watch. */
 export interface WatchTurn {
   /** Offset that live changes begin at; default 0. */
   readonly at?: number;
@@ -20,7 +20,7 @@ export interface WatchTurn {
   play?(events: EventSender, stream: BrokerStream): void;
 }
 
-/** Chooses how a watch goes, knowing how many there were before; none = refuse. */
+/** Returns the script for the watch with this index; `undefined` refuses it. */
 export type WatchPlayer = (message: CacheWatchMessage, index: number) => WatchTurn | undefined;
 
 /** Turns in the order of the watches. */

@@ -1,17 +1,17 @@
-// The file in which `felix dev` says how to reach it (spec/client.md §17). It counts only for
-// addresses on this machine, so that a folder from elsewhere cannot send a token away.
+// The connection file that `felix dev` writes (spec/client.md §17). It is used only for addresses
+// on this machine, so an untrusted directory cannot leak a token.
 
 import { isLocal } from "../internal/address.ts";
 import { InvalidArgumentError } from "../errors/classes.ts";
 import { readLocalFile } from "../runtime/fetch.ts";
 import type { TokenProvider } from "./token_provider.ts";
 
-/** Where it is, unless `FELIX_DEV_FILE` names another place. */
+/** Default path; `FELIX_DEV_FILE` overrides it. */
 export const DEVELOPMENT_FILE = ".felix/dev.json";
 
 const MEMBERS = ["broker", "tenant", "namespace", "tokenFile", "caFile"] as const;
 
-/** Its contents. */
+/** The contents of the development file. */
 export interface Development extends Readonly<Record<typeof MEMBERS[number], string>> {
   /** The admin API; absent if the file has none on this machine. */
   readonly admin?: { readonly urls: readonly string[]; readonly tokenFile: string };
@@ -22,7 +22,7 @@ export function isLocalUrl(url: string): boolean {
   return URL.canParse(url) && isLocal(new URL(url).hostname.replace(/^\[|\]$/g, ""));
 }
 
-/** Parses its text. @throws {InvalidArgumentError} */
+/** Parses a development file. @throws {InvalidArgumentError} */
 export function parseDevelopment(text: string, path: string = DEVELOPMENT_FILE): Development {
   let file: Partial<Record<string, unknown>> | null = null;
   try {
@@ -39,7 +39,7 @@ export function parseDevelopment(text: string, path: string = DEVELOPMENT_FILE):
   return { ...rest as unknown as Development, ...hasAdmin && { admin: { urls, tokenFile } } };
 }
 
-/** Reads it; `null` if it does not exist. @throws {InvalidArgumentError} */
+/** Reads a development file; `null` if it does not exist. @throws {InvalidArgumentError} */
 export function readDevelopment(path: string = DEVELOPMENT_FILE): Development | null {
   try {
     return parseDevelopment(readLocalFile(path), path);

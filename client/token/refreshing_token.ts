@@ -1,6 +1,5 @@
-// A token that is fetched when first needed and replaced before it ends. The rule: callers that
-// come together share one fetch, and a fetch that fails or hangs does not take away a token that is
-// still valid (spec/client.md §14).
+// A token that is fetched on first use and refreshed before it expires. Concurrent callers share
+// one fetch, and a failed or hung fetch never discards a valid token (spec/client.md §14).
 
 import { backgroundTimeout } from "../runtime/runtime.ts";
 import { refreshAtMs, remainingMs, tokenLife } from "./token_life.ts";
@@ -16,7 +15,7 @@ export interface RefreshingTokenOptions {
   readonly retryAfterMs?: number;
   /** Milliseconds since the Unix epoch; default `Date.now`. */
   readonly now?: () => number;
-  /** Told after each fetch: the new token's end, or why there is none. */
+  /** Called after each fetch with the new token's expiry, or with the error. */
   readonly onRefresh?: (info: { expiresAt: Date | null; error?: Error }) => void;
 }
 

@@ -14,7 +14,7 @@ function jwt(claims: Record<string, unknown>): string {
   return `${part({ alg: "EdDSA" })}.${part(claims)}.c2ln`;
 }
 
-/** A provider whose clock and fetches the test holds in its hand. */
+/** A provider whose clock and fetches the test controls. */
 function controlled(lifeSeconds: number, options: { initial?: string } = {}) {
   const state = { nowMs: 1_000_000, fetches: 0, fail: false };
   const provider = refreshingToken({
@@ -31,7 +31,7 @@ function controlled(lifeSeconds: number, options: { initial?: string } = {}) {
   return { state, provider };
 }
 
-Deno.test("fetched on first use, kept, and replaced after two thirds of its life", async () => {
+Deno.test("a token is cached, and refreshed after two thirds of its lifetime", async () => {
   const { state, provider } = controlled(300);
   const first = await provider.token();
   assertEquals(state.fetches, 1);
@@ -42,14 +42,14 @@ Deno.test("fetched on first use, kept, and replaced after two thirds of its life
   assertEquals(state.fetches, 2);
 });
 
-Deno.test("callers that come together share one fetch", async () => {
+Deno.test("concurrent callers share one fetch", async () => {
   const { state, provider } = controlled(300);
   const tokens = await Promise.all([provider.token(), provider.token(), provider.token()]);
   assertEquals(state.fetches, 1);
   assertEquals(new Set(tokens).size, 1);
 });
 
-Deno.test("a failed fetch leaves a token that still holds, and is tried again later", async () => {
+Deno.test("a failed fetch keeps a valid token and is retried later", async () => {
   const { state, provider } = controlled(300);
   const first = await provider.token();
   state.nowMs += 201_000;
@@ -64,7 +64,7 @@ Deno.test("a failed fetch leaves a token that still holds, and is tried again la
   await assertRejects(() => provider.token(), Error, "down");
 });
 
-Deno.test("a refused token is dropped, another one is not", async () => {
+Deno.test("only the token that was rejected is invalidated", async () => {
   const { state, provider } = controlled(300);
   const first = await provider.token();
   provider.invalidate!("some other token");
@@ -74,7 +74,7 @@ Deno.test("a refused token is dropped, another one is not", async () => {
   assertEquals(state.fetches, 2);
 });
 
-Deno.test("a token without a readable end is kept until it is refused", async () => {
+Deno.test("a token without a readable expiry is used until it is rejected", async () => {
   const { state, provider } = controlled(300, { initial: "opaque" });
   state.nowMs += 1e12;
   assertEquals(await provider.token(), "opaque");
@@ -83,7 +83,7 @@ Deno.test("a token without a readable end is kept until it is refused", async ()
   assert(await provider.token() !== "opaque");
 });
 
-Deno.test("a fetch that nobody waits for any more is called off", async () => {
+Deno.test("a fetch is cancelled when no caller waits for it", async () => {
   let aborted = false;
   const provider = refreshingToken({
     fetch: ({ signal }) =>
@@ -101,7 +101,7 @@ Deno.test("a fetch that nobody waits for any more is called off", async () => {
   assert(aborted);
 });
 
-Deno.test("life of a token", () => {
+Deno.test("a token's lifetime is read from its claims", () => {
   assertEquals(tokenLife(jwt({ exp: 10, iat: 1 })), { issuedMs: 1000, expiresMs: 10_000 });
   assertEquals(tokenLife(jwt({ iat: 1 })), null);
   assertEquals(tokenLife(jwt({ exp: "10" })), null);
@@ -109,7 +109,7 @@ Deno.test("life of a token", () => {
   assertEquals(tokenLife("a.!!!.c"), null);
 });
 
-Deno.test("a clock that is an hour wrong neither fetches for every call nor too late", async () => {
+Deno.test("an hour of clock skew causes neither constant nor late refreshes", async () => {
   for (const wrongMs of [3_600_000, -3_600_000]) {
     let [seconds, fetches] = [10_000, 0];
     const provider = refreshingToken({

@@ -1,5 +1,5 @@
-// A token kept in a file that something else rotates. The rule: the file is read again when the
-// time is up or the broker refused what was in it, and a failed read keeps the last token.
+// A token in an externally rotated file. The file is reread periodically and after a broker rejects
+// the token; a failed read keeps the last token.
 
 import { monotonicMs, readTextFile } from "../runtime/runtime.ts";
 import type { TokenProvider } from "./token_provider.ts";
@@ -8,7 +8,7 @@ import type { TokenProvider } from "./token_provider.ts";
 export interface TokenFileOptions {
   /** Milliseconds after which the file is read again; default 30 000. */
   readonly rereadMs?: number;
-  /** Milliseconds since any fixed point; default a clock that nobody sets. */
+  /** Clock in milliseconds; default the monotonic clock. */
   readonly now?: () => number;
 }
 

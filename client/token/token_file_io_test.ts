@@ -7,7 +7,7 @@ import { until } from "../testing/fixture.ts";
 import { tokenFile } from "./token_file.ts";
 import { staticToken } from "./token_provider.ts";
 
-Deno.test("the file is read again in time and after a refusal", async () => {
+Deno.test("the file is reread periodically and after a rejection", async () => {
   const directory = await Deno.makeTempDir();
   try {
     const path = join(directory, "token");
@@ -53,6 +53,6 @@ Deno.test("a clock that is set back does not keep the file from being read again
   }
 });
 
-Deno.test("a static token stays", async () => {
+Deno.test("a static token never changes", async () => {
   assertEquals(await staticToken("t").token(), "t");
 });

@@ -1,9 +1,8 @@
-// Reads what a token says of itself, without trusting it: the claims only decide what to ask for,
-// and when to fetch the next one.
+// Reads a token's claims without verifying them; they only shape requests and schedule refreshes.
 
 /** Life of a token in milliseconds since the Unix epoch. */
 export interface TokenLife {
-  /** `iat`; absent when the token does not say. */
+  /** `iat`, if the token has it. */
   readonly issuedMs: number | undefined;
   /** `exp`. */
   readonly expiresMs: number;
@@ -30,8 +29,8 @@ export function tokenLife(token: string): TokenLife | null {
 }
 
 /**
- * What is left at `nowMs` of a token that has just been issued or accepted. If that time lies
- * outside its life, this machine's clock is wrong, and the token counts as new.
+ * Remaining lifetime of a token that was just issued or accepted. If `nowMs` is outside its
+ * validity, the local clock is wrong and the full lifetime is returned.
  */
 export function remainingMs({ issuedMs, expiresMs }: TokenLife, nowMs: number): number {
   const isClockWrong = issuedMs !== undefined && (nowMs < issuedMs || nowMs >= expiresMs);

@@ -1,5 +1,5 @@
-// Where access tokens come from. The rule: a token is asked for at every stream that
-// authenticates, so providers keep theirs, and a token never shows in a log, an error or a hook.
+// Sources of access tokens. A token is requested for every stream, so providers cache it. Tokens
+// never appear in logs, errors or hooks.
 
 /** Gives the access token of a stream that authenticates. */
 export interface TokenProvider {

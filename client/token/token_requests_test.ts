@@ -33,7 +33,7 @@ Deno.test("closing the client ends a request that waits for the back-off", async
   assertEquals([(cause as Error).message, requests.isPending], ["the client is closed", false]);
 });
 
-Deno.test("a result that is no token is retried, and never shown", async () => {
+Deno.test("a result that is not a token is retried, and never shown", async () => {
   for (const wrong of [undefined, null, "", "<html>secret</html>", '{"token":"secret"}', "a b"]) {
     const { source, requests } = failingSource();
     source.next = () => wrong;

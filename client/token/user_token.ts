@@ -4,7 +4,7 @@ import type { Rest } from "../admin/http/rest.ts";
 import { InvalidArgumentError } from "../errors/classes.ts";
 import type { CallOptions } from "../types.ts";
 
-/** Whom a token is for, and what it allows. */
+/** Options of `FelixClient.createToken`. */
 export interface CreateTokenOptions extends CallOptions {
   /** The user's id. Brokers know the bearer as `user:SUBJECT`. */
   readonly subject: string;

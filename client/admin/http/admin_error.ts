@@ -1,19 +1,20 @@
-// What the control plane refuses (spec/controlplane.md §2.1). Rule: only an answer makes one of
-// these; where none came, the error says whether the request may have been carried out.
+// Error responses of the control plane (spec/controlplane.md §2.1). A request that gets no response
+// fails with another error class, which tells whether it may have been applied.
 
 import { FelixError } from "../../errors/felix_error.ts";
 import type { FelixErrorInit, RetryClass } from "../../errors/felix_error.ts";
 
 /**
- * The control plane answered and refused. `code` is its own: `not_found`, `already_exists`,
- * `conflict`, `forbidden`, `unauthorized`, `validation_error`, `unavailable` and others.
+ * The control plane rejected a request. `code` comes from its response: `not_found`,
+ * `already_exists`, `conflict`, `forbidden`, `unauthorized`, `validation_error`, `unavailable` and
+ * others.
  */
 export class AdminError extends FelixError {
   /** Name of the class. */
   override readonly name = "AdminError";
-  /** HTTP status of the answer. */
+  /** HTTP status of the response. */
   readonly status: number;
-  /** Builds the failure from an answer. */
+  /** Builds the error from a response. */
   constructor(status: number, code: string, init: FelixErrorInit) {
     super(code, { ...init, brokerCode: code });
     this.status = status;

@@ -1,5 +1,5 @@
-// "It is there as I want it": made, or found. Rule: what cannot be changed later has to be what was
-// asked for; the rest may have been changed since.
+// Create-or-get for streams and caches. Immutable settings must match the request; mutable ones may
+// have been changed since creation.
 
 import { AdminError } from "./admin_error.ts";
 import type { Rest } from "./rest.ts";
@@ -12,9 +12,9 @@ interface Guarantees {
 }
 
 /**
- * What `create` makes, or what `get` finds when it is there already.
- * @throws {AdminError} `conflict` when a member of `lasting` was asked for and is another, or
- * there are fewer replicas than requested
+ * Calls `create`, or `get` if the resource exists.
+ * @throws {AdminError} `conflict` when a requested setting in `lasting` differs, or there are fewer
+ * replicas than requested
  */
 export async function ensured<
   Spec extends Guarantees & { readonly name: string },

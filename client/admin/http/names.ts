@@ -1,8 +1,8 @@
-// How the API's bodies look in TypeScript, and back. Rules: names are lower camel; what names a
-// stream, cache or shard is `tenant`, `namespace` and `name` everywhere; numbers that only count up
-// are bigint. What users named themselves is left as it is.
+// Converts between the API's JSON and TypeScript objects. Names become camelCase; resources are
+// always identified by `tenant`, `namespace` and `name`; monotonic counters become bigint.
+// User-defined names (labels) are unchanged.
 
-/** Members with a name of their own. */
+/** Fields that are renamed, not just converted to camelCase. */
 const NAMES: Readonly<Record<string, string>> = {
   tenant_id: "tenant",
   stream: "name",
@@ -10,7 +10,7 @@ const NAMES: Readonly<Record<string, string>> = {
   routing: "keyMapping",
 };
 
-/** Members that count up for as long as a cluster lives. */
+/** Counters that grow for the lifetime of a cluster. */
 const COUNTERS = new Set([
   "generation",
   "seq",
@@ -20,15 +20,15 @@ const COUNTERS = new Set([
   "durable_offset",
 ]);
 
-/** Members that hold a word of the catalog, which is written `LikeThis` there. */
+/** Enum fields whose values the catalog writes in PascalCase. */
 const CATALOG_WORDS = new Set(["consistency", "delivery"]);
 
-/** Members that hold a word of the API, written in one way or another. */
+/** All enum fields, in PascalCase or snake_case. */
 const WORDS = new Set([...CATALOG_WORDS, "kind", "routing"]);
 
 const isObject = (value: unknown): value is object => typeof value === "object" && value !== null;
 
-/** Body of an answer as this package shows it. */
+/** Converts a response body to this package's naming. */
 export function fromBody(body: unknown): unknown {
   if (Array.isArray(body)) return body.map(fromBody);
   if (!isObject(body)) return body;
@@ -47,7 +47,7 @@ function memberOf(name: string, value: unknown): unknown {
   return fromBody(value);
 }
 
-/** Body of a request from what a caller gave. */
+/** Converts a caller's object to a request body. */
 export function toBody(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(toBody);
   if (!isObject(value)) return value;

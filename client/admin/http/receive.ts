@@ -1,5 +1,5 @@
-// Sends one HTTP request and reads what comes of it: the body of an answer, or a failure that says
-// whether the request may have been carried out. Rule: a token never shows in a failure.
+// Sends one HTTP request and returns the response body, or fails with an error that tells whether
+// the request may have been applied. Errors never contain a token.
 
 import { ConnectionError, OutcomeUnknownError, TimeoutError } from "../../errors/classes.ts";
 import type { FelixErrorInit } from "../../errors/felix_error.ts";
@@ -11,20 +11,21 @@ export interface Sending {
   readonly fetch: typeof fetch;
   readonly url: URL;
   readonly request: RequestInit;
-  /** Until the whole answer is there. */
+  /** Covers reading the whole response. */
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
-  /** It changes nothing, although it is no GET. */
+  /** The request is read-only although it is not a GET. */
   readonly isRepeatable?: boolean;
   /** Receives each warning of the response. */
   readonly warn?: ((message: string) => void) | undefined;
 }
 
 /**
- * The JSON that was answered; `undefined` when the answer is empty.
- * @throws {AdminError} it was refused
- * @throws {ConnectionError} @throws {TimeoutError} a question got no answer
- * @throws {OutcomeUnknownError} a change got no answer
+ * Returns the response's JSON; `undefined` for an empty body.
+ * @throws {AdminError} the request was rejected
+ * @throws {ConnectionError}
+ * @throws {TimeoutError} a read got no response
+ * @throws {OutcomeUnknownError} a write got no response
  */
 export async function receive(sending: Sending): Promise<unknown> {
   const { status, headers, text } = await exchange(sending);
@@ -71,7 +72,7 @@ async function exchange(
   }
 }
 
-/** Why a request failed: what began it says most. The address is in the message already. */
+/** The root cause of a failure, without the URL that the message already contains. */
 function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   if (error.cause !== undefined) return reasonOf(error.cause);

@@ -1,6 +1,6 @@
-// One request to the control plane, and whom to ask. Rules: what only reads is asked again, and of
-// the next member; what changes something is sent once, to a member that has just answered, so that
-// a member that is gone never leaves a change in doubt.
+// Requests to the control plane, with failover between members. A read is retried on the next
+// member. A write is sent once, to a member that has just responded, so that a dead member never
+// leaves its outcome unknown.
 
 import { InvalidArgumentError } from "../../errors/classes.ts";
 import { OptionNames } from "../../internal/option_names.ts";
@@ -10,12 +10,12 @@ import { AdminError } from "./admin_error.ts";
 import { fromBody, toBody } from "./names.ts";
 import { receive } from "./receive.ts";
 
-/** How many entries of a listing are asked for at once. */
+/** Page size of a listing. */
 const PAGE_ITEMS = 1000;
-/** Pause when every member has been asked in vain, in milliseconds; longer every time. */
+/** Base of the linear backoff after every member has failed. */
 const PAUSE_MS = 100;
 
-/** Whom to ask, and how. */
+/** Options of `Rest`. */
 export interface RestOptions {
   /** One or more members, as `https://10.0.0.4:8443`. */
   readonly urls: readonly string[];
@@ -24,27 +24,27 @@ export interface RestOptions {
   readonly tenant?: string | undefined;
   /** How long one request may take. */
   readonly timeoutMs: number;
-  /** How often a request that only reads is sent again. */
+  /** Retries of a read-only request. */
   readonly retries: number;
   readonly fetch: typeof fetch;
-  /** Waits so many milliseconds. */
+  /** Sleeps for `ms`. */
   readonly pause: (ms: number) => Promise<void>;
   /** Receives warnings about settings that have no effect. */
   readonly warn?: (message: string) => void;
 }
 
-/** Parameters behind the path; those that are undefined are left out. */
+/** Query parameters; undefined ones are omitted. */
 export type Query = Readonly<Record<string, string | number | bigint | boolean | undefined>>;
 
-/** What a request may have besides its path. */
+/** Optional parts of a request. */
 export interface Ask {
   readonly query?: Query;
-  /** Members as TypeScript has them. */
+  /** With camelCase field names. */
   readonly body?: object;
   /** The request's and the response's body keep the API's own member names. */
   readonly isVerbatim?: boolean;
   readonly headers?: Readonly<Record<string, string>>;
-  /** How long the control plane may take on purpose, in milliseconds. */
+  /** Long-poll time, added to the timeout. */
   readonly waitMs?: number;
   readonly signal?: AbortSignal | undefined;
 }
@@ -60,7 +60,7 @@ export class Rest {
   /** The member that is asked next. */
   #at = 0;
 
-  /** @throws {InvalidArgumentError} no address, or one that is none */
+  /** @throws {InvalidArgumentError} the URLs are missing or invalid */
   constructor(options: RestOptions) {
     const urls = options.urls.map((url) => url.replace(/\/+$/, ""));
     const wrong = urls.find((url) => !/^https?:$/.test(URL.parse(url)?.protocol ?? ""));
@@ -73,7 +73,7 @@ export class Rest {
     this.#options = { ...options, urls };
   }
 
-  /** The tenant that requests are about. @throws {InvalidArgumentError} nothing says which */
+  /** The tenant of all requests. @throws {InvalidArgumentError} no option or token names one */
   async tenant(): Promise<string> {
     const tenant = this.#options.tenant ?? tenantOf(await this.#options.token.token());
     if (tenant !== null) return tenant;
@@ -91,7 +91,7 @@ export class Rest {
     return this.repeatable("GET", path, ask);
   }
 
-  /** Sends a request that changes nothing to one member after the other, until one answers. */
+  /** Sends a read-only request to each member in turn until one responds. */
   async repeatable<Answer>(method: "GET" | "POST", path: string, ask: Ask): Promise<Answer> {
     const { urls, retries, pause } = this.#options;
     const attempts = Math.max(retries + 1, urls.length);
@@ -107,13 +107,13 @@ export class Rest {
     }
   }
 
-  /** Changes something; never sent twice. */
+  /** Sends a write; never retried. */
   async change<Answer>(method: Change, path: string, ask: Ask = {}): Promise<Answer> {
     await this.#findMember();
     return await this.#send<Answer>(method, path, ask);
   }
 
-  /** Everything that a listing has, page by page. */
+  /** Iterates over all pages of a listing. */
   async *pages<Item>(path: string, query: Query = {}): AsyncGenerator<Item, void, void> {
     let cursor: string | undefined;
     do {
@@ -124,7 +124,7 @@ export class Rest {
     } while (cursor !== undefined);
   }
 
-  /** Has `#at` be a member that takes changes; one that knows no such question is there, too. */
+  /** Points `#at` at a ready member. A non-retryable error response also shows that it is up. */
   async #findMember(): Promise<void> {
     try {
       await this.get("/v1/system/ready");
@@ -176,7 +176,7 @@ export class Rest {
 }
 
 /**
- * A path under `/v1/` from names that may hold any character.
+ * Joins URL-encoded names to `base`.
  * @throws {InvalidArgumentError} a name would lead to another path
  */
 export function pathOf(base: string, ...names: readonly (string | number)[]): string {
@@ -192,7 +192,7 @@ export function pathOf(base: string, ...names: readonly (string | number)[]): st
   return [base, ...names.map((name) => encodeURIComponent(name))].join("/");
 }
 
-/** The tenant that a token is for, as it says itself; `null` when it says nothing. */
+/** The token's `tid` claim, unverified; `null` if absent. */
 function tenantOf(token: string): string | null {
   const tenant = claimsOf(token)?.["tid"];
   return typeof tenant === "string" ? tenant : null;

@@ -1,5 +1,5 @@
-// Requests against answers that are given here: what is sent, what is sent again and to whom, and
-// which failure comes of what.
+// REST requests against canned responses: what is sent, what is retried and where, and which errors
+// result.
 
 import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import {
@@ -12,7 +12,7 @@ import {
 import { AdminClient } from "../admin_client.ts";
 import { AdminError } from "./admin_error.ts";
 
-/** What comes of a request: a status and a body, or a network that fails. */
+/** A canned response: a status and body, or a network failure. */
 type Answer = readonly [status: number, body?: unknown] | "unreachable" | "silent";
 
 interface Sent {
@@ -54,7 +54,7 @@ function clientWith(answers: readonly Answer[], urls: string | string[] = "http:
   return { client, sent, lines: () => sent.map(({ line }) => line) };
 }
 
-Deno.test("a listing is followed to its end; names and words are TypeScript's", async () => {
+Deno.test("a listing reads all pages and converts names to camelCase", async () => {
   const stream = { tenant_id: "acme", namespace: "default", stream: "a", delivery: "AtLeastOnce" };
   const { client, sent, lines } = clientWith([
     [200, { items: [stream], next_cursor: "more" }],
@@ -81,14 +81,14 @@ Deno.test("a listing is followed to its end; names and words are TypeScript's", 
   assertEquals(sent[0]!.headers.get("authorization"), `Bearer ${TOKEN}`);
 });
 
-Deno.test("what only reads is asked again, and of the next member", async () => {
+Deno.test("a read is retried on the next member", async () => {
   const urls = ["http://a", "http://b/"];
   const { client, lines } = clientWith(["unreachable", UNAVAILABLE, [200, { items: [] }]], urls);
   assertEquals(await client.placement.plan(), []);
   assertEquals(lines(), ["a", "b", "a"].map((host) => `GET ${host}/v1/placement/plan`));
 });
 
-Deno.test("a question that nobody answers fails as what stopped it", async () => {
+Deno.test("a read without a response fails with the underlying cause", async () => {
   const refused = clientWith(["unreachable", "unreachable", "unreachable"]);
   await assertRejects(() => refused.client.placement.plan(), ConnectionError, "http://a");
   const late = clientWith(["silent", "silent", "silent"]);
@@ -100,7 +100,7 @@ Deno.test("a question that nobody answers fails as what stopped it", async () =>
   await assertRejects(() => stranger.client.placement.plan(), AdminError, "check the URL");
 });
 
-Deno.test("a change goes once, to a member that has just answered", async () => {
+Deno.test("a write is sent once, to a member that has just responded", async () => {
   const spec = { tenant: "new", displayName: "New" };
   const { client, lines, sent } = clientWith(
     ["unreachable", READY, [201, { tenant_id: "new", display_name: "New" }]],
@@ -122,7 +122,7 @@ Deno.test("a change goes once, to a member that has just answered", async () => 
   assertEquals([error.outcomeUnknown, error.retryable], [true, false]);
 });
 
-Deno.test("ensure takes what is there unless what cannot change is another", async () => {
+Deno.test("ensure accepts an existing stream unless a fixed setting differs", async () => {
   const conflict: Answer = [409, { code: "conflict", message: "other settings" }];
   const found: Answer = [200, { stream: "orders", shards: 4, consistency: "Quorum" }];
   const same = clientWith([READY, conflict, found]);
@@ -136,7 +136,7 @@ Deno.test("ensure takes what is there unless what cannot change is another", asy
   );
 });
 
-Deno.test("changes of shards go on by number, and say when some are gone", async () => {
+Deno.test("a shard watch resumes by sequence number and reports missed changes", async () => {
   const change = (seq: number) => ({ seq, op: "unassigned", key: {}, assignment: null });
   const { client, lines } = clientWith([
     [200, { items: [change(3), change(4)], next_seq: 5 }],

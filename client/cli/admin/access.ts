@@ -1,7 +1,6 @@
-// Where commands about the cluster find its control plane: flags, the environment, the one that
-// `deno task controlplane` or `deno task dev` started in this directory, a context; what comes
-// first counts. Rule: a file that was not named counts only while it leads to this machine, so
-// that a folder from elsewhere can send no token away.
+// Locates the control plane for admin commands. In order of precedence: flags, the environment, one
+// started here by `deno task controlplane` or `deno task dev`, a context. An implicitly found file
+// is used only if it points to this machine, so an untrusted directory cannot leak a token.
 
 import { adminOptionsOf } from "../../admin/admin_client.ts";
 import type { AdminOptions } from "../../admin/admin_client.ts";
@@ -15,10 +14,10 @@ import { tokenOf } from "../connection.ts";
 import { FlagValues, misused } from "../flags.ts";
 import type { FlagTable } from "../flags.ts";
 
-/** What `deno task controlplane` writes once it serves. */
+/** Written by `deno task controlplane` once it is serving. */
 export const CONTROL_PLANE_FILE = ".felix/controlplane/controlplane.json";
 
-/** Variables that say the same as a flag. */
+/** The environment variable equivalent to each flag. */
 const VARIABLES = {
   controlplane: "FELIX_CONTROLPLANE_URL",
   tenant: "FELIX_AUTH_TENANT",
@@ -31,7 +30,7 @@ const VARIABLES = {
   "server-name": "FELIX_SERVER_NAME",
 };
 
-/** Whom to ask, with what a file says besides. */
+/** A control plane's URLs and related file paths. */
 interface Place {
   readonly urls: readonly string[];
   readonly tokenFile?: string;
@@ -43,13 +42,13 @@ interface Place {
   };
 }
 
-/** Flags that say where a cluster begins. */
+/** Flags for the bootstrap listener. */
 export const BOOTSTRAP_FLAGS: FlagTable = {
   bootstrap: { takes: "URL", summary: "address of the bootstrap listener, if it is not local" },
   "bootstrap-token-file": { takes: "FILE", summary: "file with the bootstrap token" },
 };
 
-/** Where tokens come from without an identity provider. @throws {InvalidArgumentError} */
+/** Resolves the bootstrap listener's address and token. @throws {InvalidArgumentError} */
 export async function bootstrapAccess(call: Call): Promise<BootstrapAccess> {
   const { flags, host } = call;
   const environment = flagsOf(host.environment);
@@ -77,8 +76,8 @@ export async function setting(call: Call, flag: string): Promise<string | undefi
 }
 
 /**
- * The credentials file that this call uses. That of a context that was not named yields to any
- * other control plane, as the rest of such a context does.
+ * The credentials file for this call. An implicit context's file is ignored if another control
+ * plane is configured, like the rest of that context.
  */
 export async function credentialsFile(call: Call): Promise<string | undefined> {
   const environment = flagsOf(call.host.environment);
@@ -92,11 +91,11 @@ export async function credentialsFile(call: Call): Promise<string | undefined> {
   return isElsewhere ? undefined : file;
 }
 
-/** The options of a credentials file, under those of flags and variables. */
+/** Options from a credentials file, overridden by flags and variables. */
 async function credentialAccess(call: Call, credentials: string): Promise<AdminOptions> {
   const { flags, host } = call;
   const environment = flagsOf(host.environment);
-  // What stands beside the file, or before it, wins over it.
+  // Settings from the file's own source, or one of higher precedence, override the file.
   const sources = flags.has("credentials")
     ? [flags]
     : environment.has("credentials")
@@ -115,8 +114,8 @@ async function credentialAccess(call: Call, credentials: string): Promise<AdminO
 }
 
 /**
- * Everything that an admin client needs. `isOpen`: the command needs no token.
- * @throws {InvalidArgumentError} something is set nowhere
+ * Resolves an admin client's options. `isOpen`: the command needs no token.
+ * @throws {InvalidArgumentError} a required setting is missing
  */
 export async function adminOptions(call: Call, isOpen: boolean): Promise<AdminOptions> {
   const credentials = await credentialsFile(call);
@@ -138,7 +137,7 @@ export async function adminOptions(call: Call, isOpen: boolean): Promise<AdminOp
   const isSecure = place.urls.some((url) => url.startsWith("https:"));
   return {
     url: place.urls,
-    // Who is getting one may have named the file that it is to be in.
+    // A command that obtains a token may name a token file that does not exist yet.
     token: isOpen && tenant !== undefined ? "" : token ?? "",
     ...(tenant === undefined ? {} : { tenant }),
     ...(namespace === undefined ? {} : { namespace }),
@@ -164,7 +163,7 @@ function addresses(text: string | undefined): readonly string[] {
   );
 }
 
-/** What a file says of the control plane; `null` when something else is to say it. */
+/** Reads the control plane's location from a file; `null` if another source applies. */
 async function placeIn(
   call: Call,
   environment: FlagValues,
@@ -196,7 +195,7 @@ function readPlace(text: string, path: string): Place {
       return { urls: all("api"), tokenFile, caFile, bootstrap };
     }
   } catch {
-    // Said below.
+    // Reported below.
   }
   return misused(`${path} is not what \`deno task controlplane\` writes: start it again`);
 }

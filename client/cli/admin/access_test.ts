@@ -1,4 +1,4 @@
-// Where commands about the cluster ask, for every place that may say it.
+// How admin commands locate the control plane, for each source of settings.
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { InvalidArgumentError } from "../../errors/classes.ts";
@@ -13,7 +13,7 @@ const LOCAL = JSON.stringify({
   caFile: null,
 });
 
-/** What a command with these flags and variables would use, beside these files. */
+/** The options that a command would use with these flags, variables and files. */
 async function options(
   flags: Record<string, string>,
   environment: Record<string, string>,
@@ -32,7 +32,7 @@ async function options(
   return { url, token: typeof token === "string" ? token : "from a file", ...rest };
 }
 
-Deno.test("the control plane of this directory counts where nothing else is said", async () => {
+Deno.test("this directory's control plane is the default", async () => {
   const local = ["http://127.0.0.1:1", "http://[::1]:2"];
   // The token of the environment is for brokers.
   const environment = { FELIX_AUTH_TOKEN: "broker", FELIX_AUTH_TENANT: "t2" };
@@ -47,7 +47,7 @@ Deno.test("the control plane of this directory counts where nothing else is said
   ]);
 });
 
-Deno.test("a file that leads elsewhere counts only when it is named", async () => {
+Deno.test("a file that points to another host is used only when named", async () => {
   const files = { [CONTROL_PLANE_FILE]: LOCAL.replace("127.0.0.1", "127.example"), bad: "{}" };
   await assertRejects(() => options({}, {}, files), InvalidArgumentError, "no control plane");
   const { url } = await options({ "controlplane-file": CONTROL_PLANE_FILE }, {}, files);
@@ -56,7 +56,7 @@ Deno.test("a file that leads elsewhere counts only when it is named", async () =
   await assertRejects(() => bad, InvalidArgumentError, "start it again");
 });
 
-Deno.test("a context that is named counts, with its certificates", async () => {
+Deno.test("a named context is used, with its certificates", async () => {
   const files = {
     [CONTROL_PLANE_FILE]: LOCAL,
     contexts:

@@ -1,5 +1,5 @@
-// `felix bootstrap` and `felix principal`: how a tenant gets its first administrators, before
-// anybody has a token. Rule: they get no right over the cluster unless that is asked for.
+// `felix bootstrap` and `felix principal`: create a tenant's first administrators, before any token
+// exists. They get cluster-wide permissions only with `--operators`.
 
 import { createHash } from "node:crypto";
 import { bootstrap } from "../../admin/bootstrap.ts";
@@ -11,7 +11,7 @@ import { BOOTSTRAP_FLAGS, bootstrapAccess } from "./access.ts";
 import { ISSUER_FLAGS, issuerOf } from "./trust_commands.ts";
 
 const OPERATOR = "role:operator";
-/** What running a cluster takes: tenants, brokers, and who may be one (spec/auth.md §11). */
+/** An operator's permissions: managing tenants, brokers and roles (spec/auth.md §11). */
 const OPERATOR_POLICIES: readonly Policy[] = [
   "tenant.manage",
   "node.view",
@@ -49,7 +49,7 @@ function printPrincipal(call: Call): Promise<void> {
   return Promise.resolve();
 }
 
-/** Commands that a tenant begins with. */
+/** Commands that bootstrap a tenant. */
 export const BOOTSTRAP_COMMANDS: readonly Command[] = [
   {
     name: "principal",

@@ -1,5 +1,5 @@
-// `felix stream`, and `felix cache` where it is about caches themselves. `cache get` shows a value,
-// so a cache is shown by `cache show`.
+// `felix stream`, and the `felix cache` commands that manage whole caches. `cache get` prints a
+// value, so a cache's settings are under `cache show`.
 
 import type { CacheInfo } from "../../admin/caches.ts";
 import type { StreamInfo } from "../../admin/streams.ts";

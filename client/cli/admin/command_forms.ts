@@ -1,5 +1,5 @@
-// The three forms that commands about the cluster have: list things, show one, do something. Rule:
-// each prints the same facts for people and for scripts, under the names that the API has.
+// Templates for admin commands: list resources, show one, or perform an action. Text and JSON
+// output contain the same facts, under the API's field names.
 
 import { AdminClient } from "../../admin/admin_client.ts";
 import { snake } from "../../admin/http/names.ts";
@@ -10,45 +10,45 @@ import { table } from "../output/text.ts";
 import { visible } from "../output/visible_text.ts";
 import { adminOptions } from "./access.ts";
 
-/** What every form says of its command. */
+/** The description common to all templates. */
 type Described = Pick<Command, "name" | "aliases" | "summary" | "flags" | "examples"> & {
   /** Default: no arguments. */
   readonly takes?: string;
 };
 
-/** A command that lists things. */
+/** A command that lists resources. */
 export interface Listing<Item> extends Described {
-  /** What they are called for scripts. */
+  /** Name of the list in JSON output. */
   readonly items: string;
   list(admin: AdminClient, call: Call): AsyncIterable<Item> | Promise<readonly Item[]>;
-  /** Columns for people: a head, and its cell. */
+  /** Table columns: each header with a function that returns its cell. */
   readonly columns: Readonly<Record<string, (item: Item) => unknown>>;
 }
 
-/** A command that prints one thing, as it is or as it has become. */
+/** A command that prints one resource, possibly after changing it. */
 export interface Showing extends Described {
   /** Whether it needs no token. */
   readonly isOpen?: boolean;
   show(admin: AdminClient, call: Call): Promise<object>;
 }
 
-/** A command that does something with what its arguments name. */
+/** A command that performs an action on its arguments. */
 export interface Doing extends Described {
-  /** What is said when it is done, as `deleted`. */
+  /** The word printed on success, such as `deleted`. */
   readonly done: string;
-  /** What to ask first, if it cannot be taken back. */
+  /** Confirmation prompt for an irreversible action. */
   readonly question?: (call: Call) => string;
-  /** Does it; resolves to what else there is to say. */
+  /** Performs the action; may resolve to a note to print. */
   run(admin: AdminClient, call: Call): Promise<string | void>;
 }
 
-/** The control plane; asks nobody yet. */
+/** Creates the call's admin client; sends no request. */
 export async function adminClient(call: Call, isOpen = false): Promise<AdminClient> {
   const onWarning = (message: string) => call.host.err(`warning: ${visible(message)}\n`);
   return new AdminClient({ ...await adminOptions(call, isOpen), onWarning });
 }
 
-/** Makes a command that lists things. */
+/** Builds a list command. */
 export function listing<Item extends object>(of: Listing<Item>): Command {
   return {
     ...described(of),
@@ -63,7 +63,7 @@ export function listing<Item extends object>(of: Listing<Item>): Command {
   };
 }
 
-/** Makes a command that prints one thing. */
+/** Builds a command that prints one resource. */
 export function showing(of: Showing): Command {
   return {
     ...described(of),
@@ -74,13 +74,13 @@ export function showing(of: Showing): Command {
   };
 }
 
-/** Prints one thing, member by member. */
+/** Prints one resource, field by field. */
 export function printMembers(call: Call, thing: object): void {
   const shown = forScripts(thing) as object;
   call.print(shown, table(["NAME", "VALUE"], membersOf(shown)));
 }
 
-/** Makes a command that does something. */
+/** Builds an action command. */
 export function doing(of: Doing): Command {
   const { takes = "", flags, question } = of;
   return {
@@ -103,7 +103,7 @@ function described({ name, aliases = [], summary, flags, examples, takes = "" }:
   return { name, aliases, summary, examples, takes, ...(flags === undefined ? {} : { flags }) };
 }
 
-/** `value` with names as the API has them; labels have names of their own. */
+/** Converts field names to the API's snake_case; user-defined label names are unchanged. */
 function forScripts(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(forScripts);
   if (typeof value !== "object" || value === null) return value;
@@ -117,7 +117,7 @@ function forScripts(value: unknown): unknown {
   );
 }
 
-/** Members of members as `a.b`. */
+/** Flattens nested fields to rows named `a.b`. */
 function membersOf(shown: object, before = ""): string[][] {
   return Object.entries(shown).flatMap(([name, value]) =>
     typeof value === "object" && value !== null && !Array.isArray(value)

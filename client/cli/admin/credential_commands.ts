@@ -18,10 +18,10 @@ const OUT: FlagTable = {
   out: { takes: "PATH", summary: "file to write; default NAME.credentials.json" },
 };
 
-/** Where a new credential is used: a credentials file without name and secret. */
+/** The connection settings of a new credential: a credentials file without name and secret. */
 type Place = Omit<Credentials, "name" | "secret">;
 
-/** What the broker with this id needs. */
+/** The permissions that the broker with this id needs. */
 export function brokerPermissions(node: string): string[] {
   return [`node.manage:node:${node}`, "node.view:cluster:*"];
 }

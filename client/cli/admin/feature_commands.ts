@@ -1,4 +1,4 @@
-// `felix feature`: what the whole fleet can do. Switching one on cannot be taken back.
+// `felix feature`: fleet-wide features. Enabling one is irreversible.
 
 import type { Command } from "../command.ts";
 import { listing, showing } from "./command_forms.ts";

@@ -1,4 +1,4 @@
-// `felix node`: the brokers of the cluster, and having one leave it without losing anything.
+// `felix node`: lists the cluster's brokers, and drains and removes them.
 
 import type { Command } from "../command.ts";
 import { duration } from "../output/text.ts";

@@ -1,4 +1,4 @@
-// `felix rbac`: what roles may do, and who has them.
+// `felix rbac`: policies and role bindings.
 
 import type { Grouping, Policy } from "../../admin/rbac.ts";
 import { NotFoundError } from "../../errors/classes.ts";
@@ -21,7 +21,7 @@ async function demand(removal: Promise<boolean>, what: string): Promise<void> {
   throw new NotFoundError({ message: `there is no such ${what}`, operation: "rbac" });
 }
 
-/** Commands about rights. */
+/** Commands about access control. */
 export const RBAC_COMMANDS: readonly Command[] = [
   listing({
     name: "rbac policy list",

@@ -1,4 +1,4 @@
-// `felix setting` and `felix bridge`: what all members of the control plane share.
+// `felix setting` and `felix bridge`: cluster-wide configuration.
 
 import type { Command } from "../command.ts";
 import { misused } from "../flags.ts";

@@ -1,12 +1,12 @@
-// Flags that say how a stream or a cache is to be. Rule: what is not said is left to the control
-// plane, or stays as it is.
+// Flags for stream and cache settings. An omitted flag leaves the control plane's default, or the
+// current value.
 
 import type { CacheSpec } from "../../admin/caches.ts";
 import type { StreamPatch, StreamSpec } from "../../admin/streams.ts";
 import { misused } from "../flags.ts";
 import type { FlagTable, FlagValues } from "../flags.ts";
 
-/** How something is spread over brokers. */
+/** Flags for shard count and replication factor. */
 export const SPREAD: FlagTable = {
   shards: { takes: "N", summary: "how many shards; default 1" },
   "replication-factor": {
@@ -15,7 +15,7 @@ export const SPREAD: FlagTable = {
   },
 };
 
-/** What of it may change. */
+/** The flag that changes the replication factor. */
 export const COPIES: FlagTable = {
   "replication-factor": {
     takes: "N",
@@ -23,7 +23,7 @@ export const COPIES: FlagTable = {
   },
 };
 
-/** When a write counts as done. */
+/** The flag for write consistency. */
 export const CONSISTENCY: FlagTable = {
   consistency: {
     takes: "WORD",
@@ -31,7 +31,7 @@ export const CONSISTENCY: FlagTable = {
   },
 };
 
-/** What may change of a stream. */
+/** Flags for a stream's mutable settings. */
 export const STREAM_SETTINGS: FlagTable = {
   ...CONSISTENCY,
   delivery: { takes: "WORD", summary: "atLeastOnce or atMostOnce: a label, brokers ignore it" },
@@ -40,7 +40,7 @@ export const STREAM_SETTINGS: FlagTable = {
   "max-size-bytes": { takes: "N", summary: "retention size of each shard; 0: unlimited" },
 };
 
-/** What is said once of a stream. */
+/** Flags that apply only when a stream is created. */
 export const STREAM_PLACE: FlagTable = {
   ...SPREAD,
   kind: { takes: "WORD", summary: "stream or queue: a label, brokers ignore it" },
@@ -51,7 +51,7 @@ export const STREAM_PLACE: FlagTable = {
   },
 };
 
-/** The word that a flag has, one of a few; `undefined` when it is not there. */
+/** A flag's value, which must be one of `words`; `undefined` if absent. */
 function choice<const Word extends string>(
   flags: FlagValues,
   name: string,
@@ -71,7 +71,7 @@ function said<Members extends object>(members: Members) {
   };
 }
 
-/** How a cache, or a stream, is to be spread and written. */
+/** The shard count, replication factor and consistency from the flags. */
 export function spreadOf(flags: FlagValues): Omit<CacheSpec, "name"> {
   return said({
     shards: flags.count("shards"),
@@ -84,7 +84,7 @@ function consistencyOf(flags: FlagValues) {
   return choice(flags, "consistency", ["leader", "quorum"]);
 }
 
-/** What is to change of a stream. */
+/** A stream update from the flags. */
 export function streamPatch(flags: FlagValues): StreamPatch {
   const [age, size] = [flags.count("max-age-seconds"), flags.count("max-size-bytes")];
   const durable = choice(flags, "durable", ["yes", "no"]);
@@ -101,7 +101,7 @@ export function streamPatch(flags: FlagValues): StreamPatch {
   });
 }
 
-/** Everything about a stream to be made but its name. */
+/** A new stream's settings from the flags. */
 export function streamSettings(flags: FlagValues): Omit<StreamSpec, "name"> {
   return {
     ...spreadOf(flags),

@@ -1,5 +1,5 @@
-// `felix shard` and `felix placement`: where shards are, and where they go. A shard is written as
-// lists print it, `TENANT/NAMESPACE/NAME/NUMBER`; what goes without saying may be left out.
+// `felix shard` and `felix placement`: shard assignments and moves. A shard is written as
+// `TENANT/NAMESPACE/NAME/NUMBER`; the tenant and namespace are optional.
 
 import type { ShardKey, ShardRef, ShardReplicaInfo } from "../../admin/shards.ts";
 import type { Call } from "../call.ts";
@@ -35,7 +35,7 @@ const SHARD_COLUMNS = {
   KIND: ({ kind }: ShardKey) => kind,
 };
 
-/** How far copies are: the first says where it is, the others what they lack of that. */
+/** Formats replica progress: the leader's offset, then each follower's lag. */
 export function replicasText(copies: readonly ShardReplicaInfo[] = []): string {
   const end = copies[0]?.durableOffset;
   return copies.map(({ nodeId, durableOffset, halted }, at) => {
@@ -187,7 +187,7 @@ const PLACEMENT_COMMANDS: readonly Command[] = [
   }),
 ];
 
-/** Commands about where shards are. */
+/** Commands about shard placement. */
 export const PLACEMENT_ADMIN_COMMANDS: readonly Command[] = [
   ...SHARD_COMMANDS,
   ...PLACEMENT_COMMANDS,

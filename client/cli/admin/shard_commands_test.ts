@@ -1,9 +1,9 @@
-// How people see the copies of a shard.
+// Human-readable output of a shard's replicas.
 
 import { assertEquals } from "@std/assert";
 import { replicasText } from "./shard_commands.ts";
 
-Deno.test("copies are shown beside their leader's", () => {
+Deno.test("replicas are shown relative to the leader", () => {
   const leader = { nodeId: "a", durableOffset: 1200n };
   const copies = [leader, { nodeId: "b", durableOffset: 1200n }, { nodeId: "c" }];
   assertEquals(replicasText(copies), "a at 1200, b in sync, c not reached");

@@ -87,5 +87,5 @@ const NAMESPACE_COMMANDS: readonly Command[] = [
   }),
 ];
 
-/** Commands about what holds streams and caches. */
+/** Commands about tenants and namespaces. */
 export const TENANCY_COMMANDS: readonly Command[] = [...TENANT_COMMANDS, ...NAMESPACE_COMMANDS];

@@ -31,13 +31,13 @@ function audienceOf({ flags }: Call): { audience?: Audience } {
   return misused(`--audience is felix-broker or felix-controlplane, not ${audience}`);
 }
 
-/** What is shown of tokens: all, or where they are. */
+/** The output for new tokens: the tokens, or with `--save` the files that they were written to. */
 async function kept({ flags, host }: Call, tokens: TokenPair): Promise<object> {
   const file = flags.text("save");
   if (file === undefined) return tokens;
   const { felixToken, refreshToken, expiresIn } = tokens;
   const refreshTokenFile = `${file}.refresh`;
-  // The refresh token first: the one that it came for may be spent.
+  // Save the refresh token first: the previous one may already be consumed.
   if (refreshToken !== undefined) {
     await host.writePrivateFile(refreshTokenFile, `${refreshToken}\n`);
   }

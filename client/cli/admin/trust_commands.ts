@@ -1,4 +1,4 @@
-// `felix key` and `felix issuer`: what signs a tenant's tokens, and whose tokens it takes for them.
+// `felix key` and `felix issuer`: a tenant's signing keys and trusted identity providers.
 
 import type { IdpIssuer } from "../../admin/trust.ts";
 import type { Command } from "../command.ts";
@@ -6,7 +6,7 @@ import { misused } from "../flags.ts";
 import type { FlagTable, FlagValues } from "../flags.ts";
 import { doing, listing, showing } from "./command_forms.ts";
 
-/** How an identity provider is trusted. */
+/** Flags that configure an identity provider. */
 export const ISSUER_FLAGS: FlagTable = {
   audiences: { takes: "NAMES", summary: "accepted token audiences, comma-separated" },
   "discovery-url": { takes: "URL", summary: "OIDC discovery URL, if not the standard one" },

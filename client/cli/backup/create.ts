@@ -16,9 +16,9 @@ import type { TransferStream } from "./transfer_stream.ts";
 
 /** Pages that are requested ahead. */
 const PAGES_IN_FLIGHT = 4;
-/** Time between two records of the progress, from which an interrupted backup continues. */
+/** Interval between checkpoints, from which an interrupted backup continues. */
 const CHECKPOINT_MS = 10_000;
-/** Once one shard has been given up, the others have had their time to fail over. */
+/** Timeout after one shard has timed out; the others have had time to fail over by then. */
 const SHORT_TIMEOUT_MS = 2000;
 
 type Shards = Record<string, readonly SavedLog[]>;
@@ -88,7 +88,9 @@ function endOf(logs: readonly SavedLog[] = []): number {
   return Math.max(0, ...logs.map(({ next }) => next));
 }
 
-/** Backups of an empty or different cluster would push the ones that are needed out of `--keep`. */
+/**
+ * Rejects an empty or different cluster, whose backups would push the real ones out of `--keep`.
+ */
 function refuseStranger(
   { path }: BackupFolder,
   previous: Shards,
@@ -107,7 +109,7 @@ class Copier {
   readonly #folder: BackupFolder;
   readonly #progress: Progress;
   readonly #writer: PieceWriter;
-  /** What the folder has of each shard, whether or not its logs belong to one snapshot. */
+  /** The folder's logs of each shard, whether or not they belong to one snapshot. */
   readonly #held: Shards;
   #checkpointMs = performance.now();
 
@@ -158,7 +160,7 @@ class Copier {
     }
   }
 
-  /** Makes what has been copied durable, and records it. */
+  /** Fsyncs the copied data and records the progress. */
   async checkpoint(): Promise<void> {
     await this.#writer.flush();
     await this.#folder.savePartial(this.#held);

@@ -13,7 +13,7 @@ import type { Manifest, Piece } from "./manifest.ts";
 const MANIFEST_NAME = /^backup-(\d+)\.json$/;
 const DATA = "data";
 const LOCK = "lock";
-/** What an interrupted backup has copied so far. */
+/** The checkpoint of an interrupted backup. */
 const PARTIAL = "partial.json";
 /** Small enough for a channel to reuse its buffer. */
 const CHUNK_BYTES = 384 * 1024;
@@ -89,7 +89,7 @@ export class BackupFolder {
     if (sum !== piece.crc32) throw damaged(`${path} fails its checksum`);
   }
 
-  /** Creates the folder if need be, and keeps other writers out until the result is disposed. */
+  /** Creates the folder if needed, and locks it against other writers until disposed. */
   async lock(): Promise<Disposable> {
     const names: string[] = await orElse(fs.readdir(this.path), []);
     const isOurs = names.some((name) => name === LOCK || MANIFEST_NAME.test(name));
@@ -116,7 +116,7 @@ export class BackupFolder {
     }
   }
 
-  /** Records how far a backup has come. Its data files must be fsynced. */
+  /** Writes a checkpoint. Its data files must be fsynced. */
   savePartial(shards: Manifest["shards"]): Promise<void> {
     return this.#replace(PARTIAL, seal({ shards }));
   }
@@ -139,7 +139,7 @@ export class BackupFolder {
       await fs.rm(join(this.path, manifestName(number)));
     }
     await syncDirectory(this.path);
-    // A damaged manifest may still be repaired, and what it needs is unknown.
+    // A damaged manifest may still be repaired, and its data files are unknown.
     if (usable.length < kept.length) return;
     for (const file of await fs.readdir(join(this.path, DATA))) {
       if (PIECE_NAME.test(file) && !needed.has(file)) await fs.rm(this.pathOf({ file }));

@@ -1,5 +1,5 @@
-// What one backup consists of, and the file that says so (spec/backup.md §2). Pure. Rule: a file
-// that fails its checksum, or is of a newer format, is refused as a whole.
+// A backup's manifest and its file format (spec/backup.md §2). Pure. A file that fails its
+// checksum, or has a newer format, is rejected entirely.
 
 import { crc32 } from "node:zlib";
 import type { BackupLogName } from "@felix/wire";
@@ -59,14 +59,14 @@ export interface Metadata {
 export interface Manifest {
   /** Counts the backups of a folder from 1. */
   readonly number: number;
-  /** Tells it from every other backup. */
+  /** Globally unique id. */
   readonly id: string;
   /** RFC 3339. It holds everything that was acknowledged before this time. */
   readonly started_at: string;
   readonly metadata: Metadata;
   /** The logs of each shard, by `shardId`. */
   readonly shards: Readonly<Record<string, readonly SavedLog[]>>;
-  /** Labels of shards that were unavailable. They are as in the backup before, or empty. */
+  /** Labels of the shards that were unavailable; their data is the previous backup's, or empty. */
   readonly outdated: readonly string[];
 }
 
@@ -80,7 +80,7 @@ export function nameOf({ stream, cache }: Resource): string {
   return stream ?? cache!;
 }
 
-/** For people, as `stream t1/default/orders`. */
+/** Human-readable name, such as `stream t1/default/orders`. */
 export function labelOf(resource: Resource): string {
   return `${kindOf(resource)} ${resource.tenant_id}/${resource.namespace}/${nameOf(resource)}`;
 }
@@ -107,7 +107,10 @@ export function seal(content: object): string {
   return `${JSON.stringify({ format: FORMAT, crc32: crc32(JSON.stringify(content)), content })}\n`;
 }
 
-/** What `seal` was given. @throws {FelixError} `backup_damaged`, `unsupported` */
+/**
+ * Verifies and parses the output of `seal`.
+ * @throws {FelixError} `backup_damaged`, `unsupported`
+ */
 export function unseal<Content extends Pick<Manifest, "shards">>(
   text: string,
   path: string,

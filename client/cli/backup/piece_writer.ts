@@ -8,7 +8,7 @@ import { crc32 } from "node:zlib";
 import type { BackupFolder } from "./folder.ts";
 import type { Piece } from "./manifest.ts";
 
-/** A piece is the unit in which expired records leave the folder. */
+/** Target size of a piece, the unit in which expired records are deleted. */
 const PIECE_BYTES = 64 * 1024 * 1024;
 
 /** Writes to one data file at a time. */

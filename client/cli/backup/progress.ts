@@ -8,7 +8,7 @@ import { visible } from "../output/visible_text.ts";
 const MIB = 1024 * 1024;
 const REPORT_MS = 5000;
 
-/** A size for people, as `1.5 GiB`. */
+/** Formats a size, such as `1.5 GiB`. */
 export function size(bytes: number): string {
   const units = ["B", "KiB", "MiB", "GiB", "TiB"];
   const power = Math.min(units.length - 1, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
@@ -24,7 +24,7 @@ export class Progress {
   readonly #bytesPerMs: number;
   readonly #startedMs = performance.now();
   #reportedMs = this.#startedMs;
-  /** When the bytes so far are within the limit. */
+  /** The time at which the bytes so far satisfy the rate limit. */
   #dueMs = 0;
 
   /** @throws {InvalidArgumentError} `--mib-per-second` is 0 */
@@ -34,7 +34,7 @@ export class Progress {
     if (this.#bytesPerMs === 0) misused("--mib-per-second is 1 or more");
   }
 
-  /** As `1.5 GiB in 12s`. */
+  /** Bytes and elapsed time, such as `1.5 GiB in 12s`. */
   get summary(): string {
     return `${size(this.bytes)} in ${duration(performance.now() - this.#startedMs)}`;
   }
@@ -47,12 +47,12 @@ export class Progress {
       this.#reportedMs = nowMs;
       this.note(`${this.shardsDone} of ${this.shards} shards, ${this.summary}`);
     }
-    // A pause earns no burst beyond a tenth of a second.
+    // Idle time allows a burst of at most 100 ms.
     this.#dueMs = Math.max(this.#dueMs, nowMs - 100) + bytes / this.#bytesPerMs;
     if (this.#dueMs > nowMs) await new Promise((done) => setTimeout(done, this.#dueMs - nowMs));
   }
 
-  /** Prints a line for people on standard error. */
+  /** Prints a line on standard error, unless the output is JSON. */
   note(text: string): void {
     if (!this.#call.json) this.#call.host.err(`${visible(text)}\n`);
   }

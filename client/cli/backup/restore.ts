@@ -54,7 +54,7 @@ export class Restore {
     );
     const isScope = ({ type }: { readonly type: string }) => ["tenant", "namespace"].includes(type);
     await this.#addEntries(entries.filter((entry) => isScope(entry) || entry.type === "setting"));
-    // All names are taken first, so that an application cannot create one of them empty.
+    // Reserve all names first, so that an application cannot create one of them empty.
     const begun: Selected[] = [];
     for (const { source, target } of selected) {
       const held = existing.get(labelOf(target));
@@ -84,7 +84,7 @@ export class Restore {
     throw damaged(`${this.#folder.pathOf(piece)} of ${labelOf(source)} is missing or too short`);
   }
 
-  /** A standalone broker's catalog is its operator's file, so it has to list them already. */
+  /** Restores into a standalone broker, whose catalog file must already list the resources. */
   async #intoBroker(
     selected: readonly Selected[],
     existing: ReadonlyMap<string, Resource>,

@@ -34,7 +34,7 @@ export interface TransferPlan<Opened, Result> {
   readonly timeoutMs?: number | undefined;
   /** Whether to keep trying after this transient failure; default: until the timeout. */
   readonly isWorthRetrying?: (error: FelixError) => Promise<boolean>;
-  /** Does the rest. Calling `progressed` restarts the timeout. */
+  /** Runs the transfer once it is open. Calling `progressed` restarts the timeout. */
   run(
     stream: TransferStream,
     opened: Extract<Message, { type: Opened }>,
@@ -69,7 +69,7 @@ export class Site implements AsyncDisposable {
     this.#timeoutMs = timeoutMs;
   }
 
-  /** Connects as the call says, preferring TCP, which takes far less CPU time than QUIC. */
+  /** Connects with the call's settings, preferring TCP, which takes far less CPU time than QUIC. */
   static async open(call: Call): Promise<Site> {
     const timeoutMs = call.flags.count("timeout-ms") ?? DEFAULT_TIMEOUT_MS;
     const defaults = { maxFrameBytes: MAX_FRAME_BYTES };
@@ -96,7 +96,7 @@ export class Site implements AsyncDisposable {
     return await this.#brokerMetadata() ?? await this.ask("GET", "/v1/backup");
   }
 
-  /** Sends a request that is safe to repeat to the control plane, through an election too. */
+  /** Sends an idempotent request to the control plane, retrying through elections. */
   async ask<Answer>(method: "GET" | "POST", path: string, body?: object): Promise<Answer> {
     const rest = this.controlPlane!;
     for (const deadlineMs = performance.now() + this.#timeoutMs;; await pause()) {
@@ -140,7 +140,7 @@ export class Site implements AsyncDisposable {
       } catch (error) {
         if (!isTransient(error) || performance.now() - progressMs > timeoutMs) throw error;
         if (await plan.isWorthRetrying?.(error) === false) throw error;
-        // A broker that is cut off from the others would give the same answer for ever.
+        // Switch brokers: a partitioned one would keep giving the same answer.
         if (leader === null && plan.address === undefined) fleet.entry.suspect = true;
         leader = null;
         await pause();

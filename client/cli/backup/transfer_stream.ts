@@ -16,7 +16,7 @@ export class TransferStream implements Disposable {
   readonly #channel: Channel;
   readonly #context: { readonly operation: string; readonly broker: string };
   readonly #received: (Message | Uint8Array)[] = [];
-  /** Memory of pages that have been used. */
+  /** Buffers of consumed pages, for reuse. */
   readonly #spare: ArrayBufferLike[] = [];
   #lastPage: Uint8Array | null = null;
   #failure: Error | null = null;

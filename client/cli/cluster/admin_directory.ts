@@ -1,6 +1,6 @@
-// The administrator's directory as `cluster add` and `cluster remove` use it (spec/operations.md
-// §16). Rule: the running cluster knows its id and its removed machines better than the files do,
-// since a recovery happens elsewhere.
+// The administrator's directory, as `cluster add` and `cluster remove` use it (spec/operations.md
+// §16). The running cluster is authoritative for its id and removed machines, because a recovery
+// does not update these files.
 
 import { dirname, join } from "node:path";
 import type { AdminClient } from "../../admin/admin_client.ts";
@@ -21,7 +21,7 @@ export interface AdminDirectory {
   readonly cluster: Cluster;
 }
 
-/** Reads the directory. @throws {InvalidArgumentError} the context is none */
+/** Reads the directory. @throws {InvalidArgumentError} the context is not an admin directory */
 export async function openAdminDirectory(call: Call): Promise<AdminDirectory> {
   const file = await credentialsFile(call) ??
     misused("give --context the admin/ directory of felix cluster init");

@@ -1,6 +1,6 @@
-// The CAs in the administrator's directory, and the steps that replace one (spec/operations.md
-// §16.4). Rule: the first key signs, a second key is the next CA's, and a certificate without a key
-// is a previous CA's; so the two files alone say how far a replacement has come.
+// The CAs in the administrator's directory (spec/operations.md §16.4). The first key signs, a
+// second key belongs to the next CA, and a certificate without a key to a previous one, so the two
+// files alone record the stage of a rotation.
 
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import type { KeyedCertificate } from "@felix/transport";

@@ -36,7 +36,7 @@ Deno.test("init gives no machine an administrator secret, and overwrites nothing
   ) assertStringIncludes(await fails(felix, 2, `cluster ${line}`), advice);
 });
 
-Deno.test("status misses replicas only where there are machines for them", () => {
+Deno.test("status reports missing replicas only if there are machines for them", () => {
   const problems = (members: readonly string[], shard: Partial<ShardCopies> = {}) => {
     const broker = { id: "node", state: "live" };
     const machines = members.map((member) => ({ host: "host", member, broker, reason: "why" }));

@@ -24,7 +24,7 @@ export interface Ports {
 export interface Machine {
   readonly id: number;
   readonly host: string;
-  /** What fails together with it; replicas are spread over zones. */
+  /** Its failure domain; replicas are spread over zones. */
   readonly zone?: string;
 }
 
@@ -151,7 +151,7 @@ export async function writeAdmin(
   await writeClusterFile(call, directory, cluster);
 }
 
-/** Reads the administrator's directory. @throws {InvalidArgumentError} it is none */
+/** Reads the administrator's directory. @throws {InvalidArgumentError} it is invalid */
 export async function readAdmin(call: Call, directory: string): Promise<Cluster> {
   const read = async (name: string) =>
     await call.textOf(join(directory, name)) ??
@@ -167,7 +167,7 @@ export async function readAdmin(call: Call, directory: string): Promise<Cluster>
   return misused(`${join(directory, "cluster.json")} is damaged: restore it from a backup`);
 }
 
-/** What a machine's directory holds. */
+/** The contents of a machine's directory. */
 export interface MachineDirectory {
   readonly cluster: ClusterFile;
   /** Its own entry of `cluster.machines`. */
@@ -177,7 +177,7 @@ export interface MachineDirectory {
   readonly brokerSecret: string;
 }
 
-/** Reads a machine's directory. @throws {InvalidArgumentError} it is none */
+/** Reads a machine's directory. @throws {InvalidArgumentError} it is invalid */
 export async function readMachine(call: Call, directory: string): Promise<MachineDirectory> {
   const advice = "give a directory that felix server runs on, such as prod/node-1";
   const read = async (name: string): Promise<string> =>

@@ -1,5 +1,5 @@
-// `felix cluster remove` (spec/operations.md §16.1). Rules: whatever would stop the removal halfway
-// is checked before the first change, and every step can be repeated.
+// `felix cluster remove` (spec/operations.md §16.1). All preconditions are checked before the first
+// change, and every step can be repeated.
 
 import type { AdminClient } from "../../admin/admin_client.ts";
 import { AdminError } from "../../admin/http/admin_error.ts";
@@ -83,7 +83,7 @@ async function evict(call: Call, admin: AdminClient, id: number, waitMs: number)
   const name = nodeName({ id });
   const deadline = performance.now() + waitMs;
   for (let reported = 0;; await pause()) {
-    // Both in every round: another machine may die, and a broker that restarts is live again.
+    // Check both every round: another machine may die, and a restarted broker is live again.
     await patiently(() => admin.members.remove(id, { dryRun: true }));
     await ifPresent(async () => {
       const { node } = await admin.nodes.get(name);
@@ -121,7 +121,7 @@ async function patiently<Result>(step: () => Promise<Result>): Promise<Result> {
   }
 }
 
-/** Runs a step patiently; `null` if what it is about does not exist. */
+/** Runs a step with retries; `null` if its target does not exist. */
 async function ifPresent<Result>(step: () => Promise<Result>): Promise<Result | null> {
   try {
     return await patiently(step);

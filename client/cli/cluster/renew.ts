@@ -35,7 +35,7 @@ const addCa: Step = async (_call, { clusterId }, now) => {
   // Verifiers look a CA up by its name, so two that are trusted together need different ones.
   const name = `${clusterId} ${new Date().toISOString()}`;
   const next = now.next ?? await createCertificateAuthority(name);
-  // Nothing connects with an expired CA, so there is nothing to keep running.
+  // No client can connect with an expired CA, so it is replaced in one step.
   return hasExpired(now) ? { signing: next, next: null, previous: [] } : { ...now, next };
 };
 

@@ -29,7 +29,7 @@ async function initIn(folder: string) {
   };
 }
 
-/** `ca` with its end moved to its start. Nothing checks the signature of a root. */
+/** `ca` with its expiry set to its start time. A root's signature is never verified. */
 function expired(ca: string): string {
   const der = atob(ca.replace(/-----.*-----|\n/g, ""));
   const [start, end] = der.match(/\d{12}Z/g)!;

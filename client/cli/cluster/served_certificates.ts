@@ -7,7 +7,7 @@ import type { ClusterFile, Machine } from "./directories.ts";
 
 const TIMEOUT_MS = 3000;
 
-/** What every machine has to serve. */
+/** The certificate that every machine must serve. */
 export interface Expected {
   /** The CA that signed its certificate, in PEM. */
   readonly ca: string;
@@ -15,7 +15,7 @@ export interface Expected {
   readonly startMs: number;
 }
 
-/** One line for each machine that does not serve what is expected. */
+/** One line for each machine that does not serve the expected certificate. */
 export async function laggingMachines(cluster: ClusterFile, expected: Expected): Promise<string[]> {
   const lines = await Promise.all(cluster.machines.map(async (machine) => {
     const { api, client } = cluster.ports;

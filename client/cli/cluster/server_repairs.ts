@@ -19,7 +19,7 @@ export interface RecoveryRequest {
   readonly commit?: (clusterId: string) => Promise<void>;
 }
 
-/** What a recovery does. */
+/** The effects of a recovery. */
 export interface Recovery {
   /** The brokers that are no longer part of the cluster. */
   readonly removedBrokers: readonly string[];

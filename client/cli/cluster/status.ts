@@ -1,5 +1,5 @@
-// `felix cluster status`: what the members, brokers and shards are doing, and what to type about
-// it. Rule: it still reports when the control plane has no majority or does not answer.
+// `felix cluster status`: the state of members, brokers and shards, with suggested commands. It
+// still reports when the control plane has no quorum or is unreachable.
 
 import { AdminClient } from "../../admin/admin_client.ts";
 import type { AdminOptions } from "../../admin/admin_client.ts";
@@ -20,7 +20,7 @@ function hostOf(address: string): string {
   return URL.parse(address.includes("://") ? address : `https://${address}`)?.hostname ?? address;
 }
 
-/** Whether the error says nothing about this caller's token or permissions. */
+/** Whether the error is an outage rather than a token or permission problem. */
 function isOutage(error: unknown): error is Error {
   return error instanceof ConnectionError || error instanceof TimeoutError ||
     (error instanceof AdminError && error.status >= 500);

@@ -1,6 +1,6 @@
-// What `felix cluster status` concludes (spec/operations.md §16). Pure. Rule: the control plane's
-// findings are shown as they are; the command adds only what it alone can see, and prints "All is
-// well" only if the control plane has checked that any one machine may be stopped.
+// The verdict of `felix cluster status` (spec/operations.md §16). Pure. It shows the control
+// plane's findings unchanged, adds its own observations, and prints "All is well" only if the
+// control plane has checked that any one machine may be stopped.
 
 import type { Finding } from "../../admin/findings.ts";
 import type { ShardCopies } from "../../admin/placement.ts";
@@ -16,7 +16,7 @@ export interface MachineState {
   readonly broker: { readonly id: string; readonly state: string } | null;
 }
 
-/** What was seen of a cluster. */
+/** The observed state of a cluster. */
 export interface ClusterState {
   readonly machines: readonly MachineState[];
   /** `null`: no member could list brokers and shards. */
@@ -82,7 +82,7 @@ function warning(code: string, problem: string, advice: string): Finding {
   return { code, severity: "warning", problem, advice };
 }
 
-/** What the command sees by asking each member. */
+/** Findings from querying each member directly. */
 function* ownFindings({ machines, shards }: ClusterState): Generator<Finding> {
   if (shards === null || !machines.some(({ member }) => /^(leader|follower)$/.test(`${member}`))) {
     yield {
@@ -111,7 +111,7 @@ function* ownFindings({ machines, shards }: ClusterState): Generator<Finding> {
   }
 }
 
-/** What the listings of a control plane without findings show. */
+/** Findings derived from listings, for a control plane that reports none. */
 function* fallbackFindings(state: ClusterState): Generator<Finding> {
   if (state.shards === null) return;
   for (const { host, broker } of state.machines) {

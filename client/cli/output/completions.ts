@@ -1,11 +1,11 @@
-// `felix completions`: a script that lets a shell complete commands and flags. It is made from the
-// table of commands and asks nobody while it runs, so that a key press never waits for a broker.
+// `felix completions`: a shell completion script, generated from the command table. It makes no
+// requests, so a key press never waits for a broker.
 
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { GENERAL_FLAGS, misused } from "../flags.ts";
 
-/** What may come next, by the words so far, each with a space behind it. */
+/** Maps the words typed so far, each followed by a space, to the possible next words. */
 function nextWords(commands: readonly Command[]): Map<string, Set<string>> {
   const next = new Map<string, Set<string>>();
   for (const { name, aliases = [], flags = {} } of commands) {
@@ -23,9 +23,9 @@ function nextWords(commands: readonly Command[]): Map<string, Set<string>> {
   return next;
 }
 
-/** For bash, and for zsh, which can read the same. */
+/** The script for bash, which zsh also accepts. */
 function bashScript(commands: readonly Command[]): string {
-  // The longest beginning first: a shell takes the first pattern that fits.
+  // Longest prefix first: the shell takes the first matching pattern.
   const cases = [...nextWords(commands)].reverse().sort(([a], [b]) => b.length - a.length);
   const lines = cases.map(([before, words]) =>
     `    ${before === "" ? '""' : `"${before}"*`}) next="${[...words].join(" ")}" ;;`
@@ -48,7 +48,7 @@ function fishScript(commands: readonly Command[]): string {
   const lines = [...nextWords(commands)].map(([before, words]) => {
     const isCommand = [...words].some((word) => word.startsWith("--"));
     const pattern = `'${before}${isCommand ? "*" : ""}'`;
-    // Where a command has to come, names of files are no help.
+    // Do not offer file names where a command is expected.
     return `complete -c felix ${
       isCommand ? "" : "-f "
     }-n "string match -q -- ${pattern} (__felix_before)" ` +

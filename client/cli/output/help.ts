@@ -1,5 +1,5 @@
-// Help, made from the table of commands. Pure. Commands with a common first word take one line
-// where all are listed, and one each where help is about that word.
+// Help text, generated from the command table. Pure. The overview has one line per first word; the
+// help for that word lists its subcommands.
 
 import type { Command } from "../command.ts";
 import { GENERAL_FLAGS } from "../flags.ts";
@@ -8,7 +8,7 @@ import { under } from "../command_line.ts";
 import { TOPICS } from "../commands.ts";
 import { EXIT_CODES } from "../exit_code.ts";
 
-/** Commands that are not in the table, with what they do: `felix` finds them in other rooms. */
+/** Commands implemented by other packages, with their help text. */
 export type OtherCommands = Readonly<Record<string, string>>;
 
 /** A name and what it means. */

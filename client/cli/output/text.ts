@@ -1,10 +1,9 @@
-// How results look: tables, payloads and times for people, JSON for scripts. Pure. Rule: JSON holds
-// whole numbers up to 2^53 as numbers and larger ones as text, and bytes that are no UTF-8 in
-// base64 under a name of their own.
+// Output formatting: tables, payloads, durations and JSON. Pure. In JSON, integers above 2^53
+// become strings, and bytes that are not UTF-8 go in a separate base64 field.
 
 import { visible, visibleJson } from "./visible_text.ts";
 
-/** A table with a head, a line for each row; numbers are aligned to the right. */
+/** Formats a table with a header; numbers are right-aligned. */
 export function table(head: readonly string[], given: readonly (readonly string[])[]): string {
   const rows = given.map((row) => row.map((cell) => visible(cell)));
   const isNumber = head.map((_, column) => {
@@ -41,13 +40,15 @@ export function bytesMember(name: string, bytes: Uint8Array): Readonly<Record<st
   }
 }
 
-/** Bytes for a terminal: only tabs and, unless it is to be one line, line breaks do anything. */
+/**
+ * Decodes bytes for a terminal, escaping controls except tabs and, unless `isOneLine`, newlines.
+ */
 export function printable(bytes: Uint8Array, isOneLine = false): string {
   const text = new TextDecoder("utf-8", { ignoreBOM: true }).decode(bytes);
   return visible(text, isOneLine ? "\t" : "\t\n");
 }
 
-/** A span of time in the two units that matter, as `3m 5s`. */
+/** Formats a duration in its two largest units, such as `3m 5s`. */
 export function duration(ms: number): string {
   if (ms < 1000) return `${Math.round(ms)}ms`;
   const seconds = Math.floor(ms / 1000);
@@ -61,7 +62,7 @@ export function duration(ms: number): string {
   }).join(" ");
 }
 
-/** Puts pieces of bytes together. */
+/** Concatenates bytes and strings. */
 export function joinBytes(...pieces: readonly (Uint8Array | string)[]): Uint8Array {
   const encoder = new TextEncoder();
   const parts = pieces.map((piece) => typeof piece === "string" ? encoder.encode(piece) : piece);

@@ -1,4 +1,4 @@
-// How results look, to people and to scripts, and how input becomes records.
+// Text and JSON output, and splitting input into records.
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { InvalidArgumentError } from "../../errors/classes.ts";
@@ -16,7 +16,7 @@ Deno.test("a table aligns numbers to the right and names to the left", () => {
   assertEquals(table(["NAME", "LAG"], []), "NAME  LAG\n");
 });
 
-Deno.test("JSON: large numbers as text, bytes that are no text in base64", () => {
+Deno.test("JSON has large numbers as strings and non-UTF-8 bytes as base64", () => {
   assertEquals(jsonLine({ a: 1n, b: 2n ** 60n }), '{"a":1,"b":"1152921504606846976"}\n');
   assertEquals(bytesMember("payload", bytes("é")), { payload: "é" });
   assertEquals(bytesMember("payload", new Uint8Array([0xff])), { payload_base64: "/w==" });
@@ -27,7 +27,7 @@ Deno.test("a terminal gets no control characters", () => {
   assertEquals(printable(bytes("a\tb\n"), true), "a\tb\\n");
 });
 
-Deno.test("times in the units that matter", () => {
+Deno.test("durations are shown in their two largest units", () => {
   assertEquals([12, 1000, 65_000, 7_205_000].map(duration), ["12ms", "1s", "1m 5s", "2h 0m"]);
 });
 
@@ -49,7 +49,7 @@ Deno.test("lines that arrive together are one batch", async () => {
   assertEquals((await batches("x\n".repeat(2500))).map(({ length }) => length), [1000, 1000, 500]);
 });
 
-Deno.test("copies come in batches with a bound", () => {
+Deno.test("repeated records are split into bounded batches", () => {
   assertEquals([...replicasOf(bytes("a"), 2500)].map(({ length }) => length), [1000, 1000, 500]);
   assertEquals([...replicasOf(new Uint8Array(2 ** 21), 2)].map(({ length }) => length), [1, 1]);
 });

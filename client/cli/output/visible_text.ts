@@ -1,15 +1,15 @@
-// Text that others wrote, for a person's eyes. Pure. Rule: whoever names a thing decides neither
-// where a line ends nor what a terminal does, and nothing in a name is invisible; text of any
-// language stays as it is. `service/log/format.ts` holds log lines to the same rule.
+// Escapes untrusted text for display. Pure. A name cannot inject line breaks, terminal controls or
+// invisible characters; text in any language is unchanged. `service/log/format.ts` does the same
+// for log lines.
 
-/** Joiners within pictures, and within words of scripts that are written with them. */
+/** Legitimate joiners: inside emoji, and inside words of scripts that need them. */
 const JOINERS = [
   /(?<=[\p{Extended_Pictographic}\p{Emoji_Modifier}\ufe0f])\u200d(?=\p{Extended_Pictographic})/v,
   /(?<=\p{Extended_Pictographic})\ufe0f|\ufe0f(?=\u20e3)/v,
   /(?<=[[\p{L}\p{M}]--[\p{scx=Latn}\p{scx=Grek}\p{scx=Cyrl}\p{sc=Zyyy}]])[\u200c\u200d](?=\p{L})/v,
 ].map(({ source }) => source).join("|");
 
-/** Controls, breaks of lines, halves of characters, and what is there without being seen. */
+/** Control characters, line separators, lone surrogates and invisible characters. */
 const HIDDEN = new RegExp(
   `(?!${JOINERS})[\\p{Cc}\\p{Cs}\\p{Zl}\\p{Zp}\\p{Default_Ignorable_Code_Point}\\ufff9-\\ufffb]`,
   "gv",
@@ -17,7 +17,7 @@ const HIDDEN = new RegExp(
 
 const SHORT: Readonly<Record<string, string>> = { "\n": "\\n", "\r": "\\r", "\t": "\\t" };
 
-/** `text` on one line, with escapes for what would not be seen; `kept` stays all the same. */
+/** Escapes line breaks and hidden characters in `text`, except those in `kept`. */
 export function visible(text: string, kept = ""): string {
   return text.replace(HIDDEN, (character) => {
     if (kept.includes(character)) return character;

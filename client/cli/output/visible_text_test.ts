@@ -1,9 +1,9 @@
-// What others wrote forges no line, moves no cursor and hides nothing.
+// Untrusted text cannot forge a line, move the cursor or hide characters.
 
 import { assertEquals } from "@std/assert";
 import { visible } from "./visible_text.ts";
 
-Deno.test("what would not be seen is spelt out", () => {
+Deno.test("invisible characters are escaped", () => {
   const cases = {
     "a\nb\r\tc": "a\\nb\\r\\tc",
     "\x1b[31m\x00\x7f\x9b": "\\x1b[31m\\x00\\x7f\\x9b",

@@ -1,5 +1,5 @@
-// `felix cache` and `felix counter`. Rule: a value goes to a file or a pipe exactly as it is; only
-// a terminal gets a line break behind it.
+// `felix cache` and `felix counter`. Values are written verbatim to files and pipes; a newline is
+// appended only on a terminal.
 
 import type { CacheHandle } from "../../cache/cache_handle.ts";
 import type { WatchOptions } from "../../cache/watch_types.ts";

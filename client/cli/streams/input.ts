@@ -1,12 +1,12 @@
-// Bytes that come in pieces, as records: a line each, or all of them one. Pure but for the reading.
-// Rule: a batch has a bound, so that no input makes a frame that a broker refuses.
+// Splits chunked input into records: one per line, or one in total. Batches are bounded, so no
+// input produces a frame that a broker rejects.
 
 import { misused } from "../flags.ts";
 import { joinBytes } from "../output/text.ts";
 
-/** Most records of a batch. */
+/** Maximum records per batch. */
 const BATCH_RECORDS = 1000;
-/** Most bytes of a line: no frame is larger. */
+/** Maximum line length, which is the maximum frame size. */
 const LINE_BYTES = 16 * 1024 * 1024;
 const LINE_BREAK = 10;
 
@@ -39,12 +39,12 @@ export async function* lineBatches(
   if (begun.length > 0) yield [joinBytes(...begun)];
 }
 
-/** Everything in one piece. */
+/** Reads the whole input. */
 export async function whole(pieces: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
   return joinBytes(...await Array.fromAsync(pieces));
 }
 
-/** The same record `copies` times, in batches of about a mebibyte. */
+/** Repeats a record `copies` times, in batches of about 1 MiB. */
 export function* replicasOf(record: Uint8Array, copies: number): Generator<Uint8Array[]> {
   const most = Math.max(1, Math.min(BATCH_RECORDS, Math.floor(2 ** 20 / (record.length + 1))));
   for (let left = copies; left > 0; left -= most) {

@@ -1,4 +1,4 @@
-// `felix stream read`: what a durable stream holds, page by page, and then an end.
+// `felix stream read`: prints a durable stream's records, page by page, and exits.
 
 import type { StreamHandle } from "../../stream/stream_handle.ts";
 import type { Offset } from "../../types.ts";
@@ -7,7 +7,7 @@ import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { misused } from "../flags.ts";
 
-/** Where to begin in a shard; `null`: nothing there is wanted. */
+/** A shard's start offset; `null` if it has no matching records. */
 async function startOf(
   call: Call,
   stream: StreamHandle,
@@ -53,13 +53,13 @@ async function read(call: Call): Promise<void> {
         call.printRecord({ shard, offset, time, publisher }, "payload", payload, label);
       }
       left -= page.records.length;
-      // A page may be empty because its offsets hold no records, as that of a trim.
+      // A page may be empty because its offsets hold no records, such as a trim marker.
       from = page.next === from ? null : page.next;
     }
   }
 }
 
-/** The command. */
+/** `felix stream read`. */
 export const READ_COMMAND: Command = {
   name: "stream read",
   takes: "STREAM",

@@ -1,5 +1,5 @@
-// `felix pub` and `felix sub`. Input without an argument is one record a line; lines that arrive
-// together leave as one batch, so that typing is answered line by line and a file is fast.
+// `felix pub` and `felix sub`. Piped input is one record per line. Lines that arrive together form
+// one batch, so typed input is acknowledged per line and a file is fast.
 
 import type { FelixClient } from "../../client_types.ts";
 import type { PublishResult } from "../../publish/publish_options.ts";
@@ -13,7 +13,7 @@ import { bytesMember } from "../output/text.ts";
 
 type Send = (records: readonly Uint8Array[]) => Promise<PublishResult>;
 
-/** What is to be published, in batches. Checks the flags before anything is read. */
+/** The records to publish, in batches. Validates the flags before reading any input. */
 function recordsOf({ args, flags, host }: Call): AsyncIterable<Uint8Array[]> {
   const data = args[1];
   const file = flags.text("file");
@@ -61,13 +61,13 @@ async function publish(call: Call): Promise<void> {
   await client.flush();
 }
 
-/** An offset is a place in one shard, so the shard has to be clear. */
+/** An offset applies to one shard, so it needs `--shard` unless there is only one. */
 async function checkStart(client: FelixClient, stream: string): Promise<void> {
   const { shards } = await client.stream(stream).routing();
   if (shards > 1) misused(`${stream} has ${shards} shards: an offset needs --shard`);
 }
 
-/** What scripts are told of an event besides its payload. */
+/** An event's JSON fields other than its payload. */
 function membersOf({ shard, offset, recordKey, headers }: FelixEvent): object {
   const listed = headers.map(([name, value]) => ({ name, ...bytesMember("value", value) }));
   return {

@@ -1,5 +1,5 @@
-// `felix stream trim`. A broker trims only for who names the shard's next offset; without
-// `--expect` the command takes that from the refusal and asks again.
+// `felix stream trim`. A trim must state the shard's next offset; without `--expect`, the command
+// takes it from the mismatch error and retries.
 
 import { OffsetMismatchError } from "../../errors/classes.ts";
 import { EXPECT, SHARD, YES } from "../arguments.ts";
@@ -7,7 +7,7 @@ import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { misused } from "../flags.ts";
 
-/** Tries on a shard that others write to meanwhile. */
+/** Maximum attempts while concurrent writes move the shard's tail. */
 const MAX_TRIES = 10;
 
 async function trim(call: Call): Promise<void> {
@@ -37,7 +37,7 @@ async function trim(call: Call): Promise<void> {
   }
 }
 
-/** The command. */
+/** `felix stream trim`. */
 export const TRIM_COMMAND: Command = {
   name: "stream trim",
   takes: "STREAM BEFORE",
