@@ -1,5 +1,5 @@
-// Host and port as text. Rules: an IPv6 literal wears brackets; an IPv4 address that a dual-stack
-// socket reports in IPv6 form (`::ffff:1.2.3.4`) is shown as the IPv4 address it is.
+// Formats host and port. IPv6 literals get brackets; an IPv4-mapped address from a dual-stack
+// socket (`::ffff:1.2.3.4`) is shown as plain IPv4.
 
 import { isIP } from "node:net";
 

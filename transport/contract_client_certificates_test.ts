@@ -1,5 +1,5 @@
-// Client certificates (`ListenOptions.clientCa`): the right authority lets in, everything else is
-// refused on both sides, and a listener without the option asks for nothing.
+// Client certificates (`ListenOptions.clientCa`): those from the right CA are accepted, all others
+// fail on both sides, and a listener without the option requests none.
 
 import { X509Certificate } from "node:crypto";
 import { Buffer } from "node:buffer";

@@ -1,5 +1,4 @@
-// The contract of connections and listeners, held by all engines: how they end, who is let in, and
-// what each failure is called.
+// The connection and listener contract of all engines: closing, admission and error codes.
 
 import { assert, assertEquals, assertGreater, assertLess, assertMatch } from "@std/assert";
 import { issueCertificate } from "./certificates.ts";
@@ -30,7 +29,7 @@ function relayTo(transport: Transport, port: number): ReturnType<typeof tcpRelay
   return isOverTcp(transport) ? tcpRelay(port) : udpRelay(port);
 }
 
-/** A port of loopback on which nothing answers, held so that nobody else takes it. */
+/** A loopback port that never responds, reserved for the test. */
 async function withSilentPort(
   transport: Transport,
   fn: (port: number) => Promise<void>,
@@ -44,7 +43,7 @@ async function withSilentPort(
   }
 }
 
-/** Accepts whatever comes, forgiving those that fail, until the listener stops. */
+/** Accepts connections, ignoring failed ones, until the listener stops. */
 async function acceptAll(listener: Listener): Promise<Connection[]> {
   const accepted: Connection[] = [];
   for (;;) {
@@ -54,7 +53,7 @@ async function acceptAll(listener: Listener): Promise<Connection[]> {
   }
 }
 
-eachEngine("a connection comes from the address that it was told to", async (transport) => {
+eachEngine("a connection is dialled from localHostname", async (transport) => {
   await withPair(transport, async ({ listener, server }) => {
     assertMatch(server.remoteAddress, /^127\.0\.1\.7:/);
     // Reserved for documentation: no machine has it.
@@ -150,23 +149,26 @@ eachTransport(
     }),
 );
 
-eachTransport("a refused connection fails at once, the next one may come in", async (transport) => {
-  const listener = await listen(transport);
-  const refusing = listener.accept().then((incoming) => {
-    incoming?.refuse();
-    incoming?.refuse();
-  });
-  const failure = await failureOf(connect(transport, listener.port));
-  await refusing;
-  assertEquals(failure.code, "handshake_failed");
-  const [server, client] = await Promise.all([
-    acceptOne(listener),
-    connect(transport, listener.port),
-  ]);
-  client.close();
-  await Promise.all([client.closed, server.closed]);
-  await listener.close();
-});
+eachTransport(
+  "a refused connection fails at once, and the next one is accepted",
+  async (transport) => {
+    const listener = await listen(transport);
+    const refusing = listener.accept().then((incoming) => {
+      incoming?.refuse();
+      incoming?.refuse();
+    });
+    const failure = await failureOf(connect(transport, listener.port));
+    await refusing;
+    assertEquals(failure.code, "handshake_failed");
+    const [server, client] = await Promise.all([
+      acceptOne(listener),
+      connect(transport, listener.port),
+    ]);
+    client.close();
+    await Promise.all([client.closed, server.closed]);
+    await listener.close();
+  },
+);
 
 eachEngine("the server's certificate is verified", async (transport) => {
   const listener = await listen(transport);
@@ -193,7 +195,7 @@ eachEngine("the server's certificate is verified", async (transport) => {
   await Promise.all(accepted.map((connection) => connection.closed));
 });
 
-eachEngine("a name is dialled and is what the certificate is checked for", async (transport) => {
+eachEngine("a host name is resolved and checked against the certificate", async (transport) => {
   const listener = await listen(transport);
   const accepting = acceptAll(listener);
   const client = await transport.connect({
@@ -212,7 +214,7 @@ eachEngine("a name is dialled and is what the certificate is checked for", async
 });
 
 eachEngine(
-  "a handshake that nobody answers times out, or is given up",
+  "an unanswered handshake times out or can be aborted",
   (transport) =>
     withSilentPort(transport, async (port) => {
       const started = performance.now();
@@ -229,7 +231,7 @@ eachEngine(
     }),
 );
 
-eachEngine("ALPN ids must meet", async (transport) => {
+eachEngine("both sides must share an ALPN id", async (transport) => {
   const alpn = ["felix-internal/1"];
   await withPair(transport, async () => {}, { server: { alpn }, client: { alpn } });
   const listener = await listen(transport, { alpn });
@@ -261,7 +263,7 @@ eachEngine("a listener needs a certificate, its key, and a free port", async (tr
   await listener.close();
 });
 
-eachEngine("a peer that falls silent is lost, on both sides", async (transport) => {
+eachEngine("both sides detect a silent peer as lost", async (transport) => {
   const listener = await listen(transport, { idleTimeoutMs: 1000, keepAliveMs: 200 });
   const relay = await relayTo(transport, listener.port);
   const accepting = acceptOne(listener);
@@ -304,7 +306,7 @@ eachEngine("by default a dead peer is noticed after six seconds of silence", asy
 });
 
 eachEngine(
-  "times longer than the runtime's timers are waited for",
+  "timeouts beyond the runtime's timer limit do not fire early",
   (transport) => {
     const long = 2 ** 33;
     const times = { idleTimeoutMs: long, keepAliveMs: long / 4 };
@@ -317,7 +319,7 @@ eachEngine(
   },
 );
 
-eachEngine("a renewed certificate is for new connections, open ones go on", async (transport) => {
+eachEngine("a renewed certificate applies only to new connections", async (transport) => {
   const { server, otherAuthority } = certificates;
   const renewed = await issueCertificate(otherAuthority, { names: ["localhost"] });
   const options = { client: { keepAliveMs: 100 } };

@@ -1,5 +1,5 @@
-// The contract of streams, held by all engines: bytes both ways, half close, cancel, reset, many
-// streams in a row, and the limits on how many there may be.
+// The stream contract of all engines: data in both directions, half close, cancel, reset, long
+// sequences of streams, and stream limits.
 
 import { assert, assertEquals, assertLess } from "@std/assert";
 import type { ByteStream, Connection } from "./mod.ts";
@@ -16,7 +16,7 @@ import {
   withPair,
 } from "./test_support/pair.ts";
 
-/** Answers every stream in both directions with what it said, until the connection ends. */
+/** Echoes every bidirectional stream until the connection ends. */
 async function echo(connection: Connection): Promise<void> {
   for (;;) {
     const stream = await connection.acceptBidirectional();
@@ -36,7 +36,7 @@ async function opened(from: Connection, to: Connection): Promise<[ByteStream, By
 }
 
 eachTransport(
-  "streams in both directions carry bytes from either side",
+  "bidirectional streams carry bytes from either side",
   (transport) =>
     withPair(transport, async ({ client, server }) => {
       for (const [from, to] of [[client, server], [server, client]] as const) {
@@ -90,7 +90,7 @@ eachTransport(
 );
 
 eachTransport(
-  "one half ends while the other goes on",
+  "one half ends while the other stays open",
   (transport) =>
     withPair(transport, async ({ client, server }) => {
       const [near, far] = await opened(client, server);
@@ -135,7 +135,7 @@ eachTransport(
       }, "the writer learns of the cancel");
       assertEquals(code, "stream_stopped");
       assertEquals((await failureOf(near.write(bytesOf("x")))).code, "stream_stopped");
-      // The other half is not concerned.
+      // The other half is unaffected.
       await far.write(bytesOf("still here"));
       await far.finish();
       assertEquals(textOf(await readAll(near)), "still here");
@@ -207,7 +207,7 @@ eachTransport(
         const far = await server.acceptBidirectional();
         assert(far !== null);
         await far.write(bytesOf("bye"));
-        // What a server does that refuses a request: answer, end, and drop what else may come.
+        // Like a server that refuses a request: respond, finish, and discard further input.
         await far.finish();
         far.cancel();
         assertEquals(textOf(await readAll(near)), "bye");
@@ -328,7 +328,7 @@ eachTransport(
         await pause(400);
         return before === written;
       }, "the writer stalls");
-      // Windows of the receiver and what the sender may hold: nothing near the whole.
+      // Bounded by the receive windows and send buffer, far below the total.
       assertLess(written, 16 * 1024 * 1024);
       let received = 0;
       let buffer = new Uint8Array(65_536);

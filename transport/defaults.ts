@@ -1,5 +1,5 @@
-// Connection settings where a caller names none (`spec/wire.md §1.3`), and the place that checks
-// them. Rule: a keep-alive must come well before the peer's idle timeout, so that idle is not dead.
+// Default connection settings (`spec/wire.md §1.3`). The keep-alive interval must be well below the
+// peer's idle timeout, so that an idle connection is not taken for dead.
 
 import type { CommonOptions } from "./transport.ts";
 
@@ -12,15 +12,15 @@ export const DEFAULT_MAX_STREAMS = 1024;
 /** Milliseconds that a handshake may take. */
 export const DEFAULT_HANDSHAKE_TIMEOUT_MS = 5000;
 
-/** Most milliseconds that a timer of the runtime waits; given more, it fires at once. */
+/** Maximum delay of a runtime timer; a larger one fires immediately. */
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
-/** `ms` as a timer may be given it: who waits longer than 24 days looks again then. */
+/** Clamps `ms` to a timer's maximum, about 24 days. */
 export function timerMs(ms: number): number {
   return Math.min(ms, LONGEST_TIMER_MS);
 }
 
-/** `CommonOptions` with every number filled in; windows are each engine's business. */
+/** `CommonOptions` with defaults applied; each engine handles the windows itself. */
 export interface ConnectionSettings {
   readonly alpn: readonly string[];
   readonly keepAliveMs: number;

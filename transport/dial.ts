@@ -1,6 +1,6 @@
-// From a host name to a connection: looks the name up without blocking the event loop, and tries
-// its addresses so that a dead one costs a quarter of a second and not a handshake timeout (in the
-// manner of RFC 8305). Rule: one connection comes out, every other attempt is given up.
+// Dials a host name: resolves it asynchronously and tries its addresses with staggered starts, as
+// in RFC 8305, so a dead one costs 250 ms instead of a handshake timeout. The first connection
+// wins; the other attempts are cancelled.
 
 import { lookup } from "node:dns/promises";
 import { isIpLiteral } from "./address.ts";
@@ -10,14 +10,13 @@ import { type Connection, type ConnectOptions, TransportError } from "./transpor
 /** Dials `options.hostname`, which is an IP literal. */
 export type DialAddress = (options: ConnectOptions) => Promise<Connection>;
 
-/** Milliseconds that an address is tried alone. */
+/** Delay before the next address is tried in parallel. */
 const STAGGER_MS = 250;
 
 /**
  * Dials a host by name or address; certificates are checked for the name.
  *
- * @throws {TransportError} `dial_failed` where the name has no address, else what the last address
- * that failed failed with
+ * @throws {TransportError} `dial_failed` if the name has no address, else the last address's error
  */
 export async function dialHost(options: ConnectOptions, dial: DialAddress): Promise<Connection> {
   if (isIpLiteral(options.hostname)) return await dial(options);
@@ -73,7 +72,7 @@ export function firstOf(
       }, (error) => {
         attempts.delete(attempt);
         if (settled) return;
-        // A host that answers and is not the right one is an answer: no other address is better.
+        // A failed handshake is final: the host responded, and no other address would do better.
         const final = error instanceof TransportError && error.code === "handshake_failed";
         if (!final && next < addresses.length) return tryNext();
         if (!final && attempts.size > 0) return;

@@ -1,4 +1,4 @@
-// Dialling a host with several addresses, with connections that are made up.
+// Dialling a host with several addresses, using fake connections.
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { firstOf } from "./dial.ts";
@@ -13,7 +13,7 @@ function failing(code: TransportErrorCode): Promise<Connection> {
   return Promise.reject(new TransportError(code, code));
 }
 
-/** Never answers; rejects when given up. */
+/** Never responds; rejects when aborted. */
 function silent(signal: AbortSignal, givenUp: () => void): Promise<Connection> {
   return new Promise((_, reject) => {
     signal.addEventListener("abort", () => {
@@ -23,7 +23,7 @@ function silent(signal: AbortSignal, givenUp: () => void): Promise<Connection> {
   });
 }
 
-Deno.test("an address that fails at once gives way to the next", async () => {
+Deno.test("an address that fails at once is followed by the next", async () => {
   const connection = await firstOf(
     ["a", "b"],
     (address) => address === "a" ? failing("timeout") : Promise.resolve(made(address, [])),
@@ -31,7 +31,7 @@ Deno.test("an address that fails at once gives way to the next", async () => {
   assertEquals(connection.remoteAddress, "b");
 });
 
-Deno.test("a silent address gives way after a while and is given up", async () => {
+Deno.test("a silent address is overtaken by the next one and cancelled", async () => {
   const givenUp: string[] = [];
   const connection = await firstOf(
     ["a", "b"],

@@ -1,14 +1,13 @@
-// The failures that both engines report in the same words: calls on a connection that has ended,
-// and calls on a half of a stream that this side has ended.
+// Errors shared by all engines: calls on an ended connection, and on a locally ended stream half.
 
 import { type CloseInfo, TransportError } from "./transport.ts";
 
-/** Prose of anything thrown. */
+/** The message of a thrown value. */
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** The failure of a call on a connection that has ended as `info` says. */
+/** The error for a call on a connection that has ended. */
 export function endedError(info: CloseInfo): TransportError {
   if (info.by === "lost") {
     return new TransportError("connection_lost", `connection lost: ${info.reason || "no answer"}`);
@@ -22,7 +21,7 @@ export function endedError(info: CloseInfo): TransportError {
   );
 }
 
-/** The failure of a half of a stream that this side has already ended. */
+/** The error for a call on a stream half that this side has ended. */
 export function finishedError(): TransportError {
   return new TransportError("stream_closed", "stream already ended by this side");
 }

@@ -1,5 +1,5 @@
-// What anybody may throw at a UDP port: noise, truncated and bent QUIC packets, floods of first
-// contacts. Held by both engines: the listener goes on serving.
+// Hostile UDP input: noise, truncated and corrupted QUIC packets, and floods of connection
+// attempts. The listeners of both engines keep serving.
 
 import { Buffer } from "node:buffer";
 import { createSocket } from "node:dgram";
@@ -28,7 +28,7 @@ async function throwAt(port: number, datagrams: Iterable<Uint8Array>): Promise<v
   await new Promise<void>((resolve) => socket.close(() => resolve()));
 }
 
-/** A long header with a type and a version, and `bytes` of noise behind it. */
+/** A long header with a type and a version, followed by noise. */
 function longPacket(firstByte: number, version: number, length: number, seed: number): Uint8Array {
   const packet = Buffer.from(pattern(length, seed));
   packet[0] = firstByte;
@@ -79,23 +79,26 @@ eachQuicEngine("noise on the port does not keep a client out", async (transport)
   await listener.close();
 });
 
-eachQuicEngine("a flood of first contacts is bounded and passes", async (transport) => {
-  const listener = await listen(transport);
-  const flood = Array.from({ length: 600 }, (_, index) => longPacket(0xc0, 1, 1200, index));
-  const refusing = (async () => {
-    for (let seen = 0; seen < 20; seen++) (await listener.accept())?.refuse();
-  })();
-  await throwAt(listener.port, flood);
-  await pause(50);
-  listener.stopAccepting(); // must not wait for those that nobody answered
-  await refusing;
-  await listener.close();
-  const next = await listen(transport);
-  await assertServes(transport, next);
-  await next.close();
-});
+eachQuicEngine(
+  "a flood of connection attempts is bounded, and the listener recovers",
+  async (transport) => {
+    const listener = await listen(transport);
+    const flood = Array.from({ length: 600 }, (_, index) => longPacket(0xc0, 1, 1200, index));
+    const refusing = (async () => {
+      for (let seen = 0; seen < 20; seen++) (await listener.accept())?.refuse();
+    })();
+    await throwAt(listener.port, flood);
+    await pause(50);
+    listener.stopAccepting(); // must not wait for those that nobody answered
+    await refusing;
+    await listener.close();
+    const next = await listen(transport);
+    await assertServes(transport, next);
+    await next.close();
+  },
+);
 
-eachQuicEngine("replayed and bent packets of a connection do not break it", async (transport) => {
+eachQuicEngine("replayed and corrupted packets do not break a connection", async (transport) => {
   const listener = await listen(transport);
   const relay = await udpRelay(listener.port);
   const [server, client] = await Promise.all([

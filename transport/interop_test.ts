@@ -1,5 +1,5 @@
-// The two engines against each other, and what each cannot do: the differences that the interface
-// names, shown so that a change in an engine does not go unnoticed.
+// The two QUIC engines against each other, and their documented differences, so that a change in an
+// engine is noticed.
 
 import { assert, assertEquals } from "@std/assert";
 import { type Connection, nativeTransport, quicheTransport, type Transport } from "./mod.ts";
@@ -22,9 +22,8 @@ import {
 const alpn = ["felix/1"];
 
 /**
- * One message from the server: a client that closes before the server's last word of the handshake
- * reached it closes in packets whose keys a quiche server has dropped, and is missed until the idle
- * timeout.
+ * Waits for one message from the server. A client that closes before the handshake is confirmed
+ * uses keys that a quiche server has dropped, so the close goes unnoticed until the idle timeout.
  */
 async function greet(server: Connection, client: Connection): Promise<void> {
   const stream = await server.openUnidirectional();
@@ -59,7 +58,7 @@ function each(name: string, fn: (pair: Pair) => Promise<void>): void {
   }
 }
 
-each("bulk both ways", async ({ client, server }) => {
+each("bulk data is transferred in both directions", async ({ client, server }) => {
   const sent = pattern(1_000_000, 3);
   const near = await client.openBidirectional();
   const sending = near.write(sent).then(() => near.finish());
@@ -88,20 +87,23 @@ each("cancel is seen by the writer", async ({ client, server }) => {
   assertEquals(code, "stream_stopped");
 });
 
-each("a reset arrives as one if its engine can reset", async ({ client, server, transport }) => {
-  const near = await client.openUnidirectional();
-  await near.write(bytesOf("x"));
-  const far = await server.acceptUnidirectional();
-  assert(far !== null);
-  await readExactly(far, 1);
-  near.reset(9);
-  if (!transport.canReset) return assertEquals(await far.read(new Uint8Array(8)), null);
-  const failure = await failureOf(far.read(new Uint8Array(8)));
-  assertEquals([failure.code, failure.applicationCode], ["stream_reset", 9]);
-});
+each(
+  "a reset arrives as a reset if the engine supports it",
+  async ({ client, server, transport }) => {
+    const near = await client.openUnidirectional();
+    await near.write(bytesOf("x"));
+    const far = await server.acceptUnidirectional();
+    assert(far !== null);
+    await readExactly(far, 1);
+    near.reset(9);
+    if (!transport.canReset) return assertEquals(await far.read(new Uint8Array(8)), null);
+    const failure = await failureOf(far.read(new Uint8Array(8)));
+    assertEquals([failure.code, failure.applicationCode], ["stream_reset", 9]);
+  },
+);
 
 each("a stream finished late still ends", async ({ client, server }) => {
-  // The end leaves apart from the bytes, with nothing and with something unacknowledged.
+  // The FIN is sent separately from the data, with and without unacked bytes.
   for (let round = 0; round < 20; round++) {
     const near = await client.openUnidirectional();
     await near.write(bytesOf(`round ${round}`));
@@ -120,7 +122,7 @@ eachEngine("client certificates and resets are as `Transport` says", async (tran
   assertEquals(failure.code, "unsupported");
 });
 
-Deno.test("native: a listener without ALPN refuses who offers one, and the reverse", async () => {
+Deno.test("native: ALPN on only one side fails the handshake", async () => {
   for (const [offered, listed] of [[alpn, []], [[], alpn]]) {
     const listener = await listen(nativeTransport, { alpn: listed! });
     const accepting = listener.accept().then((incoming) => failureOf(incoming!.accept()));

@@ -1,16 +1,15 @@
-// The interface that all engines implement and everything above is written against.
-// It knows bytes, connections and streams, never messages. One rule: nothing here buffers without
-// a bound; a reader that does not read stops its peer, a writer that cannot write waits.
+// The interface that all engines implement. It deals in bytes, streams and connections, never in
+// messages. All buffering is bounded: a reader that does not read blocks its peer, and a writer
+// that cannot write waits.
 
-/** A half of a stream that this side reads. */
+/** The receiving half of a stream. */
 export interface ReceiveStream {
   /**
-   * Reads the next bytes into `into` and resolves with a view of what arrived (1 byte or more), or
-   * with `null` at the peer's clean end.
+   * Reads into `into` and resolves with a view of at least 1 byte, or with `null` at the peer's
+   * clean end.
    *
-   * `into` is given away: its buffer may be detached, and the view that comes back is backed by the
-   * memory to use from now on (rebuild further views from `view.buffer`). At a clean end the memory
-   * is gone as well. One read at a time.
+   * Ownership of `into` is transferred: its buffer may be detached, so build further views from the
+   * returned view's `buffer`. At a clean end the memory is not returned. Only one read at a time.
    *
    * @throws {TransportError} `stream_reset` (with `applicationCode`), `connection_lost`,
    * `connection_closed`, `stream_closed` (after `cancel`)
@@ -20,12 +19,12 @@ export interface ReceiveStream {
   cancel(): void;
 }
 
-/** A half of a stream that this side writes. */
+/** The sending half of a stream. */
 export interface SendStream {
   /**
-   * Hands `bytes` to the connection; resolves when the engine has taken them (flow control and
-   * send buffer permitting), which is not yet delivery. The caller leaves `bytes` alone until then.
-   * Writes are taken in call order.
+   * Writes `bytes`; resolves when the engine has accepted them, subject to flow control and the
+   * send buffer, which does not imply delivery. Do not modify `bytes` until then. Writes are
+   * accepted in call order.
    *
    * @throws {TransportError} `stream_stopped` (peer cancelled reading), `connection_lost`,
    * `connection_closed`, `stream_closed` (after `finish`)
@@ -40,7 +39,7 @@ export interface SendStream {
   reset(applicationCode: number): void;
 }
 
-/** A stream in both directions. */
+/** A bidirectional stream. */
 export interface ByteStream extends ReceiveStream, SendStream {}
 
 /** Why and how a connection ended. */
@@ -64,13 +63,13 @@ export interface Connection {
   /** Resolves once when the connection has ended, and never rejects. */
   readonly closed: Promise<CloseInfo>;
   /**
-   * Opens a stream in both directions. Waits while the peer's stream limit is reached.
+   * Opens a bidirectional stream. Waits while the peer's stream limit is reached.
    * @throws {TransportError} `connection_lost`, `connection_closed`
    */
   openBidirectional(): Promise<ByteStream>;
   /** Opens a stream that only this side writes; as `openBidirectional`. */
   openUnidirectional(): Promise<SendStream>;
-  /** The next stream in both directions that the peer opened; `null` once the connection ended. */
+  /** The next bidirectional stream that the peer opened; `null` once the connection ended. */
   acceptBidirectional(): Promise<ByteStream | null>;
   /** The next one-way stream that the peer opened; `null` once the connection ended. */
   acceptUnidirectional(): Promise<ReceiveStream | null>;
@@ -78,7 +77,7 @@ export interface Connection {
   close(applicationCode?: number, reason?: string): void;
 }
 
-/** A connection that is asking to come in; answer it with exactly one of the two calls. */
+/** An incoming connection attempt; call exactly one of `accept` and `refuse`. */
 export interface IncomingConnection {
   /** Completes the handshake. @throws {TransportError} `handshake_failed` */
   accept(): Promise<Connection>;
@@ -95,19 +94,19 @@ export interface Listener {
   /** The next incoming connection; `null` once the listener is closed. */
   accept(): Promise<IncomingConnection | null>;
   /**
-   * Presents another certificate from the next handshake on; open connections go on as they are.
-   * Optional for custom transports; see {@link RenewableListener}.
-   * A TCP listener that requires client certificates checks them with `clientCa` from then on.
-   * @throws {TransportError} `bad_certificate`: the one before stays
+   * Uses another certificate for new handshakes; open connections are unaffected. Optional for
+   * custom transports; see {@link RenewableListener}. A TCP listener that requires client
+   * certificates verifies them with `clientCa` from then on.
+   * @throws {TransportError} `bad_certificate`: the previous one stays in use
    */
   renewCertificate?(cert: string, key: string, clientCa?: string): void;
-  /** Stops accepting; connections already accepted go on. Idempotent. */
+  /** Stops accepting; established connections continue. Idempotent. */
   stopAccepting(): void;
   /** Closes the socket; connections still open end with `applicationCode` and `reason`. */
   close(applicationCode?: number, reason?: string): Promise<void>;
 }
 
-/** Settings that both sides have. */
+/** Settings common to clients and listeners. */
 export interface CommonOptions {
   /** ALPN ids; empty (the default) offers or requires none. */
   readonly alpn?: readonly string[];
@@ -115,7 +114,7 @@ export interface CommonOptions {
   readonly keepAliveMs?: number;
   /** Milliseconds of silence after which the peer counts as dead; default 6000. */
   readonly idleTimeoutMs?: number;
-  /** Streams in both directions that the peer may have open at once; default 1024. */
+  /** Bidirectional streams that the peer may have open at once; default 1024. */
   readonly maxBidirectionalStreams?: number;
   /** One-way streams that the peer may have open at once; default 1024. */
   readonly maxUnidirectionalStreams?: number;
@@ -175,7 +174,7 @@ export interface ConnectOptions extends CommonOptions {
   readonly webSocket?: { readonly path?: string; readonly plaintext?: boolean };
   /** Milliseconds for the handshake; default 5000. */
   readonly handshakeTimeoutMs?: number;
-  /** Gives up the handshake. */
+  /** Aborts the handshake. */
   readonly signal?: AbortSignal;
 }
 
@@ -196,9 +195,9 @@ export interface Transport {
   listen(options: ListenOptions): Promise<Listener>;
   /**
    * Dials and completes the handshake. The server's certificate is always verified.
-   * @throws {TransportError} `dial_failed` (no such host, given up by `signal`), `bad_certificate`
-   * (our own client certificate), `bind_failed` (`localHostname`), `handshake_failed`, `timeout`,
-   * `unsupported`
+   * @throws {TransportError} `dial_failed` (no such host, or aborted by `signal`),
+   * `bad_certificate` (the client certificate), `bind_failed` (`localHostname`),
+   * `handshake_failed`, `timeout`, `unsupported`
    */
   connect(options: ConnectOptions): Promise<Connection>;
 }
@@ -235,13 +234,13 @@ export type TransportErrorCode =
   | "timeout"
   | "unsupported";
 
-/** Every failure of this room. `message` is prose; `code` is the contract. */
+/** Any failure of this package. Test `code`, which is stable, not `message`. */
 export class TransportError extends Error {
   /** Always `TransportError`. */
   override readonly name = "TransportError";
-  /** Made by the engines; `options.cause` is what they saw underneath. */
+  /** Created by the engines; `options.cause` is the underlying error. */
   constructor(
-    /** What happened: the contract. */
+    /** Stable error code. */
     readonly code: TransportErrorCode,
     message: string,
     /** Code that the peer sent with a reset, stop or close; 0 where there is none. */

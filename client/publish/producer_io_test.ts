@@ -235,7 +235,7 @@ for (
     ["unknown_producer", "unknown_producer"],
   ] as const
 ) {
-  networkTest(`refused for good: ${code} stops it`, async () => {
+  networkTest(`a permanent refusal, ${code}, stops the producer`, async () => {
     const world = new World();
     await using broker = await world.start();
     await using client = await connectTo(broker);

@@ -1,7 +1,6 @@
-// Certificates for development, kept in a directory: an authority that stays, and a leaf that is
-// issued again when it is about to expire or is asked to name other hosts. Rules: private keys are
-// mode 0600 in a directory of mode 0700; every file appears whole or not at all; several processes
-// may ask at once (a lock file orders them).
+// Development certificates in a directory: a long-lived CA, and a leaf that is reissued when it
+// nears expiry or its names change. Private keys have mode 0600 in a directory of mode 0700, files
+// are written atomically, and a lock file serializes concurrent processes.
 
 import { join } from "node:path";
 import { isIpLiteral } from "../address.ts";
@@ -9,15 +8,15 @@ import { createAuthority, issue, type KeyedCertificate, keyMatches } from "./iss
 import { readIfThere, withLock, writeWhole } from "./files.ts";
 import type { X509 } from "./x509.ts";
 
-/** Development certificates: where they lie and what they are. */
+/** The paths and contents of development certificates. */
 export interface DevelopmentCertificates {
-  /** Path of the authority's certificate: what a client trusts. */
+  /** Path of the CA certificate, which clients must trust. */
   readonly caFile: string;
   /** Path of the server's certificate. */
   readonly certFile: string;
   /** Path of the server's private key. */
   readonly keyFile: string;
-  /** The authority's certificate in PEM. */
+  /** The CA certificate in PEM. */
   readonly ca: string;
   /** The server's certificate in PEM. */
   readonly cert: string;
@@ -25,12 +24,12 @@ export interface DevelopmentCertificates {
   readonly key: string;
 }
 
-/** A certificate that has less than this left is issued again: before servers warn of its end. */
+/** Reissue a certificate with less validity left than this, before servers warn of its expiry. */
 const RENEW_BEFORE_MS = 14 * 24 * 60 * 60 * 1000;
-/** What every development certificate is valid for. */
+/** Names on every development certificate. */
 const ALWAYS_NAMES = ["localhost", "127.0.0.1", "::1"] as const;
 
-/** Makes sure that `directory` holds an authority and a server certificate that are good. */
+/** Ensures that `directory` holds a valid CA and server certificate. */
 export function ensureCertificates(
   x509: X509,
   directory: string,
@@ -63,7 +62,7 @@ async function ensureAuthority(
   return authority;
 }
 
-/** Whether `pair` belongs together, is signed by `issuer`, lasts, and names exactly `names`. */
+/** Whether `pair` matches, is signed by `issuer`, is not expiring, and has exactly `names`. */
 async function isGood(
   x509: X509,
   pair: KeyedCertificate,

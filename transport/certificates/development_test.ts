@@ -1,4 +1,4 @@
-// Development certificates: made once, kept, and made again exactly when they must be.
+// Development certificates are created once, reused, and reissued only when necessary.
 
 import { X509Certificate } from "node:crypto";
 import { join } from "node:path";
@@ -24,7 +24,7 @@ async function modeOf(path: string): Promise<number> {
   return ((await Deno.stat(path)).mode ?? 0) & 0o777;
 }
 
-Deno.test("they are what a server and its clients need", () =>
+Deno.test("the certificates work for a server and its clients", () =>
   withDirectory(async (directory) => {
     const made = await ensureDevelopmentCertificates(directory, ["broker.example", "10.0.0.7"]);
     const leaf = new X509Certificate(made.cert);
@@ -46,7 +46,7 @@ Deno.test("they are what a server and its clients need", () =>
     await listener.close();
   }));
 
-Deno.test("private keys are for their owner alone", () =>
+Deno.test("only the owner can read the private keys", () =>
   withDirectory(async (directory) => {
     const made = await ensureDevelopmentCertificates(directory);
     if (Deno.build.os === "windows") return;
@@ -56,7 +56,7 @@ Deno.test("private keys are for their owner alone", () =>
     for await (const { name } of Deno.readDir(directory)) assert(!name.endsWith(".tmp"), name);
   }));
 
-Deno.test("they are kept, also under concurrent calls and another spelling of the names", () =>
+Deno.test("certificates are reused across concurrent calls and name spellings", () =>
   withDirectory(async (directory) => {
     const names = ["Broker.Example", "FE80::0001"];
     const made = await Promise.all(
@@ -66,7 +66,7 @@ Deno.test("they are kept, also under concurrent calls and another spelling of th
     for (const other of made) assertEquals(other, again);
   }));
 
-Deno.test("other names give another certificate under the same authority", () =>
+Deno.test("changed names yield a new certificate from the same CA", () =>
   withDirectory(async (directory) => {
     const before = await ensureDevelopmentCertificates(directory, ["a.example"]);
     const after = await ensureDevelopmentCertificates(directory, ["b.example"]);
@@ -75,7 +75,7 @@ Deno.test("other names give another certificate under the same authority", () =>
     assertEquals(new X509Certificate(after.cert).checkHost("a.example"), undefined);
   }));
 
-Deno.test("one that is about to expire is issued again, one with time left is not", () =>
+Deno.test("a certificate is reissued only when it is about to expire", () =>
   withDirectory(async (directory) => {
     const made = await ensureDevelopmentCertificates(directory);
     const authority = {
@@ -95,7 +95,7 @@ Deno.test("one that is about to expire is issued again, one with time left is no
     }
   }));
 
-Deno.test("what is broken or foreign is replaced", () =>
+Deno.test("broken or foreign certificate files are replaced", () =>
   withDirectory(async (directory) => {
     const made = await ensureDevelopmentCertificates(directory);
     const other = await createCertificateAuthority("Other");

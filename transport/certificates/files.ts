@@ -1,6 +1,5 @@
-// The few file operations that certificates need. Rules: a file is written beside its place and
-// renamed, so that a reader sees the old or the new one whole; its mode is set before it holds
-// anything; a lock on the directory is the operating system's and ends with the process.
+// File operations for certificates. Files are written to a temporary name and renamed, with their
+// mode set before any content. The directory lock is an OS lock, released when the process ends.
 
 import { join } from "node:path";
 
@@ -28,7 +27,7 @@ export async function writeWhole(path: string, text: string, mode: number): Prom
     try {
       file.close();
     } catch {
-      // closed above
+      // Already closed.
     }
     await Deno.remove(temporary).catch(() => {});
     throw error;

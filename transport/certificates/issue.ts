@@ -14,11 +14,11 @@ export interface KeyedCertificate {
   readonly key: string;
 }
 
-/** What a leaf certificate should say. */
+/** Parameters of a leaf certificate. */
 export interface CertificateRequest {
   /** DNS names and IP literals it is valid for; the first is the common name too. At least one. */
   readonly names: readonly string[];
-  /** Start of validity; default one hour ago, so that a clock running late does not refuse it. */
+  /** Start of validity; default one hour ago, to allow for clock skew. */
   readonly validFrom?: Date;
   /** End of validity; default 90 days from now. Never later than that of the CA. */
   readonly validUntil?: Date;

@@ -1,13 +1,13 @@
-// Certificates for programs that make some: the packages are part of the program.
+// Certificate functions whose dependencies are part of the program's module graph.
 
 import { type CertificateMaker, certificateMaker } from "./maker.ts";
 import type { X509 } from "./x509.ts";
 
-/** What is used of the library; the compiler sees to it that the library has it. */
+/** The library members in use; the compiler checks that they exist. */
 type Used = { readonly [Name in keyof X509]: unknown };
 
 const maker: CertificateMaker = certificateMaker(async () => {
-  // What the library injects with needs the shim to be there first.
+  // The library's dependency injection needs the shim to be loaded first.
   await import("reflect-metadata");
   const library: Used = await import("@peculiar/x509");
   return library as X509;
@@ -16,8 +16,8 @@ const maker: CertificateMaker = certificateMaker(async () => {
 /** Makes a self-signed certificate authority, valid for ten years, that signs leaves only. */
 export const createCertificateAuthority: CertificateMaker["createCertificateAuthority"] =
   maker.createCertificateAuthority;
-/** Makes a certificate signed by an authority. @throws {TypeError} it is to have no name */
+/** Issues a certificate signed by a CA. @throws {TypeError} `names` is empty */
 export const issueCertificate: CertificateMaker["issueCertificate"] = maker.issueCertificate;
-/** Keeps a development authority and a server certificate in a directory. */
+/** Creates or renews a development CA and server certificate in a directory. */
 export const ensureDevelopmentCertificates: CertificateMaker["ensureDevelopmentCertificates"] =
   maker.ensureDevelopmentCertificates;

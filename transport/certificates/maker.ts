@@ -1,11 +1,11 @@
-// Certificates by a library that is loaded on first use. Rule: whoever makes the maker says how it
-// is loaded, and with that whether the packages belong to the program or are fetched when needed.
+// Certificate functions on a lazily loaded library. The caller supplies the loader, which decides
+// whether the dependencies are bundled or fetched on demand.
 
 import { type DevelopmentCertificates, ensureCertificates } from "./development.ts";
 import { type CertificateRequest, createAuthority, issue, type KeyedCertificate } from "./issue.ts";
 import type { X509 } from "./x509.ts";
 
-/** What makes certificates. */
+/** Creates CAs and certificates. */
 export interface CertificateMaker {
   /**
    * Makes a self-signed certificate authority, valid for ten years. It can sign leaves only
@@ -13,27 +13,27 @@ export interface CertificateMaker {
    */
   createCertificateAuthority(commonName: string): Promise<KeyedCertificate>;
   /**
-   * Makes a certificate signed by `authority`, good for a server and for a client.
-   * It never outlives the authority, whose key is RSA, P-256 or P-384.
+   * Issues a server and client certificate signed by `authority`, whose key must be RSA, P-256 or
+   * P-384. It never outlives the CA.
    *
    * @throws {TypeError} `names` is empty
-   * @throws {TransportError} `bad_certificate`: the authority cannot sign
+   * @throws {TransportError} `bad_certificate`: the CA cannot sign
    */
   issueCertificate(
     authority: KeyedCertificate,
     request: CertificateRequest,
   ): Promise<KeyedCertificate>;
   /**
-   * Makes sure that `directory` holds a development authority and a server certificate for
-   * `localhost`, `127.0.0.1`, `::1` and `names`, and returns them. What is there and still good is
-   * kept; the certificate is issued anew within 14 days of its end or when the names differ, the
-   * authority only when it is missing, broken or near its own end (ten years).
+   * Ensures that `directory` holds a development CA and a server certificate for `localhost`,
+   * `127.0.0.1`, `::1` and `names`, and returns them. The certificate is reissued within 14 days of
+   * its expiry or when the names differ; the CA only when it is missing, broken or about to expire
+   * (after ten years).
    *
-   * Not for production: whoever can read the directory can impersonate the server.
+   * Not for production: anyone who can read the directory can impersonate the server.
    *
-   * @param directory is made (mode 0700) if it is not there
+   * @param directory created (mode 0700) if it is missing
    * @param names further DNS names and IP literals
-   * @throws {Deno.errors.PermissionDenied} and other file errors as they are
+   * @throws {Deno.errors.PermissionDenied} and other file errors, unchanged
    */
   ensureDevelopmentCertificates(
     directory: string,
@@ -41,7 +41,7 @@ export interface CertificateMaker {
   ): Promise<DevelopmentCertificates>;
 }
 
-/** Makes certificates with the library that `load` brings. */
+/** Creates a `CertificateMaker` on the library that `load` returns. */
 export function certificateMaker(load: () => Promise<X509>): CertificateMaker {
   return {
     createCertificateAuthority: async (commonName) =>

@@ -1,11 +1,11 @@
-// A CA's files as the key and algorithm that sign with it. Rule: a CA whose certificates no client
-// would accept is refused before anything is signed.
+// Loads a CA's signing key and algorithm. A CA whose certificates no client would accept is
+// rejected before anything is signed.
 
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import type { KeyObject } from "node:crypto";
 import { TransportError } from "../transport.ts";
 
-/** What signs in the name of a CA. */
+/** A CA's certificate, signing key and algorithm. */
 export interface Signer {
   /** The CA's certificate, in PEM. */
   readonly cert: string;

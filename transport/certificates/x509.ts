@@ -1,7 +1,7 @@
-// The part of the X.509 library that certificates are made with. Rule: types alone, so that a
-// program which never makes a certificate needs no package for them.
+// Types of the X.509 library. Types only, so that a program that makes no certificates does not
+// need the package.
 
-/** Data of an extension that we only hand on. */
+/** An extension that this package passes through. */
 export interface Extension {
   readonly critical: boolean;
 }
@@ -11,7 +11,7 @@ export interface AlternativeNames extends Extension {
   readonly names: { readonly items: readonly { readonly value: string }[] };
 }
 
-/** Reads that extension, and makes it. */
+/** Parses and creates `AlternativeNames`. */
 export interface AlternativeNamesClass {
   new (raw: BufferSource): AlternativeNames;
   new (names: { type: "dns" | "ip"; value: string }[]): AlternativeNames;
@@ -22,7 +22,7 @@ export interface KeyIdentifier extends Extension {
   readonly keyId: string;
 }
 
-/** Reads that extension, and makes it. */
+/** Parses and creates a `KeyIdentifier`. */
 export interface KeyIdentifierClass {
   new (raw: BufferSource): KeyIdentifier;
   create(key: CryptoKey, critical: boolean, crypto: Crypto): Promise<Extension>;
@@ -50,7 +50,7 @@ export interface Certificate {
   ): Promise<boolean>;
 }
 
-/** What every new certificate says. */
+/** The fields common to all new certificates. */
 interface CertificateContent {
   readonly serialNumber: string;
   readonly notBefore: Date;

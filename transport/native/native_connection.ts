@@ -1,6 +1,6 @@
-// One connection of the built-in engine. It holds every stream that has not ended (T3) and knows
-// how the connection ended, which is what a failing stream reports. Rule: `closed` never rejects,
-// and no promise of the engine is left without a handler (T2).
+// A connection of the built-in engine. It retains every open stream (T3) and records how it ended,
+// which failing streams report. `closed` never rejects, and every promise of the engine has a
+// handler (T2).
 
 import { formatAddress } from "../address.ts";
 import { endedError, messageOf } from "../ended.ts";
@@ -88,8 +88,8 @@ export class NativeConnection implements Connection {
   }
 
   /**
-   * The failure to report for `error` of a stream that says nothing about the stream itself. The
-   * engine tells a stream that the connection is lost before it says how.
+   * Maps a stream error whose cause is not the stream itself. The engine fails streams before it
+   * reports why the connection was lost.
    */
   async failureAfter(error: unknown): Promise<TransportError> {
     if (this.#info === null && !(error instanceof Deno.errors.NotConnected)) {
@@ -98,7 +98,7 @@ export class NativeConnection implements Connection {
     return endedError(this.#info ?? await this.closed);
   }
 
-  /** Lets go of a stream of which both halves have ended. */
+  /** Releases a stream whose halves have both ended. */
   forget(stream: NativeStream): void {
     this.#live.delete(stream);
   }

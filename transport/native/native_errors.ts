@@ -1,5 +1,5 @@
-// What the built-in engine's rejections mean. It names most of them only in prose, so the prose is
-// matched here and nowhere else. Rule: a caller of this room sees `TransportError`, always.
+// Maps the built-in engine's rejections to `TransportError`, the only error that callers see. Most
+// can be recognized only by their message, which is matched here and nowhere else.
 
 import { messageOf } from "../ended.ts";
 import { TransportError } from "../transport.ts";

@@ -1,6 +1,6 @@
-// A listening socket of the built-in engine. Rules: nothing of an incoming connection is read
-// before it is accepted (its address would break it); `accept` never rejects and ends with `null`
-// as soon as accepting stops, although the engine's own call stays pending until the socket closes.
+// A listening socket of the built-in engine. Nothing is read from an incoming connection before it
+// is accepted, as reading its address would break it. `accept` never rejects, and returns `null`
+// once accepting stops, although the engine's own call stays pending until the socket closes.
 
 import { messageOf } from "../ended.ts";
 import { formatAddress } from "../address.ts";
@@ -15,7 +15,7 @@ import { NativeConnection } from "./native_connection.ts";
 /** Milliseconds for CONNECTION_CLOSE packets to leave before `close` lets a process exit. */
 const CLOSE_GRACE_MS = 20;
 
-/** Has the endpoint present a certificate from now on. */
+/** Makes the endpoint present a certificate from now on. */
 type Listen = (cert: string, key: string) => Deno.QuicListener;
 
 /** A listening socket of the built-in engine. */
@@ -24,7 +24,7 @@ export class NativeListener implements RenewableListener {
   readonly port: number;
   readonly #endpoint: Deno.QuicEndpoint;
   readonly #listen: Listen;
-  /** One for each certificate; connections come to the first, and none may be collected. */
+  /** One per certificate. Connections arrive at the first; none may be garbage-collected. */
   readonly #listeners: Deno.QuicListener[] = [];
   readonly #connections = new Set<Connection>();
   readonly #waiting = new Set<(incoming: IncomingConnection | null) => void>();
@@ -113,6 +113,6 @@ function refuse(incoming: Deno.QuicIncoming): void {
   try {
     incoming.refuse();
   } catch {
-    // answered before, or the socket is closed: nothing is left to refuse
+    // Already answered, or the socket is closed.
   }
 }

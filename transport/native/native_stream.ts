@@ -18,9 +18,9 @@ const BOTH_ENDED = READ_ENDED | WRITE_ENDED;
 
 const ignore = (): void => {};
 
-/** What a stream asks of its connection. */
+/** What a stream needs from its connection. */
 export interface StreamOwner {
-  /** Why a stream of it failed with `error`. */
+  /** The error to report for a stream that failed with `error`. */
   failureAfter(error: unknown): Promise<TransportError>;
   /** Both halves have ended. */
   forget(stream: NativeStream): void;
@@ -34,7 +34,7 @@ export class NativeStream implements ByteStream {
   #reader: ReadableStreamBYOBReader | null = null;
   #writer: WritableStreamDefaultWriter<Uint8Array> | null = null;
   #ended: number;
-  /** What broke the writing half; later writes get the same answer. */
+  /** The error that ended the writing half; later writes reject with it too. */
   #writeFailure: TransportError | null = null;
 
   constructor(connection: StreamOwner, readable: Readable | null, writable: Writable | null) {

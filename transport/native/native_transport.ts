@@ -1,6 +1,6 @@
-// The engine on Deno's built-in QUIC (`"unstable": ["net"]`): the fast one, for what clients see.
-// It cannot ask for client certificates, set windows or send a reset. Rule: every option that
-// matters is set, because the engine's own defaults are too small (`spec/wire.md §1.9`).
+// The engine on Deno's built-in QUIC (`"unstable": ["net"]`): the fast one, for client traffic. It
+// cannot request client certificates, set windows or send a reset. All relevant options are set
+// explicitly, because the engine's defaults are too small (`spec/wire.md §1.9`).
 
 import { messageOf } from "../ended.ts";
 import { formatAddress, isIpLiteral } from "../address.ts";
@@ -91,8 +91,8 @@ async function connect(options: ConnectOptions): Promise<Connection> {
 }
 
 /**
- * An endpoint of our own lets us abandon a handshake at once. It takes the permission to bind;
- * without that the engine makes one by itself and an abandoned handshake ends at its idle timeout.
+ * A dedicated endpoint lets a handshake be aborted at once, but needs permission to bind. Without
+ * it the engine creates its own, and an abandoned handshake lasts until the idle timeout.
  */
 function dialingEndpoint({ hostname, localHostname }: ConnectOptions): Deno.QuicEndpoint | null {
   if (localHostname !== undefined) return bound(localHostname, 0);

@@ -3,7 +3,7 @@
 
 /** A sliding window of credit. */
 export class Credit {
-  /** Total that the peer has used. */
+  /** Total that the application has consumed. */
   used = 0;
   /** Total that the application is done with. */
   released = 0;
@@ -13,7 +13,7 @@ export class Credit {
     this.#limit = window;
   }
 
-  /** What the peer may still use. */
+  /** Credit that the peer has left. */
   get remaining(): number {
     return this.#limit - this.used;
   }

@@ -24,7 +24,7 @@ const MAX_REASON_BYTES = 1024;
 const MIN_PEER_TICK_MS = 100;
 const SOON = Promise.resolve();
 
-/** What a session tells its shell. */
+/** A session's callbacks to its shell. */
 export interface SessionEvents {
   /** The peer's parameters have arrived: streams can be opened. */
   onEstablished(): void;
@@ -157,7 +157,7 @@ export class QmuxSession {
       const reason = `QMux protocol violation: ${error.message}`;
       this.#end({ by: "lost", applicationCode: 0, reason }, [FRAME.transportClose, error.code, 0]);
     }
-    // A socket delivers several chunks in a row. Until then, they go straight into waiting reads.
+    // Defer the reads: further chunks of this turn are then copied straight into their buffers.
     if (!wasReadable && this.#readable.length > 0) void SOON.then(this.#settleReads);
     if (this.#owner.credit.isDue) this.#events.onOutput();
   }
@@ -318,7 +318,7 @@ export class QmuxSession {
     if (this.#output.length > 0) this.#events.onOutput();
   }
 
-  /** Encodes one frame of `stream`, if there is room and credit for it. */
+  /** Encodes one frame of `stream`, if there is buffer space and credit for it. */
   #sendFrame(stream: QmuxStream): boolean {
     const creditBytes = this.#sendLimit - this.#sentBytes;
     if (this.#output.length >= this.#sendWindowBytes || !stream.canSend(creditBytes)) return false;

@@ -45,7 +45,7 @@ class End {
   }
 }
 
-/** Carries announced output both ways until `work` is done; fails on a deadlock. */
+/** Shuttles output between both ends until `work` is done; fails on a deadlock. */
 async function carry<T>(a: End, b: End, work: Promise<T>, chunkBytes = 65_536): Promise<T> {
   let isDone = false;
   work.finally(() => isDone = true).catch(() => {});

@@ -49,7 +49,7 @@ export class QmuxStream implements ByteStream {
   #readFailure: TransportError | null = null;
   /** A FIN or RESET_STREAM has arrived. */
   #hasFinalSize: boolean;
-  /** The application has cancelled, or has been told of the end. */
+  /** The application has cancelled reading, or has read the end. */
   #isReadDone: boolean;
   #owesStop = false;
 

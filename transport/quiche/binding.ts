@@ -1,8 +1,7 @@
-// The part of the quiche binding that this engine uses, and the one place that loads it. Rule: the
-// native module is loaded on first use, so that only a process that asks for this engine needs
-// `--allow-ffi`, and by a name that no module graph follows: `packages.ts` has it fetched with the
-// program, for those that want it. What is typed here was checked against the module; no other
-// member is touched.
+// Types and loader of the quiche binding. The native module loads on first use, so only a process
+// that uses this engine needs `--allow-ffi`. No module graph follows its dynamic name;
+// `packages.ts` has it fetched with the program. These types were checked against the module, and
+// no other member is used.
 
 import { TransportError } from "../transport.ts";
 
@@ -12,14 +11,14 @@ export interface Host {
   readonly port: number;
 }
 
-/** Why a connection ended, as one side said it. */
+/** A connection close, as sent by one side. */
 export interface QuicheError {
   readonly isApp: boolean;
   readonly errorCode: number;
   readonly reason: Uint8Array;
 }
 
-/** Settings of connections to come. */
+/** Settings for new connections. */
 export interface QuicheConfig {
   setApplicationProtos(protocols: string[]): void;
   setMaxIdleTimeout(timeoutMs: number): void;

@@ -1,6 +1,6 @@
-// Turns transport options into a quiche configuration and checks the certificates first, because
-// the binding accepts a key that belongs to another certificate and fails every handshake later.
-// Rule: a server that is given a client CA lets nobody in without a certificate from it.
+// Builds a quiche configuration from transport options. Certificates are checked first, because the
+// binding accepts a mismatched key and then fails every handshake. A server with a client CA
+// requires a certificate from it.
 
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { connectionSettings } from "../defaults.ts";

@@ -1,6 +1,6 @@
-// Reads what a listener must know of a datagram before any connection does: which connection it is
-// for, and whether it may start one (RFC 9000 §17.2, §17.3; RFC 8999). Rule: hostile
-// bytes yield `null`, never an exception, and nothing is decrypted here.
+// Parses a datagram's header for routing: its connection id, and whether it may start a connection
+// (RFC 9000 §17.2, §17.3; RFC 8999). Malformed input yields `null`, never an exception. Nothing is
+// decrypted.
 
 import type { Buffer } from "node:buffer";
 

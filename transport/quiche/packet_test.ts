@@ -1,4 +1,4 @@
-// Reading a datagram before anybody trusts it.
+// Parsing untrusted datagram headers.
 
 import { Buffer } from "node:buffer";
 import { assertEquals } from "@std/assert";
@@ -16,7 +16,7 @@ function initial(destination: Uint8Array, source: Uint8Array, totalBytes: number
   return packet;
 }
 
-Deno.test("a long header gives its ids", () => {
+Deno.test("a long header's connection ids are parsed", () => {
   const ids = fc.uint8Array({ maxLength: 20 });
   fc.assert(fc.property(ids, ids, (destination, source) => {
     const packet = initial(destination, source, 1200);
@@ -40,7 +40,7 @@ Deno.test("a short header is matched by the length of our own ids", () => {
   assertEquals(destinationKey(packet.subarray(0, LOCAL_ID_BYTES)), null);
 });
 
-Deno.test("no bytes throw, and ids never reach past the datagram", () => {
+Deno.test("arbitrary bytes never throw, and ids stay within the datagram", () => {
   fc.assert(fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
     const packet = Buffer.from(bytes);
     const key = destinationKey(packet);

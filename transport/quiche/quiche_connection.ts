@@ -1,7 +1,6 @@
-// One connection of the quiche engine: feeds datagrams in, takes packets out, keeps the clock, and
-// hands streams to whoever waits for them. Rules: packets go out from one place (`#pump`), which
-// runs in `setImmediate` after whatever caused it, so that a batch of datagrams or writes costs one
-// round; a timer that fires too early looks again instead of being re-armed on every packet.
+// A connection of the quiche engine: feeds datagrams in, sends packets, runs timers and dispatches
+// streams. Packets are sent from `#pump`, which runs in `setImmediate`, so a batch of datagrams or
+// writes costs one round. A timer that fires early rechecks instead of being re-armed per packet.
 
 import { clearImmediate, setImmediate } from "node:timers";
 import { formatAddress } from "../address.ts";
@@ -21,20 +20,20 @@ import type { QuicheStream, StreamOwner } from "./quiche_stream.ts";
 import { StreamTable } from "./stream_table.ts";
 import type { UdpSocket } from "./udp_socket.ts";
 
-/** Milliseconds that a connection closed here stays to repeat its CONNECTION_CLOSE. */
+/** How long a locally closed connection lingers to repeat its CONNECTION_CLOSE. */
 const LINGER_MS = 100;
-/** Milliseconds that a silent peer gets on top: datagrams may wait behind a busy event loop. */
+/** Grace added to the idle timeout: datagrams may be queued behind a busy event loop. */
 const LATE_MS = 50;
-/** Milliseconds for an acknowledgement to come, besides the round trips (25 ms delay and slack). */
+/** Time allowed for an ack beyond the round trips: the 25 ms ack delay plus slack. */
 const SETTLE_MS = 100;
-/** A next deadline further away than this is the idle timeout and no probe. */
+/** A quiche deadline further away than this is the idle timeout, not a probe timeout. */
 const QUIET_MS = 1000;
-/** Packets sent before others get their turn. */
+/** Packets sent before yielding to the event loop. */
 const PACKETS_PER_PUMP = 32;
 
 type Timer = ReturnType<typeof setTimeout>;
 
-/** What a connection is made of. */
+/** Dependencies of a connection. */
 export interface ConnectionParts {
   readonly quic: QuicheNative;
   readonly socket: UdpSocket;
@@ -130,8 +129,8 @@ export class QuicheConnection implements Connection, StreamOwner {
     try {
       this.quic.recv(datagram, this.#receiveInfo);
       this.#lastReceivedMs = performance.now();
-      // A client counts as admitted with the first packet after its own handshake ended: until
-      // then the server may still refuse its certificate.
+      // A client is confirmed by the first packet after its own handshake has ended; until then the
+      // server may still refuse its certificate.
       if (wasEstablished) this.#confirmed = true;
     } catch (error) {
       this.#lastError = error; // quiche has closed the connection if it had to; others are noise
@@ -173,15 +172,15 @@ export class QuicheConnection implements Connection, StreamOwner {
     return this.#streams.open(bidirectional);
   }
 
-  /** First half of a round: hands out what has arrived and room to write. */
+  /** First half of a round: wakes readers and blocked writers. */
   readonly #pump = (): void => {
     this.#immediate = null;
     if (this.#released) return;
     if (this.#info === null) {
       this.#established ||= this.quic.isEstablished();
       if (this.#established && this.#serve()) {
-        // Those just woken write, and end their streams, before packets are made: an answer
-        // leaves with the acknowledgement, and an end with the last bytes.
+        // Let the woken streams write and finish before packets are built, so that a response
+        // travels with the ack, and a FIN with the last bytes.
         this.#immediate = setImmediate(this.#emit);
         return;
       }
@@ -199,7 +198,7 @@ export class QuicheConnection implements Connection, StreamOwner {
     this.#arm();
   };
 
-  /** Returns whether anybody was woken. */
+  /** Wakes readers and writers; returns whether there were any. */
   #serve(): boolean {
     let woken = false;
     if (this.#handshake !== null && this.#confirmed && !this.quic.isDraining()) {
@@ -209,7 +208,7 @@ export class QuicheConnection implements Connection, StreamOwner {
     for (const id of this.quic.readable()) {
       if (this.#streams.get(id)?.onReadable()) woken = true;
     }
-    // Whoever could not send everything goes to the end of the line.
+    // Streams that are still blocked move to the back of the queue.
     for (const stream of [...this.#blocked]) {
       this.#blocked.delete(stream);
       if (stream.onWritable()) woken = true;
@@ -262,7 +261,7 @@ export class QuicheConnection implements Connection, StreamOwner {
     try {
       this.quic.close(application, code, new TextEncoder().encode(reason));
     } catch {
-      // closed already by quiche itself; the end is reported as ours all the same
+      // Already closed by quiche; it is still reported as a local close.
     }
     this.#flush();
     this.#end({ by: "local", applicationCode: code, reason });

@@ -1,7 +1,6 @@
-// A listening socket of the quiche engine: sorts datagrams by connection id, answers unknown
-// versions, and holds connections that nobody has answered yet. Rules: before the application
-// accepts a connection it costs a few datagrams and no cryptography; how many may wait, and for how
-// long, is bounded; nothing that a datagram says can throw out of here.
+// A listening socket of the quiche engine: routes datagrams by connection id, negotiates versions
+// and queues incoming connections. Until accepted, a connection costs a few datagrams and no
+// cryptography, and the queue is bounded in size and time. No datagram can cause an exception.
 
 import { Buffer } from "node:buffer";
 import { formatAddress } from "../address.ts";
@@ -27,15 +26,15 @@ import {
 import { QuicheConnection } from "./quiche_connection.ts";
 import type { BindUdp, UdpSocket } from "./udp_socket.ts";
 
-/** Connections that may wait for an answer of the application, and their datagrams each. */
+/** Limits on connections waiting to be accepted, and on the datagrams buffered for each. */
 const MAX_WAITING = 256;
 const MAX_WAITING_DATAGRAMS = 4;
-/** Handshakes that may be under way at once. */
+/** Maximum concurrent handshakes. */
 const MAX_HANDSHAKES = 1024;
 
 const CONNECTION_REFUSED = 0x2; // RFC 9000 §20.1
 
-/** A first contact that the application has not answered. */
+/** A connection attempt that the application has not accepted or refused. */
 interface Waiting {
   readonly key: string;
   readonly peer: Host;
@@ -51,7 +50,7 @@ export class QuicheListener implements RenewableListener {
   readonly #routes = new Map<string, QuicheConnection>();
   readonly #connections = new Set<QuicheConnection>();
   readonly #waiting = new Map<string, Waiting>();
-  /** Those of `#waiting` that the application holds. */
+  /** The entries of `#waiting` that `accept` has returned. */
   readonly #offered = new WeakSet<Waiting>();
   readonly #accepting: ((incoming: IncomingConnection | null) => void)[] = [];
   #socket: UdpSocket | null = null;
@@ -144,7 +143,7 @@ export class QuicheListener implements RenewableListener {
       const length = this.#quiche.negotiateVersion(header.source, header.destination, space);
       this.#socket!.send(length, from);
     } catch {
-      // an id that quiche does not take: not worth an answer
+      // quiche rejected the connection id; drop the datagram.
     }
   }
 
@@ -166,7 +165,7 @@ export class QuicheListener implements RenewableListener {
     if (resolve !== undefined) resolve(this.#nextWaiting());
   }
 
-  /** The longest waiting contact that its client has not given up, as an answerable one. */
+  /** The oldest connection attempt that has neither expired nor been offered. */
   #nextWaiting(): IncomingConnection | null {
     this.#dropStale();
     for (const waiting of this.#waiting.values()) {
@@ -212,7 +211,7 @@ export class QuicheListener implements RenewableListener {
     this.#start(waiting)?.closeTransport(CONNECTION_REFUSED, "");
   }
 
-  /** Makes the connection and gives it what has arrived; `null` if it was answered before. */
+  /** Creates the connection and feeds it the buffered datagrams; `null` if no longer pending. */
   #start(waiting: Waiting): QuicheConnection | null {
     if (!this.#waiting.delete(waiting.key)) return null;
     const socket = this.#socket!;
@@ -238,7 +237,7 @@ export class QuicheListener implements RenewableListener {
     });
     this.#connections.add(connection);
     this.#routes.set(idRoute, connection);
-    // Until the client has heard our id it uses the one it made up.
+    // The client uses its own initial id until it receives the server's.
     this.#routes.set(waiting.key, connection);
     for (const datagram of waiting.datagrams) connection.receive(datagram, waiting.peer);
     return connection;

@@ -1,6 +1,6 @@
-// One stream of the quiche engine. Rules: nothing is buffered here but what a caller is waiting to
-// have written; what arrives stays in quiche's receive window until it is read; the connection
-// drives a stream through `onReadable` and `onWritable` and is told when both halves have ended.
+// A stream of the quiche engine. Only pending writes are buffered here; received data stays in
+// quiche's receive window until it is read. The connection drives the stream through `onReadable`
+// and `onWritable`, and is notified when both halves have ended.
 
 import { finishedError, messageOf } from "../ended.ts";
 import { type ByteStream, TransportError } from "../transport.ts";
@@ -9,11 +9,11 @@ import { type QuicheNative, SHUTDOWN_READ, SHUTDOWN_WRITE } from "./binding.ts";
 /** What a stream needs of its connection. */
 export interface StreamOwner {
   readonly quic: QuicheNative;
-  /** The failure of every call once the connection has ended, before that `null`. */
+  /** The error of every call once the connection has ended; `null` until then. */
   readonly failure: TransportError | null;
-  /** Something was written, read or shut down: packets are due. */
+  /** Schedules sending packets after a write, read or shutdown. */
   schedule(): void;
-  /** How often packets were made so far. */
+  /** Number of packet flushes so far. */
   readonly flushes: number;
   /** Whether everything sent on the connection has been acknowledged. */
   isQuiet(): boolean;
@@ -40,11 +40,11 @@ interface PendingWrite {
   reject(error: TransportError): void;
 }
 
-/** How a half stands: open, ended well, ended by this side, or failed. */
+/** State of a stream half: open, ended cleanly, aborted locally, or failed. */
 type Half = "open" | "ended" | "dropped" | TransportError;
 
 const NOTHING = new Uint8Array(0);
-/** Where unwanted bytes go; written by all, read by nobody. */
+/** Shared scratch buffer for discarded bytes. */
 const DISCARD = new Uint8Array(64 * 1024);
 const STOPPED = /^StreamStopped\((\d+)\)/;
 const GONE = /^InvalidStreamState/;
@@ -63,7 +63,7 @@ export class QuicheStream implements ByteStream {
   #pendingWrites: PendingWrite[] | null = null;
   #sentAtFlush = -1;
   #sentAtMs = -Infinity;
-  /** The peer reset it: quiche keeps such a stream until it is asked once more. */
+  /** Whether the peer reset it; quiche retains such a stream until it is read once more. */
   wasReset = false;
 
   constructor(owner: StreamOwner, id: number, reads: boolean, writes: boolean) {
@@ -199,7 +199,7 @@ export class QuicheStream implements ByteStream {
     return done > 0;
   }
 
-  /** The connection has ended: everybody waiting learns it. */
+  /** Fails all pending reads and writes because the connection has ended. */
   onConnectionEnd(failure: TransportError): void {
     if (this.#readHalf === "open") this.#readHalf = failure;
     if (this.#writeHalf === "open") this.#writeHalf = failure;
@@ -235,9 +235,9 @@ export class QuicheStream implements ByteStream {
   }
 
   /**
-   * Drops what has arrived after `cancel`. Only a peer that goes on sending is told to stop: quiche
-   * 0.18 never gives back the stream credit of a stream that was stopped (T9), so one that its peer
-   * was about to end anyway is better read to its end.
+   * Discards data received after `cancel`. STOP_SENDING goes only to a peer that keeps sending:
+   * quiche 0.18 never returns a stopped stream's credit (T9), so a stream that is about to end is
+   * better drained.
    */
   #discard(notifyPeer: boolean): void {
     let discarded = 0;
@@ -291,9 +291,9 @@ export class QuicheStream implements ByteStream {
   }
 
   /**
-   * Whether an end may be given to quiche now. quiche 0.18 forgets a stream as soon as its bytes
-   * are acknowledged and an end was asked for, whether or not that end has left (T10). So an end
-   * goes with bytes that have not left either, or after the acknowledgement of all that have.
+   * Whether a FIN may be passed to quiche now. quiche 0.18 drops a stream once its bytes are acked
+   * and a FIN is queued, even if the FIN was never sent (T10). So a FIN is queued with unsent
+   * bytes, or after all sent bytes are acked.
    */
   #mayEnd(): boolean {
     if (this.#sentAtFlush === this.#owner.flushes || this.#sentAtMs === -Infinity) return true;
@@ -315,7 +315,7 @@ export class QuicheStream implements ByteStream {
     try {
       this.#owner.quic.streamShutdown(this.id, direction, code);
     } catch {
-      // ended already, as far as quiche is concerned
+      // quiche has already ended the stream.
     }
     this.#owner.schedule();
   }
@@ -332,8 +332,8 @@ export class QuicheStream implements ByteStream {
       this.wasReset = this.#receiveDone = true;
       return new TransportError("stream_reset", "peer reset the stream", Number(reset[1]));
     }
-    // A stream that is gone though this side has not ended it was stopped: quiche answers the
-    // peer's STOP_SENDING by itself and forgets the stream once that is acknowledged.
+    // A stream that vanished while still open here was stopped: quiche answers STOP_SENDING itself
+    // and drops the stream once that is acked.
     if (GONE.test(message) && this.#writeHalf === "open" && this.#owner.failure === null) {
       return new TransportError("stream_stopped", "peer stopped reading");
     }

@@ -1,6 +1,6 @@
-// The engine on the quiche binding: client certificates, window sizes and resets, no unstable
-// API, at a fraction of the native engine's speed. Rule: meant for trusted, mutually authenticated
-// networks, because quiche 0.18 is not current; nothing loads until somebody listens or dials.
+// The engine on the quiche binding: client certificates, window sizes and resets, and no unstable
+// API, at a fraction of the native engine's speed. Meant for trusted, mutually authenticated
+// networks, because quiche 0.18 is outdated. The binding loads on the first listen or dial.
 
 import { X509Certificate } from "node:crypto";
 import { Buffer } from "node:buffer";
@@ -105,7 +105,7 @@ async function handshake(connection: QuicheConnection, options: ConnectOptions):
   }
 }
 
-/** The chain was verified by quiche; that it names the address dialled is checked here. */
+/** Checks that the certificate, whose chain quiche has verified, names the dialled address. */
 async function assertAddress(connection: QuicheConnection, address: string): Promise<void> {
   const certificate = connection.peerCertificate;
   const names = certificate !== null &&

@@ -1,6 +1,5 @@
-// The streams of one quiche connection by id: which exist, who waits to open or to be given one.
-// Rule: an id above the highest seen of its kind is a stream that the peer has just opened, any
-// other unknown id is one that both sides are done with.
+// The streams of a quiche connection by id, and pending opens and accepts. An id above the highest
+// seen of its kind is a new stream from the peer; any other unknown id is a finished stream.
 
 import type { TransportError } from "../transport.ts";
 import { QuicheStream, type StreamOwner } from "./quiche_stream.ts";
@@ -10,7 +9,7 @@ interface Opening {
   reject(error: TransportError): void;
 }
 
-/** One direction of opening: streams of one kind (in both directions, or one-way). */
+/** State of one kind of stream: bidirectional or unidirectional. */
 interface Kind {
   readonly bidirectional: boolean;
   nextLocalId: number;
@@ -28,7 +27,7 @@ export class StreamTable {
   readonly #owner: StreamOwner;
   readonly #live = new Map<number, QuicheStream>();
   readonly #kinds: readonly [Kind, Kind];
-  /** Reset by the peer and done with here; quiche drops them once asked again. */
+  /** Finished streams that the peer reset; quiche drops them on the next read. */
   readonly #reap = new Set<number>();
 
   constructor(owner: StreamOwner, isServer: boolean) {
@@ -38,7 +37,7 @@ export class StreamTable {
     this.#kinds = [kind(true, local, 1 - local), kind(false, local + 2, 3 - local)];
   }
 
-  /** The stream `id`, which may be new; `null` where it is past. */
+  /** The stream `id`, created if it is new; `null` if it has finished. */
   get(id: number): QuicheStream | null {
     const known = this.#live.get(id);
     if (known !== undefined) return known;
@@ -74,7 +73,7 @@ export class StreamTable {
     });
   }
 
-  /** Opens what may be opened now and lets go of what can go. */
+  /** Completes pending opens, and reaps reset streams. */
   serve(): void {
     for (const kind of this.#kinds) this.#serveOpening(kind);
     for (const id of this.#reap) this.#tryReap(id);
@@ -100,7 +99,7 @@ export class StreamTable {
   #serveOpening(kind: Kind): void {
     while (kind.opening.length > 0 && this.#peerAllows(kind)) {
       const id = kind.nextLocalId;
-      // Naming a priority is what makes the stream exist, and count, before its first byte.
+      // Setting a priority makes quiche create, and count, the stream before its first byte.
       this.#owner.quic.streamPriority(id, DEFAULT_URGENCY, true);
       kind.nextLocalId += 4;
       const stream = new QuicheStream(this.#owner, id, kind.bidirectional, true);

@@ -1,7 +1,6 @@
-// UDP under the quiche engine, in two ways: `Deno.listenDatagram` where the runtime has it (needs
-// `--unstable-net`; several times cheaper per packet), `node:dgram` elsewhere. Rules: what a packet
-// is built in is never reused while a send may still read it; a send that fails is a lost packet,
-// which QUIC repairs, and never an error of the socket.
+// UDP sockets for the quiche engine: `Deno.listenDatagram` if available (needs `--unstable-net`;
+// several times cheaper per packet), else `node:dgram`. A packet's memory is never reused while a
+// send may read it. A failed send counts as packet loss, which QUIC repairs, not as an error.
 
 import { Buffer } from "node:buffer";
 import { setImmediate } from "node:timers";
@@ -18,7 +17,7 @@ export type OnDatagram = (datagram: Uint8Array, from: Host) => void;
 /** A bound UDP socket. */
 export interface UdpSocket {
   readonly local: Host;
-  /** Room for the next packet, at least `MAX_SEND_BYTES`. */
+  /** A buffer for the next packet, of at least `MAX_SEND_BYTES`. */
   space(): Uint8Array;
   /** Sends the first `length` bytes of what `space` returned last. */
   send(length: number, to: Host): void;
@@ -32,7 +31,7 @@ export type BindUdp = (hostname: string, port: number, on: OnDatagram) => Promis
 const SLAB_BYTES = 64 * 1024;
 const DATAGRAM_BYTES = 64 * 1024;
 
-/** The better of the two. */
+/** Binds with `Deno.listenDatagram` if available, else with `node:dgram`. */
 export const bindUdp: BindUdp = (hostname, port, on) =>
   "Deno" in globalThis && typeof Deno.listenDatagram === "function"
     ? bindDenoUdp(hostname, port, on)
@@ -128,7 +127,7 @@ class DenoUdpSocket implements UdpSocket {
         const { hostname, port } = from as Deno.NetAddr;
         on(datagram, { host: hostname, port });
       } catch (error) {
-        // An ICMP answer to one of our packets surfaces here; only the end of the socket ends us.
+        // ICMP errors for sent packets surface here; only a closed socket ends the loop.
         if (error instanceof Deno.errors.BadResource) return;
         if (error instanceof Deno.errors.Interrupted) return;
         await new Promise((resolve) => setImmediate(resolve));

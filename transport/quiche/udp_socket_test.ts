@@ -13,7 +13,7 @@ const KINDS: readonly [string, BindUdp][] = [
 
 for (const [name, bind] of KINDS) {
   Deno.test({
-    name: `${name}: datagrams go both ways, and to nobody without harm`,
+    name: `${name}: datagrams go both ways, and a closed port is harmless`,
     fn: async () => {
       const got: Uint8Array[] = [];
       const left = await bind("127.0.0.1", 0, (datagram) => got.push(new Uint8Array(datagram)));

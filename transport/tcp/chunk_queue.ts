@@ -1,7 +1,6 @@
-// Deno delivers all that a socket holds, megabytes at times, before any promise continues, and in
-// a new buffer for each chunk. Passed on at once, most of it would be copied into the queues of
-// streams and out again, and the buffers would keep the garbage collector busy. Rule: every chunk
-// is passed on, in order, before the event loop's next turn.
+// Paces a socket's chunks. Deno delivers all buffered data, at times megabytes, before any promise
+// continues, with a new buffer per chunk. Passed on at once, most would be copied through stream
+// queues and load the garbage collector. Every chunk is still passed on, in order, within the turn.
 
 /** Smaller chunks are not worth waiting for or freeing. */
 const LARGE_BYTES = 16_384;
@@ -27,7 +26,7 @@ export class ChunkQueue {
     if (isLarge) void this.#pace();
   }
 
-  /** Passes on what is waiting, at once. */
+  /** Passes on all queued chunks immediately. */
   flush(): void {
     for (const chunk of this.#chunks.splice(0)) this.#pass(chunk);
   }

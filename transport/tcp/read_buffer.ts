@@ -1,5 +1,5 @@
-// Where a client's socket reads into, instead of a new buffer for each `data` event. Rule: every
-// byte is passed on in order, at the latest before the event loop's next turn.
+// Reusable read buffers for a client's socket, instead of a new buffer per `data` event. Bytes are
+// passed on in order, at the latest before the event loop's next turn.
 
 import type { OnReadOpts } from "node:net";
 import { setImmediate } from "node:timers";
@@ -9,7 +9,7 @@ const RECORD_BYTES = 16_384;
 const GATHERED_BYTES = 16 * RECORD_BYTES;
 const READ_BYTES = 65_536;
 
-/** The socket option, and what passes on the bytes that are held back. */
+/** The socket's `onread` option, and a function that passes on buffered bytes. */
 export interface ReadBuffer {
   readonly onread: OnReadOpts;
   flush(): void;
@@ -25,8 +25,8 @@ export function plainBuffer(receive: (bytes: Uint8Array) => void): ReadBuffer {
 }
 
 /**
- * The same for Node, which reads one TLS record at a time and runs all promises after each. More
- * usually follow a full record, so those are passed on together.
+ * Like `plainBuffer`, for Node, which reads one TLS record at a time and runs all promises after
+ * each. A full record is usually followed by more, so those are passed on together.
  */
 export function gatheringBuffer(receive: (bytes: Uint8Array) => void): ReadBuffer {
   const bytes = new Uint8Array(GATHERED_BYTES);
@@ -41,7 +41,7 @@ export function gatheringBuffer(receive: (bytes: Uint8Array) => void): ReadBuffe
     flush();
   };
   const onread: OnReadOpts = {
-    // Called after each read. The socket keeps the answer, so `end` may move back only here.
+    // Called after each read. The socket retains the result, so `end` may be reset only here.
     buffer() {
       if (start === end) start = end = 0;
       return bytes.subarray(end);

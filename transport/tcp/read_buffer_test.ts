@@ -7,7 +7,7 @@ import { gatheringBuffer } from "./read_buffer.ts";
 
 const RECORD_BYTES = 16_384;
 
-/** Reads as Node's socket does: into the buffer that it was given after the read before. */
+/** Reads as Node's socket does: into the buffer obtained after the previous read. */
 function socket() {
   const received: Uint8Array[] = [];
   const { onread, flush } = gatheringBuffer((bytes) => received.push(bytes.slice()));
@@ -21,7 +21,7 @@ function socket() {
   return { received, read, flush };
 }
 
-Deno.test("read buffer: whatever is read is passed on in order", async () => {
+Deno.test("read buffer: all bytes are passed on in order", async () => {
   const step = fc.oneof(
     { arbitrary: fc.constant(RECORD_BYTES), weight: 20 },
     { arbitrary: fc.integer({ min: 1, max: RECORD_BYTES }), weight: 1 },

@@ -39,7 +39,7 @@ export const tcpTransport: RenewableTransport = {
   connect: (options) => dialHost(options, (resolved) => connectOver(bareTls(options), resolved)),
 };
 
-/** What lies between a TCP connection and its QMux records. */
+/** The layer between a TCP connection and its QMux records: TLS or WebSocket. */
 export interface Carrier {
   /** For error messages. */
   readonly name: string;
@@ -133,7 +133,7 @@ function openSocket(
       secureContext: contextOf(options),
       ...reads && { onread: reads.onread },
     });
-    // Before the connection hears of the end: the bytes that are held back may say why.
+    // Flush before the connection sees the end: the buffered bytes may contain the reason.
     for (const event of ["end", "error", "close"]) socket.on(event, () => reads?.flush());
     return socket;
   } catch (cause) {

@@ -1,4 +1,4 @@
-// What only the TCP engine has to get right: stray clients, resumed TLS sessions and stalls.
+// Cases specific to the TCP engine: stray clients, resumed TLS sessions and stalls.
 
 import { assertEquals } from "@std/assert";
 import { connect as connectTcp, type Socket } from "node:net";

@@ -5,7 +5,7 @@ import { createPrivateKey, X509Certificate } from "node:crypto";
 import { messageOf } from "../ended.ts";
 import { type CommonOptions, TransportError } from "../transport.ts";
 
-/** As in QUIC. */
+/** The minimum that QUIC requires. */
 export const MIN_TLS_VERSION = "TLSv1.3";
 
 /** The ALPN ids on TCP: those of QUIC, prefixed with the QMux version. */

@@ -1,5 +1,5 @@
-// Certificates for tests: an authority, what it issues, and the kinds that must be refused. Rule:
-// made once per test file, valid from now, nothing is read from or written to disk.
+// Test certificates: a CA, valid leaves, and leaves that must be refused. They are generated in
+// memory once per test file.
 
 import {
   createCertificateAuthority,
@@ -7,17 +7,17 @@ import {
   type KeyedCertificate,
 } from "../certificates.ts";
 
-/** Everything that the tests of this room need. */
+/** The certificates that this package's tests use. */
 export interface TestCertificates {
   readonly authority: KeyedCertificate;
   /** For `localhost`, `127.0.0.1` and `::1`. */
   readonly server: KeyedCertificate;
-  /** Issued by the same authority. */
+  /** Issued by the server's CA. */
   readonly client: KeyedCertificate;
-  /** Issued by the same authority, and over. */
+  /** Issued by the server's CA, but expired. */
   readonly expired: KeyedCertificate;
   readonly otherAuthority: KeyedCertificate;
-  /** Issued by the other authority, to the client's name. */
+  /** Issued by the other CA, for the client's name. */
   readonly stranger: KeyedCertificate;
 }
 

@@ -1,5 +1,5 @@
-// A listener with one connection to it, torn down whole; and small helpers to move bytes. Rule: a
-// wait in a test polls with a generous deadline and never depends on speed.
+// Test helpers: a listener with one connection, and functions that move bytes. Waits poll with a
+// generous deadline, so no test depends on speed.
 
 import { assert, assertInstanceOf, fail } from "@std/assert";
 import {
@@ -164,7 +164,7 @@ export async function readExactly(stream: ReceiveStream, count: number): Promise
   return bytes;
 }
 
-/** `length` bytes that differ from place to place and from seed to seed. */
+/** `length` pseudo-random bytes, determined by `seed`. */
 export function pattern(length: number, seed = 1): Uint8Array<ArrayBuffer> {
   const bytes = new Uint8Array(length);
   let state = (seed * 2654435761) >>> 0;

@@ -1,5 +1,5 @@
-// A UDP relay on loopback that can be told to go silent: a peer that has died without a word. Also
-// keeps what it forwarded, so that a test can send it again or bend it.
+// A UDP relay on loopback that can go silent, like a dead peer. It records forwarded datagrams, so
+// that a test can replay or corrupt them.
 
 import { createSocket, type Socket } from "node:dgram";
 
@@ -16,7 +16,7 @@ export interface UdpRelay {
 
 const KEPT = 64;
 
-/** Relays between whoever sends to it first and `targetPort` on loopback. */
+/** Relays between the first sender and `targetPort` on loopback. */
 export async function udpRelay(targetPort: number): Promise<UdpRelay> {
   const front = await bound();
   const back = await bound();

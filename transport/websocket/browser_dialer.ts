@@ -12,7 +12,7 @@ const WHAT_TO_CHECK = "the connection failed; check that the broker runs, that F
   "lists this page's origin, and that the browser trusts the certificate";
 
 /**
- * Makes a dialer for browsers. Certificates are the browser's business: `caCerts`, `serverName`,
+ * Creates a dialer for browsers. The browser handles certificates, so `caCerts`, `serverName`,
  * `clientCertificate` and `localHostname` have no effect.
  */
 export function browserDialer(): Pick<Transport, "connect"> {

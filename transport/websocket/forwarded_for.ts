@@ -6,7 +6,7 @@ import { BlockList, isIP } from "node:net";
 /** An address with a port, as some proxies write it, or in brackets. */
 const WITH_PORT = /^\[(.*)\](?::\d+)?$|^([\d.]+):\d+$/;
 
-/** The proxies whose `X-Forwarded-For` is believed. */
+/** The proxies whose `X-Forwarded-For` is trusted. */
 export class TrustedProxies {
   readonly #list = new BlockList();
 

@@ -1,5 +1,5 @@
-// What both WebSocket clients share: the URL and subprotocols that they dial, and the error for a
-// server that is expected back. Imports nothing of a runtime.
+// Shared by both WebSocket clients: the URL and subprotocols to dial, and the error for a server
+// that is temporarily down. Has no runtime-specific imports.
 
 import { type CommonOptions, type ConnectOptions, TransportError } from "../transport.ts";
 

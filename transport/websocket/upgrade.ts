@@ -7,7 +7,7 @@ import type { Socket } from "node:net";
 
 /** ALPN id of connections that begin with an upgrade. */
 export const HTTP_ALPN = "http/1.1";
-/** Leaves room for cookies, which browsers send whether or not they are wanted. */
+/** Allows for cookies, which browsers send unconditionally. */
 export const MAX_HEAD_BYTES = 16 * 1024;
 const ACCEPT_SUFFIX = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 const HEAD_END = "\r\n\r\n";
@@ -62,7 +62,7 @@ export interface UpgradeAnswer {
   readonly refusedOrigin?: string;
 }
 
-/** Decides about a request. One without `Origin` is not from a browser and needs no listing. */
+/** Answers an upgrade request. One without `Origin` is not from a browser, so it is not checked. */
 export function answerUpgrade(
   head: HttpHead | null,
   protocols: readonly string[],
@@ -102,7 +102,7 @@ export function answerUpgrade(
 /** A client's request, and the check of the response to it. */
 export interface UpgradeRequest {
   readonly request: string;
-  /** What is wrong with the response; `null` if the connection is now a WebSocket. */
+  /** Why the response is invalid; `null` if the connection is now a WebSocket. */
   problemWith(response: HttpHead | null): string | null;
 }
 

@@ -1,5 +1,5 @@
-// What only WebSocket has to get right: the upgrade and its refusals, connections without TLS, the
-// dialer for browsers (on Deno's `WebSocket`), and an independent peer, npm's `@moq/qmux`.
+// Cases specific to WebSocket: the upgrade and its refusals, connections without TLS, the browser
+// dialer (on Deno's `WebSocket`), and an independent peer, npm's `@moq/qmux`.
 
 import Session from "@moq/qmux";
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
@@ -213,7 +213,7 @@ Deno.test("browser dialer: only a server that was reached before counts as down"
   assertStringIncludes(message, "FELIX_WEB_ORIGINS");
 });
 
-Deno.test("browser dialer: a handshake times out, or is given up", async () => {
+Deno.test("browser dialer: a handshake can time out or be aborted", async () => {
   const listener = await listen(webSocketTransport, PLAIN);
   const dial = (options: object) =>
     failureOf(connect(browserTransport(), listener.port, { ...PLAIN, ...options }));
