@@ -45,7 +45,7 @@ const CALLS: Record<string, (client: FelixClient, options: CallOptions) => Promi
   refreshTopology: (client, options) => client.refreshTopology(options),
 };
 
-/** What happens to the second connection, and to everything on it. */
+/** A fault that stalls the second connection and its calls. */
 interface Phase {
   readonly script?: Script;
   readonly transport?: Transport;

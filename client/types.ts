@@ -43,14 +43,14 @@ export interface ShardOwner {
   readonly generation: bigint;
 }
 
-/** What a connection is used for. */
+/** The purpose of a connection. */
 export type ConnectionRole = "event" | "cache" | "publish" | "shared";
 
 /** One connection of a client. */
 export interface ConnectionInfo {
   /** Address as `host:port`. */
   readonly broker: string;
-  /** What it is used for. */
+  /** The connection's purpose. */
   readonly role: ConnectionRole;
   /** Streams and subscriptions it carries. */
   readonly streams: number;

@@ -41,7 +41,7 @@ async function assertRefused(
 }
 
 mutual(
-  "one from the right authority is let in and shown",
+  "one from the right CA is accepted and exposed",
   (transport) =>
     withPair(transport, async ({ client, server }) => {
       const der = server.peerCertificate;
@@ -57,11 +57,11 @@ mutual(
 );
 
 mutual(
-  "one from another authority is refused",
+  "one from another CA is refused",
   (transport) => assertRefused(transport, { clientCertificate: certificates.stranger }),
 );
 
-mutual("none is refused", (transport) => assertRefused(transport, {}));
+mutual("a client without one is refused", (transport) => assertRefused(transport, {}));
 
 mutual(
   "an expired one is refused",
@@ -69,7 +69,7 @@ mutual(
 );
 
 mutual(
-  "a listener that does not ask sees none",
+  "a listener without a client CA sees none",
   (transport) =>
     withPair(transport, ({ server }) => {
       assertEquals(server.peerCertificate, null);

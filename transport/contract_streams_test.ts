@@ -256,7 +256,7 @@ eachTransport(
       });
       await pause(200);
       assert(!late, "a third one-way stream must wait");
-      await server.openBidirectional(); // the other kind is not concerned
+      await server.openBidirectional(); // the other kind is unaffected
       const first = await client.acceptUnidirectional();
       assert(first !== null);
       assertEquals(textOf(await readExactly(first, 1)), "0");

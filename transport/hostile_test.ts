@@ -89,7 +89,7 @@ eachQuicEngine(
     })();
     await throwAt(listener.port, flood);
     await pause(50);
-    listener.stopAccepting(); // must not wait for those that nobody answered
+    listener.stopAccepting(); // must not wait for unanswered attempts
     await refusing;
     await listener.close();
     const next = await listen(transport);

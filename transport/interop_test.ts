@@ -140,7 +140,7 @@ Deno.test("quiche: a client that offers no ALPN cannot be served", async () => {
   assertEquals(failure.code, "handshake_failed");
   assertEquals((await accepting).code, "handshake_failed");
   const incoming = acceptOne(listener);
-  const client = await connect(nativeTransport, listener.port, { alpn }); // stands for "none" there
+  const client = await connect(nativeTransport, listener.port, { alpn }); // quiche's default id
   const server = await incoming;
   await greet(server, client);
   client.close();

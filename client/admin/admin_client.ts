@@ -134,15 +134,15 @@ export class AdminClient implements Disposable {
   readonly nodes: Nodes;
   /** Removing machines from the cluster. */
   readonly members: Members;
-  /** Who serves which shard. */
-  readonly shards: Shards;
-  /** What placement does. */
-  readonly placement: Placement;
   /** Shard assignments and moves. */
-  readonly rbac: Rights;
+  readonly shards: Shards;
   /** Shard placement and replication status. */
-  readonly credentials: CredentialAdmin;
+  readonly placement: Placement;
   /** The tenant's policies and role bindings. */
+  readonly rbac: Rights;
+  /** Credentials of the tenant. */
+  readonly credentials: CredentialAdmin;
+  /** Identity providers that the tenant trusts. */
   readonly idp: Issuers;
   /** Keys that sign the tenant's tokens. */
   readonly keys: Keys;
@@ -204,7 +204,7 @@ export class AdminClient implements Disposable {
   }
 
   /**
-   * What is wrong with the cluster, the most urgent first. Needs `node.view` over the cluster. A
+   * Lists the cluster's problems, the most urgent first. Needs `node.view` over the cluster. A
    * control plane that predates findings responds with status 404, or 503 if only its leader does.
    */
   async findings(): Promise<readonly Finding[]> {

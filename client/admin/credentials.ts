@@ -7,7 +7,7 @@ import type { Rest } from "./http/rest.ts";
 export interface CredentialInfo {
   /** Its name; its tokens have the subject `credential:NAME`. */
   readonly name: string;
-  /** What it allows, as `stream.publish:stream:t1/default/orders`. */
+  /** Its permissions, such as `stream.publish:stream:t1/default/orders`. */
   readonly permissions: readonly string[];
   /** Subject of the token that created it. */
   readonly createdBy: string;

@@ -9,9 +9,9 @@ export interface Finding {
    * not be. `notice`: nothing has failed.
    */
   readonly severity: "critical" | "warning" | "notice";
-  /** What is wrong. */
+  /** Description of the problem. */
   readonly problem: string;
-  /** What to do. */
+  /** The recommended action. */
   readonly advice: string;
   /** A command that helps. */
   readonly command?: string;

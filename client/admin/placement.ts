@@ -65,7 +65,7 @@ export interface ShardCopies extends ShardKey {
   readonly restoring?: string;
   /** The fleet feature that must be enabled before the missing replicas are created. */
   readonly awaitsFeature?: string;
-  /** What an operator can do, if the shard waits for brokers that are gone. */
+  /** The recommended action, if the shard waits for brokers that are gone. */
   readonly remedy?: string;
 }
 

@@ -41,7 +41,7 @@ export interface Rights {
 const POLICIES = "/v1/tenants/{tenant}/rbac/policies";
 const GROUPINGS = "/v1/tenants/{tenant}/rbac/groupings";
 
-/** Rights over `rest`. */
+/** Policies and role bindings over `rest`. */
 export function rbacOver(rest: Rest): Rights {
   return {
     policies: (filter = {}) => matching(rest.pages<Policy>(POLICIES), filter),

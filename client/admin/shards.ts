@@ -74,7 +74,7 @@ export interface ShardSnapshot {
 export interface ShardChange {
   /** Sequence number. */
   readonly seq: bigint;
-  /** What happened. */
+  /** The kind of change. */
   readonly op: "assigned" | "updated" | "unassigned";
   /** Which shard. */
   readonly key: ShardKey;

@@ -11,7 +11,7 @@ import type { Rest } from "./http/rest.ts";
 /** Whether a write is acknowledged by the leader alone or by a quorum. */
 export type Consistency = "leader" | "quorum";
 
-/** The delivery guarantee for subscribers. */
+/** The intended delivery guarantee; only a label, which brokers ignore. */
 export type Delivery = "atLeastOnce" | "atMostOnce";
 
 /** How keys are spread over shards. */
@@ -55,7 +55,7 @@ export interface StreamSpec {
 export interface StreamPatch {
   /** Whether a write is acknowledged by the leader alone or by a quorum. */
   readonly consistency?: Consistency;
-  /** The delivery guarantee for subscribers. */
+  /** The intended delivery guarantee; only a label, which brokers ignore. */
   readonly delivery?: Delivery;
   /** Whether records go to a log. Fixed at creation: another value is a `conflict`. */
   readonly durable?: boolean;
@@ -81,7 +81,7 @@ export interface StreamInfo {
   readonly replicationFactor: number;
   /** Whether a write is acknowledged by the leader alone or by a quorum. */
   readonly consistency: Consistency;
-  /** The delivery guarantee for subscribers. */
+  /** The intended delivery guarantee; only a label, which brokers ignore. */
   readonly delivery: Delivery;
   /** Whether records go to a log. */
   readonly durable: boolean;

@@ -47,7 +47,7 @@ export interface CacheChangeItem {
   text(): string | null;
 }
 
-/** What a watch yields. */
+/** An item that a watch yields. */
 export type WatchItem =
   | CacheChangeItem
   /** All current values have been delivered; sent once, with `retained`. */

@@ -181,7 +181,7 @@ export function servedFeatures(with_: Negotiated): FeatureName[] {
   return (Object.keys(BITS) as FeatureName[]).filter((name) => serves(with_, name));
 }
 
-/** What `auth` offers. */
+/** The flags and features offered in `auth`. */
 export interface Offer {
   readonly client_flags: number;
   readonly client_features: number;

@@ -1,4 +1,4 @@
-// What the client offers and how features are named (spec/wire.md §3.5). Only what is implemented
+// The client's feature offer and the feature names (spec/wire.md §3.5). Only what is implemented
 // may be offered.
 
 import { assert, assertEquals } from "@std/assert";

@@ -12,7 +12,7 @@ import { dial } from "./connection.ts";
 import type { Link } from "./connection.ts";
 import { LinkPool } from "./connection_pool.ts";
 
-/** What a stream is opened for. */
+/** The purpose of a stream. */
 export type Workload = Exclude<ConnectionRole, "shared">;
 
 /** Subscriptions per event connection at which another one is opened. */

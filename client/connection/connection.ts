@@ -39,7 +39,7 @@ export interface LinkObserver {
 export class Link {
   /** Address of the broker, canonical. */
   readonly broker: string;
-  /** What it is used for. */
+  /** The connection's purpose. */
   readonly role: ConnectionRole;
   /** Matches subscriptions and event streams. */
   readonly router: EventRouter;

@@ -241,7 +241,7 @@ export class InvalidArgumentError extends FelixError {
 export class UnsupportedError extends FelixError {
   /** Name of the class. */
   override readonly name = "UnsupportedError";
-  /** What is missing: a feature name or a runtime API. */
+  /** The missing feature or runtime API. */
   readonly feature: string;
   /** Builds the failure. */
   constructor(

@@ -36,7 +36,7 @@ import type { RecordLike } from "./record_blocks.ts";
 /** Frame overhead per batch: header, producer id and sequence number. */
 const AROUND_BYTES = 12 + 16;
 
-/** What producers need from their client. */
+/** The client components that producers use. */
 export interface ProducerParts {
   readonly core: ClientCore;
   readonly fleet: BrokerSet;
@@ -128,7 +128,7 @@ export class Producers {
   }
 }
 
-/** What one producer needs. */
+/** Dependencies of one producer. */
 interface ProducerHost extends ProducerParts {
   readonly window: number;
   newId(): Promise<bigint>;

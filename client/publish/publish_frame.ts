@@ -18,7 +18,7 @@ const ESCAPE_BYTES = 6;
 
 type Scope = StreamScope<unknown, unknown>;
 
-/** What goes into a frame. */
+/** The contents of a publish frame. */
 export interface FrameContent {
   readonly scope: Scope;
   readonly payloads: readonly Uint8Array[];

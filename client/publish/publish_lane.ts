@@ -8,7 +8,7 @@ import { startTimeout } from "../internal/timeout.ts";
 import type { CallLane, PublishCall, PublishScope } from "./publish_call.ts";
 import type { PublishWriter } from "./publish_writer.ts";
 
-/** What a lane needs from the publisher. */
+/** A lane's interface to the publisher. */
 export interface LaneHost {
   /** A writer for the lane, to the shard's owner or to the entry broker. */
   bind(lane: PublishLane): Promise<{ writer: PublishWriter; viaOwner: boolean }>;

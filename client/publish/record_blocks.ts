@@ -14,7 +14,7 @@ export type HeadersLike =
   | Readonly<Record<string, BytesLike>>
   | Iterable<readonly [name: string, value: BytesLike]>;
 
-/** What a record may carry besides its payload; subscribers get it. */
+/** A record's optional key and headers, which subscribers receive. */
 export interface RecordFields {
   /** A key stored with the record. Unlike a routing key, it does not select a shard. */
   readonly recordKey?: BytesLike | undefined;

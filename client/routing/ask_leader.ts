@@ -17,7 +17,7 @@ import type { Routes } from "./routes.ts";
 /** Redirects followed in one attempt. */
 const MAX_HOPS = 3;
 
-/** What finding a leader needs. */
+/** Dependencies of a leader request. */
 export interface LeaderContext {
   readonly core: ClientCore;
   readonly fleet: BrokerSet;

@@ -139,7 +139,7 @@ export interface StreamHandle {
   routing(options?: CallOptions): Promise<StreamRouting>;
 }
 
-/** What handles need from their client. */
+/** The client components that handles use. */
 export interface StreamParts {
   readonly publisher: Publisher;
   readonly producers: Producers;

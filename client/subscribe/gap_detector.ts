@@ -1,7 +1,7 @@
 // Detects lost and duplicate records by offset (spec/client.md §7.2). Pure. Any offset between two
 // batches was either skipped or lost.
 
-/** What to do with a batch. */
+/** The result of checking a batch's offsets. */
 export type BatchVerdict =
   /** Take it, without its first `duplicates` events; `dropped` records are missing before it. */
   { readonly duplicates: number; readonly dropped: bigint };

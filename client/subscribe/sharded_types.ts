@@ -27,7 +27,7 @@ export interface ShardedSubscribeOptions extends Omit<SubscribeOptions, "shard" 
   readonly resume?: ShardPositions | StreamCheckpoint;
 }
 
-/** What a subscription to several shards yields. */
+/** An item that a sharded subscription yields. */
 export type ShardItem =
   | { readonly type: "event"; readonly shard: number; readonly event: FelixEvent }
   | { readonly type: "shardLost"; readonly shard: number; readonly error: FelixError }

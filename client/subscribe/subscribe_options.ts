@@ -5,7 +5,7 @@ import { InvalidArgumentError } from "../errors/classes.ts";
 import { requireOffset } from "../routing/shard_choice.ts";
 import type { CallOptions, Offset, StartPosition } from "../types.ts";
 
-/** What to do when the client's buffer of a subscription is full. */
+/** The behavior when a subscription's client-side buffer is full. */
 export type OverflowPolicy = "block" | "dropNew" | "dropOld";
 
 /** Settings of `StreamHandle.subscribe`. */
@@ -29,11 +29,11 @@ export interface SubscribeOptions extends CallOptions {
     readonly overflow?: OverflowPolicy;
   };
   /**
-   * What to do when records are missing: `resume` reads them again, `report` sets `droppedBefore`,
+   * The behavior if records are missing: `resume` reads them again, `report` sets `droppedBefore`,
    * `throw` rejects. Default `resume` on a stream with offsets, else `report`.
    */
   readonly onGap?: "resume" | "report" | "throw";
-  /** What to do when the start cannot be read; default `throw`. */
+  /** The behavior if the start offset cannot be read; default `throw`. */
   readonly onCursorError?: "throw" | "nearest" | "earliest" | "latest";
   /** Resume after moves and lost connections; default true. */
   readonly follow?: boolean;

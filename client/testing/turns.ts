@@ -9,7 +9,7 @@ import type { BrokerStream, EventSender } from "./broker_stream.ts";
 import { MemoryBroker } from "./memory_broker.ts";
 import { ScriptedBroker } from "./scripted_broker.ts";
 
-/** What happens after one `subscribe`. */
+/** The script for one `subscribe`. */
 export type Turn = (events: EventSender, stream: BrokerStream, message: SubscribeMessage) => void;
 
 /** A broker that plays one turn per subscribe, then refuses. */

@@ -16,7 +16,7 @@ export interface WatchTurn {
   readonly retained?: number;
   /** Whether the broker starts from current values although it was asked for changes. */
   readonly resnapshot?: boolean;
-  /** What happens after it was accepted. */
+  /** Runs after the watch is accepted. */
   play?(events: EventSender, stream: BrokerStream): void;
 }
 

@@ -17,7 +17,7 @@ export interface Credentials {
   readonly tenant: string;
   /** Default namespace. */
   readonly namespace?: string;
-  /** What is exchanged for tokens. */
+  /** The secret that is exchanged for tokens. */
   readonly secret: string;
   /** URLs of the control plane's members. */
   readonly controlPlanes: readonly string[];

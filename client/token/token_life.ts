@@ -8,7 +8,7 @@ export interface TokenLife {
   readonly expiresMs: number;
 }
 
-/** What a JWT claims, unverified; `null` when it cannot be read. */
+/** A JWT's claims, unverified; `null` if they cannot be read. */
 export function claimsOf(token: string): Readonly<Record<string, unknown>> | null {
   try {
     const payload = token.split(".")[1]!.replaceAll("-", "+").replaceAll("_", "/");

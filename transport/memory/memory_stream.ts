@@ -6,7 +6,7 @@ import { type ByteStream, TransportError } from "../transport.ts";
 
 const WINDOW_BYTES = 1024 * 1024;
 
-/** What a stream needs from its connection. */
+/** A stream's interface to its connection. */
 export interface StreamCarrier {
   /** Runs `packet` on the other end of the stream when it arrives there. */
   send(packet: (remote: MemoryStream) => void): void;

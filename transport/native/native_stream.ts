@@ -18,7 +18,7 @@ const BOTH_ENDED = READ_ENDED | WRITE_ENDED;
 
 const ignore = (): void => {};
 
-/** What a stream needs from its connection. */
+/** A stream's interface to its connection. */
 export interface StreamOwner {
   /** The error to report for a stream that failed with `error`. */
   failureAfter(error: unknown): Promise<TransportError>;

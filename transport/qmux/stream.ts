@@ -9,7 +9,7 @@ import { Credit } from "./credit.ts";
 import { FRAME, ProtocolViolation, VIOLATION } from "./frames.ts";
 import { MAX_DATA_BYTES, type RecordWriter } from "./record_writer.ts";
 
-/** What a stream needs from its session. */
+/** A stream's interface to its session. */
 export interface StreamOwner {
   /** Receive credit of the connection. */
   readonly credit: Credit;
@@ -28,7 +28,7 @@ interface PendingRead {
 }
 
 interface PendingWrite {
-  /** What is left to send; empty for the FIN. */
+  /** The unsent bytes; empty for the FIN. */
   bytes: Uint8Array;
   resolve(): void;
   reject(error: TransportError): void;

@@ -83,7 +83,7 @@ export class QuicheConnection implements Connection, StreamOwner {
     this.#streams = new StreamTable(this, parts.isServer);
     this.closed = new Promise((resolve) => this.#resolveClosed = resolve);
     this.established = new Promise((resolve, reject) => this.#handshake = { resolve, reject });
-    this.established.catch(() => {}); // whoever waits handles it; nobody has to wait
+    this.established.catch(() => {}); // awaiting it is optional
     this.#keepAlive = setInterval(() => this.#tick(), timerMs(parts.settings.keepAliveMs));
     this.schedule();
   }
@@ -133,7 +133,7 @@ export class QuicheConnection implements Connection, StreamOwner {
       // server may still refuse its certificate.
       if (wasEstablished) this.#confirmed = true;
     } catch (error) {
-      this.#lastError = error; // quiche has closed the connection if it had to; others are noise
+      this.#lastError = error; // quiche closes the connection itself if the error is fatal
     }
     this.schedule();
   }

@@ -6,7 +6,7 @@ import { finishedError, messageOf } from "../ended.ts";
 import { type ByteStream, TransportError } from "../transport.ts";
 import { type QuicheNative, SHUTDOWN_READ, SHUTDOWN_WRITE } from "./binding.ts";
 
-/** What a stream needs of its connection. */
+/** A stream's interface to its connection. */
 export interface StreamOwner {
   readonly quic: QuicheNative;
   /** The error of every call once the connection has ended; `null` until then. */

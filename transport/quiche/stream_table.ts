@@ -117,7 +117,7 @@ export class StreamTable {
     try {
       this.#owner.quic.streamRecv(id, REAP_BYTES);
     } catch (error) {
-      if (error instanceof Error && error.message.startsWith("StreamReset")) return; // not yet
+      if (error instanceof Error && error.message.startsWith("StreamReset")) return; // retry later
       this.#reap.delete(id);
     }
   }

@@ -1,4 +1,4 @@
-// What `felix cluster init` writes and refuses, and what `status` calls a problem.
+// The files and errors of `felix cluster init`, and the problems that `status` reports.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { done, fails, felixIn } from "../../../tests/support/felix_command.ts";

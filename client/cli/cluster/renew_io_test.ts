@@ -1,4 +1,4 @@
-// What `felix cluster renew` writes and refuses without a running cluster.
+// The files and errors of `felix cluster renew` without a running cluster.
 
 import { assert, assertEquals, assertNotEquals, assertStringIncludes } from "@std/assert";
 import { X509Certificate } from "node:crypto";
