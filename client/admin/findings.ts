@@ -1,6 +1,6 @@
-// What the control plane finds wrong with a cluster (spec/controlplane.md §7.9).
+// Cluster problems that the control plane detects (spec/controlplane.md §7.9).
 
-/** One thing that an operator should know. */
+/** A cluster condition that needs an operator's attention. */
 export interface Finding {
   /** A stable name, such as `disk_full`. Later releases add codes. */
   readonly code: string;
@@ -9,9 +9,9 @@ export interface Finding {
    * not be. `notice`: nothing has failed.
    */
   readonly severity: "critical" | "warning" | "notice";
-  /** What is wrong. */
+  /** Description of the problem. */
   readonly problem: string;
-  /** What to do. */
+  /** The recommended action. */
   readonly advice: string;
   /** A command that helps. */
   readonly command?: string;

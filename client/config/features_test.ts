@@ -1,4 +1,4 @@
-// What the client offers and how features are named (spec/wire.md §3.5). Only what is implemented
+// The client's feature offer and the feature names (spec/wire.md §3.5). Only what is implemented
 // may be offered.
 
 import { assert, assertEquals } from "@std/assert";
@@ -29,7 +29,7 @@ Deno.test("what this client does not implement is not offered", () => {
   assert(plain.client_features > 0x7fff_ffff, "the marker of the second word");
 });
 
-Deno.test("features by name", () => {
+Deno.test("features are looked up by name", () => {
   const negotiated = {
     flags: 0x1000,
     features: 0x0000_0004,

@@ -1,20 +1,20 @@
-// What `subscribe` takes, and its defaults (spec/client.md §7). Refused before anything is asked of
-// a broker: what cannot be meant.
+// Options and defaults of `subscribe` (spec/client.md §7). Invalid options are rejected before any
+// request is sent.
 
 import { InvalidArgumentError } from "../errors/classes.ts";
 import { requireOffset } from "../routing/shard_choice.ts";
 import type { CallOptions, Offset, StartPosition } from "../types.ts";
 
-/** What to do when the client's buffer of a subscription is full. */
+/** The behavior when a subscription's client-side buffer is full. */
 export type OverflowPolicy = "block" | "dropNew" | "dropOld";
 
 /** Settings of `StreamHandle.subscribe`. */
 export interface SubscribeOptions extends CallOptions {
-  /** Where to start; default `latest`, with an `end` `earliest`. */
+  /** Where to start; default `latest`, or `earliest` if `end` is set. */
   readonly start?: StartPosition;
-  /** First offset not wanted: it ends there. Durable streams only. */
+  /** End offset, exclusive: the subscription ends there. Durable streams only. */
   readonly end?: Offset;
-  /** Shard to read; default all. An offset (`start`, `end`) is in one shard: 0 unless named. */
+  /** Shard to read; default all, or 0 if `start` or `end` is an offset. */
   readonly shard?: number;
   /** Asks the broker for a queue of this many batches. */
   readonly queueCapacity?: number;
@@ -29,11 +29,11 @@ export interface SubscribeOptions extends CallOptions {
     readonly overflow?: OverflowPolicy;
   };
   /**
-   * What to do when records are missing: `resume` reads them again, `report` sets `droppedBefore`,
+   * The behavior if records are missing: `resume` reads them again, `report` sets `droppedBefore`,
    * `throw` rejects. Default `resume` on a stream with offsets, else `report`.
    */
   readonly onGap?: "resume" | "report" | "throw";
-  /** What to do when the start cannot be read; default `throw`. */
+  /** The behavior if the start offset cannot be read; default `throw`. */
   readonly onCursorError?: "throw" | "nearest" | "earliest" | "latest";
   /** Resume after moves and lost connections; default true. */
   readonly follow?: boolean;
@@ -62,7 +62,7 @@ export interface ShardOptions extends ResolvedSubscribe {
   readonly shard: number;
 }
 
-/** What each of these shards is read with: they share the buffer. */
+/** Per-shard options; the buffer limits are divided among the shards. */
 export function optionsOfShards(
   options: ResolvedSubscribe,
   shards: readonly number[],
