@@ -108,7 +108,7 @@ export interface Listener {
 
 /** Settings common to clients and listeners. */
 export interface CommonOptions {
-  /** ALPN ids; empty (the default) offers or requires none. */
+  /** ALPN ids. Empty (the default) means none in Deno's QUIC, and `felix/1` in other engines. */
   readonly alpn?: readonly string[];
   /** Milliseconds between keep-alive packets; default 2000. */
   readonly keepAliveMs?: number;

@@ -10,9 +10,9 @@ type Method = (...args: unknown[]) => unknown;
 /** Methods that return another handle. */
 const HANDLES = new Set(["group", "job", "claimed"]);
 /** Methods that return at once; what they start waits for `route.ensure` by itself. */
-const IMMEDIATE = new Set(["batcher", "writable", "work", "consume"]);
+const IMMEDIATE = new Set(["batcher", "writable", "work", "workBatch", "consume"]);
 /** Methods that return an async generator. */
-const GENERATORS = new Set(["jobs", "readDeadLetters"]);
+const GENERATORS = new Set(["jobs", "follow", "readDeadLetters"]);
 
 /** Wraps a handle of `route`. Every method that is not listed above must return a promise. */
 export function creatingHandle<Handle extends object>(handle: Handle, route: Creation): Handle {

@@ -13,6 +13,7 @@ export const BENCHMARKS: ReadonlyMap<string, string> = new Map([
   ["noisy-tenant", "noisy_tenant.ts"],
   ["slow-neighbour", "slow_neighbour.ts"],
   ["steady-memory", "steady_memory.ts"],
+  ["flows", "queue/flows.ts"],
   ["million-timers", "queue/million_timers.ts"],
   ["five-million-jobs", "queue/five_million_jobs.ts"],
 ]);

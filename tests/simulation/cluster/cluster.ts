@@ -27,6 +27,8 @@ export const TIMED = "timed";
 export const LIMITED = "limited";
 /** The queue whose workers crash, stop and stall. */
 export const WORKED = "worked";
+/** The queue of `FlowJobs`. */
+export const FLOWS = "flows";
 /** Two of the smallest segments: under a lower bound, retention may remove the newest records. */
 export const RETAINED_BYTES = 128 * 1024;
 
@@ -77,6 +79,7 @@ export class SimulatedCluster {
     await this.createStream(SHARDED, { shards: SHARDS, retention });
     await this.createStream(LIMITED, { retention });
     await this.createStream(WORKED, { shards: SHARDS });
+    await this.createStream(FLOWS, { shards: SHARDS });
     await this.createCache(CACHE);
   }
 

@@ -1,7 +1,7 @@
 // Workers on the default options of `queue.work`, each in a process of its own that may crash, be
 // stopped, stall or lose its network. They record every call of their handler, in virtual time.
 
-import type { GroupWorker, Job } from "@felix/client";
+import type { FelixClient, GroupWorker, Job } from "@felix/client";
 import { ClosedError } from "@felix/client/errors";
 import { poll, sleep } from "../../support/poll.ts";
 import { type SimulatedCluster, WORKED } from "./cluster.ts";
@@ -32,6 +32,8 @@ export interface WorkerProcess {
   /** When it was stalled, cut off or dead. */
   readonly faults: Period[];
   worker: GroupWorker | null;
+  /** The worker of `JobWorkers.alsoWork`. */
+  other?: GroupWorker | undefined;
   /** When its current or latest stall ends. */
   stalledUntilMs: number;
   stoppedMs: number;
@@ -60,6 +62,8 @@ export class JobWorkers {
   isDraining = false;
   /** Whether every handler succeeds at once, as after a bug fix. */
   isFixed = false;
+  /** Starts a worker of another queue in each process, which then shares its faults. */
+  alsoWork: ((client: FelixClient, host: WorkerProcess) => GroupWorker) | null = null;
   readonly #cluster: SimulatedCluster;
   readonly #report: (problem: string) => void;
   readonly #current: WorkerProcess[] = [];
@@ -101,7 +105,7 @@ export class JobWorkers {
     this.#replace(host);
     return new Promise((resolve) =>
       host.process.after(0, async () => {
-        await host.worker!.stop();
+        await Promise.all([host.worker!.stop(), host.other?.stop()]);
         host.process.kill();
         resolve();
       })
@@ -133,7 +137,8 @@ export class JobWorkers {
       const connect = () => this.#cluster.connect();
       const client = await poll(connect, { everyMs: 1000, deadlineMs: Infinity });
       host.worker = client.queue<JobData, string>(WORKED).work((job) => this.#handle(host, job));
-      await host.worker.done.catch((error) => {
+      host.other = this.alsoWork?.(client, host);
+      await Promise.all([host.worker.done, host.other?.done]).catch((error) => {
         // To a worker, a journal that was lost with the power looks like a deleted group.
         if (error.code !== "group_removed") throw error;
         this.#report(error.message);

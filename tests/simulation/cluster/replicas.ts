@@ -3,7 +3,15 @@
 import { crc32, LogStore, shardDirectoryName, StorageError } from "@felix/storage";
 import type { LogKind, SimulatedDisk } from "@felix/storage";
 import { sleep } from "../../support/poll.ts";
-import { LIMITED, NAMESPACE, SCRATCH, SHARDED, type SimulatedCluster, WORKED } from "./cluster.ts";
+import {
+  FLOWS,
+  LIMITED,
+  NAMESPACE,
+  SCRATCH,
+  SHARDED,
+  type SimulatedCluster,
+  WORKED,
+} from "./cluster.ts";
 import { TENANT } from "./control_plane.ts";
 import { DATA_DIRECTORY } from "./volume.ts";
 
@@ -41,7 +49,7 @@ export async function replicaDifference(
     for (const log of LOGS[kind]) {
       const name = `${log}/${stream}/${shard}`;
       // Replicas need not compact, trim or apply retention at the same time.
-      const isWhole = log === "streams" && ![SHARDED, LIMITED, WORKED].includes(stream);
+      const isWhole = log === "streams" && ![SHARDED, LIMITED, WORKED, FLOWS].includes(stream);
       const expected = await readLog(before.get(leader)!, log, stream, shard);
       if (typeof expected === "string") return `${name} on leader ${leader} ${expected}`;
       for (const follower of replicas.filter((id) => id !== leader)) {

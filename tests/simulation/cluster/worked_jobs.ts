@@ -156,7 +156,6 @@ export class WorkedJobs {
     }
     this.#judge(lives);
     await this.#retry(this.#added.filter(({ ended }) => ended?.state === "dead"));
-    this.workers.close();
   }
 
   #addAny(options: JobOptions = {}): Promise<Added | undefined> {

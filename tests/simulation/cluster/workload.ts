@@ -13,6 +13,8 @@ import { Recorder } from "../../history/recorder.ts";
 import { poll, sleep, within } from "../../support/poll.ts";
 import * as calls from "./calls.ts";
 import { SCRATCH, SHARDED, SHARDS, type SimulatedCluster, STREAMS } from "./cluster.ts";
+import { FlowJobs } from "./flow_jobs.ts";
+import type { JobWorkers } from "./job_workers.ts";
 import { LimitedJobs } from "./limited_jobs.ts";
 import { eventually, ignoreFailedCall, LIVENESS_MS } from "./liveness.ts";
 import { ROUTINES } from "./routines.ts";
@@ -37,7 +39,8 @@ export class Workload {
   readonly #replacedVersions = new Set<bigint | string>();
   /** The cache as its watcher has seen it; `null` once the watch has ended. */
   #watched: Map<string, string | null> | null = new Map();
-  #jobs: readonly (TimedJobs | LimitedJobs | WorkedJobs)[] = [];
+  #jobs: readonly (TimedJobs | LimitedJobs | WorkedJobs | FlowJobs)[] = [];
+  #workers: JobWorkers | null = null;
   #values = 0;
   #isRunning = true;
 
@@ -126,6 +129,7 @@ export class Workload {
     }
     await eventually("the queue does not drain", () => this.#drain(last));
     await Promise.all(this.#jobs.map((jobs) => jobs.finish()));
+    this.#workers?.close();
     this.signsOfLoss.push(...this.#jobs.flatMap(({ problems }) => problems.slice(0, 3)));
   }
 
@@ -154,8 +158,13 @@ export class Workload {
     const timed = new TimedJobs(this.#cluster, client);
     const limited = new LimitedJobs(this.#cluster, client);
     const worked = new WorkedJobs(this.#cluster, client);
-    this.#jobs = [timed, limited, worked];
-    await Promise.all([timed.start(this.#consumers[0]!.client), limited.start(), worked.start()]);
+    const flows = new FlowJobs(this.#cluster, client);
+    this.#workers = worked.workers;
+    worked.workers.alsoWork = (client, host) => flows.work(client, host);
+    this.#jobs = [timed, limited, worked, flows];
+    const started = timed.start(this.#consumers[0]!.client);
+    await Promise.all([started, limited.start(), worked.start(), flows.start()]);
+    this.#repeat(1500, () => flows.step());
     this.#repeat(400, () => timed.step());
     this.#repeat(400, () => timed.step());
     this.#repeat(250, () => limited.add());

@@ -36,3 +36,17 @@ Deno.test("a nack of a predecessor's delivery keeps its delay and its attempt, o
   assertEquals(answers, ["stale", "owed", "stale"]);
   assertEquals([claim(DELAY_MS - 1), claim(DELAY_MS)], [[], [{ offset: 0, attempts: 2 }]]);
 });
+
+Deno.test("any number of parked jobs neither stops deliveries nor hides a waiting one", () => {
+  const settings = { maxAttempts: 1, maxInFlight: 1 };
+  const tracker = new GroupTracker({ committed: 0, inheritedBelow: 0, owed: [], ...settings });
+  const holder = { connection: 1, member: null };
+  const request = { nowMs: 0, tail: Infinity, max: 1, visibilityMs: 100, holder, reclaim: false };
+  for (let offset = 0; offset <= MAX_DELAYED; offset++) {
+    assertEquals(tracker.claim({ ...request, token: 1 }).claims[0]?.offset, offset);
+    tracker.park(offset, 1, { delayMs: DELAY_MS, wakes: 1 }, 0);
+  }
+  assertEquals(tracker.firstUnparked, MAX_DELAYED + 1);
+  tracker.wake(7, 1);
+  assertEquals(tracker.firstUnparked, 7);
+});

@@ -129,7 +129,8 @@ export class Lanes {
     const held = this.#held.get(offset);
     if (held === undefined) this.unplaced.add(offset);
     else if (held.blocks !== this.blocking.has(offset)) {
-      held.lane.blocked += (held.blocks = !held.blocks) ? 1 : -1;
+      held.blocks = !held.blocks;
+      held.lane.blocked += held.blocks ? 1 : -1;
       this.#update(held.lane);
     }
   }

@@ -24,7 +24,13 @@ Deno.test("only the job that kills its worker dies, and the others use no attemp
   const world = await worldWith(4, 1);
   assertEquals((await claim(world, 4)).got, "0#1 1#1 2#1 3#1");
   await world.time.pass(CLAIM_MS);
-  assertEquals(world.group().jobs.counts(), { waiting: 4, active: 0, retrying: 0, dead: 0 });
+  assertEquals(world.group().jobs.counts(), {
+    waiting: 4,
+    active: 0,
+    retrying: 0,
+    parked: 0,
+    dead: 0,
+  });
   await world.crash();
 
   const poison = await claim(world, 4);
@@ -65,7 +71,13 @@ Deno.test("no job dies beside one that kills its worker, however long they run",
       await world.time.pass(1000);
     }
     assertEquals(world.group().deadLetters(), [killer], `${attempts} attempts`);
-    assertEquals(world.group().jobs.counts(), { waiting: 0, active: 0, retrying: 0, dead: 1 });
+    assertEquals(world.group().jobs.counts(), {
+      waiting: 0,
+      active: 0,
+      retrying: 0,
+      parked: 0,
+      dead: 1,
+    });
   }
 });
 
@@ -126,7 +138,7 @@ Deno.test("a worker's outcome counts until another worker has the job", async ()
   ) assertEquals(await resultOf(late), "stale_claim fatal");
   await group.ack(1, 1, undefined, token);
   await group.nack(2, 1, 1000, { token, reason: "late" });
-  assertEquals(group.jobs.counts(), { waiting: 0, active: 1, retrying: 1, dead: 0 });
+  assertEquals(group.jobs.counts(), { waiting: 0, active: 1, retrying: 1, parked: 0, dead: 0 });
 });
 
 Deno.test("a job that died with its claim is completed when its worker reports", async () => {
@@ -146,7 +158,7 @@ Deno.test("a job in reserve is waiting, can be cancelled, and is awaited by a pa
   const world = await worldWith(3);
   const { token } = await claim(world, 3, { free: 1 });
   const group = world.group();
-  assertEquals(group.jobs.counts(), { waiting: 2, active: 1, retrying: 0, dead: 0 });
+  assertEquals(group.jobs.counts(), { waiting: 2, active: 1, retrying: 0, parked: 0, dead: 0 });
   assertEquals(await group.jobs.statusOf(1), { state: "waiting", attempts: 0 });
   let isPaused = false;
   void world.groups.configure("workers", { paused: true }).then(() => isPaused = true);

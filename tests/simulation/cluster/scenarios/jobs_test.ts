@@ -75,6 +75,7 @@ function withWorkers(
       await jobs.start();
       await script(cluster, jobs);
       await jobs.finish();
+      jobs.workers.close();
       assertEquals(jobs.problems, []);
     },
   };

@@ -1,0 +1,169 @@
+// Steps, parking and the outcomes of children, in simulated time and through power losses
+// (spec/jobs.md §8).
+
+import { CHILD_ID_PREFIX } from "@felix/wire";
+import { assertEquals } from "@std/assert";
+import { GroupWorld, resultOf } from "../testing/group_fixture.ts";
+import { add, addNumbered, claim, job } from "../testing/job_fixture.ts";
+import { PASS_MS } from "./entry_sweeper.ts";
+
+const CLAIM_MS = 30_000;
+const HOUR_MS = 3_600_000;
+
+async function claimed(jobs = 1) {
+  const world = await GroupWorld.open();
+  await addNumbered(world, jobs);
+  return { world, first: { offset: 0, attempts: 1, token: (await claim(world, jobs)).token } };
+}
+
+function save(world: GroupWorld, by: { offset: number; attempts: number; token: number }, n = 1) {
+  return world.groups.jobs.saveSteps(world.group(), by, { steps: [Uint8Array.of(n)] });
+}
+
+async function stepsOf(world: GroupWorld, offset = 0): Promise<number[]> {
+  const { steps } = await world.groups.jobs.steps.read(world.group().stepOwner, offset, true);
+  return steps.map((step) => step[0]!);
+}
+
+Deno.test("steps survive a power loss, and only the latest claim stores one", async () => {
+  const { world, first } = await claimed();
+  await Promise.all([save(world, first, 1), save(world, first, 2)]);
+  await world.time.pass(1);
+  await world.crash();
+  await save(world, first, 3);
+  await world.time.pass(CLAIM_MS);
+  const second = { ...first, token: (await claim(world, 1)).token };
+  assertEquals(await resultOf(() => save(world, first, 4)), "stale_claim/fatal");
+  const parked = () => world.group().park(first, { delayMs: 1, wakes: 0 });
+  assertEquals(await resultOf(parked), "stale_claim/fatal");
+  await save(world, second, 5);
+  assertEquals(await stepsOf(world), [1, 2, 3, 5]);
+});
+
+Deno.test("a parked job returns after its last wake-up, with the same attempt", async () => {
+  const { world, first } = await claimed();
+  await save(world, first);
+  await world.group().wake(0, 1);
+  await world.group().park(first, { delayMs: HOUR_MS, wakes: 3 });
+  assertEquals([await world.group().wake(0, 1), (await claim(world, 1)).got], [false, ""]);
+  assertEquals(await world.group().wake(0, 1), true);
+  const { got, token } = await claim(world, 1);
+  assertEquals(got, "0#1");
+  await world.group().wake(0, 2);
+  await world.group().park({ ...first, token }, { delayMs: HOUR_MS, wakes: 2 });
+  assertEquals((await claim(world, 1)).got, "0#1", "both arrived while it was running");
+});
+
+Deno.test("wake-ups that a failover has forgotten delay no parent", async () => {
+  const { world, first } = await claimed();
+  await save(world, first);
+  await world.group().wake(0, 1);
+  await world.crash();
+  await world.group().park(first, { delayMs: HOUR_MS, wakes: 1 });
+  const { got, token } = await claim(world, 1);
+  assertEquals(got, "0#1");
+  await world.group().park({ ...first, token }, { delayMs: HOUR_MS, wakes: 2 });
+  await world.group().wake(0, 1);
+  await world.crash();
+  assertEquals(world.group().jobs.stateOf(0), "parked");
+  assertEquals(await world.group().wake(0, 1), true);
+});
+
+Deno.test("a sleep survives a power loss, and no wake-up ends it", async () => {
+  const { world, first } = await claimed();
+  await save(world, first);
+  await world.group().park(first, { delayMs: 100_000, wakes: 0 });
+  assertEquals(await world.group().wake(0, 1), false);
+  await world.crash();
+  await world.time.pass(99_000);
+  assertEquals((await claim(world, 1)).got, "");
+  await world.time.pass(1000);
+  assertEquals((await claim(world, 1)).got, "0#1");
+});
+
+Deno.test("steps are deleted after the job's outcome, but stay while it is dead", async () => {
+  const { world, first } = await claimed(3);
+  await world.groups.configure("workers", { result_ttl_ms: 5000 });
+  for (const offset of [0, 1, 2]) await save(world, { ...first, offset });
+  await world.group().ack(0, 1, undefined, first.token);
+  await world.group().deadLetter(1, "no", 1, first);
+  const counts = () => Promise.all([0, 1, 2].map(async (at) => (await stepsOf(world, at)).length));
+  await world.time.pass(4000);
+  assertEquals(await counts(), [1, 1, 1]);
+  await world.restart();
+  await world.time.pass(7000);
+  assertEquals(await counts(), [0, 1, 1]);
+  await world.group().discard(1);
+  await world.time.pass(7000);
+  assertEquals(await counts(), [0, 0, 1]);
+  await world.group().seek("earliest", false);
+  assertEquals(await counts(), [0, 0, 0]);
+  await world.time.pass(2000);
+  assertEquals(world.groups.jobs.steps.isEmpty, true);
+});
+
+Deno.test("only the last thousand finished jobs retain their steps", async () => {
+  const world = await GroupWorld.open();
+  for (let offset = 0; offset < 1200;) {
+    await addNumbered(world, 600);
+    const { token } = await claim(world, 600);
+    const claims = Array.from({ length: 600 }, () => ({ offset: offset++, attempts: 1, token }));
+    await Promise.all(claims.map((each) => save(world, each)));
+    await Promise.all(claims.map((each) => world.group().ack(each.offset, 1, undefined, token)));
+  }
+  await world.time.pass(2000);
+  assertEquals([await stepsOf(world, 199), await stepsOf(world, 200)], [[], [1]]);
+});
+
+Deno.test("a child's outcome outlasts its TTL until the parent releases it", async () => {
+  const world = await GroupWorld.open();
+  const [done, cancelled] = [`${CHILD_ID_PREFIX}0`, `${CHILD_ID_PREFIX}1`];
+  await add(world, ...[done, "other", cancelled].map((id) => job(id, { id, dedupeMs: HOUR_MS })));
+  await world.groups.configure("workers", { result_ttl_ms: 1000 });
+  const { token } = await claim(world, 2);
+  for (const offset of [0, 1]) await world.group().ack(offset, 1, Uint8Array.of(7), token);
+  await world.groups.actions.cancel(world.group(), { id: cancelled });
+  const states = () =>
+    Promise.all([0, 1, 2].map(async (at) => (await world.group().jobs.statusOf(at)).state));
+  await world.time.pass(3 * PASS_MS);
+  await world.crash();
+  await world.time.pass(3 * PASS_MS);
+  assertEquals(await states(), ["completed", "expired", "cancelled"]);
+  assertEquals((await add(world, job("again", { id: cancelled })))[0]!.isDuplicate, true);
+  await world.groups.jobs.holdChildren([done, cancelled], 0);
+  await world.time.pass(3 * PASS_MS);
+  assertEquals(await states(), ["expired", "expired", "expired"]);
+});
+
+Deno.test("a reader of changes is told of the ones that it has missed", async () => {
+  const world = await GroupWorld.open();
+  const read = (after?: string) =>
+    world.groups.queries.changes("workers", world.group(), after, 0, new AbortController().signal);
+  const { next } = await read();
+  await add(world, job("a", { id: "a" }));
+  const page = await read(next);
+  assertEquals([page.hasGap, page.changes.map(({ id, state }) => [id, state])], [false, [
+    ["a", "waiting"],
+  ]]);
+  await world.time.pass(1000);
+  await world.restart();
+  assertEquals((await read(page.next)).hasGap, true);
+  const { next: before } = await read();
+  await world.append(70_000);
+  assertEquals((await read(before)).hasGap, true);
+});
+
+Deno.test("a schedule skips ticks while its job is unfinished, and counts on", async () => {
+  const world = await GroupWorld.open();
+  const rule = { every_ms: 1000, skip_overlap: true, count: 2 };
+  const put = () => world.groups.jobs.putSchedule("s", rule, job("tick"), "workers");
+  await put();
+  for (const tail of [1, 2, 2]) {
+    await world.time.pass(3000);
+    await world.crash();
+    await put();
+    await world.time.pass(3000);
+    assertEquals(world.log.tail, tail);
+    await world.group().ack(tail - 1);
+  }
+});

@@ -1,0 +1,116 @@
+// A parent with 10,000 children beside BullMQ's flow, and what 100,000 parked jobs cost a broker.
+//   deno task bench flows [children] [parked]
+// deno-lint-ignore-file no-console -- a command that prints its figures
+
+import { FlowProducer, Worker } from "bullmq";
+import { connectTo } from "../../support/dev_client.ts";
+import { poll, sleep } from "../../support/poll.ts";
+import { DevBroker } from "../../support/servers.ts";
+import { temporaryFolder } from "../../support/temporary_folder.ts";
+import { startRedis } from "../load/peer_servers.ts";
+import { bulks } from "./job.ts";
+
+const [CHILDREN = 10_000, PARKED = 100_000] = Deno.args.map(Number);
+const TRIALS = 5;
+const CONCURRENCY = 64;
+const DAY_MS = 86_400_000;
+/** Long enough for the runtime to return what it no longer needs. */
+const REST_MS = 30_000;
+const ITEMS = Array.from({ length: CHILDREN }, (_, at) => at);
+
+const sum = (numbers: readonly number[]): number => numbers.reduce((one, other) => one + other, 0);
+
+/** Milliseconds of each trial after a warm-up; `run` resolves to the sum of the results. */
+async function timed(run: () => Promise<number>): Promise<number[]> {
+  const times: number[] = [];
+  for (let trial = 0; trial <= TRIALS; trial++) {
+    const startMs = performance.now();
+    if (await run() !== sum(ITEMS)) throw new Error("the parent has missed results");
+    times.push(Math.round(performance.now() - startMs));
+  }
+  return times.slice(1).sort((one, other) => one - other);
+}
+
+async function felixFlow(): Promise<number[]> {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker, { transport: "tcp" });
+  const queue = client.queue<number | null, number>("events");
+  await using _ = queue.work(
+    async (job) => job.data ?? sum(await job.children("all", queue, ITEMS)),
+    { concurrency: CONCURRENCY },
+  );
+  return await timed(async () => await (await queue.add(null)).result());
+}
+
+async function bullmqFlow(fsync: "always" | "everysec"): Promise<number[] | null> {
+  await using folder = await temporaryFolder("felix-bench-");
+  await using redis = await startRedis({ directory: folder.path, fsync });
+  if (redis === null) return null;
+  const connection = { host: "127.0.0.1", port: redis.port, maxRetriesPerRequest: null };
+  const flows = new FlowProducer({ connection });
+  const worker = new Worker<number | null, number>(
+    "jobs",
+    async (job) =>
+      job.name === "child" ? job.data! : sum(Object.values(await job.getChildrenValues())),
+    { connection, concurrency: CONCURRENCY },
+  );
+  let finish = (_total: number): void => {};
+  worker.on("completed", ({ name }, total) => name === "parent" && finish(total));
+  const children = ITEMS.map((data) => ({ name: "child", queueName: "jobs", data }));
+  const times = await timed(() =>
+    new Promise((resolve, reject) => {
+      finish = resolve;
+      flows.add({ name: "parent", queueName: "jobs", children }).catch(reject);
+    })
+  );
+  await Promise.all([worker.close(), flows.close()]);
+  return times;
+}
+
+async function parkedJobs(): Promise<void> {
+  await using broker = await DevBroker.start({ durable: true });
+  const measure = async (): Promise<[mebibytes: number, percent: number]> => {
+    const cpuSeconds = async (): Promise<number> => {
+      const fields = (await Deno.readTextFile(`/proc/${broker.pid}/stat`)).split(") ")[1]!.split(
+        " ",
+      );
+      return (Number(fields[11]) + Number(fields[12])) / 100;
+    };
+    await sleep(REST_MS / 2);
+    const before = await cpuSeconds();
+    await sleep(REST_MS / 2);
+    const percent = (await cpuSeconds() - before) / (REST_MS / 2000) * 100;
+    return [Math.round(await broker.residentBytes() / 2 ** 20), percent];
+  };
+  await using client = await connectTo(broker, { transport: "tcp" });
+  const queue = client.queue("events");
+  await using _ = queue.work((job) => job.sleep("wait", DAY_MS * (1 + Math.random())), {
+    concurrency: 512,
+  });
+  const [emptyMebibytes, emptyPercent] = await measure();
+  const report = async (when: string): Promise<void> => {
+    const isParked = async () => (await queue.counts()).parked === PARKED;
+    await poll(isParked, { everyMs: 1000, deadlineMs: 600_000 });
+    const [mebibytes, percent] = await measure();
+    console.log(
+      `${PARKED} parked jobs, ${when}: ${mebibytes - emptyMebibytes} MiB more than an empty ` +
+        `broker; ${percent.toFixed(1)} % of a core (empty: ${emptyPercent.toFixed(1)} %)`,
+    );
+  };
+  for (const bulk of bulks(0, PARKED)) await queue.addMany(bulk.map((data) => ({ data })));
+  await report("after parking them");
+  await broker.restart();
+  await report("after a restart");
+}
+
+if (CHILDREN > 0) {
+  const ours = await felixFlow();
+  console.log(`felix (fsync), ${CHILDREN} children: ${ours.join(", ")} ms`);
+  for (const fsync of ["always", "everysec"] as const) {
+    const times = await bullmqFlow(fsync);
+    const ratio = times && (times[TRIALS >> 1]! / ours[TRIALS >> 1]!).toFixed(1);
+    const figures = times && `${times.join(", ")} ms, ${ratio} times as long`;
+    console.log(`BullMQ (appendfsync ${fsync}): ${figures ?? "Redis is not installed"}`);
+  }
+}
+if (PARKED > 0) await parkedJobs();

@@ -1,0 +1,220 @@
+// Steps, sleeps and children through this repository's client, on a real broker (spec/jobs.md §8).
+
+import type { FelixClient, JobHandle, QueueHandle } from "@felix/client";
+import { JobError } from "@felix/client/errors";
+import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
+import { connectTo } from "../support/dev_client.ts";
+import { poll } from "../support/poll.ts";
+import { DevBroker } from "../support/servers.ts";
+
+const HOUR_MS = 3_600_000;
+const SOON = { timeoutMs: 60_000 };
+/** Less than a parent's first check for lost wake-ups. */
+const WOKEN = { timeoutMs: 14_000 };
+const AT_ONCE = { retry: { baseMs: 1 } };
+
+type Test = (parents: QueueHandle, children: QueueHandle) => Promise<void>;
+
+const streams = [{ name: "events", shards: 1 }, { name: "orders", shards: 3 }]
+  .map((stream) => ({ ...stream, durable: true }));
+const start = (names: readonly string[]) => {
+  const namespaces = names.map((name) => ({ name, streams }));
+  return DevBroker.start({ durable: true, catalog: { tenants: [{ id: "t1", namespaces }] } });
+};
+
+const until = (job: JobHandle, state: string) =>
+  poll(async () => (await job.info())?.state === state, { what: `the state ${state}` });
+
+const TESTS: Record<string, Test> = {
+  "a retry skips stored steps, and repeats the one that failed": async (queue) => {
+    const runs: string[] = [];
+    await using _ = queue.work(async (job) => {
+      const step = (name: string, value: unknown) => job.step(name, () => (runs.push(name), value));
+      const values = await Promise.all([step("date", new Date(0)), step("none", undefined)]);
+      await job.step("flaky", () => {
+        if (runs.push("flaky") < 4) throw new Error("later");
+      });
+      return [job.attempts, ...values.map(String)];
+    }, AT_ONCE);
+    const job = await queue.add(null);
+    assertEquals(await job.result(SOON), [2, "1970-01-01T00:00:00.000Z", "undefined"]);
+    assertEquals(runs, ["date", "none", "flaky", "flaky"]);
+    const { steps } = (await job.info({ steps: true }))!;
+    assertEquals(steps!.map(({ name }) => name), ["date", "none", "flaky"]);
+  },
+
+  "a sleep holds no slot, uses no attempt and runs no catch or finally": async (queue) => {
+    await queue.configure({ concurrency: 1, attempts: 1 });
+    const seen: string[] = [];
+    await using _ = queue.work(async (job) => {
+      try {
+        await job.sleep("nap", job.data as number);
+      } catch {
+        seen.push("catch");
+      } finally {
+        seen.push("finally");
+      }
+      return job.attempts;
+    }, { concurrency: 1 });
+    const long = await queue.add(HOUR_MS);
+    await until(long, "parked");
+    const startMs = Date.now();
+    assertEquals(await (await queue.add(300)).result(SOON), 1);
+    assert(Date.now() - startMs >= 299);
+    assertEquals(seen, ["finally"]);
+    const idle = { delayed: 0, waiting: 0, active: 0, retrying: 0, dead: 0 };
+    assertEquals(await queue.counts(), { ...idle, parked: 1 });
+    assertEquals(await Array.fromAsync(queue.jobs("parked"), ({ data }) => data), [HOUR_MS]);
+    assertEquals(await Array.fromAsync(queue.jobs("retrying")), []);
+    assertEquals([await long.promote(), await queue.drain(), await long.cancel()], [
+      false,
+      0,
+      true,
+    ]);
+  },
+
+  "a job parks only after the steps beside its wait are stored": async (queue) => {
+    let runs = 0;
+    const slow = () => new Promise((resolve) => setTimeout(resolve, 100, ++runs));
+    await using _ = queue.work((job) =>
+      Promise.all([job.sleep("nap", 500), job.step("a", slow).then(() => job.step("b", slow))])
+    );
+    assertEquals(await (await queue.add(null)).result(SOON), [null, 2]);
+    assertEquals(runs, 2);
+  },
+
+  "children are added once, and wake their parent": async (parents, children) => {
+    const items = Array.from({ length: 300 }, (_, at) => at);
+    const runs: unknown[] = [];
+    await using _child = children.work(({ data, key, name }) => (runs.push(data), [key, name]));
+    await using _parent = parents.work(async (job) => {
+      const fields = (item: unknown) => ({ key: `k${item}`, name: "label" });
+      const results = await job.children("labels", children, items, fields);
+      await job.sleep("replay", 50);
+      return [results, await job.children("none", children, [])];
+    }, { concurrency: 1 });
+    const parent = await parents.add(null);
+    assertEquals(await parent.result(WOKEN), [items.map((at) => [`k${at}`, "label"]), []]);
+    assertEquals(runs.length, items.length);
+    const [step] = (await parent.info({ steps: true }))!.steps!;
+    assert(step!.kind === "children" && step!.done);
+    const child = (await children.job(`${step!.idPrefix}7`).info())!;
+    assertEquals([child.data, child.name, child.parent?.id], [7, "label", parent.id]);
+  },
+
+  "large results of children are read in several responses": async (parents, children) => {
+    await using _child = children.work(() => "x".repeat(60_000));
+    await using _parent = parents.work(async (job) =>
+      (await job.children("all", children, new Array(job.data as number).fill(0))).length
+    );
+    assertEquals(await (await parents.add(60)).result(WOKEN), 60);
+    const tooMany = await parents.add(80);
+    await assertRejects(() => tooMany.result(WOKEN), JobError, "exceed 4194304 bytes");
+    assertEquals((await tooMany.info())!.attempts, 1);
+  },
+
+  "a dead child kills its parent, and a retry revives both": async (parents, children) => {
+    const runs: unknown[] = [];
+    let isBroken = true;
+    await using _child = children.work(({ data }) => {
+      runs.push(data);
+      if (data === "b" && isBroken) throw new Error("out of paper");
+      return data;
+    }, AT_ONCE);
+    await using _parent = parents.work((job) =>
+      job.children("print", children, ["a", "b"], { attempts: 2 })
+    );
+    const parent = await parents.add(null);
+    await assertRejects(() => parent.result(WOKEN), JobError, 'child 1 of "print" failed');
+    assertMatch((await parent.info())!.errors![0]!.stack, /out of paper/);
+    isBroken = false;
+    assertEquals(await parents.retryDead(), 1);
+    assertEquals(await parent.result(WOKEN), ["a", "b"]);
+    assertEquals(runs.sort(), ["a", "b", "b", "b"]);
+  },
+
+  "a parent that handles a dead child does not retry it": async (parents, children) => {
+    let runs = 0;
+    await using _child = children.work(() => Promise.reject(new Error(`run ${++runs}`)));
+    await using _parent = parents.work(async (job) => {
+      const code = await job.children("c", children, [0], { attempts: 1 }).catch(({ code }) =>
+        code
+      );
+      await job.sleep("replay", 50);
+      return code;
+    });
+    assertEquals([await (await parents.add(null)).result(WOKEN), runs], ["job_dead", 1]);
+  },
+
+  "cancelling a parent cancels children and grandchildren": async (parents, children) => {
+    const reasons: string[] = [];
+    await using _parent = parents.work((job) =>
+      job.children("next", job.data ? children : parents, [1, 2])
+    );
+    await using _child = children.work(async ({ signal }) => {
+      await new Promise((resolve) => signal.addEventListener("abort", resolve));
+      reasons.push(signal.reason.code);
+    }, { concurrency: 4 });
+    const root = await parents.add(0);
+    await poll(async () => (await children.counts()).active === 4);
+    await until(root, "parked");
+    assertEquals(await root.cancel(), true);
+    await poll(() => reasons.length === 4, { deadlineMs: 8000, what: "the signals" });
+    assertEquals(new Set(reasons), new Set(["job_cancelled"]));
+    assertEquals((await Array.fromAsync(parents.jobs("cancelled"))).length, 3);
+    assertEquals((await Array.fromAsync(children.jobs("cancelled"))).length, 4);
+  },
+
+  "misuse and limits fail the job with a typed error": async (queue) => {
+    const codes: Record<string, unknown> = {};
+    await using _ = queue.work(async (job) => {
+      const step = (name: string, value: unknown = 0) => job.step(name, () => value);
+      if (job.data === "twice") await step("a").then(() => step("a"));
+      if (job.data === "large") await step("a", "x".repeat(20 * 1024 * 1024));
+      if (job.data === "queue") await job.children("a", {} as never, [1]);
+      if (job.data === "delay") await job.sleep("a", NaN);
+      await Promise.all(Array.from({ length: 1001 }, (_, at) => step(`${at}`)));
+    }, {
+      ...AT_ONCE,
+      onError: (error, { data }) => void (codes[`${data}`] = (error as JobError).code),
+    });
+    const attempts = [];
+    for (const data of ["twice", "large", "queue", "delay", "many"]) {
+      const job = await queue.add(data, { attempts: 2 });
+      await until(job, "dead");
+      attempts.push([codes[data], (await job.info())!.attempts]);
+    }
+    const [misuse, limit] = [["invalid_argument", 2], ["limit_exceeded", 1]];
+    assertEquals(attempts, [misuse, limit, misuse, misuse, limit]);
+  },
+};
+
+Deno.test("job steps", async (context) => {
+  await using broker = await start(Object.keys(TESTS).map((_, at) => `own-${at}`));
+  for (const [at, [name, test]] of Object.entries(TESTS).entries()) {
+    await using client = await connectTo(broker, { namespace: `own-${at}` });
+    await context.step(name, () => test(client.queue("events"), client.queue("orders")));
+  }
+});
+
+Deno.test("a parent survives a deploy and a restart of the broker", async () => {
+  await using broker = await start(["own"]);
+  const connect = () => connectTo(broker, { namespace: "own" });
+  const runs: string[] = [];
+  const work = (client: FelixClient) =>
+    client.queue("events").work(async (job) => {
+      await job.step("charge", () => runs.push("charge"));
+      return await job.children("labels", client.queue("orders"), ["a", "b"]);
+    });
+  {
+    await using before = await connect();
+    work(before);
+    await until(await before.queue("events").add(null, { id: "order" }), "parked");
+  }
+  await broker.restart();
+  await using client = await connect();
+  work(client);
+  client.queue("orders").work(({ data }) => (runs.push(`${data}`), `${data}!`));
+  assertEquals(await client.queue("events").job("order").result(SOON), ["a!", "b!"]);
+  assertEquals(runs.sort(), ["a", "b", "charge"]);
+});
