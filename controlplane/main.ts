@@ -1,5 +1,5 @@
-// The control plane's process: what was asked for, and the exit code (0 clean, 1 a runtime failure,
-// 2 settings refused, 70 internal error).
+// Entry point of the control plane. Exit codes: 0 clean, 1 runtime failure, 2 invalid settings, 70
+// internal error.
 
 import { RaftError, readFlags } from "@felix/raft";
 import {
@@ -48,7 +48,7 @@ async function main(args: readonly string[]): Promise<number> {
   }
 }
 
-/** A setting of this room or of the consensus. */
+/** Whether the error is an invalid control plane or Raft setting. */
 function isInvalidConfig(error: unknown): error is Error {
   return error instanceof ConfigError ||
     (error instanceof RaftError && error.code === "invalid_config");
@@ -66,7 +66,7 @@ async function runAlone({ state, isInMemory }: Local): Promise<number> {
   holdState(directory);
   const own = variablesOf(group, group.members[0]!, directory);
   return await runInstance({
-    // Who sets a variable means it.
+    // Variables set by the user take precedence.
     read: (name) => read(name) ?? own[name],
     isInMemory,
     out,

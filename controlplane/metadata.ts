@@ -1,5 +1,4 @@
-// The door to the cluster's state without a server: the machine that commands change, and the plan
-// of who serves which shard. For simulations.
+// Entry point for simulations: the metadata state machine and the shard planner, without a server.
 
 export type * from "./model/records.ts";
 export { trackJoins } from "./placement/join_progress.ts";

@@ -1,3 +1,3 @@
-// The control plane's only door.
+// The control plane's public entry point.
 
 export type * from "./model/records.ts";

@@ -1,4 +1,4 @@
-// What the routes of the API share.
+// State and services shared by the API's routes.
 
 import type { Caller, Callers } from "../auth/caller.ts";
 import type { IdentityProviders } from "../auth/providers/identity_provider.ts";
@@ -14,7 +14,7 @@ import type { MetadataStore } from "../store/metadata_store.ts";
 import type { AuditEvent } from "./audit_event.ts";
 import type { ApiError } from "./errors.ts";
 
-/** The surroundings of the API. */
+/** Dependencies of the API. */
 export interface ApiContext {
   readonly store: MetadataStore;
   readonly callers: Callers;
@@ -24,40 +24,40 @@ export interface ApiContext {
   readonly providers: Pick<IdentityProviders, "checkIssuer">;
   /** Name of this region. */
   readonly regionId: string;
-  /** Placement as configured; stored settings win over it. */
+  /** Configured placement policy; stored settings override it. */
   readonly policy: PlacementPolicy;
-  /** Replicas of a durable stream or cache that is created without a number. */
+  /** Default replication factor of durable streams and caches. */
   readonly defaultReplicationFactor: number;
   /** Brokers that must have registered before the first stream or cache is created. */
   readonly initialBrokers: number;
-  /** Aborted once this instance is on its way out; it still answers. */
+  /** Aborted when this instance starts shutting down; it still serves requests. */
   readonly draining: AbortSignal;
-  /** Answers readiness probes; absent: they go by what is known locally. */
+  /** Answers readiness probes; if absent, only local state is checked. */
   readonly probe?: () => Promise<ApiError | null>;
-  /** Aborted when nobody may wait here any longer. */
+  /** Aborted when waiting requests must end. */
   readonly closing: AbortSignal;
   /** Wall clock. */
   readonly nowMs: () => number;
-  /** Most changes of a feed in one answer. */
+  /** Maximum changes in one feed response. */
   readonly changesPerPage: number;
-  /** What brokers say, and when they last did. */
+  /** Handles broker heartbeats. */
   readonly heartbeats: Heartbeats;
-  /** What operators want of shards. */
+  /** Handles operator requests about shards. */
   readonly operators: OperatorRequests;
-  /** What is wrong with the cluster. */
+  /** Reports cluster problems. */
   readonly status: ClusterStatus;
   /** Removes a member of the Raft group. */
   readonly removeMember: RemoveMember;
-  /** Told of what is worth a line in the audit log. */
+  /** Writes an event to the audit log. */
   readonly audit: (event: AuditEvent) => void;
 }
 
-/** What routes find beside the request. */
+/** Per-request variables. */
 export interface ApiVariables {
   readonly Variables: {
-    /** Who asks; set by the route's guard. */
+    /** The authenticated caller; set by the route's guard. */
     caller: Caller;
-    /** The right that was asked for last, and what it is about: for the audit log. */
+    /** The last action and object that were authorized, for the audit log. */
     action: string;
     object: string;
   };

@@ -1,5 +1,4 @@
-// The API of the control plane: its routes put together (spec/controlplane.md §4), and the document
-// that describes them.
+// Assembles the control plane's routes (spec/controlplane.md §4) and its OpenAPI document.
 
 import { consoleSite } from "@felix/console";
 import type { OpenAPIHono } from "@hono/zod-openapi";
@@ -29,9 +28,9 @@ import { addSystemRoutes } from "./routes/system_routes.ts";
 import { addTenantRoutes } from "./routes/tenant_routes.ts";
 import { addTokenRoutes } from "./routes/token_routes.ts";
 
-/** What the API is given besides its context. */
+/** Options of `createApp`. */
 export interface AppOptions extends ApiContext, BaseOptions {
-  /** Of the running build. */
+  /** Version of the running build. */
   readonly version: string;
 }
 
@@ -41,7 +40,7 @@ export function createApp(options: AppOptions): OpenAPIHono<ApiVariables> {
   addSystemRoutes(app, options);
   addDocuments(app, options.version);
   app.use("/v1/*", refuseWhileBehind(options.store));
-  // Their paths are literals where others have a name: the first that fits answers.
+  // The first matching route wins, so literal paths go before parameterized ones.
   addFeedRoutes(app, options);
   addAssignmentRoute(app, options);
   addTenantRoutes(app, options);
@@ -76,7 +75,7 @@ function addDocuments(app: OpenAPIHono<ApiVariables>, version: string): void {
     type: "http",
     scheme: "bearer",
   });
-  // Made once, when somebody asks: anybody may, as often as he likes.
+  // Built once, on first use: the route is unauthenticated and unthrottled.
   let document: ReturnType<typeof app.getOpenAPI31Document> | null = null;
   const described = () =>
     document ??= app.getOpenAPI31Document({

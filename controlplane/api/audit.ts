@@ -1,19 +1,18 @@
-// What the audit log is told (spec/auth.md §13). Rules: one event for each request that changes
-// something or is turned away; never a token, a secret or a part of one. Where events go is up to
-// the process.
+// Audit middleware (spec/auth.md §13). Emits one event for each mutating or rejected request.
+// Events never contain any part of a token or secret.
 
 import type { Context, MiddlewareHandler } from "@hono/hono";
 import { Refused } from "../auth/refusal.ts";
 import type { ApiContext, ApiVariables } from "./api_context.ts";
 import type { AuditEvent, AuditEventName } from "./audit_event.ts";
 
-/** What telling takes. */
+/** Dependencies of the audit middleware. */
 export type AuditSource = Pick<ApiContext, "audit" | "nowMs">;
 
 const MAX_TEXT = 256;
 const MAX_REFUSALS_PER_SECOND = 10;
 
-/** Tells of every request to a route but those whose caller was turned away. */
+/** Audits every request to a route, except auth failures (see `auditRefusals`). */
 export function audited(
   { audit, nowMs }: AuditSource,
   event: AuditEventName,
@@ -24,7 +23,7 @@ export function audited(
   };
 }
 
-/** Tells of every caller that is turned away, on whatever route. */
+/** Audits authentication and authorization failures on all routes. */
 export function auditRefusals({ audit, nowMs }: AuditSource): MiddlewareHandler<ApiVariables> {
   return async (request, next) => {
     await next();
@@ -33,8 +32,8 @@ export function auditRefusals({ audit, nowMs }: AuditSource): MiddlewareHandler<
 }
 
 /**
- * Lets through at most ten refusals a second for each reason, so that who guesses tokens fills no
- * disk. The next one that passes says how many did not.
+ * Limits refusal events to ten per second per reason, so that token guessing cannot fill the disk.
+ * The next event written reports how many were dropped.
  */
 export function limitRefusals(write: (event: AuditEvent) => void): (event: AuditEvent) => void {
   const seen = new Map<string, { second: string; passed: number; dropped: number }>();
@@ -89,12 +88,12 @@ function codeOf(error: unknown): string | undefined {
   return "code" in error && typeof error.code === "string" ? error.code : "internal";
 }
 
-/** A part of a path with an `@` may be a provider's address with a password in it. */
+/** Redacts path segments with an `@`: they may be provider URLs that contain a password. */
 function pathOf(request: Context): string {
   return request.req.path.replace(/[^/]*(?:@|%40)[^/]*/g, "...").slice(0, MAX_TEXT);
 }
 
-/** The server hands over what it knows of the connection as the request's surroundings. */
+/** The server passes the connection info as the request's `env`. */
 function remoteOf(surroundings: unknown): string | undefined {
   const { remoteAddr } = (surroundings ?? {}) as { remoteAddr?: { hostname?: string } };
   return remoteAddr?.hostname;

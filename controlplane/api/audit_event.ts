@@ -1,6 +1,6 @@
 // A line of the audit log (spec/auth.md §13).
 
-/** What happened; stable. */
+/** Stable name of an audit event. */
 export type AuditEventName =
   | `${"tenant" | "namespace" | "stream" | "cache"}.${"create" | "delete"}`
   | `${"stream" | "cache" | "node"}.patch`
@@ -39,6 +39,6 @@ export interface AuditEvent {
   /** Method and path. */
   readonly request: string;
   readonly status: number;
-  /** Refusals for the same reason that were left out before this one. */
+  /** Number of refusals with this reason that were dropped before this one. */
   readonly dropped?: number;
 }

@@ -1,11 +1,11 @@
-// What the audit log is told, and what it is spared. See spec/auth.md §13.
+// Which events are audited, and what is redacted. See spec/auth.md §13.
 
 import { assertEquals } from "@std/assert";
 import { TestApi } from "./testing/api_fixture.ts";
 import { limitRefusals } from "./audit.ts";
 import type { AuditEvent } from "./audit_event.ts";
 
-Deno.test("a request is told once: as what it did, or as a refusal", async () => {
+Deno.test("each request is audited once, as its action or as a refusal", async () => {
   const api = await TestApi.open();
   const operator = await api.token("ops", "tenant.manage:cluster:*");
   await api.ask("POST /v1/tenants", operator, { tenant_id: "t2", display_name: "" });
@@ -46,7 +46,7 @@ Deno.test("a request is told once: as what it did, or as a refusal", async () =>
   ]);
 });
 
-Deno.test("an address with a password in a path is not told", async () => {
+Deno.test("a URL with a password is redacted from the audited path", async () => {
   const api = await TestApi.open();
   const address = encodeURIComponent("https://user:password@idp.example");
   await api.ask(`DELETE /v1/tenants/t1/idp-issuers/${address}`, null);
@@ -55,7 +55,7 @@ Deno.test("an address with a password in a path is not told", async () => {
   ]);
 });
 
-Deno.test("ten refusals a second for each reason, then their number", () => {
+Deno.test("refusals beyond ten a second per reason are dropped and counted", () => {
   const written: AuditEvent[] = [];
   const write = limitRefusals((event) => written.push(event));
   const refuse = (second: number, reason: string) =>

@@ -1,4 +1,4 @@
-// Keys, identity providers and rights over HTTP. See spec/auth.md §3.2, §5.1, §8.6.
+// Keys, identity providers and permissions over HTTP. See spec/auth.md §3.2, §5.1, §8.6.
 
 import { assert, assertEquals } from "@std/assert";
 import { labIssuer } from "../auth/testing/provider_lab.ts";
@@ -6,7 +6,7 @@ import { TestApi } from "./testing/api_fixture.ts";
 
 const TENANT = "/v1/tenants/t1";
 
-Deno.test("a token of a staged key holds, and no longer once the key is retired", async () => {
+Deno.test("a staged key's tokens are valid until the key is retired", async () => {
   const api = await TestApi.open();
   const admin = () => api.token("t1", "tenant.manage:tenant:t1");
   const old = await admin();
@@ -30,7 +30,7 @@ Deno.test("a token of a staged key holds, and no longer once the key is retired"
   assertEquals((await api.ask(`GET ${TENANT}/signing-keys`, fresh)).status, 200);
 });
 
-Deno.test("an issuer is checked, and changed by operators alone", async () => {
+Deno.test("issuers are validated, and only operators may change them", async () => {
   const api = await TestApi.open();
   const admin = await api.token("t1", "tenant.manage:tenant:t1");
   const operator = await api.token("t1", "tenant.manage:tenant:t1", "tenant.manage:cluster:*");
@@ -57,7 +57,7 @@ Deno.test("an issuer is checked, and changed by operators alone", async () => {
   ]);
 });
 
-Deno.test("an administrator of a namespace sees and hands out what is in it", async () => {
+Deno.test("a namespace administrator sees and grants only within the namespace", async () => {
   const api = await TestApi.open();
   const actions = ["rbac.view", "rbac.policy.manage", "rbac.assignment.manage"];
   const over = (object: string) => api.token("t1", ...actions.map((each) => `${each}:${object}`));

@@ -1,16 +1,16 @@
-// Bodies about tokens, keys, identity providers and rights (spec/auth.md §3-§8).
+// Schemas for tokens, keys, identity providers and permissions (spec/auth.md §3-§8).
 
 import { z } from "@hono/zod-openapi";
 import { ACTIONS } from "../auth/permissions.ts";
 
-/** A name that somebody else chose: any text without control characters. */
+/** An externally chosen name: any text without control characters. */
 export const Text = z.string().min(1).max(1024)
   .refine(
     (text) => text.trim() !== "" && !/\p{Cc}/u.test(text),
     "it is blank or contains a control character",
   );
 
-/** What a token is narrowed to. */
+/** Restrictions on the permissions of a requested token. */
 export const NarrowingBody = z.object({
   requested: z.array(z.string()).optional()
     .openapi({ description: "Actions to keep", example: ["stream.publish"] }),
@@ -21,7 +21,7 @@ export const NarrowingBody = z.object({
   audience: z.string().optional().openapi({ example: "felix-broker" }),
 }).openapi("Narrowing");
 
-/** What an identity provider's token is exchanged for. */
+/** Request to exchange an identity provider's token. */
 export const ExchangeBody = NarrowingBody.extend({
   actor_token: z.string().optional()
     .openapi({
@@ -29,7 +29,7 @@ export const ExchangeBody = NarrowingBody.extend({
     }),
 }).openapi("Exchange");
 
-/** What a gateway asks for. */
+/** A gateway's request for a delegated token. */
 export const DelegateBody = z.object({
   grant_type: z.string()
     .openapi({ example: "urn:ietf:params:oauth:grant-type:token-exchange" }),
@@ -39,7 +39,7 @@ export const DelegateBody = z.object({
   permissions: z.array(z.string()).optional().openapi({ description: "Permissions to keep" }),
 }).openapi("Delegate");
 
-/** A token to act for somebody. */
+/** A delegated token. */
 export const DelegatedBody = z.object({
   access_token: z.string(),
   issued_token_type: z.literal("urn:ietf:params:oauth:token-type:jwt"),
@@ -56,13 +56,13 @@ export const TokensBody = z.object({
   refresh_expires_in: z.number().int(),
 }).openapi("Tokens");
 
-/** A refresh token to be spent. */
+/** Request to redeem a refresh token. */
 export const RefreshBody = z.object({
   refresh_token: z.string(),
   audience: z.string().optional(),
 }).openapi("Refresh");
 
-/** Keys that brokers verify with. */
+/** Public keys with which brokers verify tokens. */
 export const JwksBody = z.object({
   keys: z.array(z.object({
     kty: z.literal("OKP"),
@@ -74,7 +74,7 @@ export const JwksBody = z.object({
   })).readonly(),
 }).openapi("Jwks");
 
-/** What a tenant's keys are called. */
+/** Ids of a tenant's signing keys. */
 export const KeyNamesBody = z.object({
   current: z.string().openapi({ description: "Id of the active signing key" }),
   verifying: z.array(z.string()),
@@ -92,14 +92,14 @@ export const IssuerBody = z.object({
   }).default({ subject_claim: "sub", groups_claim: null }),
 }).openapi("IdpIssuer");
 
-/** What a subject may do. */
+/** A policy: grants a subject an action on an object. */
 export const PolicyBody = z.object({
   subject: Text.openapi({ example: "role:app" }),
   object: Text.openapi({ example: "stream:t1/ns/*" }),
   action: z.enum(ACTIONS, `invalid action; use one of ${ACTIONS.join(", ")}`),
 }).openapi("Policy");
 
-/** Who has a role. */
+/** A role assignment. */
 export const GroupingBody = z.object({
   user: Text.openapi({ example: "p:dev" }),
   role: Text.openapi({ example: "role:app" }),

@@ -1,5 +1,5 @@
-// What every listener's application has in common: how it refuses, how much it reads, and its name
-// on every answer (spec/controlplane.md §2).
+// Middleware shared by all listeners: error responses, the body size limit and the instance header
+// (spec/controlplane.md §2).
 
 import { bodyLimit } from "@hono/hono/body-limit";
 import { OpenAPIHono } from "@hono/zod-openapi";
@@ -8,14 +8,13 @@ import { auditRefusals } from "./audit.ts";
 import type { AuditSource } from "./audit.ts";
 import { answerError, ApiError } from "./errors.ts";
 
-/** Bytes that a request's body may have. */
 const MAX_BODY_BYTES = 2 * 1024 * 1024;
 
-/** What every application is given. */
+/** Options of `createBaseApp`. */
 export interface BaseOptions extends AuditSource {
-  /** Shown in answers: which instance it was. */
+  /** Instance name, sent in the `x-felix-instance` response header. */
   readonly instance: string;
-  /** Told of a failure that nobody foresaw; the caller learns nothing of it. */
+  /** Called on an unexpected error; its details are hidden from the client. */
   readonly unexpected: (error: unknown) => void;
 }
 

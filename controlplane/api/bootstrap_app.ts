@@ -1,7 +1,9 @@
-// What a cluster is begun with, before anybody has a token (spec/controlplane.md §13, spec/auth.md
-// §11, §12). Rule: this is the root of trust, on a listener of its own. A tenant can be initialized
-// until one of its administrators has had a token; only then can rights over the cluster be granted
-// without having one.
+// The bootstrap API, used before any token exists (spec/controlplane.md §13, spec/auth.md §11,
+// §12).
+//
+// It is the root of trust and has its own listener. A tenant can be initialized until one of its
+// administrators obtains a token. Only until then can cluster permissions be granted by a caller
+// that has none.
 
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
@@ -31,7 +33,7 @@ import { json, routesOf } from "./route.ts";
 import type { Read } from "./route.ts";
 import { TenantId } from "../model/schemas.ts";
 
-/** How an attempt to initialize a tenant ended: the labels of its counter. */
+/** Metric labels for the outcome of an attempt to initialize a tenant. */
 export type BootstrapAttempt =
   | readonly ["initialized", "ok"]
   | readonly ["refused", "already_initialized"]
@@ -40,21 +42,21 @@ export type BootstrapAttempt =
     "missing_token" | "malformed_token" | "invalid_token" | "no_token_configured",
   ];
 
-/** What the bootstrap listener's application is given. */
+/** Options of `createBootstrapApp`. */
 export interface BootstrapOptions extends BaseOptions {
   readonly store: MetadataStore;
   readonly tokens: TokenExchange;
   readonly providers: Pick<IdentityProviders, "checkIssuer">;
-  /** Tokens that open it: the present one, and the one before while it is being replaced. */
+  /** Accepted bootstrap tokens: the current one and, during a rotation, the previous one. */
   readonly secrets: readonly string[];
-  /** Whether it hands out tokens for any principal: for development, on loopback only. */
+  /** Whether it issues tokens for any principal; for development, on loopback only. */
   readonly givesDevTokens: boolean;
   readonly attempted: (...attempt: BootstrapAttempt) => void;
 }
 
 const TENANT = "/internal/bootstrap/tenants/{tenant}";
 const HEADER = "x-felix-bootstrap-token";
-/** What `principalId` gives, or a group as `groupSubject` spells it. */
+/** Matches the output of `principalId` or `groupSubject`. */
 const PRINCIPAL = /^([0-9a-f]{64}|group:[^#]+#.+)$/;
 
 const InitializeBody = z.object({
@@ -105,7 +107,7 @@ export function createBootstrapApp(options: BootstrapOptions): OpenAPIHono<ApiVa
   return app;
 }
 
-/** Demands one of the secrets. @throws {Refused} */
+/** Requires a valid bootstrap token. @throws {Refused} */
 function admit(request: Context, { secrets, attempted }: BootstrapOptions): void {
   const reject = (reason: Extract<BootstrapAttempt, readonly ["rejected", string]>[1]): Refused => {
     attempted("rejected", reason);
@@ -119,7 +121,7 @@ function admit(request: Context, { secrets, attempted }: BootstrapOptions): void
   if (!isOneOfSecrets(presented, secrets)) throw reject("invalid_token");
 }
 
-/** Initializes a tenant and answers the id of its key. */
+/** Initializes a tenant and returns the id of its signing key. */
 async function initialize(
   { store, providers, attempted, givesDevTokens }: BootstrapOptions,
   tenant_id: string,
@@ -134,7 +136,7 @@ async function initialize(
     );
   }
   const nobody = asked.initial_admin_principals.find((name) => !PRINCIPAL.test(name));
-  // Whoever gets a token for development may be called anything.
+  // With development tokens, a principal may have any name.
   if (nobody !== undefined && !givesDevTokens) {
     const why = `initial_admin_principals: ${nobody} is not a valid principal`;
     throw new ApiError(

@@ -1,5 +1,5 @@
-// The beginning of a cluster: who may initialize a tenant, and what comes of it. See
-// spec/controlplane.md §13 and spec/auth.md §11, §12.
+// Who may initialize a tenant, and with what result. See spec/controlplane.md §13 and spec/auth.md
+// §11, §12.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { labIssuer } from "../auth/testing/provider_lab.ts";
@@ -33,7 +33,7 @@ async function open(options: { givesDevTokens?: boolean; secrets?: string[] } = 
   return { api, attempts, send };
 }
 
-Deno.test("a tenant is initialized until an administrator has a token", async () => {
+Deno.test("a tenant can be reinitialized until an administrator has a token", async () => {
   const { api, attempts, send } = await open();
   const mistyped = await send("sys/initialize", { ...BODY, initial_admin_principals: ["p:amdin"] });
   const { kid } = api.store.state.auth.get("sys")!.current;
@@ -62,7 +62,7 @@ Deno.test("a tenant is initialized until an administrator has a token", async ()
   ]);
 });
 
-Deno.test("only the secrets open it", async () => {
+Deno.test("the bootstrap listener requires a valid bootstrap token", async () => {
   const { api, attempts, send } = await open();
   for (const secret of [null, "", "a b", "wrong"]) {
     const { status, body } = await send("sys/initialize", BODY, secret);
@@ -81,7 +81,7 @@ Deno.test("only the secrets open it", async () => {
   assertEquals(closed.attempts, [["rejected", "no_token_configured"]]);
 });
 
-Deno.test("without development tokens a provider vouches for administrators", async () => {
+Deno.test("without dev tokens, administrators must be provider principals", async () => {
   const { send } = await open({ givesDevTokens: false });
   const admins = (...initial_admin_principals: string[]) =>
     send("sys/initialize", { ...BODY, initial_admin_principals });
@@ -91,7 +91,7 @@ Deno.test("without development tokens a provider vouches for administrators", as
   assertEquals((await admins("ab".repeat(32), "group:https://id.example#ops")).status, 200);
 });
 
-Deno.test("what makes no sense initializes nothing", async () => {
+Deno.test("an invalid request initializes nothing", async () => {
   const { api, send } = await open();
   const policy = { subject: "role:x", object: "stream:other/a/b", action: "stream.publish" };
   const wrong = [
@@ -110,7 +110,7 @@ Deno.test("what makes no sense initializes nothing", async () => {
   assertEquals(api.store.state.tenants.has("sys"), false);
 });
 
-Deno.test("development tokens do what the principal may, where they are switched on", async () => {
+Deno.test("dev tokens, if enabled, carry the principal's permissions", async () => {
   const { api, send } = await open();
   await send("sys/initialize", BODY);
   const asked = { principal: "p:operator", audience: "felix-controlplane" };

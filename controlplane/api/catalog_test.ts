@@ -1,5 +1,5 @@
-// Tenants and namespaces over HTTP: who may do what, what is refused how, and pages: see
-// spec/controlplane.md §2, §4.1, §5.
+// Tenants and namespaces over HTTP: authorization, errors and pagination. See spec/controlplane.md
+// §2, §4.1, §5.
 
 import { assert, assertEquals } from "@std/assert";
 import { TestApi } from "./testing/api_fixture.ts";
@@ -27,7 +27,7 @@ Deno.test("tenants are created, shown, listed and deleted by operators alone", a
   assertEquals(api.failures, []);
 });
 
-Deno.test("bodies, names and paging that make no sense", async () => {
+Deno.test("invalid bodies, names and paging parameters are rejected", async () => {
   const api = await TestApi.open();
   const operator = await api.token("ops", "tenant.manage:cluster:*");
   const bodies = [
@@ -50,7 +50,7 @@ Deno.test("bodies, names and paging that make no sense", async () => {
   assertEquals((await api.ask("GET /v1/nothing", operator)).body.code, "not_found");
 });
 
-Deno.test("namespaces: an administrator sees and makes his own", async () => {
+Deno.test("an administrator lists and creates only permitted namespaces", async () => {
   const api = await TestApi.open();
   const all = await api.token("t1", "ns.manage:namespace:t1/*");
   const one = await api.token("t1", "ns.manage:namespace:t1/a");
@@ -74,7 +74,7 @@ Deno.test("namespaces: an administrator sees and makes his own", async () => {
   assert((await api.ask(`GET ${path}`, other)).status === 401, "another tenant's token");
 });
 
-Deno.test("the document names every route", async () => {
+Deno.test("the OpenAPI document lists every route", async () => {
   const api = await TestApi.open();
   const { status, body } = await api.ask("GET /v1/openapi.json", null);
   assertEquals([status, body.openapi], [200, "3.1.0"]);

@@ -1,4 +1,4 @@
-// The contract of the API on the stores there are.
+// Runs the API contract against each kind of store.
 
 import { NOW } from "../auth/testing/token_lab.ts";
 import { startGroup } from "../store/testing/group_fixture.ts";
@@ -7,15 +7,15 @@ import { MemoryStore } from "../store/memory_store.ts";
 import { TestApi } from "./testing/api_fixture.ts";
 import { checkContract } from "./testing/contract_fixture.ts";
 
-Deno.test("every route: no token, wrong audience, wrong right, missing, success", async () => {
+Deno.test("every route: no token, wrong audience or permission, 404, success", async () => {
   await checkContract(new MemoryStore(() => NOW * 1000), NOW * 1000);
 });
 
-/** The contract of the member that `isMeant`, in a group of `size`. */
+/** Checks the contract on the member selected by `isMeant`, in a group of `size`. */
 async function checkGroup(size: number, isMeant: (store: RaftStore) => boolean): Promise<void> {
   const stores = await startGroup(size);
   try {
-    // Each is an instance that answers the others when it leads.
+    // Every member needs an API, to serve forwarded requests if it leads.
     for (const store of stores) new TestApi(store);
     await checkContract(stores.find(isMeant)!, Date.now());
   } finally {
@@ -23,7 +23,7 @@ async function checkGroup(size: number, isMeant: (store: RaftStore) => boolean):
   }
 }
 
-Deno.test("every route of a member that follows, in a group of three", () =>
+Deno.test("every route works on a follower in a group of three", () =>
   checkGroup(3, ({ leads }) => !leads));
 
-Deno.test("every route of a member that is alone", () => checkGroup(1, () => true));
+Deno.test("every route works in a group of one", () => checkGroup(1, () => true));

@@ -1,10 +1,9 @@
-// The API as a page to read: every route with what it takes and answers. Rule: made here from the
-// OpenAPI document, without a script, so that it loads nothing and works on a machine without a way
-// out.
+// Renders the OpenAPI document as an HTML reference. The page has no scripts and loads nothing, so
+// it works without internet access.
 
 import { html, raw } from "@hono/hono/html";
 
-/** A part of an OpenAPI document, as much of it as the page shows. */
+/** The subset of an OpenAPI schema that the page shows. */
 interface Schema {
   readonly $ref?: string;
   readonly type?: string | readonly string[];
@@ -145,12 +144,12 @@ function nameOf({ $ref }: Schema): string | null {
   return $ref?.split("/").at(-1) ?? null;
 }
 
-/** A part that says no more than that what the others describe may be `null`. */
+/** Whether this `allOf` part only makes the other parts nullable. */
 function isOnlyNullable({ type, properties }: Schema): boolean {
   return properties === undefined && [type].flat().includes("null");
 }
 
-/** A schema as a type is written. */
+/** Formats a schema in TypeScript-like notation. */
 function textOf(schema: Schema, indent = ""): string {
   const name = nameOf(schema);
   if (name !== null) return name;

@@ -1,5 +1,5 @@
-// What the API answers when it refuses (spec/controlplane.md §2.1). Rules: every refusal has the
-// same body; what went wrong inside is for the log.
+// Error responses (spec/controlplane.md §2.1). All have the same body; internal details go only to
+// the log.
 
 import type { Context } from "@hono/hono";
 import { HTTPException } from "@hono/hono/http-exception";
@@ -10,10 +10,10 @@ import { CommandRefused } from "../state/command_refused.ts";
 import type { RefusalCode } from "../state/command_refused.ts";
 import { StoreUnavailable } from "../store/metadata_store.ts";
 
-/** Status of an answer that refuses. */
+/** HTTP status of an error response. */
 export type ErrorStatus = 400 | 401 | 403 | 404 | 409 | 413 | 500 | 503;
 
-/** The body of every refusal. */
+/** The body of every error response. */
 export const ErrorBody = z.object({
   code: z.string().openapi({ example: "not_found" }),
   message: z.string(),
@@ -30,18 +30,18 @@ export class ApiError extends Error {
   }
 }
 
-/** The answer to a request for something that is not there. */
+/** A 404 error for `what`. */
 export function missing(what: string): ApiError {
   return new ApiError(404, "not_found", `there is no ${what}`);
 }
 
-/** What was looked for, if it is there. @throws {ApiError} `not_found` */
+/** Returns the value if it is defined. @throws {ApiError} `not_found` */
 export function found<Kept>(kept: Kept | undefined, what: string): Kept {
   if (kept === undefined) throw missing(what);
   return kept;
 }
 
-/** What a refused command is on the wire. */
+/** HTTP status and error code for each state machine refusal. */
 const COMMANDS: Readonly<Record<RefusalCode, readonly [ErrorStatus, string]>> = {
   already_exists: [409, "already_exists"],
   already_initialized: [409, "already_initialized"],
@@ -55,7 +55,7 @@ const COMMANDS: Readonly<Record<RefusalCode, readonly [ErrorStatus, string]>> = 
   still_serving: [503, "unavailable"],
 };
 
-/** Answers what a route threw; `unexpected` is told of what nobody foresaw. */
+/** Converts a route's error to a response; unknown errors also go to `unexpected`. */
 export function answerError(
   error: unknown,
   context: Context,

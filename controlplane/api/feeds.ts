@@ -1,6 +1,7 @@
-// What brokers follow: a snapshot, then changes by number (spec/controlplane.md §6). Rule: an
-// instance that is behind the others never looks like one whose numbers began anew; it catches up
-// first, or says that it cannot answer.
+// Change feeds for brokers: a snapshot, then changes by sequence number (spec/controlplane.md §6).
+//
+// A lagging instance catches up first or fails the request, so that brokers never mistake lag for a
+// reset of the sequence.
 
 import type { Feed, FeedItem, FeedPage } from "../state/feed.ts";
 import type { Metadata } from "../state/metadata.ts";
@@ -8,20 +9,20 @@ import type { MetadataStore } from "../store/metadata_store.ts";
 import { StoreUnavailable } from "../store/metadata_store.ts";
 import type { StateWaiters } from "./state_waiters.ts";
 
-/** Longest that an answer waits for an instance to catch up. */
+/** Maximum time a request waits for this instance to catch up. */
 const CATCH_UP_MS = 2000;
 
-/** Finds a feed in whatever state the store has at the moment. */
+/** Selects a feed from the store's current state. */
 export type FeedOf<Change extends FeedItem> = (state: Metadata) => Feed<Change>;
 
-/** One question for changes. */
+/** A request for changes. */
 export interface ChangesRequest {
-  /** Number of the first change that is wanted. */
+  /** Sequence number of the first change to return. */
   readonly since: number;
   readonly limit: number;
-  /** How long to wait for one. */
+  /** How long to wait for a change. */
   readonly waitMs: number;
-  /** Aborted when nobody will read the answer. */
+  /** Aborted when the client disconnects. */
   readonly gone: AbortSignal;
 }
 
@@ -35,14 +36,14 @@ export class Feeds {
     this.#waiters = waiters;
   }
 
-  /** Changes from a number on. @throws {StoreUnavailable} */
+  /** Returns changes starting at `since`. @throws {StoreUnavailable} */
   async changes<Change extends FeedItem>(
     feedOf: FeedOf<Change>,
     { since, limit, waitMs, gone }: ChangesRequest,
   ): Promise<FeedPage<Change>> {
     const head = (): number => feedOf(this.#store.state).nextSeq;
     if (since > head()) await bounded(this.#store.barrier());
-    // Also true when a restore has put another state in the place of this one.
+    // The wait also ends when a restore replaces the state.
     if (since === head()) await this.#waiters.until(() => head() !== since, waitMs, gone);
     return feedOf(this.#store.state).since(since, limit);
   }

@@ -1,5 +1,5 @@
-// Feeds over HTTP: literal paths, pages, waiting, and instances that are behind. See
-// spec/controlplane.md §6, §17.
+// Feeds over HTTP: literal paths, pages, long polls and lagging instances. See spec/controlplane.md
+// §6, §17.
 
 import { assert, assertEquals } from "@std/assert";
 import { poll } from "../../tests/support/poll.ts";
@@ -51,7 +51,7 @@ async function assign({ store }: TestApi): Promise<void> {
   });
 }
 
-Deno.test("a snapshot, then changes from its number on; literal paths win over names", async () => {
+Deno.test("changes resume from a snapshot; literal paths win over names", async () => {
   const { api, viewer } = await open();
   const { body } = await api.ask("GET /v1/tenants/snapshot", viewer);
   assertEquals([body.items.length, body.next_seq], [2, 2]);
@@ -72,7 +72,7 @@ Deno.test("a snapshot, then changes from its number on; literal paths win over n
   }
 });
 
-Deno.test("a page ends at its size and says where to go on", async () => {
+Deno.test("a page is limited in size and returns the next sequence number", async () => {
   const { api, viewer } = await open();
   const create = async (from: number, to: number) => {
     for (let at = from; at < to; at++) {
@@ -90,7 +90,7 @@ Deno.test("a page ends at its size and says where to go on", async () => {
   assertEquals([await page(0), await page(1000)], [[1000, 1000], [1, 1001]]);
 });
 
-Deno.test("assignments come with their stream's routing, and can be waited for", async () => {
+Deno.test("assignments include the stream's routing and support long polls", async () => {
   const { api, viewer } = await open();
   const waiting = api.ask("GET /v1/shard-assignments/changes?since=0&wait_ms=20000", viewer);
   await assign(api);
@@ -110,7 +110,7 @@ Deno.test("assignments come with their stream's routing, and can be waited for",
   assertEquals((await last).body, { items: [], next_seq: 1 }, "the instance goes");
 });
 
-Deno.test("an instance that is behind catches up before it speaks of a reset", async () => {
+Deno.test("a lagging instance catches up before reporting a reset", async () => {
   const { api, store, viewer } = await open();
   store.onBarrier = async () => {
     const tenant = { tenant_id: "t3", display_name: "" };
@@ -132,7 +132,7 @@ Deno.test("an instance that is behind catches up before it speaks of a reset", a
   assertEquals((await ask("snapshot?min_seq=5")).status, 503);
 });
 
-Deno.test("who waits is counted, and let go of when its client has gone", async () => {
+Deno.test("waiters are counted, and released when their client disconnects", async () => {
   const store = new MemoryStore(() => 0);
   const waiters = new StateWaiters(store, new AbortController().signal);
   const client = new AbortController();
@@ -146,7 +146,7 @@ Deno.test("who waits is counted, and let go of when its client has gone", async 
   await waiters.until(never, 60_000, client.signal);
 });
 
-Deno.test("a client that hangs up lets go of its place", async () => {
+Deno.test("a client that disconnects ends its long poll", async () => {
   const { api, viewer } = await open();
   const app = createApp(api.options);
   const waiting: AbortSignal[] = [];
@@ -162,7 +162,7 @@ Deno.test("a client that hangs up lets go of its place", async () => {
   client.abort();
   assertEquals(await answer, null);
   await poll(() => waiting[0]!.aborted);
-  // Ends only when every request has been answered; a place that is kept would hold it up.
+  // Shutdown waits for all requests, so a leaked long poll would block it.
   await server.shutdown();
   assert(waiting.length === 1);
 });

@@ -1,4 +1,4 @@
-// No request makes the API fail, however strange, from a caller who may do everything.
+// Fuzzes the API as a fully privileged caller: no request may cause a server error.
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -12,7 +12,7 @@ import { madeUpRequests } from "./testing/request_fixture.ts";
 
 const PERMISSIONS = ACTIONS.flatMap((action) => [`${action}:tenant:t1`, `${action}:cluster:*`]);
 
-/** Has everything there that the requests name: those before may have deleted it. */
+/** Recreates the resources that requests name, since earlier ones may have deleted them. */
 async function restore(store: MetadataStore): Promise<void> {
   const place = { tenant_id: "t1", namespace: "ns" };
   const { namespaces, streams, nodes } = store.state;
@@ -28,7 +28,7 @@ async function restore(store: MetadataStore): Promise<void> {
   await store.write({ op: "register_node", node_id: "n1", features: [], spec });
 }
 
-Deno.test("a thousand made-up requests, and none fails", async () => {
+Deno.test("a thousand random requests cause no server error", async () => {
   const api = await TestApi.open();
   const app = createApp(api.options);
   const statuses = new Map<number, number>();
@@ -48,7 +48,7 @@ Deno.test("a thousand made-up requests, and none fails", async () => {
       statuses.set(status, (statuses.get(status) ?? 0) + 1);
       assertEquals(api.failures, []);
       assert(status < 500, `${status} ${text}`);
-      // Reports are judged one by one: their answer says which do not count.
+      // Reports are checked individually, and the response lists the rejected ones.
       const first = path.includes("/replica-status?") && status === 409 ? "shards" : "code";
       if (status >= 400) assertEquals(Object.keys(JSON.parse(text))[0], first);
     }),

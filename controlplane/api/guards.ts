@@ -1,5 +1,5 @@
-// Who may call a route (spec/controlplane.md §2, §4): a right over something, with a token of the
-// path's tenant or, outside the tenants, of any.
+// Authorization guards for routes (spec/controlplane.md §2, §4). Tenant routes need a token of the
+// tenant in the path; other routes accept a token of any tenant.
 
 import type { Context } from "@hono/hono";
 import { requirePermission, requireScopes } from "../auth/caller.ts";
@@ -13,7 +13,7 @@ import type { Guard } from "./route.ts";
 
 type CallerGuard = Guard<Pick<ApiContext, "callers">>;
 
-/** Names of the path that make up an object, by its kind. */
+/** Path parameters that identify an object, by object kind. */
 const NAMES = {
   tenant: [],
   namespace: ["namespace"],
@@ -32,14 +32,14 @@ export function authorization(request: Context): string | null {
   return request.req.header("authorization") ?? null;
 }
 
-/** Demands a right of the caller, also over what only the body names. @throws {Refused} */
+/** Requires `action` on `object` and records both for the audit log. @throws {Refused} */
 export function demand(request: Context<ApiVariables>, action: Action, object: RbacObject): void {
   request.set("action", action);
   request.set("object", formatObject(object));
   requirePermission(request.get("caller").permissions, action, object);
 }
 
-/** A right over what the path names, or one of several, with a token of the path's tenant. */
+/** Requires one of the actions on the object in the path, with a token of its tenant. */
 export function overPath(
   needed: Action | readonly Action[],
   kind: keyof typeof NAMES,
@@ -57,7 +57,7 @@ export function overPath(
   });
 }
 
-/** A right over anything of the path's tenant: the route shows no more than that. */
+/** Requires `action` on any object in the tenant; the route filters its results. */
 export function withinTenant(action: Action): CallerGuard {
   return ofTenant((request) => {
     request.set("action", action);
@@ -65,7 +65,7 @@ export function withinTenant(action: Action): CallerGuard {
   });
 }
 
-/** One of these rights over anything in the path's namespace, as `withinTenant`. */
+/** Like `withinTenant`, for one of `actions` on any object in the path's namespace. */
 export function withinNamespace(...actions: readonly Action[]): CallerGuard {
   return ofTenant((request) => {
     const namespace = request.req.param("namespace")!;
@@ -78,7 +78,7 @@ export function withinNamespace(...actions: readonly Action[]): CallerGuard {
   });
 }
 
-/** A right over the path's tenant with its token, or over the cluster with any. */
+/** Requires `action` on the cluster, or on the path's tenant with that tenant's token. */
 export function overTenantOrCluster(action: Action): CallerGuard {
   return ofAny((request) => {
     const { tenant, permissions } = request.get("caller");
@@ -87,12 +87,12 @@ export function overTenantOrCluster(action: Action): CallerGuard {
   });
 }
 
-/** A right over the cluster. */
+/** Requires `action` on the cluster. */
 export function overCluster(action: Action): CallerGuard {
   return ofAny((request) => demand(request, action, CLUSTER));
 }
 
-/** A right that may be over one node that only the body names: the route demands it then. */
+/** Requires `action` on any object; the route must then check the node named in the body. */
 export function withinCluster(action: Action): CallerGuard {
   return ofAny((request) => {
     request.set("action", action);
@@ -100,12 +100,12 @@ export function withinCluster(action: Action): CallerGuard {
   });
 }
 
-/** A right over the path's node, or over the cluster. */
+/** Requires `action` on the path's node or on the cluster. */
 export function overNode(action: Action): CallerGuard {
   return ofAny((request) => demand(request, action, nodeObject(request.req.param("node")!)));
 }
 
-/** Any valid token of the path's tenant: the route judges its permissions. */
+/** Requires any valid token of the path's tenant; the route checks its permissions. */
 export function anyOfTenant(): CallerGuard {
   return ofTenant(() => {});
 }

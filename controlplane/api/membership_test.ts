@@ -1,4 +1,4 @@
-// What brokers say of themselves, over HTTP (spec/controlplane.md §7, §8).
+// Broker registration, heartbeats and reports over HTTP (spec/controlplane.md §7, §8).
 
 import { assertEquals } from "@std/assert";
 import { shardKey } from "../state/metadata.ts";
@@ -6,7 +6,7 @@ import { placedApi } from "./testing/placed_fixture.ts";
 
 const NODE = { node_id: "n9", region: "local" };
 
-Deno.test("a broker registers, lives on, and is told what it has to know", async () => {
+Deno.test("a broker registers, heartbeats and receives the cluster's settings", async () => {
   const { api, manager } = await placedApi([]);
   const broker = await api.token("ops", "node.manage:node:n9");
   const register = (advertise_addr: string, more = {}) =>
@@ -25,7 +25,7 @@ Deno.test("a broker registers, lives on, and is told what it has to know", async
   assertEquals((await beat(2)).body.lifecycle, "draining");
 });
 
-Deno.test("a broker speaks for itself alone, and from where others reach it", async () => {
+Deno.test("a broker may register only itself, and with valid addresses", async () => {
   const { api } = await placedApi([]);
   const broker = await api.token("ops", "node.manage:node:n9");
   const register = async (body: object) => {
@@ -58,7 +58,7 @@ Deno.test("brokers that come back with each other's addresses are registered", a
   assertEquals([await register("n8", 9), await register("n9", 8)], [200, 200]);
 });
 
-Deno.test("reports count one by one", async () => {
+Deno.test("replica reports are accepted or rejected individually", async () => {
   const { api, manager, leader } = await placedApi([]);
   const shard = { tenant_id: "t1", namespace: "ns", stream: "a", shard: 0, kind: "stream" };
   const report = async (node: string, ...shards: object[]) => {
@@ -78,7 +78,7 @@ Deno.test("reports count one by one", async () => {
   ]);
 });
 
-Deno.test("the listing says how far copies are, by a report of the same generation", async () => {
+Deno.test("the listing shows replica progress only from the current generation", async () => {
   const { api, manager, viewer, leader } = await placedApi([]);
   const { state } = api.store;
   const held = [...state.assignments.values()].find(({ stream }) => stream === "a")!;
@@ -110,7 +110,7 @@ Deno.test("the listing says how far copies are, by a report of the same generati
   assertEquals(await copies(), undefined);
 });
 
-Deno.test("a broker's farewell that comes late does not end its next life", async () => {
+Deno.test("a late deregistration does not affect the broker's next incarnation", async () => {
   const { api } = await placedApi([]);
   const broker = await api.token("ops", "node.manage:node:n9");
   const register = { ...NODE, advertise_addr: "10.0.0.9:5001" };

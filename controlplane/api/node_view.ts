@@ -1,28 +1,28 @@
-// A broker with what placement and other brokers make of it (spec/controlplane.md §7.5). Pure.
+// Computes whether a broker is eligible for shards and routable (spec/controlplane.md §7.5). Pure.
 
 import type { NodeHealth } from "../model/node_schemas.ts";
 import type { Node } from "../model/records.ts";
 import { isServing } from "../state/node_commands.ts";
 
-/** How a broker stands. */
+/** A broker's placement and routing status. */
 export interface NodeCondition {
-  /** Whether new shards may go there. */
+  /** Whether new shards may be placed on it. */
   readonly eligible: boolean;
   /** Whether other brokers may forward to it. */
   readonly routable: boolean;
-  /** Why it is not eligible, for people; empty when it is. */
+  /** Human-readable reasons why it is not eligible; empty if it is. */
   readonly reasons: string[];
   readonly heartbeat_age_ms: number;
 }
 
-/** What a broker is judged by. */
+/** Times used to decide whether a broker's heartbeat has expired. */
 export interface NodeClock {
   readonly nowMs: number;
   readonly lastHeardMs: number;
   readonly expiryTimeoutMs: number;
 }
 
-/** Judges a broker at a moment. */
+/** Computes a broker's status at `nowMs`. */
 export function conditionOf(
   node: Node,
   { nowMs, lastHeardMs, expiryTimeoutMs }: NodeClock,

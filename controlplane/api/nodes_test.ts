@@ -1,5 +1,4 @@
-// Brokers over HTTP: how they stand, filters, and what may follow what. See spec/controlplane.md
-// §7.4-§7.6.
+// Brokers over HTTP: status, filters and lifecycle transitions. See spec/controlplane.md §7.4-§7.6.
 
 import { assertEquals } from "@std/assert";
 import type { NodeSpec } from "../model/records.ts";
@@ -24,7 +23,7 @@ async function open(): Promise<{ api: TestApi; viewer: string; manager: string }
   return { api, viewer, manager: await api.token("ops", "node.manage:cluster:*") };
 }
 
-Deno.test("a listing says who takes shards, who can be reached, and why not", async () => {
+Deno.test("a listing shows which nodes are eligible and routable, with reasons", async () => {
   const { api, viewer, manager } = await open();
   await api.ask("POST /v1/nodes/n2/drain", manager);
   const standing = async (id: string) =>
@@ -59,7 +58,7 @@ Deno.test("a node names the regions that have a bridge to it", async () => {
   assertEquals(sources, [[], ["local"], []]);
 });
 
-Deno.test("filters hold together, also over pages", async () => {
+Deno.test("node filters combine, also across pages", async () => {
   const { api, viewer } = await open();
   const listed = async (query: string) => {
     const { body } = await api.ask(`GET /v1/nodes?${query}`, viewer);
@@ -79,7 +78,7 @@ Deno.test("filters hold together, also over pages", async () => {
   assertEquals(regions.map(({ region_id }: { region_id: string }) => region_id), ["local", "west"]);
 });
 
-Deno.test("a node is changed within bounds, and by its own token", async () => {
+Deno.test("a node patch is validated, and allowed with the node's own token", async () => {
   const { api, manager } = await open();
   const patch = async (body: unknown, token = manager) => {
     const answer = await api.ask("PATCH /v1/nodes/n1", token, body);

@@ -1,5 +1,5 @@
-// Pages of listings (spec/controlplane.md §5). Rules: a page goes on behind the last entry of the
-// one before, by its key; what a caller may not see is left out before counting.
+// Pagination (spec/controlplane.md §5). A page starts after the key of the previous page's last
+// entry. Entries hidden from the caller do not count toward the limit.
 
 import { z } from "@hono/zod-openapi";
 import { ApiError } from "./errors.ts";
@@ -15,7 +15,7 @@ export const PageQuery = z.object({
   cursor: z.string().max(4096).optional(),
 });
 
-/** What a listing is asked. */
+/** Pagination parameters of a request. */
 export type PageRequest = z.infer<typeof PageQuery>;
 
 /** A page; `next_cursor` is absent on the last. */
@@ -29,7 +29,7 @@ export function pageOf<Item extends z.ZodType>(item: Item) {
   return z.object({ items: z.array(item), next_cursor: z.string().optional() });
 }
 
-/** The key that a cursor stands for; `null`: the beginning. @throws {ApiError} */
+/** Decodes the cursor to a key; `null` for the first page. @throws {ApiError} */
 export function afterOf({ cursor }: PageRequest): string | null {
   if (cursor === undefined) return null;
   try {
@@ -37,12 +37,12 @@ export function afterOf({ cursor }: PageRequest): string | null {
     const key: unknown = JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(bytes));
     if (typeof key === "string") return key;
   } catch {
-    // Answered below.
+    // Falls through to the error below.
   }
   throw new ApiError(400, "validation_error", "the cursor was not issued by this API");
 }
 
-/** The first of `rows`, as many as are asked for; `keyOf` is what the next page goes on behind. */
+/** Takes up to `limit` rows; `keyOf` gives the key for the next page's cursor. */
 export function pageFrom<Row>(
   rows: Iterable<Row>,
   { limit = DEFAULT_LIMIT }: PageRequest,

@@ -1,11 +1,11 @@
-// What operators ask about shards, over HTTP (spec/controlplane.md §9.8).
+// Operator requests about shards, over HTTP (spec/controlplane.md §9.8).
 
 import { assertEquals } from "@std/assert";
 import { placedApi } from "./testing/placed_fixture.ts";
 
 const SHARD = { tenant_id: "t1", namespace: "ns", shard: 0, kind: "stream" };
 
-Deno.test("a shard is moved once, shown on its way, and called back", async () => {
+Deno.test("a shard move is started once, listed and cancelled", async () => {
   const { api, manager, viewer, leader, other } = await placedApi();
   const move = async (more: object) => {
     const { status, body } = await api.ask("POST /v1/shard-moves", manager, {
@@ -35,7 +35,7 @@ Deno.test("a shard is moved once, shown on its way, and called back", async () =
   assertEquals((await api.ask(cancel, manager)).body.code, "not_moving");
 });
 
-Deno.test("a shard in memory has nothing to copy: it is elsewhere at once", async () => {
+Deno.test("an in-memory shard moves immediately", async () => {
   const { api, manager, viewer, other } = await placedApi();
   const wanted = { ...SHARD, stream: "m", destination: other };
   const { body } = await api.ask("POST /v1/shard-moves", manager, wanted);
@@ -49,7 +49,7 @@ Deno.test("a shard in memory has nothing to copy: it is elsewhere at once", asyn
   assertEquals(items.length, 1);
 });
 
-Deno.test("only a shard that nobody can serve is given up", async () => {
+Deno.test("only an unavailable shard can be abandoned", async () => {
   const { api, manager, viewer, leader, other } = await placedApi();
   const abandon = () => api.ask("POST /v1/placement/abandon/t1/ns/a/0", manager);
   assertEquals((await abandon()).body.code, "not_stranded");

@@ -1,11 +1,10 @@
-// Whether this instance may be asked (spec/controlplane.md §12): the same answer for the API and
-// for the listener that probes use.
+// Readiness of this instance (spec/controlplane.md §12), shared by the API and the probe listener.
 
 import type { MiddlewareHandler } from "@hono/hono";
 import type { ApiContext } from "./api_context.ts";
 import { ApiError } from "./errors.ts";
 
-/** Why this instance must not be asked; `null` when it may. */
+/** Why this instance is not ready; `null` if it is. */
 export function whyNotReady(
   { draining, store }: Pick<ApiContext, "draining" | "store">,
 ): ApiError | null {

@@ -1,5 +1,5 @@
-// What the settings of a stream or cache amount to in this cluster (spec/controlplane.md §4.2).
-// Rule: a setting that is accepted and cannot take effect produces a warning.
+// Defaults and checks for stream and cache settings (spec/controlplane.md §4.2). A setting that is
+// accepted but cannot take effect produces a warning.
 
 import type { Cache, Stream } from "../model/records.ts";
 import type { Metadata } from "../state/metadata.ts";

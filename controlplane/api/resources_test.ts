@@ -1,4 +1,4 @@
-// Streams and caches over HTTP: what is there already, several at once, and who sees what. See
+// Streams and caches over HTTP: idempotent creation, batches and visibility. See
 // spec/controlplane.md §4.2, §4.3.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
@@ -22,7 +22,7 @@ async function open(): Promise<{ api: TestApi; all: string }> {
   return { api, all };
 }
 
-Deno.test("a stream is created once, and found by whoever asks for the same", async () => {
+Deno.test("creating a stream is idempotent for identical settings", async () => {
   const { api, all } = await open();
   const retention = { max_age_seconds: null, max_size_bytes: null };
   const made = await api.ask(`POST ${PATH}/streams`, all, STREAM);
@@ -62,7 +62,7 @@ Deno.test("a stream is created once, and found by whoever asks for the same", as
   ]);
 });
 
-Deno.test("several streams and caches: all or nothing", async () => {
+Deno.test("a batch of streams and caches is created atomically", async () => {
   const { api, all } = await open();
   const send = (streams: unknown[], caches: unknown[], token = all) =>
     api.ask(`POST ${PATH}/resources`, token, { streams, caches });
@@ -87,7 +87,7 @@ Deno.test("several streams and caches: all or nothing", async () => {
   assertEquals((await send([STREAM], [{ cache: "a" }], one)).status, 403);
 });
 
-Deno.test("a caller sees what his rights reach, and no other namespace", async () => {
+Deno.test("a caller sees only the resources that its permissions cover", async () => {
   const { api, all } = await open();
   for (const stream of ["a", "b", "c"]) {
     await api.ask(`POST ${PATH}/streams`, all, { ...STREAM, stream });
@@ -103,7 +103,7 @@ Deno.test("a caller sees what his rights reach, and no other namespace", async (
   assertEquals((await api.ask(`GET ${PATH}/streams?cursor=${second}`, all)).body.items.length, 1);
 });
 
-Deno.test("who may read a stream can list it, and not change it", async () => {
+Deno.test("a reader of a stream can list it but not change it", async () => {
   const { api, all } = await open();
   const streams = `${PATH}/streams`;
   for (const stream of ["room-1", "audit"]) {

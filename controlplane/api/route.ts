@@ -1,6 +1,5 @@
-// One route of the API: who may call it, what it takes and answers, and what the audit log is told.
-// Rule: the guard runs before anything else of the request is looked at, so that a caller without
-// rights learns nothing from it.
+// Declares an API route: its guard, schemas and audit event. The guard runs before validation, so
+// an unauthorized caller learns nothing from the response.
 
 import type { Context } from "@hono/hono";
 import { createRoute, z } from "@hono/zod-openapi";
@@ -12,7 +11,7 @@ import type { AuditSource } from "./audit.ts";
 import type { AuditEventName } from "./audit_event.ts";
 import { ErrorBody } from "./errors.ts";
 
-/** Turns callers away. @throws {Refused} */
+/** Rejects unauthorized callers. @throws {Refused} */
 export type Guard<Surroundings> = (
   request: Context<ApiVariables>,
   context: Surroundings,
@@ -30,36 +29,36 @@ type Names<Path> = Path extends `${string}{${infer Name}}${infer Rest}` ? Name |
   : never;
 type NamesIn<Path> = z.ZodObject<{ [Name in Names<Path>]: z.ZodString }>;
 
-/** What a schema makes of JSON: a member that may be absent is never `undefined`. */
+/** A schema's parsed type; optional members are absent, never `undefined`. */
 export type Read<Schema extends z.ZodType> = Exact<z.output<Schema>>;
 type Exact<Value> = Value extends object
   ? { readonly [Name in keyof Value]: Exact<Exclude<Value[Name], undefined>> }
   : Value;
 
-/** What a schema describes; records of the state may be served as they are. */
+/** A deeply read-only response type, so that state records can be returned as is. */
 type Shown<Value> = Value extends object ? { readonly [Name in keyof Value]: Shown<Value[Name]> }
   : Value;
 type AnswerOf<Given extends Answers> = Given[keyof Given] extends Described<infer Schema>
   ? Shown<z.output<Schema>>
   : never;
 
-/** What a route is, apart from what it does. */
+/** Declaration of a route, without its handler. */
 export interface RouteForm<Surroundings, Path, Query, Body, Given> {
   readonly summary: string;
   readonly description?: string;
-  /** Absent: anybody may call it. */
+  /** If absent, the route is public. */
   readonly guard?: Guard<Surroundings>;
-  /** What the audit log calls it; absent: it changes nothing. */
+  /** Audit event name; absent on read-only routes. */
   readonly audit?: AuditEventName;
-  /** Names in the path; absent: any text. */
+  /** Schema of the path parameters; by default any string. */
   readonly path?: Path;
   readonly query?: Query;
   readonly body?: Body;
   /** The body may be missing. */
   readonly hasOptionalBody?: true;
-  /** By status, the usual one first; absent: 204. */
+  /** Success responses by status, the default first; if absent, 204. */
   readonly answers?: Given;
-  /** Absent: `REFUSALS`. */
+  /** Error responses; default `REFUSALS`. */
   readonly refusals?: Answers;
 }
 
@@ -68,9 +67,9 @@ export interface Asked<Path extends z.ZodType, Query extends z.ZodType, Body ext
   readonly path: Read<Path>;
   readonly query: Read<Query>;
   readonly body: Read<Body>;
-  /** Who asks; only behind a guard that says so. */
+  /** The caller; set only if the route's guard authenticates. */
   readonly caller: Caller;
-  /** For another status than the usual one, and for the audit log. */
+  /** Lets the handler set another status or audit fields. */
   readonly request: Context<ApiVariables>;
 }
 
@@ -92,7 +91,7 @@ const REFUSALS = {
   503: json(ErrorBody, "No quorum responded in time; the change may have been applied"),
 };
 
-/** Adds routes with these tags to `app`: `route("GET /v1/...", what it is, what it does)`. */
+/** Returns a function that adds tagged routes to `app`: `route("GET /v1/...", form, handler)`. */
 export function routesOf<Surroundings extends AuditSource>(
   app: OpenAPIHono<ApiVariables>,
   context: Surroundings,

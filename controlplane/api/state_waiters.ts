@@ -1,13 +1,12 @@
-// Requests that wait until the state has moved on (spec/controlplane.md §6). Rules: their number is
-// bounded, and a request that finds no place is answered at once; nobody waits for an instance that
-// is on its way out, or for a client that has gone.
+// Long-poll requests waiting for a state change (spec/controlplane.md §6). Above the limit, a
+// request returns immediately. Waiting ends on shutdown or when the client disconnects.
 
 import type { MetadataStore } from "../store/metadata_store.ts";
 
-/** Requests that may wait at a time. */
+/** Maximum concurrently waiting requests. */
 const MAX_WAITING = 1024;
 
-/** Those that wait for one store. */
+/** The requests waiting on one store. */
 export class StateWaiters {
   readonly #store: Pick<MetadataStore, "watch">;
   readonly #closing: AbortSignal;
@@ -19,12 +18,12 @@ export class StateWaiters {
     this.#closing = closing;
   }
 
-  /** Requests that wait now. */
+  /** Number of waiting requests. */
   get waiting(): number {
     return this.#waiting;
   }
 
-  /** Waits until `isReached` holds, for `ms` at most or until the client has `gone`. */
+  /** Waits until `isReached` is true, `ms` elapse or `gone` aborts. */
   until(isReached: () => boolean, ms: number, gone: AbortSignal): Promise<void> {
     const signals = [this.#closing, gone];
     const isPointless = signals.some(({ aborted }) => aborted) || this.#waiting === MAX_WAITING;

@@ -1,5 +1,5 @@
-// The instance itself, its description, and what every answer has. See spec/controlplane.md §2,
-// §12.
+// System routes, the API reference and behaviour common to all responses. See spec/controlplane.md
+// §2, §12.
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import type { MetadataStore } from "../store/metadata_store.ts";
@@ -7,7 +7,7 @@ import { TestApi } from "./testing/api_fixture.ts";
 import { createApp } from "./app.ts";
 import { whyNotReady } from "./readiness.ts";
 
-Deno.test("an instance that goes says so to probes, and is alive all the same", async () => {
+Deno.test("a draining instance fails readiness but passes liveness", async () => {
   const api = await TestApi.open();
   const probe = async (name: string) => {
     const { status, body } = await api.ask(`GET /v1/system/${name}`, null);
@@ -18,7 +18,7 @@ Deno.test("an instance that goes says so to probes, and is alive all the same", 
   assertEquals([await probe("ready"), await probe("live")], [[503, "draining"], [200, "ok"]]);
   const keysOf = async (tenant: string) =>
     (await api.ask(`GET /v1/tenants/${tenant}/.well-known/jwks.json`, null)).status;
-  // Who asks for the keys of a tenant that it has not heard of is sent to another instance.
+  // A request for an unknown tenant's keys must be retried on another instance.
   assertEquals([await keysOf("t1"), await keysOf("newer")], [200, 503]);
   const store = { notReady: "nobody leads" } as MetadataStore;
   const starting = whyNotReady({ store, draining: new AbortController().signal });
@@ -27,7 +27,7 @@ Deno.test("an instance that goes says so to probes, and is alive all the same", 
   assertEquals(info.features, { durable_storage: false, tiered_storage: false, bridges: false });
 });
 
-Deno.test("bodies that are too large, no JSON, or of another kind", async () => {
+Deno.test("oversized, non-JSON and wrongly typed bodies are rejected", async () => {
   const api = await TestApi.open();
   const app = createApp(api.options);
   const token = await api.token("ops", "tenant.manage:cluster:*");
@@ -44,7 +44,7 @@ Deno.test("bodies that are too large, no JSON, or of another kind", async () => 
   assertEquals(await send("{}", "text/plain"), [400, "validation_error"]);
 });
 
-Deno.test("a page shows every route and loads nothing", async () => {
+Deno.test("the docs page lists every route and loads no external resources", async () => {
   const api = await TestApi.open();
   const { body: page } = await api.ask("GET /docs", null);
   const { body: document } = await api.ask("GET /v1/openapi.json", null);

@@ -1,6 +1,7 @@
-// Who calls the API, and whether he may (spec/auth.md §9.1). Rule: the credential comes first, then
-// the right; who has neither learns nothing about what exists. A right that cannot be read is
-// skipped, and cluster rights count only as `cluster:*` itself.
+// Authenticates and authorizes API callers (spec/auth.md §9.1).
+//
+// The token is checked first, then the permission; neither failure reveals which resources exist.
+// Unparsable permissions are skipped, and cluster permissions must name `cluster:*` exactly.
 
 import { verifyToken } from "./felix_token.ts";
 import type { Audience } from "./felix_token.ts";
@@ -14,34 +15,34 @@ import { Refused } from "./refusal.ts";
 import { verifyingKeys } from "./signing_keys.ts";
 import type { TenantKeys } from "./signing_keys.ts";
 
-/** Somebody with a valid token. */
+/** An authenticated caller. */
 export interface Caller {
-  /** The tenant whose token it is. */
+  /** The tenant that issued the token. */
   readonly tenant: string;
   readonly subject: string;
   readonly permissions: readonly Permission[];
-  /** Who acts with the token for the subject; `null`: the subject himself. */
+  /** The party acting for the subject; `null` if the token is not delegated. */
   readonly actor: string | null;
   /** Ids of the credentials that the token was made from; absent: none. */
   readonly credentialIds?: readonly string[];
 }
 
-/** What callers are judged by. */
+/** Options of `Callers`. */
 export interface CallerOptions {
   /** A tenant's keys; `null`: none are known here. */
   readonly keysOf: (tenant: string) => TenantKeys | null;
   /** Whether the credential with this id was deleted. */
   readonly isRevoked: (credentialId: string) => boolean;
-  /** Whether this instance has the state: without it, unknown keys prove nothing. */
+  /** Whether this instance has loaded the state. Until then, a missing key proves nothing. */
   readonly isReady: () => boolean;
   readonly nowSeconds: () => number;
-  /** Lets tokens for brokers in, for a migration only: brokers see those of their clients. */
+  /** Accepts broker-audience tokens. For migration only: brokers see their clients' tokens. */
   readonly acceptBrokerAudience: boolean;
 }
 
 const LEEWAY_SECONDS = 5;
 
-/** Tells callers by their tokens. */
+/** Authenticates callers by their bearer tokens. */
 export class Callers {
   readonly #options: CallerOptions;
   readonly #audiences: readonly Audience[];
@@ -64,8 +65,7 @@ export class Callers {
   }
 
   /**
-   * The caller of a route outside the tenants: a token of any tenant, verified with the keys of the
-   * one that it names.
+   * Authenticates the caller of a cluster route, using the keys of the tenant that its token names.
    *
    * @throws {Refused} as `ofTenant`
    */
@@ -84,7 +84,7 @@ export class Callers {
     }
     const claims = await verifyToken(token, {
       tenant,
-      // Without keys nothing verifies: a missing tenant answers like a wrong token.
+      // An unknown tenant gets the same response as an invalid token.
       keys: keys === null ? [] : verifyingKeys(keys),
       audiences: this.#audiences,
       nowSeconds: nowSeconds(),
@@ -116,7 +116,7 @@ export function bearerToken(authorization: string | null): string {
 }
 
 /**
- * Demands a right over `object`: of a tenant, `CLUSTER`, or a node.
+ * Requires `action` on `object`: a tenant's object, `CLUSTER` or a node.
  *
  * @throws {Refused} `forbidden`
  */
@@ -129,7 +129,7 @@ export function requirePermission(
 }
 
 /**
- * Demands that the caller may act for others; who acts for somebody himself never may.
+ * Requires `token.delegate`. A delegated token can never delegate further.
  *
  * @throws {Refused} `forbidden`
  */
@@ -139,9 +139,9 @@ export function requireDelegate({ tenant, permissions, actor }: Caller): void {
 }
 
 /**
- * Demands a right over anything and returns all that it is over: what a listing may show.
+ * Returns the objects on which `action` is allowed, for filtering listings.
  *
- * @throws {Refused} `forbidden`
+ * @throws {Refused} `forbidden` if there are none
  */
 export function requireScopes(permissions: readonly Permission[], action: Action): RbacObject[] {
   const scopes = scopesOf(permissions, action);

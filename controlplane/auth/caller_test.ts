@@ -1,4 +1,4 @@
-// Who is let in to the API, and what he may do there.
+// Authentication and authorization of API callers.
 
 import { assertEquals, assertThrows } from "@std/assert";
 import { bearerToken, Callers, requirePermission, requireScopes } from "./caller.ts";
@@ -31,7 +31,7 @@ function callers(changes: Partial<CallerOptions> = {}): Callers {
 const bearer = async (...token: Parameters<typeof labToken>) =>
   `Bearer ${await labToken(...token)}`;
 
-Deno.test("a caller is known by his tenant, his name and the rights that can be read", async () => {
+Deno.test("a caller has its token's tenant, subject and parsable permissions", async () => {
   const perms = [
     "stream.manage:stream:t1/ns/*",
     "node.view:cluster:*",
@@ -46,7 +46,7 @@ Deno.test("a caller is known by his tenant, his name and the rights that can be 
   assertEquals(await callers().ofCluster(header), caller);
 });
 
-Deno.test("a token opens its own tenant's routes only", async () => {
+Deno.test("a token is valid only on its own tenant's routes", async () => {
   const own = await bearer(RFC_KEY);
   assertEquals(await reasonOf(() => callers().ofTenant("t2", own)), "invalid_token");
   const shared = await bearer(other);
@@ -58,14 +58,14 @@ Deno.test("a token opens its own tenant's routes only", async () => {
   ]);
 });
 
-Deno.test("a token for brokers opens nothing here, unless an operator migrates", async () => {
+Deno.test("a broker-audience token is rejected except during a migration", async () => {
   const header = await bearer(RFC_KEY, { aud: "felix-broker" });
   assertEquals(await reasonOf(() => callers().ofTenant("t1", header)), "invalid_token");
   assertEquals(await reasonOf(() => callers().ofCluster(header)), "invalid_token");
   await callers({ acceptBrokerAudience: true }).ofTenant("t1", header);
 });
 
-Deno.test("an unknown tenant answers like a wrong token, until the state is here", async () => {
+Deno.test("an unknown tenant looks like a bad token once the state is loaded", async () => {
   const header = await bearer(RFC_KEY, { tid: "t9" });
   const names = ["t9", "", "..", "../t1", "t1/", "T1", "__proto__", "constructor"];
   for (const tenant of names) {
@@ -107,7 +107,7 @@ const DECISIONS: [string, Action, RbacObject, boolean][] = [
   ["ns.manage:namespace:t1/ns", "ns.manage", tenantObject("namespace", "t2", "ns"), false],
 ];
 
-Deno.test("rights decide, whatever stands in a request's path", () => {
+Deno.test("special characters in a path cannot widen a permission", () => {
   for (const [held, action, object, allowed] of DECISIONS) {
     const permissions = [parsePermission("t1", held)!];
     const demand = () => requirePermission(permissions, action, object);
@@ -116,7 +116,7 @@ Deno.test("rights decide, whatever stands in a request's path", () => {
   }
 });
 
-Deno.test("a listing needs a right over something and shows what it is over", () => {
+Deno.test("a listing needs some permission and is limited to its scopes", () => {
   const permissions = [parsePermission("t1", "stream.manage:stream:t1/ns/s")!];
   assertEquals(requireScopes(permissions, "stream.manage"), [stream]);
   const refused = assertThrows(() => requireScopes(permissions, "cache.manage"), Refused);

@@ -1,5 +1,5 @@
-// What a credential allows and which secrets open it (spec/auth.md §15). Rule: its permissions are
-// the ones stored with it; no policy or role adds to them.
+// A credential's permissions and valid secrets (spec/auth.md §15). It has only the permissions
+// stored with it; policies and roles add none.
 
 import type { Credential } from "../model/records.ts";
 import { effectivePermissions } from "./effective_permissions.ts";

@@ -1,6 +1,6 @@
-// What somebody may do in a tenant: policies and groupings in, permissions out (spec/auth.md §8.5).
-// Rule: only a right over a whole tenant or namespace expands; a right of the same name over
-// anything else stays what it is. Pure, and the same rules always give the same list.
+// Computes a principal's permissions from a tenant's policies and groupings (spec/auth.md §8.5).
+//
+// Only permissions on a whole tenant or namespace expand into implied ones. Pure and deterministic.
 
 import type { Grouping, Policy } from "../model/records.ts";
 import { formatPermission, isAction } from "./permissions.ts";
@@ -14,17 +14,17 @@ export interface RbacRules {
   readonly groupings: readonly Grouping[];
 }
 
-/** Who is asked about. */
+/** The principal whose permissions are computed. */
 export interface Principal {
   readonly id: string;
   /** Groups as subjects of policies: `groupSubject`. */
   readonly groups: readonly string[];
 }
 
-/** Most groupings from a principal to a role. */
+/** Maximum length of a chain of groupings from a principal to a role. */
 const MAX_DEPTH = 10;
 
-/** What a manager of a namespace may do with the streams and caches in it. */
+/** Actions that `ns.manage` implies on the namespace's streams and caches. */
 const STREAM_ACTIONS: readonly Action[] = ["stream.manage", "stream.publish", "stream.subscribe"];
 const CACHE_ACTIONS: readonly Action[] = ["cache.manage", "cache.read", "cache.write"];
 
@@ -47,14 +47,14 @@ export function effectivePermissions(
   return [...found.keys()].sort().map((text) => found.get(text)!);
 }
 
-/** The subjects that speak for a principal: itself, its groups, and every role they lead to. */
+/** A principal's policy subjects: itself, its groups, and their roles, transitively. */
 export function subjectsOf({ id, groups }: Principal, groupings: readonly Grouping[]): Set<string> {
   const rolesOf = Map.groupBy(groupings, ({ user }) => user);
   const reached = new Set([id]);
   let latest: readonly string[] = [id];
   for (let depth = 0; depth < MAX_DEPTH && latest.length > 0; depth++) {
     const next = latest.flatMap((user) => (rolesOf.get(user) ?? []).map(({ role }) => role));
-    // Being in a group is a grouping that lasts for this question.
+    // Group membership counts as a grouping for this evaluation only.
     if (depth === 0) next.push(...groups);
     latest = [...new Set(next)].filter((role) => !reached.has(role));
     for (const role of latest) reached.add(role);

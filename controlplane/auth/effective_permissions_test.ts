@@ -58,7 +58,7 @@ Deno.test("a namespace's manager manages what is in it", () => {
   ]);
 });
 
-Deno.test("nothing else expands", () => {
+Deno.test("other permissions imply nothing", () => {
   const alone = [
     "tenant.manage cluster:*",
     "tenant.manage namespace:t1/*",
@@ -75,7 +75,7 @@ Deno.test("nothing else expands", () => {
   }
 });
 
-Deno.test("what cannot be read, and what is another tenant's, grants nothing", () => {
+Deno.test("unparsable policies and other tenants' objects grant nothing", () => {
   const rules = policies(
     "alice tenant.manage tenant:t2",
     "alice stream.publish stream:t1/*/s",
@@ -85,7 +85,7 @@ Deno.test("what cannot be read, and what is another tenant's, grants nothing", (
   assertEquals(permissionsOf({ policies: rules }), []);
 });
 
-Deno.test("roles lead to roles, circles end, repeats count once", () => {
+Deno.test("roles are transitive, cycles terminate and duplicates count once", () => {
   const rules = {
     policies: policies("a ns.manage tenant:t1", "c node.view cluster:*", "b node.view cluster:*"),
     groupings: groupings("alice > a", "a > b", "b > c", "c > a", "c > alice"),
@@ -114,7 +114,7 @@ Deno.test("groups of the identity provider are subjects and lead to roles", () =
   assertEquals(permissionsOf(rules, [groupSubject("https://other.example", "staff")]), []);
 });
 
-Deno.test("no provider names a group of another one", () => {
+Deno.test("a provider cannot claim another provider's group", () => {
   const forged = groupSubject("https://evil.example", "group:https://idp.example#staff");
   assertEquals(groupsOfIssuers([forged], ["https://idp.example"]), []);
   assertEquals(groupsOfIssuers([forged], ["https://evil.example"]), [forged]);

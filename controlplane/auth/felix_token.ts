@@ -1,6 +1,5 @@
-// A tenant's tokens: making them and letting them in (spec/auth.md §2). Rule: only EdDSA is ever
-// accepted, every published key may have signed, and the claims are judged after the signature.
-// Time comes in as an argument.
+// Signs and verifies a tenant's tokens (spec/auth.md §2). Only EdDSA is accepted, with any
+// published key. Claims are checked after the signature. The caller supplies the time.
 
 import { isRecord, isSeconds } from "@felix/service";
 import { CompactSign, compactVerify } from "jose";
@@ -15,10 +14,10 @@ import { fitPermissions, MAX_PAYLOAD_BYTES } from "./token_size.ts";
 
 const ISSUER = "felix-auth";
 
-/** Whom a token is for: brokers or the control plane's API, never both. */
+/** A token's audience: brokers or the control plane API, never both. */
 export type Audience = "felix-broker" | "felix-controlplane";
 
-/** What a new token says. */
+/** The claims of a token to be signed. */
 export interface TokenContent {
   readonly audience: Audience;
   readonly tenant: string;
@@ -26,39 +25,39 @@ export interface TokenContent {
   readonly permissions: readonly Permission[];
   readonly issuedAtSeconds: number;
   readonly ttlSeconds: number;
-  /** Who acts for the subject with it. */
+  /** The party that acts for the subject. */
   readonly actor?: string;
-  /** Who may ask for a token to act for the subject. */
+  /** The party allowed to request a delegated token for the subject. */
   readonly mayAct?: string;
   /** Ids of the credentials that it is made from. */
   readonly credentialIds?: readonly string[];
 }
 
-/** What a token that holds says. */
+/** The claims of a verified token. */
 export interface TokenClaims {
   readonly audience: Audience;
   readonly tenant: string;
   readonly subject: string;
-  /** As they stand in the token; unknown ones may be among them. */
+  /** Unparsed; may include unknown permissions. */
   readonly permissions: readonly string[];
   readonly issuedAtSeconds: number;
   readonly expiresAtSeconds: number;
-  /** Who acts for the subject; `null`: the token is not delegated. */
+  /** The party that acts for the subject; `null` if the token is not delegated. */
   readonly actor: string | null;
-  /** Who may ask for a token to act for the subject. */
+  /** The party allowed to request a delegated token for the subject. */
   readonly mayAct: string | null;
   /** Ids of the credentials that it was made from; absent: none. */
   readonly credentialIds?: readonly string[];
 }
 
-/** What a token is judged by. */
+/** Parameters for verifying a token. */
 export interface TokenRules {
   readonly tenant: string;
   /** The tenant's published keys. */
   readonly keys: readonly PublishedKey[];
   readonly audiences: readonly Audience[];
   readonly nowSeconds: number;
-  /** Clock difference that is forgiven. */
+  /** Tolerated clock skew. */
   readonly leewaySeconds: number;
 }
 
@@ -102,7 +101,7 @@ export async function mintToken(key: SigningKey, content: TokenContent): Promise
 }
 
 /**
- * The claims of `token`, if it holds.
+ * Verifies `token` and returns its claims.
  *
  * @throws {Refused} `malformed_token`, `invalid_token`, `tenant_mismatch`
  */
@@ -161,7 +160,7 @@ function isStrings(value: unknown): value is string[] {
   return Array.isArray(value) && value.every((each) => typeof each === "string");
 }
 
-/** Whom a claim of this name is about. */
+/** The `sub` of an `act` or `may_act` claim; `null` if the claim is absent. */
 function subjectIn(name: string, value: unknown): string | null {
   if (value === undefined) return null;
   if (!isRecord(value) || typeof value["sub"] !== "string") throw claim(name);

@@ -27,12 +27,12 @@ const CONTENT = {
   ttlSeconds: 900,
 } as const;
 
-Deno.test("a key whose halves do not match signs nothing", async () => {
+Deno.test("a mismatched key pair cannot sign", async () => {
   const key = { ...RFC_KEY, public_key: other.public_key };
   await assertRejects(() => mintToken(key, CONTENT), SigningKeyError);
 });
 
-Deno.test("a minted token is the same to the byte each time", async () => {
+Deno.test("minting a token is deterministic", async () => {
   const token = await mintToken(RFC_KEY, CONTENT);
   const [header = "", payload = "", signature = ""] = token.split(".");
   assertEquals(atob(header), `{"typ":"JWT","alg":"EdDSA","kid":"${RFC_KEY.kid}"}`);
@@ -94,7 +94,7 @@ for (const [name, changes, reason] of CLAIMS) {
   });
 }
 
-/** The token with its last but `back` character changed. */
+/** The token with the character `back` places from its end changed. */
 function bent(token: string, back: number): string {
   const at = token.length - back;
   return token.slice(0, at) + (token[at] === "A" ? "B" : "A") + token.slice(at + 1);
@@ -145,13 +145,13 @@ for (const [name, make, reason] of FORMS) {
   });
 }
 
-Deno.test("the keys of no tenant let nobody in", async () => {
+Deno.test("an empty key set verifies no token", async () => {
   const token = await labToken(RFC_KEY);
   const refused = await refusalOf(() => verifyToken(token, { ...RULES, keys: [] }), [token]);
   assertEquals(refused.reason, "invalid_token");
 });
 
-Deno.test("a token that would be too large loses what others contain, or is not made", async () => {
+Deno.test("an oversized token drops redundant permissions, or is refused", async () => {
   const streams = Array.from(
     { length: 1000 },
     (_, index) => parsePermission("t1", `stream.publish:stream:t1/ns/stream-${index}`)!,

@@ -1,9 +1,9 @@
-// What a token says of itself, before it is verified.
+// Parses a token without verifying it.
 
 import { MAX_TOKEN_LENGTH, readTokenPart, splitToken } from "@felix/service";
 import { Refused } from "./refusal.ts";
 
-/** What a token says of itself, unverified. */
+/** A token's unverified header and payload. */
 export interface UnverifiedToken {
   readonly algorithm: unknown;
   /** Key id; `null`: none. */

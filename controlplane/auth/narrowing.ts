@@ -1,6 +1,5 @@
-// Asking for less than one has (spec/auth.md §4.1, §4.2). Rule: narrowing never widens. What comes
-// out is covered by what went in, a hint that cannot be read covers nothing, and so does an empty
-// list of hints.
+// Restricts a token to a subset of the caller's permissions (spec/auth.md §4.1, §4.2). The result
+// never exceeds the input. An unparsable entry or an empty list matches nothing.
 
 import { VIEW_CLUSTER } from "@felix/service";
 import type { Narrowing } from "../model/records.ts";
@@ -10,7 +9,7 @@ import { parseObjectOf, within } from "./rbac_object.ts";
 import type { RbacObject } from "./rbac_object.ts";
 import { Refused } from "./refusal.ts";
 
-/** Most entries of one list: the lists are stored with each refresh token. */
+/** Maximum entries per list; the lists are stored with each refresh token. */
 const MAX_ENTRIES = 256;
 /** Longest entry in characters. */
 const MAX_ENTRY_LENGTH = 1024;
@@ -38,7 +37,7 @@ export function narrow(
   return unique(kept.flatMap((held) => scopes.flatMap((scope) => cut(held, scope))));
 }
 
-/** What a token for brokers may carry of `permissions`: those that brokers know. */
+/** The subset of `permissions` that brokers understand. */
 export function forBrokers(permissions: readonly Permission[]): Permission[] {
   return permissions.filter((each) =>
     isBrokerAction(each.action) || formatPermission(each) === VIEW_CLUSTER
@@ -46,7 +45,7 @@ export function forBrokers(permissions: readonly Permission[]): Permission[] {
 }
 
 /**
- * Checks what a client asks to be narrowed to.
+ * Validates a client's narrowing request.
  *
  * @throws {Refused} `bad_request`
  */
@@ -78,7 +77,7 @@ function cut(held: Permission, scope: RbacObject): Permission[] {
   const { action, object } = held;
   if (within(scope, object)) return [held];
   if (scope.kind === object.kind) return within(object, scope) ? [{ action, object: scope }] : [];
-  // `*` in the namespace's place: the grant reaches into the one that the scope names.
+  // A wildcard namespace is narrowed to the namespace that the scope names.
   const [namespace = "*"] = scope.path;
   const reachesIn = scope.kind === "namespace" && object.tenant === scope.tenant &&
     object.path.length > 1 && object.path[0] === "*";

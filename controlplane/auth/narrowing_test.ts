@@ -1,5 +1,4 @@
-// Narrowing, by its table and by enumerating what tokens reach: whatever is asked for, nobody gets
-// a thing that he did not have.
+// Checks narrowing by table and by enumeration: no request gains a permission.
 
 import { assertEquals, assertThrows } from "@std/assert";
 import fc from "fast-check";
@@ -36,7 +35,7 @@ const PARTS: [string, string, string | null][] = [
   ["node:a", "cluster:*", "node:a"],
 ];
 
-Deno.test("a resource keeps the part of a grant that it covers", () => {
+Deno.test("narrowing to a resource keeps only the part of a grant inside it", () => {
   for (const [grant, resource, expected] of PARTS) {
     const left = narrowed([`stream.manage:${grant}`], { resources: [resource] });
     const wanted = expected === null ? [] : [`stream.manage:${expected}`];
@@ -44,7 +43,7 @@ Deno.test("a resource keeps the part of a grant that it covers", () => {
   }
 });
 
-Deno.test("lists keep what they name, and an empty one nothing", () => {
+Deno.test("a narrowing list keeps what it names; an empty one keeps nothing", () => {
   const held = ["cache.read:cache:t1/*/*", "cache.write:cache:t1/*/*"];
   assertEquals(narrowed(held, {}), held);
   assertEquals(narrowed(held, { requested: ["cache.read", "fly"] }), [held[0]!]);
@@ -156,7 +155,7 @@ Deno.test("a smaller token allows exactly what the larger one did", () => {
   );
 });
 
-Deno.test("permissions that others contain go first, and only when they have to", () => {
+Deno.test("redundant permissions are dropped only if the token is too large", () => {
   const held = read(["cache.read:cache:t1/a/b", "cache.read:cache:t1/a/*", "ns.manage:tenant:t1"]);
   assertEquals(fitPermissions(held, 200), held);
   assertEquals(fitPermissions(held, 60), held.slice(1));

@@ -1,5 +1,5 @@
-// What may be done, and a right as text: `action:object` (spec/auth.md §8.2, §8.3). Rule: the
-// spellings are frozen, and what cannot be read grants nothing. Pure.
+// Actions, and permissions in their text form `action:object` (spec/auth.md §8.2, §8.3). The
+// spellings are frozen, and unparsable text grants nothing. Pure.
 
 import { ALL_BROKER_ACTIONS, splitPermission } from "@felix/service";
 import { formatObject, parseObjectOf, within } from "./rbac_object.ts";
@@ -13,10 +13,10 @@ export const ACTIONS = [
   "token.delegate",
 ] as const satisfies readonly string[];
 
-/** Something that a right allows. */
+/** An action that a permission can allow. */
 export type Action = typeof ACTIONS[number];
 
-/** A right: an action over an object and all that it contains. */
+/** Allows an action on an object and everything it contains. */
 export interface Permission {
   readonly action: Action;
   readonly object: RbacObject;
@@ -35,7 +35,7 @@ export function isBrokerAction(action: Action): boolean {
   return KNOWN_TO_BROKERS.has(action);
 }
 
-/** The right that `text` spells in `tenant`; `null`: it is none, or over another tenant. */
+/** Parses a permission; `null` if it is invalid or names another tenant. */
 export function parsePermission(tenant: string, text: string): Permission | null {
   const [action, name] = splitPermission(text);
   const object = parseObjectOf(tenant, name);

@@ -1,4 +1,4 @@
-// Rights as text: what is read, what is not, and what a right allows.
+// Parsing of permissions, and what they allow.
 
 import { assertEquals } from "@std/assert";
 import {
@@ -10,7 +10,7 @@ import {
 } from "./permissions.ts";
 import { parseObject } from "./rbac_object.ts";
 
-Deno.test("a right splits at its first colon and is written back", () => {
+Deno.test("a permission splits at its first colon and round-trips", () => {
   const text = "stream.publish:stream:t1/ns/*";
   const permission = parsePermission("t1", text)!;
   assertEquals(permission.action, "stream.publish");
@@ -18,7 +18,7 @@ Deno.test("a right splits at its first colon and is written back", () => {
   assertEquals(formatPermission(permission), text);
 });
 
-Deno.test("what cannot be read grants nothing", () => {
+Deno.test("an unparsable permission grants nothing", () => {
   const refused = ["", ":", "stream.publish", "stream.publish:", "fly:stream:t1/a/b"];
   const inside = [
     "toString:tenant:t1",
@@ -34,7 +34,7 @@ Deno.test("brokers know all actions but those about nodes and delegation", () =>
   assertEquals(unknown, ["node.view", "node.manage", "token.delegate"]);
 });
 
-Deno.test("a right allows its own action within its own scope", () => {
+Deno.test("a permission allows only its action within its scope", () => {
   const held = [parsePermission("t1", "stream.manage:stream:t1/ns/*")!];
   const target = parseObject("stream:t1/ns/s")!;
   assertEquals(allows(held, "stream.manage", target), true);

@@ -1,7 +1,8 @@
-// Who may see and change policies and groupings (spec/auth.md §8.6). Rule: nobody hands out a right
-// beyond his own scopes, neither as a policy nor by a role, nor by a role that leads to another.
-// Pure: a command carries its caller's scopes, and the state machine decides with these functions
-// at the moment of the write.
+// Authorizes viewing and changing policies and groupings (spec/auth.md §8.6).
+//
+// Callers cannot grant permissions beyond their own scopes, whether by policy, role or nested role.
+// Pure: a command carries its caller's scopes, and the state machine checks them when it applies
+// the command.
 
 import type { Grouping, Policy } from "../model/records.ts";
 import { subjectsOf } from "./effective_permissions.ts";
@@ -21,8 +22,8 @@ export function mayWritePolicy(scopes: readonly RbacObject[], object: RbacObject
 }
 
 /**
- * Whether a caller with `scopes` may give `role` to somebody: every right that comes with it is
- * within them, and there is one. A role without policies could get any later.
+ * Whether a caller with `scopes` may assign `role`: all its policies must be within them. A role
+ * without policies is refused, because it could gain any later.
  */
 export function mayAssignRole(
   tenant: string,
@@ -34,7 +35,7 @@ export function mayAssignRole(
   return policies.length > 0 && policies.every((policy) => covers(tenant, scopes, policy));
 }
 
-/** Whether a caller with `scopes` may take `role` from somebody. */
+/** Whether a caller with `scopes` may remove an assignment of `role`. */
 export function mayUnassignRole(
   tenant: string,
   scopes: readonly RbacObject[],
@@ -54,7 +55,7 @@ export function visiblePolicies(
   return policies.filter((policy) => covers(tenant, scopes, policy));
 }
 
-/** The groupings such a caller may see: those of roles with a policy that is visible. */
+/** The groupings whose role has a policy that is visible within `scopes`. */
 export function visibleGroupings(
   tenant: string,
   scopes: readonly RbacObject[],
@@ -65,7 +66,7 @@ export function visibleGroupings(
   return groupings.filter(({ role }) => roles.has(role));
 }
 
-/** What comes with a role, by way of other roles too. */
+/** A role's policies, including inherited ones. */
 function policiesOf(role: string, { policies, groupings }: RbacRules): Policy[] {
   const subjects = subjectsOf({ id: role, groups: [] }, groupings);
   return policies.filter(({ subject }) => subjects.has(subject));

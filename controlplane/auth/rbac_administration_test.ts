@@ -1,4 +1,4 @@
-// Administrators of a part hand out rights over that part and nothing beyond, by whatever detour.
+// Scoped administrators cannot grant permissions outside their scope, even indirectly.
 
 import { assertEquals } from "@std/assert";
 import { parsePermission } from "./permissions.ts";
@@ -16,7 +16,7 @@ const scopes = (...texts: string[]) => texts.map((text) => parseObject(text)!);
 const namespaceAdmin = scopes("namespace:t1/pay");
 const tenantAdmin = scopes("tenant:t1");
 
-Deno.test("an administrator writes policies within his scope only", () => {
+Deno.test("an administrator writes policies only within its scope", () => {
   const allowed = ["namespace:t1/pay", "stream:t1/pay/*", "cache:t1/pay/c", "group:t1/pay/s/*"];
   const refused = [
     "tenant:t1",
@@ -52,7 +52,7 @@ const RULES = {
   groupings: [{ user: "leads-up", role: "admin" }, { user: "bob", role: "payer" }],
 };
 
-Deno.test("a role is given by who has all of its rights in scope, through other roles too", () => {
+Deno.test("assigning a role needs all its policies in scope, also inherited ones", () => {
   const roles = ["payer", "mixed", "leads-up", "admin", "operator", "empty"];
   const given = (by: typeof tenantAdmin) =>
     roles.filter((role) => mayAssignRole("t1", by, role, RULES));
@@ -65,7 +65,7 @@ Deno.test("a role is given by who has all of its rights in scope, through other 
   assertEquals(taken(tenantAdmin), ["payer", "mixed", "leads-up", "admin", "empty"]);
 });
 
-Deno.test("who sees a part sees its policies and who has them", () => {
+Deno.test("a viewer sees the policies in its scope and their groupings", () => {
   const seen = visiblePolicies("t1", namespaceAdmin, RULES.policies);
   assertEquals(seen.map(({ subject }) => subject), ["payer", "mixed", "leads-up"]);
   assertEquals(visibleGroupings("t1", namespaceAdmin, RULES), [{ user: "bob", role: "payer" }]);

@@ -1,16 +1,15 @@
-// The objects that rights are about, and which contains which (spec/auth.md §8.3). Rule: text that
-// is not exactly one of the forms is no object, and nothing contains it. Pure: the state machine
-// decides with it, so every member must come to the same answer.
+// RBAC objects and their containment rules (spec/auth.md §8.3). Malformed text is no object and
+// matches no scope. Pure, because the state machine must decide identically on every member.
 
 import { splitKeys } from "@felix/service";
 
-/** What an object is. */
+/** The kind of an RBAC object. */
 export type RbacKind = "tenant" | "namespace" | "stream" | "cache" | "group" | "cluster" | "node";
 
-/** An object that rights are about. */
+/** An object that permissions apply to. */
 export interface RbacObject {
   readonly kind: RbacKind;
-  /** `null` for what is outside every tenant: `cluster:*` and nodes. */
+  /** `null` for objects outside any tenant: `cluster:*` and nodes. */
   readonly tenant: string | null;
   /**
    * Names below the tenant, `*` for any: none for a tenant, the namespace, then the stream or
@@ -19,7 +18,7 @@ export interface RbacObject {
   readonly path: readonly string[];
 }
 
-/** How many names below the tenant an object of a kind has. */
+/** Number of path segments below the tenant, by kind. */
 const NAMES = { tenant: 0, namespace: 1, stream: 2, cache: 2, group: 3 } as const;
 
 /** Kinds that each kind of scope can contain, all of the same tenant. */
@@ -37,8 +36,8 @@ const CONTAINS: Readonly<Record<RbacKind, readonly RbacKind[]>> = {
 export const CLUSTER: RbacObject = { kind: "cluster", tenant: null, path: [] };
 
 /**
- * What a request's path names, to be compared with rights before the names are checked: `names` go
- * in as they are, and no character in them can make another object of it.
+ * Builds an object from unvalidated path parameters. `names` are not parsed, so no character in
+ * them can change which object is meant.
  */
 export function tenantObject(
   kind: keyof typeof NAMES,
@@ -53,7 +52,7 @@ export function nodeObject(nodeId: string): RbacObject {
   return { kind: "node", tenant: null, path: [nodeId] };
 }
 
-/** The object that `text` spells; `null`: it is none. */
+/** Parses an object; `null` if `text` is malformed. */
 export function parseObject(text: string): RbacObject | null {
   if (text === "cluster:*") return CLUSTER;
   const [whole, keys] = splitKeys(text);
@@ -78,10 +77,7 @@ export function parseObject(text: string): RbacObject | null {
   return { kind, tenant, path };
 }
 
-/**
- * The object that `text` spells if `tenant` may have rights over it: one of its own, or one outside
- * every tenant. `null`: it is none, or another tenant's.
- */
+/** Parses an object; `null` if `text` is malformed or names a tenant other than `tenant`. */
 export function parseObjectOf(tenant: string, text: string): RbacObject | null {
   const object = parseObject(text);
   return object === null || object.tenant === null || object.tenant === tenant ? object : null;
@@ -94,19 +90,19 @@ export function formatObject(object: RbacObject): string {
   return `${object.kind}:${segments.join("/")}`;
 }
 
-/** Whether a right over `scope` is a right over all of `target`. */
+/** Whether a permission on `scope` covers all of `target`. */
 export function within(scope: RbacObject, target: RbacObject): boolean {
   return scope.tenant === target.tenant &&
     CONTAINS[scope.kind].includes(target.kind) &&
     scope.path.every((name, index) => covers(name, target.path[index]));
 }
 
-/** Whether an object is some keys of a cache, and not the cache. */
+/** Whether the object names keys within a cache rather than the whole cache. */
 export function namesKeys({ kind, path }: RbacObject): boolean {
   return kind === "cache" && path.length > NAMES.cache;
 }
 
-/** Whether an object is the streams or caches whose names begin with something. */
+/** Whether the object names streams or caches by prefix. */
 export function namesPrefix({ path: [, name = ""] }: RbacObject): boolean {
   return name.length > 1 && name.endsWith("*");
 }
@@ -121,12 +117,12 @@ function isTenantKind(kind: string): kind is keyof typeof NAMES {
   return Object.hasOwn(NAMES, kind);
 }
 
-/** A star stands alone: `a*` would look like a pattern and match only itself. */
+/** `*` must be a whole segment: `a*` would look like a pattern but match literally. */
 function isSegment(segment: string): boolean {
   return segment === "*" || (segment !== "" && !/[:*]/.test(segment));
 }
 
-/** After a star come only stars: one name in every namespace is nobody's to give. */
+/** Only `*` may follow `*`: granting one name across all namespaces is not allowed. */
 function starsTrail(path: readonly string[]): boolean {
   const first = path.indexOf("*");
   return first < 0 || path.slice(first).every((name) => name === "*");

@@ -1,5 +1,5 @@
-// Every form of object, and who contains whom, exhaustively over a small world: containment is
-// compared with the sets of concrete things that the objects stand for.
+// Parsing and containment of RBAC objects. Containment is checked exhaustively against the sets of
+// concrete resources that the objects stand for.
 
 import { assertEquals } from "@std/assert";
 import { formatObject, parseObject, parseObjectOf, within } from "./rbac_object.ts";
@@ -82,11 +82,11 @@ Deno.test("every valid form is read and written back", () => {
   for (const text of VALID) assertEquals(formatObject(object(text)), text);
 });
 
-Deno.test("everything else is no object", () => {
+Deno.test("malformed objects do not parse", () => {
   for (const text of INVALID) assertEquals(parseObject(text), null, text);
 });
 
-Deno.test("a tenant has rights over its own things and over what is outside every tenant", () => {
+Deno.test("a tenant may name its own objects and cluster objects", () => {
   assertEquals(parseObjectOf("t1", "stream:t1/a/b"), object("stream:t1/a/b"));
   assertEquals(parseObjectOf("t1", "cluster:*"), object("cluster:*"));
   assertEquals(parseObjectOf("t2", "stream:t1/a/b"), null);
@@ -97,8 +97,8 @@ Deno.test("a tenant has rights over its own things and over what is outside ever
 const NAMES = ["a", "b", "new"];
 
 /**
- * The concrete things that a right over `scope` reaches, written down from the table of §8.3 one
- * kind at a time and not from the rule in the code.
+ * The concrete resources that `scope` covers, derived from the table in §8.3 independently of the
+ * implementation.
  */
 function reach(scope: RbacObject): Set<string> {
   const things = new Set<string>();
@@ -144,7 +144,7 @@ function everyObject(): string[] {
   return objects.filter((text) => parseObject(text) !== null);
 }
 
-Deno.test("a scope contains a target exactly when it reaches all that the target reaches", () => {
+Deno.test("a scope contains a target exactly if it covers all its resources", () => {
   const objects = everyObject().map(object);
   let contained = 0;
   for (const scope of objects) {

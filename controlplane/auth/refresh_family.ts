@@ -1,14 +1,15 @@
-// What a refresh token that is shown makes of its login (spec/auth.md §6). Rules: each is good for
-// one renewal; one that comes again was stolen, or its thief's was, and ends the login, unless it
-// comes at once: then the answer was lost, and what was in that answer is good no longer. Pure.
+// Refresh token rotation with reuse detection (spec/auth.md §6). Pure.
+//
+// Each token is single-use. Reuse indicates theft and revokes the login, except within the grace
+// period: then the response is assumed lost, and the token it carried is invalidated.
 
 import type { RefreshToken } from "../model/records.ts";
 import type { RotationRequest } from "./token_state.ts";
 
-/** What became of a login. */
+/** The outcome of presenting a refresh token. */
 export type Spent =
   | { readonly outcome: "rotated"; readonly replacement: RefreshToken }
-  /** It is over. */
+  /** The login is revoked. */
   | { readonly outcome: "bad_secret" | "replayed" };
 
 /** The id of the login that a refresh token belongs to. */
@@ -16,12 +17,12 @@ export function familyOf(tokenId: string): string {
   return tokenId.slice(0, 32);
 }
 
-/** Shows a token of the login `held`. */
+/** Redeems a refresh token against `held`, the login's current record. */
 export function spend(held: RefreshToken, request: RotationRequest, nowMs: number): Spent {
   const { token_id, secret_hash, reuse_grace_secs, replacement } = request;
   const shown = { token_id, secret_hash };
   if (token_id === held.token_id) {
-    // Hashes of random secrets: how long it takes to compare them tells nothing of use.
+    // These are hashes of random secrets, so a timing leak reveals nothing useful.
     if (secret_hash !== held.secret_hash) return { outcome: "bad_secret" };
     const previous = { ...shown, spent_at_millis: nowMs };
     return { outcome: "rotated", replacement: { ...held, ...replacement, previous } };

@@ -1,6 +1,5 @@
-// Secrets that callers present and the control plane recognises: refresh tokens and bootstrap
-// tokens (spec/auth.md §6, §14). Rule: a refresh token's secret is kept only as a hash, and
-// comparing takes the same time wherever two secrets differ.
+// Creates and compares refresh tokens and bootstrap tokens (spec/auth.md §6, §14). Refresh secrets
+// are stored only as hashes, and comparisons take constant time.
 
 import { createHash, randomBytes, timingSafeEqual } from "node:crypto";
 
@@ -14,7 +13,7 @@ export interface RefreshCredential {
 
 /** A new refresh token. */
 export interface NewRefreshCredential extends RefreshCredential {
-  /** What the client gets, once. */
+  /** The full token, returned to the client once. */
   readonly token: string;
 }
 
@@ -30,7 +29,7 @@ export function createRefreshCredential(familyId: string): NewRefreshCredential 
   return { tokenId, secretHash: hashSecret(secret), token: `${tokenId}.${secret}` };
 }
 
-/** What `token` presents; `null`: it is no refresh token. */
+/** Parses a refresh token; `null` if it is malformed. */
 export function readRefreshToken(token: string): RefreshCredential | null {
   const [, tokenId, secret] = /^([0-9a-f]{64})\.([0-9a-f]{64})$/.exec(token) ?? [];
   return tokenId === undefined || secret === undefined
@@ -53,7 +52,7 @@ export function hashSecret(secret: string): string {
   return digest(secret).toHex();
 }
 
-/** Equally long for every text, as comparing in constant time needs it. */
+/** Constant-time comparison needs inputs of equal length. */
 function digest(text: string): Uint8Array {
   return new Uint8Array(createHash("sha256").update(text).digest());
 }

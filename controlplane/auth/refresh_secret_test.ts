@@ -10,7 +10,7 @@ import {
   sameSecret,
 } from "./refresh_secret.ts";
 
-Deno.test("a refresh token is read back as what is stored of it", () => {
+Deno.test("a refresh token parses to its stored id and hash", () => {
   const { token, tokenId, secretHash } = createRefreshCredential(newFamilyId("p"));
   assertEquals(readRefreshToken(token), { tokenId, secretHash });
   assertEquals([token.length, token.includes(secretHash)], [129, false]);
@@ -20,7 +20,7 @@ Deno.test("a refresh token is read back as what is stored of it", () => {
   assertEquals(readRefreshToken(known)?.secretHash, hash);
 });
 
-Deno.test("a refresh token says which login it belongs to", () => {
+Deno.test("a refresh token's id identifies its login", () => {
   const family = newFamilyId("ann");
   const { tokenId } = createRefreshCredential(family);
   assertEquals([tokenId.length, familyOf(tokenId)], [64, family]);
@@ -28,7 +28,7 @@ Deno.test("a refresh token says which login it belongs to", () => {
   assertEquals(newFamilyId("ann").slice(0, 16), family.slice(0, 16), "side by side");
 });
 
-Deno.test("anything else is no refresh token", () => {
+Deno.test("malformed refresh tokens do not parse", () => {
   const { token } = createRefreshCredential(newFamilyId("p"));
   const wrong = ["", ".", token.slice(1), `${token}0`, `${token}\n`, `${token}.${token}`];
   for (const text of [...wrong, token.toUpperCase(), token.replace(".", "")]) {

@@ -1,6 +1,6 @@
-// Why a caller is turned away (spec/auth.md §9.1, spec/controlplane.md §2.1). Rule: a reason
-// decides status and code; a message may be sent to the caller and logged, so it never holds a part
-// of a token, a secret or an address with credentials.
+// Authentication and authorization errors (spec/auth.md §9.1, spec/controlplane.md §2.1). The
+// reason determines status and code. Messages may be returned and logged, so they never contain any
+// part of a token, a secret or a URL with credentials.
 
 /** Stable reason of a refusal; also the label of the counter of refused callers. */
 export type RefusalReason =
@@ -11,12 +11,12 @@ export type RefusalReason =
   | "forbidden"
   | "refresh_refused"
   | "cannot_verify"
-  /** The request itself is wrong, whoever sends it. */
+  /** The request is invalid, regardless of the caller. */
   | "bad_request"
-  /** A tenant's state that should not be. */
+  /** The tenant's state is inconsistent. */
   | "internal";
 
-/** What the API answers. */
+/** HTTP status and error code of a refusal. */
 export interface RefusalAnswer {
   readonly status: 400 | 401 | 403 | 500 | 503;
   readonly code: "validation_error" | "unauthorized" | "forbidden" | "internal" | "cannot_verify";
@@ -39,7 +39,7 @@ export class Refused extends Error {
   override readonly name = "Refused";
   readonly reason: RefusalReason;
   readonly status: RefusalAnswer["status"];
-  /** Stable code of the answer's body. */
+  /** Stable error code in the response body. */
   readonly code: RefusalAnswer["code"];
 
   constructor(reason: RefusalReason, message: string, options?: ErrorOptions) {

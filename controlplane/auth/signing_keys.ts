@@ -1,19 +1,18 @@
-// Keys that sign a tenant's tokens (spec/auth.md §3). Rule: one key signs, all of them verify, and
-// the private half leaves the state only as a signature: what is published is built from the public
-// half alone, and no error names a key's content.
+// A tenant's token signing keys (spec/auth.md §3). One key signs; all verify. Private keys never
+// appear in published documents or errors.
 
 import { Buffer } from "node:buffer";
 import { createPrivateKey, createPublicKey, generateKeyPairSync, randomBytes } from "node:crypto";
 import type { SigningKey } from "../model/records.ts";
 
 export interface TenantKeys {
-  /** Signs. */
+  /** The key that signs new tokens. */
   readonly current: SigningKey;
   /** Verify only: staged or replaced. */
   readonly previous: readonly SigningKey[];
 }
 
-/** What a published key shows of a signing key. */
+/** The public part of a signing key. */
 export type PublishedKey = Pick<SigningKey, "kid" | "public_key">;
 
 /** A key of a JWKS document. */
@@ -27,7 +26,7 @@ export interface PublishedJwk {
   readonly x: string;
 }
 
-/** A key that is not what it says. */
+/** A signing key is invalid. */
 export class SigningKeyError extends Error {
   override readonly name = "SigningKeyError";
   /** Stable code of this class. */
@@ -47,8 +46,8 @@ export function createSigningKey(): SigningKey {
 const CHECKED = new WeakSet<SigningKey>();
 
 /**
- * Checks, once for each key, that its public half belongs to its private one. An imported key that
- * fails this would sign tokens that no broker accepts.
+ * Checks, once per key, that the public key matches the private key. A mismatched imported key
+ * would sign tokens that no broker accepts.
  *
  * @throws {SigningKeyError}
  */
@@ -60,7 +59,7 @@ export function checkSigningKey(key: SigningKey): void {
   CHECKED.add(key);
 }
 
-/** Every key of a tenant that verifies, the one that signs first. */
+/** All of a tenant's keys, the signing key first. */
 export function verifyingKeys(keys: TenantKeys): SigningKey[] {
   return [keys.current, ...keys.previous];
 }
@@ -75,7 +74,7 @@ export function publishedJwk({ kid, public_key }: PublishedKey): PublishedJwk {
   return { kty: "OKP", kid, alg: "EdDSA", use: "sig", crv: "Ed25519", x: public_key };
 }
 
-/** The public key of a seed, both base64url; `null`: it is no seed. */
+/** Derives the public key from a seed, both base64url; `null` if the seed is invalid. */
 function publicKeyOf(seed: string): string | null {
   if (!/^[A-Za-z0-9_-]{43}$/.test(seed)) return null;
   const der = Buffer.concat([PKCS8_PREFIX, Buffer.from(seed, "base64url")]);

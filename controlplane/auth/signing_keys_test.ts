@@ -10,14 +10,14 @@ import {
 } from "./signing_keys.ts";
 import { RFC_KEY } from "./testing/token_lab.ts";
 
-Deno.test("a new key is sound and new", () => {
+Deno.test("a generated key is valid and unique", () => {
   const key = createSigningKey();
   checkSigningKey(key);
   checkSigningKey(RFC_KEY);
   assertNotEquals(createSigningKey(), key);
 });
 
-Deno.test("a key whose halves do not belong together is refused without being told", () => {
+Deno.test("a mismatched key pair is refused without leaking the key", () => {
   const { private_key, public_key } = createSigningKey();
   const wrong = [
     { ...RFC_KEY, private_key },
@@ -32,7 +32,7 @@ Deno.test("a key whose halves do not belong together is refused without being to
   }
 });
 
-Deno.test("published are the public halves, the signing key first", () => {
+Deno.test("only public keys are published, the signing key first", () => {
   const staged = createSigningKey();
   const shared = { kty: "OKP", alg: "EdDSA", use: "sig", crv: "Ed25519" } as const;
   assertEquals(publishedKeys({ current: RFC_KEY, previous: [staged] }), {

@@ -1,6 +1,6 @@
-// Tokens with which a gateway acts for its clients (spec/auth.md §7; the form of RFC 8693). Rules:
-// the client's token names who may do that; what comes out says who does, allows no more and holds
-// no longer.
+// Delegated tokens, with which a gateway acts for its clients (spec/auth.md §7; RFC 8693 format).
+// The client's token must name the gateway. The result records the gateway as actor and never has
+// more permissions or a later expiry.
 
 import type { Caller } from "./caller.ts";
 import { mintToken, verifyToken } from "./felix_token.ts";
@@ -15,17 +15,17 @@ import { withGroupLimits } from "./user_token.ts";
 const GRANT = "urn:ietf:params:oauth:grant-type:token-exchange";
 const JWT = "urn:ietf:params:oauth:token-type:jwt";
 
-/** What a gateway asks for. */
+/** A gateway's request for a delegated token. */
 export interface DelegationRequest {
   readonly grant_type: string;
   /** The client's token for brokers. */
   readonly subject_token: string;
   readonly subject_token_type?: string;
-  /** Rights to keep, each `action:object`; all, if it is not there. */
+  /** Permissions to keep, each `action:object`; default: all. */
   readonly permissions?: readonly string[];
 }
 
-/** What it gets, as it stands in the body. */
+/** Response body of a delegation. */
 export interface DelegatedToken {
   readonly access_token: string;
   readonly issued_token_type: typeof JWT;
@@ -34,13 +34,13 @@ export interface DelegatedToken {
   readonly expires_in: number;
 }
 
-/** Needs of a `TokenDelegation`. */
+/** Options of `TokenDelegation`. */
 export interface DelegationOptions {
   /** A tenant's keys; `null`: none are known here. */
   readonly keysOf: (tenant: string) => TenantKeys | null;
   readonly nowSeconds: () => number;
   readonly accessTtlSeconds: number;
-  /** Takes tokens that name nobody; for a migration only. */
+  /** Accepts tokens without a `may_act` claim; for migration only. */
   readonly takesUnbound: boolean;
 }
 
@@ -53,7 +53,8 @@ export class TokenDelegation {
   }
 
   /**
-   * A token with which `gateway`, who may act for others, does so for whom `request` names.
+   * Issues a token with which `gateway` acts for the subject of `request.subject_token`. The caller
+   * must already have authorized `gateway` to delegate.
    * @throws {Refused} `bad_request`, `forbidden`
    */
   async delegate(gateway: Caller, request: DelegationRequest): Promise<DelegatedToken> {
@@ -86,7 +87,7 @@ export class TokenDelegation {
     return { access_token, issued_token_type: JWT, token_type: "Bearer", expires_in };
   }
 
-  /** The claims of a client's token that lets `gateway` act for him. */
+  /** Verifies that the client's token lets the gateway act for it, and returns its claims. */
   async #subject(
     { tenant, subject: actor }: Caller,
     keys: TenantKeys,
@@ -96,7 +97,7 @@ export class TokenDelegation {
     const rules = { tenant, audiences: ["felix-broker"], leewaySeconds: 0 } as const;
     const claims = await verifyToken(token, { ...rules, nowSeconds, keys: verifyingKeys(keys) })
       .catch((error) => {
-        // 401 would be about the gateway's own token.
+        // A 401 would suggest that the gateway's own token is invalid.
         throw error instanceof Refused ? refused("it is invalid") : error;
       });
     const { mayAct, expiresAtSeconds } = claims;

@@ -1,4 +1,4 @@
-// Acting for somebody: who may, with which tokens, and how much of their rights.
+// Token delegation: who may delegate, with which tokens and permissions.
 
 import { assertEquals } from "@std/assert";
 import type { Caller } from "./caller.ts";
@@ -33,7 +33,7 @@ const delegation = (takesUnbound = false) =>
     takesUnbound,
   });
 
-Deno.test("a gateway acts for its client, with no more rights and for no longer", async () => {
+Deno.test("a delegated token has no more permissions and no later expiry", async () => {
   const { access_token, ...rest } = await delegation().delegate(GATEWAY, {
     grant_type: GRANT,
     subject_token: await labToken(RFC_KEY, CLIENT),
@@ -73,7 +73,7 @@ for (const [name, changes, status] of ATTACKS) {
   });
 }
 
-Deno.test("no delegation: a forged token, a wrong form, a caller who may not", async () => {
+Deno.test("forged, malformed and unauthorized delegations are refused", async () => {
   const forged = await labToken(createSigningKey(), CLIENT);
   const good = await labToken(RFC_KEY, CLIENT);
   const refused = async (request: object) => {
@@ -91,7 +91,7 @@ Deno.test("no delegation: a forged token, a wrong form, a caller who may not", a
   assertEquals((await demanded({ permissions: [] })).status, 403);
 });
 
-Deno.test("a migration takes tokens that name nobody", async () => {
+Deno.test("migration mode accepts tokens without may_act", async () => {
   const subject_token = await labToken(RFC_KEY, { ...CLIENT, may_act: undefined });
   const { expires_in } = await delegation(true).delegate(GATEWAY, {
     grant_type: GRANT,

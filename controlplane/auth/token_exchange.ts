@@ -1,6 +1,6 @@
-// Tokens for people and services: for the token of their identity provider, and for a refresh token
-// (spec/auth.md §4, §6). Rule: permissions are computed from today's policies each time and never
-// stored; a refresh token remembers who, and what he was narrowed to.
+// Issues tokens in exchange for an identity provider's token or a refresh token (spec/auth.md §4,
+// §6). Permissions are recomputed from the current policies each time; a refresh token stores only
+// the principal and the narrowing.
 
 import type { Narrowing, RefreshToken } from "../model/records.ts";
 import { bearerToken } from "./caller.ts";
@@ -20,7 +20,7 @@ import { createRefreshCredential, newFamilyId, readRefreshToken } from "./refres
 import type { TokenEvents, TokenState } from "./token_state.ts";
 import { userPermissions, withGroupLimits } from "./user_token.ts";
 
-/** Needs of a `TokenExchange`. */
+/** Options of `TokenExchange`. */
 export interface TokenExchangeOptions {
   readonly state: TokenState;
   readonly providers: Pick<IdentityProviders, "identify">;
@@ -28,13 +28,13 @@ export interface TokenExchangeOptions {
   readonly nowSeconds: () => number;
   readonly accessTtlSeconds: number;
   readonly refreshTtlSeconds: number;
-  /** How long a spent refresh token may come again, from a client that lost the answer. */
+  /** How long a used refresh token may be presented again, in case the response was lost. */
   readonly refreshReuseGraceSeconds: number;
-  /** Lets policies name groups without their issuer. Insecure: any trusted provider names them. */
+  /** Lets policies name groups without an issuer. Insecure: any trusted provider matches them. */
   readonly unscopedGroups: boolean;
 }
 
-/** What the API answers, as it stands in the body. */
+/** Response body of an exchange or refresh. */
 export interface IssuedTokens {
   readonly felix_token: string;
   /** Seconds. */
@@ -60,8 +60,7 @@ export class TokenExchange {
   }
 
   /**
-   * Tokens for whom the identity provider's token in `authorization` is about, narrowed to what
-   * `request` asks for.
+   * Exchanges the identity provider's token in `authorization` for tokens narrowed by `request`.
    *
    * @throws {Refused}
    */
@@ -86,7 +85,7 @@ export class TokenExchange {
   }
 
   /**
-   * Tokens for `principal`, whoever has vouched for it.
+   * Issues tokens for an already authenticated `principal`.
    *
    * @throws {Refused}
    */
@@ -115,7 +114,7 @@ export class TokenExchange {
   }
 
   /**
-   * New tokens for a refresh token, which is spent by it.
+   * Redeems a single-use refresh token for new tokens.
    *
    * @throws {Refused}
    */
@@ -143,7 +142,7 @@ export class TokenExchange {
   }
 
   /**
-   * An access token with what `request` leaves of `granted`. Nothing is stored.
+   * Issues an access token with `granted`, narrowed by `request`. Nothing is stored.
    *
    * @throws {Refused}
    */
@@ -190,7 +189,7 @@ export class TokenExchange {
     return { felix_token, expires_in: ttlSeconds, token_type: "Bearer" };
   }
 
-  /** Spends `token`; answers what takes its place. */
+  /** Redeems `token` and returns its replacement. */
   async #rotate(tenant: string, token: string): Promise<{ record: RefreshToken; token: string }> {
     const { state, events, nowSeconds, refreshTtlSeconds } = this.#options;
     const presented = readRefreshToken(token);
@@ -280,7 +279,7 @@ function audienceOf({ audience = "felix-broker" }: Narrowing): Audience {
   return audience;
 }
 
-/** Its known members alone: a request may have others. */
+/** Copies only the known fields: a request may have others. */
 function narrowingOf(
   { requested, resources, permissions, may_act }: Narrowing,
   audience: Audience,
@@ -306,7 +305,7 @@ function nothingLeft(): Refused {
   return new Refused("forbidden", "no permissions");
 }
 
-/** One text for every cause: it does not tell a thief how far he got. */
+/** One message for every cause, so that it gives an attacker no hints. */
 function refreshRefused(): Refused {
   return new Refused("refresh_refused", "the refresh token cannot be used");
 }

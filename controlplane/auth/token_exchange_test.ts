@@ -67,7 +67,7 @@ function claimsOf(tokens: IssuedTokens, nowSeconds = NOW): Promise<TokenClaims> 
 
 const BROKER_RIGHTS = ["cache.read:cache:t1/*/*", "stream.subscribe:stream:t1/ns/*"];
 
-Deno.test("a person gets what policies, roles and groups give him", async () => {
+Deno.test("a user gets the permissions of their policies, roles and groups", async () => {
   const { state, login, told } = createLab();
   const tokens = await login({}, { groups: ["staff"] });
   const { felix_token: _token, refresh_token, ...rest } = tokens;
@@ -85,7 +85,7 @@ Deno.test("a person gets what policies, roles and groups give him", async () => 
   assertEquals((await claimsOf(api)).permissions, rights);
 });
 
-Deno.test("a refresh keeps person and narrowing, and follows today's policies", async () => {
+Deno.test("a refresh keeps subject and narrowing but uses current policies", async () => {
   const { state, provider, exchange, login, told } = createLab();
   const narrowing = { requested: ["cache.read"], resources: ["namespace:t1/a"] };
   let tokens = await login(narrowing);
@@ -103,7 +103,7 @@ Deno.test("a refresh keeps person and narrowing, and follows today's policies", 
   assertEquals(told, ["exchange", "refresh", "refresh", "refresh", 1]);
 });
 
-Deno.test("groups of a provider that is trusted no longer count no longer", async () => {
+Deno.test("groups of a provider that is no longer trusted are ignored", async () => {
   const { state, exchange, login } = createLab();
   const tokens = await login({ audience: "felix-controlplane" }, { groups: ["staff"] });
   state.idpIssuers = [labIssuer({ issuer: "https://new.example" })];
@@ -111,7 +111,7 @@ Deno.test("groups of a provider that is trusted no longer count no longer", asyn
   assertEquals((await claimsOf(refreshed)).permissions, BROKER_RIGHTS);
 });
 
-Deno.test("a refresh token that comes twice ends its family", async () => {
+Deno.test("reusing a refresh token revokes its family", async () => {
   const { state, exchange, login, told } = createLab();
   const first = await login();
   const second = await exchange.refresh("t1", first);
@@ -124,7 +124,7 @@ Deno.test("a refresh token that comes twice ends its family", async () => {
   assertEquals(told, ["exchange", "refresh", event, 1]);
 });
 
-Deno.test("every refresh token that cannot be used is refused in the same words", async () => {
+Deno.test("all unusable refresh tokens get the same error", async () => {
   const { provider, exchange, login, told } = createLab();
   const { refresh_token: good } = await login();
   const forged = `${good.slice(0, 65)}${"0".repeat(64)}`;
@@ -146,7 +146,7 @@ Deno.test("every refresh token that cannot be used is refused in the same words"
   assertEquals(told.includes("bad secret in t1"), true);
 });
 
-Deno.test("a refresh stays with its audience", async () => {
+Deno.test("a refresh cannot change the audience", async () => {
   const { state, exchange, login } = createLab();
   const { refresh_token } = await login();
   const unknown = { refresh_token, audience: "everybody" };
@@ -179,14 +179,14 @@ Deno.test("an exchange is refused for its first fault", async () => {
   await assertRejects(() => login());
 });
 
-Deno.test("no token leaves when its refresh token is not stored", async () => {
+Deno.test("no token is issued if its refresh token cannot be stored", async () => {
   const { state, login, told } = createLab();
   state.failure = new Error("no quorum");
   await assertRejects(() => login(), Error, "no quorum");
   assertEquals(told, []);
 });
 
-Deno.test("keys of a cache are given by a policy, or asked for by who has more", async () => {
+Deno.test("cache key permissions come from a policy or from narrowing", async () => {
   const { state, login } = createLab();
   const policy = { subject: alice, action: "cache.write", object: "cache:t1/ns/c/user:1" };
   state.rules.policies = [...state.rules.policies, policy];

@@ -1,6 +1,5 @@
-// Keeps a token small enough for the frames and headers it travels in (spec/auth.md §8.5). Rule: a
-// permission goes only if a broader one of the same action stays, so a smaller token allows exactly
-// what the larger one did.
+// Keeps tokens small enough for frames and headers (spec/auth.md §8.5). Only permissions covered by
+// a broader one are dropped, so the token still allows exactly the same.
 
 import { formatPermission } from "./permissions.ts";
 import type { Permission } from "./permissions.ts";
@@ -29,13 +28,13 @@ export function fitPermissions(
     if (contained) continue;
     kept.add(permission);
     bytes += bytesOf(permission);
-    // Stops here, so that thousands of permissions are never compared with thousands.
+    // Exit early to bound the quadratic comparison.
     if (bytes > budgetBytes) return null;
   }
   return permissions.filter((permission) => kept.has(permission));
 }
 
-/** What contains another comes before it: it names less, or as much with a shorter path. */
+/** Sorts broader permissions first: fewer literal segments, then the shorter path. */
 function broaderFirst(left: Permission, right: Permission): number {
   return names(left) - names(right) || left.object.path.length - right.object.path.length;
 }
@@ -44,7 +43,7 @@ function names({ object }: Permission): number {
   return object.path.filter((name) => name !== "*").length;
 }
 
-/** With its comma. */
+/** JSON size in bytes, including the separating comma. */
 function bytesOf(permission: Permission): number {
   return new TextEncoder().encode(JSON.stringify(formatPermission(permission))).length + 1;
 }

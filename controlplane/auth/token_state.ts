@@ -1,12 +1,12 @@
-// What issuing tokens needs of the replicated state, and what it tells about itself. Rule: reads
-// are local and at once; a write resolves when it is committed and rejects when it may not be.
+// The token issuer's interfaces to the replicated state and to metrics. Reads are local and
+// synchronous. A write resolves once committed and rejects if it may not have been.
 
 import type { Grouping, IdpIssuer, Policy, RefreshToken } from "../model/records.ts";
 import type { TenantKeys } from "./signing_keys.ts";
 
-/** The state behind token exchange and refresh. */
+/** The state used by token exchange and refresh. */
 export interface TokenState {
-  /** Whether this instance has the state: without it, what is missing proves nothing. */
+  /** Whether this instance has loaded the state. Until then, absence proves nothing. */
   isReady(): boolean;
   hasTenant(tenant: string): boolean;
   /** `null`: the tenant has none. */
@@ -18,17 +18,17 @@ export interface TokenState {
   issue(record: RefreshToken): Promise<void>;
   /** Spends a refresh token and stores its replacement, in one command. */
   rotate(request: RotationRequest): Promise<Rotation>;
-  /** Ends a login; resolves with 1, or 0 if it was over. */
+  /** Revokes a login; resolves with 1, or 0 if it had already ended. */
   revokeFamily(tenant: string, familyId: string): Promise<number>;
 }
 
-/** What a refresh token is exchanged for; everything else comes from the one that is spent. */
+/** Request to rotate a refresh token. Other fields carry over from the old token. */
 export interface RotationRequest {
   readonly tenant_id: string;
   readonly token_id: string;
-  /** Of the secret that was presented. */
+  /** Hash of the presented secret. */
   readonly secret_hash: string;
-  /** How long a token that was spent may come again. */
+  /** How long a used token may be presented again. */
   readonly reuse_grace_secs: number;
   readonly replacement: Pick<
     RefreshToken,
@@ -36,24 +36,24 @@ export interface RotationRequest {
   >;
 }
 
-/** What became of a refresh token that was presented. */
+/** The outcome of a refresh token rotation. */
 export type Rotation =
   | { readonly outcome: "rotated"; readonly replacement: RefreshToken }
-  /** Of no login that there is. */
+  /** No such login exists. */
   | { readonly outcome: "refused" }
-  /** The login is over. */
+  /** The secret was wrong; the login is revoked. */
   | { readonly outcome: "bad_secret" }
-  /** Spent before: the login is over. */
+  /** The token was already used; the login is revoked. */
   | {
     readonly outcome: "replayed";
     readonly principal_id: string;
     readonly family_id: string;
   };
 
-/** Told of what operators count and log. */
+/** Callbacks for token metrics and logs. */
 export interface TokenEvents {
   issued(via: "exchange" | "refresh"): void;
-  /** A spent refresh token came again: it was stolen, or a client has lost an answer. */
+  /** A used refresh token was presented again: it was stolen, or a response was lost. */
   replayed(replay: {
     readonly tenant: string;
     readonly principal: string;

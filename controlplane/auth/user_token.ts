@@ -70,7 +70,7 @@ function mayGrant(held: readonly Permission[], wanted: Permission): boolean {
     if (mayGrant(held, { action: "group.consume", object })) return true;
   }
   const limits = wanted.object.kind === "group" ? groupLimitsOf(held, wanted) : [];
-  // As at a broker, which reads no other kind of object.
+  // Brokers ignore permissions on other kinds of object, so ignore them here too.
   const counted = limits.length > 0
     ? limits
     : held.filter(({ object }) => OBJECT_KINDS.includes(object.kind));
@@ -79,7 +79,7 @@ function mayGrant(held: readonly Permission[], wanted: Permission): boolean {
     broader !== undefined && allows(counted, broader, wanted.object);
 }
 
-/** Those of `held` that name groups of the permission's streams, for what it allows on groups. */
+/** The group-level permissions in `held` that limit this permission on its streams. */
 function groupLimitsOf(held: readonly Permission[], { action, object }: Permission): Permission[] {
   const family = GROUP_ACTIONS.find((each) => each.includes(action));
   const stream = streamOf(object);

@@ -11,7 +11,7 @@ function pass(held: string[], wanted: string[]): string[] {
   return userPermissions("t", parsed, wanted).map(formatPermission);
 }
 
-Deno.test("a user gets what was asked for, if the caller has it or what includes it", () => {
+Deno.test("a user gets the requested permissions that the caller's cover", () => {
   for (
     const [held, wanted] of [
       ["stream.subscribe:stream:t/ns/*", "stream.read:stream:t/ns/room-7"],
@@ -22,7 +22,7 @@ Deno.test("a user gets what was asked for, if the caller has it or what includes
   ) assertEquals(pass([held], [wanted]), [wanted]);
 });
 
-Deno.test("more than the caller has is forbidden, and named", () => {
+Deno.test("a permission that the caller lacks is refused by name", () => {
   for (
     const [held, wanted] of [
       ["stream.read:stream:t/ns/a", "stream.subscribe:stream:t/ns/a"],

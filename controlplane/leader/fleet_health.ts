@@ -1,6 +1,6 @@
-// What brokers have reported of their disks, clocks and certificates, as the leader knows it
-// (spec/controlplane.md §7.8). Rules: it is never written to the Raft log; clocks are compared with
-// each other on the leader's monotonic clock, so the leader's own wall clock has no vote.
+// The leader's in-memory view of brokers' disks, clocks and certificates (spec/controlplane.md
+// §7.8). It is never written to the Raft log. Broker clocks are compared using the leader's
+// monotonic clock, so the leader's wall clock has no vote.
 
 import type { HealthReport, NodeHealth } from "../model/node_schemas.ts";
 import type { Node } from "../model/records.ts";
@@ -20,7 +20,7 @@ export interface MajorityClock {
 interface Reported {
   readonly incarnation: number;
   readonly atMs: number;
-  /** `undefined`: the broker's release reports nothing. */
+  /** `undefined` if the broker's release sends no health report. */
   readonly report: HealthReport | undefined;
 }
 
@@ -34,7 +34,7 @@ export class FleetHealth {
     this.#maxAgeMs = maxAgeMs;
   }
 
-  /** Takes the report of a heartbeat; returns whether it changes what the broker may lead. */
+  /** Records a health report; returns whether the broker's fitness to lead has changed. */
   hear(beat: NodeIncarnation, report: HealthReport | undefined, nowMs: number): boolean {
     const before = this.#reported.get(beat.node_id)?.report;
     this.#reported.set(beat.node_id, { incarnation: beat.incarnation, atMs: nowMs, report });
@@ -49,7 +49,7 @@ export class FleetHealth {
     }));
   }
 
-  /** `null`: no time has more than half of the brokers, counting those that are down. */
+  /** The time that a majority of brokers, including those that are down, agree on; or `null`. */
   majority(nodes: Iterable<Node>, nowMs: number): MajorityClock | null {
     const bases: number[] = [];
     let voters = 0;
@@ -68,7 +68,7 @@ export class FleetHealth {
     return 2 * brokers > voters ? { baseMs: median, brokers } : null;
   }
 
-  /** What a listing shows of a broker; `undefined`: it has reported nothing to this leader. */
+  /** A broker's health for listings; `undefined` if it has not reported to this leader. */
   shown(node: Node, majority: MajorityClock | null): NodeHealth | undefined {
     const reported = this.#of(node);
     if (reported?.report === undefined) return undefined;

@@ -1,6 +1,6 @@
-// Every instance's copy of what only the leader hears: the health of brokers, their silence and the
-// cluster's time (spec/controlplane.md §7.8). Rule: it is fetched in the background, so no request
-// waits for a leader, and it is aged by the monotonic clock, so a wrong wall clock changes nothing.
+// Each instance's cache of leader-only data: broker health, heartbeat ages and the cluster's time
+// (spec/controlplane.md §7.8). It is refreshed in the background, so requests never wait for a
+// leader, and ages by the monotonic clock, so a wrong wall clock has no effect.
 
 import type { NodeHealth } from "../model/node_schemas.ts";
 import type { Node } from "../model/records.ts";
@@ -10,7 +10,7 @@ import { CLOCK_TOLERANCE_MS } from "./fleet_health.ts";
 import type { LeaderDesk } from "./leader_desk.ts";
 import type { Clocks, NodeLiveness } from "./node_liveness.ts";
 
-/** An older copy is not shown. */
+/** A snapshot older than this is not shown. */
 const MAX_AGE_MS = 10_000;
 /** A slower response measures its own delay rather than the clock. */
 const MAX_ROUND_TRIP_MS = 1500;
@@ -29,11 +29,11 @@ interface Snapshot {
   readonly wallMs: number | null;
 }
 
-/** What one instance knows of the brokers. */
+/** One instance's cached view of the brokers. */
 export class FleetView {
   /** How far this machine's wall clock is ahead of the cluster; 0 while that is tolerated. */
   clockOffsetMs = 0;
-  /** Called when `clockOffsetMs` leaves or reaches 0. */
+  /** Called when `clockOffsetMs` changes from or to 0. */
   onClockChange: ((offsetMs: number) => void) | null = null;
   readonly #store: MetadataStore;
   readonly #liveness: () => NodeLiveness;
@@ -57,7 +57,7 @@ export class FleetView {
     this.#ask = desk.add("fleet_view", () => Promise.resolve(this.#snapshot()));
   }
 
-  /** The wall clock, or the cluster's time while that is wrong. */
+  /** The local wall clock, or the cluster's time while the local clock is wrong. */
   wallMs(): number {
     const [wallMs, nowMs] = [this.#clocks.wallMs(), this.#clocks.nowMs()];
     const offsetMs = this.#baseMs === null ? 0 : wallMs - nowMs - this.#baseMs;
@@ -67,7 +67,7 @@ export class FleetView {
     return isNewStep || this.clockOffsetMs !== 0 ? Math.floor(wallMs - offsetMs) : wallMs;
   }
 
-  /** Returns a lookup for one listing; `undefined`: the leader's knowledge is not available. */
+  /** Returns a lookup for one listing; it yields `undefined` without recent leader data. */
   reader(): (node: Node) => HeardNode | undefined {
     const { leads } = this.#store;
     const nodes = leads ? new Map(this.#snapshot().nodes) : this.#nodes;
@@ -75,14 +75,14 @@ export class FleetView {
     return ({ node_id, status }) => {
       const heard = nodes.get(node_id);
       if (ageMs > MAX_AGE_MS || heard === undefined) return undefined;
-      // A broker that has registered since then was heard when it did.
+      // A registration after the snapshot counts as a heartbeat.
       return heard.incarnation < status.incarnation
         ? { incarnation: status.incarnation, silentMs: ageMs, health: undefined }
         : { ...heard, silentMs: heard.silentMs + ageMs };
     };
   }
 
-  /** Asks the leader. Without one, or with one of an earlier release, the copy ages. */
+  /** Fetches a snapshot. If there is no leader, or it runs an older release, the cache ages. */
   async refresh(): Promise<void> {
     const { nowMs, wallMs } = this.#clocks;
     const askedMs = nowMs();
@@ -98,7 +98,7 @@ export class FleetView {
     } catch (error) {
       if (!(error instanceof StoreUnavailable)) throw error;
     }
-    // Only a majority declares a clock wrong, but one that has been set right needs none.
+    // Declaring the clock wrong needs a majority; noticing that it was corrected does not.
     if (this.clockOffsetMs !== 0) this.#setOffset(wallMs() - nowMs() - this.#baseMs!);
   }
 

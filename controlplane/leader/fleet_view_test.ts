@@ -55,7 +55,7 @@ Deno.test("a single broker cannot change the time of tokens", async () => {
   assertEquals(fleet.wallMs(), START_MS);
 });
 
-Deno.test("a follower with a wrong clock knows the time, and how silent brokers are", async () => {
+Deno.test("a follower with a wrong clock still knows the time and heartbeat ages", async () => {
   const { time, store, fleet, beat } = await open(3);
   await beat(0, 0, 0);
   Object.defineProperty(store, "leads", { value: false });

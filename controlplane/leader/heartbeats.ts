@@ -1,6 +1,6 @@
-// Heartbeats of brokers (spec/controlplane.md §7.2). Rule: an answer is a promise that a broker's
-// lease rests on, so it leaves only after a majority confirmed, later than the heartbeat was noted,
-// that this instance leads.
+// Handles broker heartbeats (spec/controlplane.md §7.2). A response renews the broker's lease, so
+// the leader sends it only after recording the heartbeat and then confirming its leadership with a
+// quorum.
 
 import type { HealthReport } from "../model/node_schemas.ts";
 import type { Lifecycle, Node } from "../model/records.ts";
@@ -13,14 +13,14 @@ import type { LeaderDesk } from "./leader_desk.ts";
 import { NodeLiveness } from "./node_liveness.ts";
 import type { Clocks, LivenessSettings } from "./node_liveness.ts";
 
-/** A broker says that it is there. */
+/** A broker's heartbeat. */
 export interface Heartbeat extends NodeIncarnation {
   /** Leaders that it cannot reach. */
   readonly suspects: readonly string[];
   readonly health?: HealthReport | undefined;
 }
 
-/** What every broker is told again and again. */
+/** Cluster parameters sent in every registration and heartbeat response. */
 export interface FleetTerms {
   readonly heartbeat_interval_ms: number;
   readonly expiry_timeout_ms: number;
@@ -28,7 +28,7 @@ export interface FleetTerms {
   readonly fleet_features: string[];
 }
 
-/** What a heartbeat is answered. */
+/** The response to a heartbeat. */
 export interface HeartbeatAnswer extends FleetTerms {
   readonly node_id: string;
   readonly lifecycle: Lifecycle;
@@ -36,16 +36,17 @@ export interface HeartbeatAnswer extends FleetTerms {
   readonly clock_offset_ms?: number | null;
 }
 
-/** What a leader has heard, and the way to tell it. */
+/** Forwards heartbeats to the leader and records them there. */
 export class Heartbeats {
   /**
-   * Takes a heartbeat to whoever leads. @throws {CommandRefused} `not_found`, `conflict`
+   * Sends a heartbeat to the current leader.
+   * @throws {CommandRefused} `not_found`, `conflict`
    * @throws {StoreUnavailable}
    */
   readonly take: (beat: Heartbeat) => Promise<HeartbeatAnswer>;
-  /** Called on the leading instance when a heartbeat has news for placement. */
+  /** Called on the leader when a heartbeat reports a change that affects placement. */
   suspected: (() => void) | null = null;
-  /** What the leader has heard, on every instance. */
+  /** The leader's view of the brokers, cached on every instance. */
   readonly fleet: FleetView;
   readonly #store: MetadataStore;
   readonly #settings: LivenessSettings;
@@ -62,7 +63,7 @@ export class Heartbeats {
     this.take = desk.add("heartbeat", (beat: Heartbeat) => this.#hear(beat));
   }
 
-  /** What this leader has heard; begins anew with each time that it begins to lead. */
+  /** Liveness of the brokers; reset each time this instance becomes leader. */
   get liveness(): NodeLiveness {
     const { reign } = this.#store;
     if (reign !== this.#reign) {
@@ -72,7 +73,7 @@ export class Heartbeats {
     return this.#liveness;
   }
 
-  /** What brokers have to know to be taken for alive. */
+  /** Heartbeat timings and enabled features to send to brokers. */
   get terms(): FleetTerms {
     return {
       heartbeat_interval_ms: this.#settings.heartbeatIntervalMs,
@@ -81,7 +82,7 @@ export class Heartbeats {
     };
   }
 
-  /** When a broker was last heard, since 1970. Other instances know it some seconds later. */
+  /** Unix time in ms of a broker's last heartbeat. On followers it lags by some seconds. */
   lastHeardMs(node: Node): number {
     if (!this.#store.leads) return node.status.last_heartbeat_at_millis;
     return Math.floor(this.fleet.wallMs() - this.liveness.silentMs(node, this.#clocks.nowMs()));
@@ -96,7 +97,7 @@ export class Heartbeats {
     const reign = this.#reign;
     await this.#store.barrier();
     const lifecycle = this.#lifecycleOf(beat);
-    // Another instance may have begun to judge without this heartbeat.
+    // A new leader may already be expiring brokers without having seen this heartbeat.
     if (this.#store.reign !== reign) throw new StoreUnavailable("the leader has changed");
     const answer = { node_id: beat.node_id, lifecycle, ...this.terms };
     const clock = beat.health?.clock;

@@ -1,6 +1,5 @@
-// Questions that only the leading instance can answer, whichever instance was asked
-// (spec/controlplane.md §7.2). Rule: they leave no trace in the log; whoever answers proves first
-// that it leads, where that matters.
+// Forwards requests that only the leader can answer (spec/controlplane.md §7.2). They bypass the
+// Raft log; a handler that needs to must confirm leadership itself.
 
 import { PlacementRefusal } from "../placement/refusal.ts";
 import type { RefusalCode as PlacementCode } from "../placement/refusal.ts";
@@ -15,7 +14,7 @@ type Answer =
   | { readonly misplaced: PlacementCode; readonly message: string }
   | { readonly unavailable: true; readonly message: string };
 
-/** The way to the leading instance from every one of them. */
+/** RPC from any instance to the current leader. */
 export class LeaderDesk {
   readonly #store: MetadataStore;
   readonly #answers = new Map<string, (question: unknown) => Promise<unknown>>();
@@ -26,8 +25,8 @@ export class LeaderDesk {
   }
 
   /**
-   * Adds a kind of question. What comes back has the leading instance answer one: it throws what
-   * `answer` threw there, if that is a refusal, or `StoreUnavailable`. Both sides are plain JSON.
+   * Registers a handler and returns a function that calls it on the leader. That function rethrows
+   * the handler's refusals, or throws `StoreUnavailable`. Arguments and results are JSON.
    */
   add<Question, Result>(
     name: string,
@@ -42,7 +41,7 @@ export class LeaderDesk {
   async #answer(bytes: Uint8Array): Promise<Answer> {
     const { name, question } = JSON.parse(new TextDecoder().decode(bytes));
     const answer = this.#answers.get(name);
-    // Instances of different builds serve together while one after the other is replaced.
+    // During a rolling upgrade the leader may run an older build.
     if (answer === undefined) {
       return { unavailable: true, message: `the leader does not support ${name}` };
     }
@@ -63,12 +62,12 @@ function encode(value: unknown): Uint8Array {
   return new TextEncoder().encode(JSON.stringify(value));
 }
 
-/** The bytes of a question of the kind `name`. */
+/** Encodes a request for the handler `name`. */
 export function encodeQuestion(name: string, question: unknown): Uint8Array {
   return encode({ name, question });
 }
 
-/** The result in the leader's answer; throws its refusal, or `StoreUnavailable`. */
+/** Decodes the leader's response; throws its refusal, or `StoreUnavailable`. */
 export function decodeResult(bytes: Uint8Array): unknown {
   const answer = JSON.parse(new TextDecoder().decode(bytes)) as Answer;
   if ("ok" in answer) return answer.ok;

@@ -1,6 +1,6 @@
-// What the leading instance does by itself: takes silent brokers out, places shards, notes when
-// brokers were last heard, forgets expired tokens (spec/controlplane.md §7, §9). Every instance
-// also fetches what the leader has heard.
+// The leader's background tasks: expiring silent brokers, placing shards, checkpointing heartbeat
+// times and purging expired tokens (spec/controlplane.md §7, §9). Every instance also refreshes its
+// view of the brokers.
 
 import type { MetadataStore } from "../store/metadata_store.ts";
 import type { Heartbeats } from "./heartbeats.ts";
@@ -9,30 +9,30 @@ import { Periodic } from "./periodic.ts";
 import { newsOf } from "./shard_placement.ts";
 import type { ShardPlacement } from "./shard_placement.ts";
 
-/** How often the times of heartbeats are written down, for listings of other instances. */
+/** Interval for persisting heartbeat times, which followers use in listings. */
 const CHECKPOINT_MS = 5000;
 const FLEET_VIEW_MS = 1000;
 const PURGE_MS = 3_600_000;
 
-/** What the loops need. */
+/** Options of `LeaderLoops`. */
 export interface LeaderLoopOptions extends Clocks {
   readonly store: MetadataStore;
   readonly heartbeats: Heartbeats;
   readonly placement: ShardPlacement;
   readonly sweepIntervalMs: number;
   readonly reconcileIntervalMs: number;
-  /** Told why a run failed; the next one comes in its time. */
+  /** Called when a run fails; the next run happens on schedule. */
   readonly failed: (task: string, error: unknown) => void;
 }
 
-/** Runs while this instance lives, and does something while it leads. */
+/** Background loops that run on every instance but act only on the leader. */
 export class LeaderLoops {
   readonly #options: LeaderLoopOptions;
   readonly #loops: readonly Periodic[];
   readonly #unwatch: () => void;
   #sweptMs = Infinity;
 
-  /** Begins. */
+  /** Starts the loops. */
   constructor(options: LeaderLoopOptions) {
     this.#options = options;
     const { store, placement } = options;
@@ -56,7 +56,7 @@ export class LeaderLoops {
     });
   }
 
-  /** Ends; resolves when nothing is under way. */
+  /** Stops the loops; resolves when no run is in flight. */
   async stop(): Promise<void> {
     this.#unwatch();
     await Promise.all(this.#loops.map((loop) => loop.stop()));
@@ -72,7 +72,7 @@ export class LeaderLoops {
     }
     const nodes = heartbeats.liveness.expired(store.state.nodes.values(), nowMs());
     if (nodes.length === 0) return;
-    // Only who still leads may judge: another leader may have heard what this one did not.
+    // Confirm leadership first: a newer leader may have received the missing heartbeats.
     await store.barrier();
     if (store.leads) await store.write({ op: "expire_nodes", nodes });
   }

@@ -1,4 +1,4 @@
-// What the leading instance does at once because it was told something (spec/controlplane.md §9).
+// Events that trigger the leader's tasks immediately (spec/controlplane.md §9).
 
 import { assertEquals } from "@std/assert";
 import { poll } from "../../tests/support/poll.ts";
@@ -10,7 +10,7 @@ import { LeaderDesk } from "./leader_desk.ts";
 import { LeaderLoops } from "./leader_loops.ts";
 import { ShardPlacement } from "./shard_placement.ts";
 
-/** No run comes by itself while a test lasts. */
+/** Long enough that no periodic run happens during a test. */
 const NEVER_MS = 1_000_000;
 
 async function open(nowMs = () => performance.now(), sweepIntervalMs = NEVER_MS) {
@@ -103,7 +103,7 @@ Deno.test("when a move is over the next one begins at once", async () => {
   await loops.stop();
 });
 
-Deno.test("the time that the control plane stood still is no broker's silence", async () => {
+Deno.test("a control plane stall does not count as broker silence", async () => {
   let [nowMs, looks] = [0, 0];
   const { store, loops } = await open(() => (looks++, nowMs), 1);
   const liveAfter = async (ms: number) => {

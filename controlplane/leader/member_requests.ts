@@ -1,5 +1,5 @@
-// What operators ask about the control plane's own members (spec/controlplane.md §7.7). The leader
-// answers, since only it knows which members respond. Rule: a member is removed only if a majority
+// Operator requests about the control plane's members (spec/controlplane.md §7.7). The leader
+// handles them, since only it knows which members respond. A member is removed only if a majority
 // of the remaining voters has responded since the request arrived.
 
 import type { MemberStatus } from "@felix/raft";
@@ -28,7 +28,7 @@ export interface AdministratorRequest {
   readonly secret_hash: string;
 }
 
-/** The question that a holder of the peer token asks the leader with an `AdministratorRequest`. */
+/** Name of the leader request that takes an `AdministratorRequest`; needs the peer token. */
 export const CREATE_ADMINISTRATOR = "create_administrator";
 
 /** Has the leader remove a member. Throws `CommandRefused` or `StoreUnavailable`. */
@@ -39,7 +39,7 @@ export function answerRemovals(desk: LeaderDesk, store: MetadataStore): RemoveMe
   return desk.add("remove_member", async ({ id, isDryRun }: RemovalRequest) => {
     await confirmQuorum(store, id);
     if (isDryRun) return null;
-    // First, so that the member cannot ask to be added again in between.
+    // Record the removal first, so that the member cannot rejoin in between.
     await store.write(removalOf(id));
     await store.removeMember?.(id);
     return null;

@@ -1,6 +1,6 @@
-// When each broker was last heard of, as the leading instance knows it (spec/controlplane.md §7.2,
-// §7.3, §10). Rules: it is soft: a new leader begins to judge when it begins to lead, so no change
-// of leaders, outage or step of a clock ends a broker early; time is monotonic.
+// The leader's record of each broker's last heartbeat (spec/controlplane.md §7.2, §7.3, §10). It is
+// in memory, uses monotonic time and restarts with each new leader, so an election, outage or clock
+// step never expires a broker early.
 
 import type { Node } from "../model/records.ts";
 import type { NodeIncarnation } from "../state/command.ts";
@@ -10,7 +10,7 @@ import { FleetHealth } from "./fleet_health.ts";
 export interface LivenessSettings {
   readonly heartbeatIntervalMs: number;
   readonly expiryTimeoutMs: number;
-  /** Time beyond the expiry until a broker's shards may be given away. */
+  /** Extra wait after expiry before a broker's shards may be reassigned. */
   readonly regrantMarginMs: number;
 }
 
@@ -18,7 +18,7 @@ export interface LivenessSettings {
 export interface Clocks {
   /** Monotonic. */
   readonly nowMs: () => number;
-  /** Since 1970. */
+  /** Unix time. */
   readonly wallMs: () => number;
 }
 
@@ -29,20 +29,20 @@ interface Heard {
   suspects: readonly string[];
 }
 
-/** What one leader has heard. */
+/** Heartbeats received during one leadership. */
 export class NodeLiveness {
-  /** What the heartbeats have reported. */
+  /** Health reports from the heartbeats. */
   readonly health: FleetHealth;
   readonly #settings: LivenessSettings;
   readonly #heard = new Map<string, Heard>();
 
-  /** Nothing heard yet. */
+  /** Starts with no heartbeats recorded. */
   constructor(settings: LivenessSettings) {
     this.#settings = settings;
     this.health = new FleetHealth(settings.expiryTimeoutMs);
   }
 
-  /** A broker was heard at `nowMs`; whether it names somebody whom it did not name before. */
+  /** Records a heartbeat; returns whether it names a new suspect. */
   hear(beat: NodeIncarnation, suspects: readonly string[], nowMs: number): boolean {
     const { incarnation } = beat;
     const before = this.#heard.get(beat.node_id)?.suspects ?? [];
@@ -50,7 +50,7 @@ export class NodeLiveness {
     return suspects.some((id) => !before.includes(id));
   }
 
-  /** Milliseconds since a broker was heard, or since this leader began to listen for it. */
+  /** Milliseconds since the last heartbeat, or since this leader began tracking the broker. */
   silentMs(node: Node, nowMs: number): number {
     const { node_id, status: { incarnation } } = node;
     const heard = this.#heard.get(node_id);
@@ -59,7 +59,7 @@ export class NodeLiveness {
     return 0;
   }
 
-  /** This instance stood still for `deafMs` up to `nowMs`: that is nobody's silence. */
+  /** Discounts the last `deafMs`, during which this instance itself was stalled. */
   excuse(deafMs: number, nowMs: number): void {
     for (const heard of this.#heard.values()) {
       heard.atMs = Math.min(nowMs, heard.atMs + deafMs);
@@ -67,7 +67,7 @@ export class NodeLiveness {
     }
   }
 
-  /** Whom each broker cannot reach; its word counts for two heartbeats. */
+  /** The peers that each broker cannot reach. A report is valid for two heartbeat intervals. */
   suspects(nodes: Iterable<Node>, nowMs: number): Record<string, readonly string[]> {
     const fresh = [...nodes].filter((node) =>
       this.silentMs(node, nowMs) <= 2 * this.#settings.heartbeatIntervalMs

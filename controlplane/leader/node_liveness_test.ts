@@ -1,4 +1,4 @@
-// Who is taken for gone, and who is not (spec/controlplane.md §7.3, §17 test 9).
+// Broker expiry (spec/controlplane.md §7.3, §17 test 9).
 
 import { assertEquals } from "@std/assert";
 import type { Node } from "../model/records.ts";
@@ -31,7 +31,7 @@ Deno.test("a broker that is silent for a full window under one leader is gone", 
   assertEquals(expired(1_028_751), ["a", "b"]);
 });
 
-Deno.test("a broker that registered again is judged anew", () => {
+Deno.test("registering again resets a broker's expiry timer", () => {
   const liveness = new NodeLiveness(SETTINGS);
   liveness.hear({ node_id: "a", incarnation: 1 }, ["b"], 0);
   const again = nodeOf("a", "live", 2);

@@ -1,6 +1,6 @@
-// What operators ask about places of shards (spec/controlplane.md §9.8): the leading instance
-// answers, since only it knows which brokers are there. Rule: a step is written like one of a pass;
-// when it comes too late it is chosen anew.
+// Operator requests about shard placement (spec/controlplane.md §9.8). The leader handles them,
+// since only it knows which brokers are alive. Writes are conditional, as in a placement pass, and
+// are replanned on conflict.
 
 import type { ShardAssignment, ShardKey } from "../model/records.ts";
 import { planAdoption } from "../placement/rules/adoption.ts";
@@ -19,20 +19,20 @@ import type { LeaderDesk } from "./leader_desk.ts";
 import { WRITES_AT_ONCE } from "./shard_placement.ts";
 import type { ShardPlacement } from "./shard_placement.ts";
 
-/** How often a step is chosen anew when others write as well. */
+/** Maximum attempts when writes conflict. */
 const MAX_ATTEMPTS = 5;
-/** Most shards in the answer to an eviction. */
+/** Maximum shards listed in an eviction response. */
 const MAX_LISTED = 100;
 
-/** Where a shard is to go. */
+/** Request to move a shard. */
 export interface MoveRequest {
   readonly key: ShardKey;
   readonly destination: string;
-  /** Only say what would be done. */
+  /** Only report what would be done. */
   readonly isDryRun: boolean;
 }
 
-/** A shard that is given up, but for the copy of `kept`; `null`: all of it. */
+/** Request to abandon all of a shard's replicas except the one on `kept`, if not `null`. */
 export interface AbandonRequest {
   readonly key: ShardKey;
   readonly kept: string | null;
@@ -51,13 +51,13 @@ export interface EvictRequest {
   readonly isDryRun: boolean;
 }
 
-/** How many shards named the broker, and the first of them. */
+/** How many shards were assigned to the broker, and the first `MAX_LISTED` of them. */
 export interface Eviction {
   readonly remaining: number;
   readonly shards: readonly HeldShard[];
 }
 
-/** Asks the leading instance. Each throws `PlacementRefusal` or `StoreUnavailable`. */
+/** Operator requests, run on the leader. Each throws `PlacementRefusal` or `StoreUnavailable`. */
 export class OperatorRequests {
   /** What the next pass would do. */
   readonly plan: (nothing: null) => Promise<readonly PlannedStep[]>;
@@ -121,7 +121,7 @@ export class OperatorRequests {
 
   async #evict({ node, isDryRun }: EvictRequest): Promise<Eviction> {
     const { steps, shards } = planEviction(this.#placement.input(), node);
-    // A write that comes too late is planned again by the next request.
+    // A conflicting write is replanned by the next request.
     if (!isDryRun && steps.length > 0) await this.#placement.write(steps.slice(0, WRITES_AT_ONCE));
     const urgentFirst = shards.toSorted((a, b) => Number("remedy" in b) - Number("remedy" in a));
     return { remaining: shards.length, shards: urgentFirst.slice(0, MAX_LISTED) };

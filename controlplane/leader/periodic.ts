@@ -1,11 +1,10 @@
-// Something that is done again and again, and once more soon when it is asked for. Rule: one run
-// at a time; a failure ends a run, never the series; runs that are asked for all the time leave
-// half of the time to others.
+// Runs a task at an interval, or sooner on demand. Runs never overlap, and a failure does not stop
+// later runs. Constant wake-ups use at most half of the time.
 
-/** What is asked for within this time is done in one run. */
+/** Wake-ups within this time are coalesced into one run. */
 const SOON_MS = 20;
 
-/** A series of runs. */
+/** A periodic task. */
 export class Periodic {
   readonly #run: () => Promise<void>;
   readonly #everyMs: number;
@@ -23,14 +22,14 @@ export class Periodic {
     this.#arm(everyMs);
   }
 
-  /** Runs soon, or once more when the present run is over and as much time has passed again. */
+  /** Schedules a run soon. If one is in flight, the next follows after an equally long pause. */
   wake(): void {
     if (this.#stopped || this.#again) return;
     this.#again = true;
     if (this.#running === null) this.#arm(SOON_MS);
   }
 
-  /** Ends the series; resolves when no run is under way. */
+  /** Stops the task; resolves when no run is in flight. */
   async stop(): Promise<void> {
     this.#stopped = true;
     clearTimeout(this.#timer);

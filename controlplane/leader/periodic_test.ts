@@ -1,10 +1,10 @@
-// Runs that are asked for come soon, together, and one at a time.
+// Requested runs start soon, are coalesced and never overlap.
 
 import { assertEquals } from "@std/assert";
 import { poll } from "../../tests/support/poll.ts";
 import { Periodic } from "./periodic.ts";
 
-Deno.test("a series: what is asked for together is one run, and may fail", async () => {
+Deno.test("wake-ups coalesce into one run, and a failed run is survived", async () => {
   let runs = 0;
   let running = 0;
   const failures: unknown[] = [];

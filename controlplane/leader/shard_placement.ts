@@ -1,6 +1,6 @@
-// Places shards while this instance leads (spec/controlplane.md §9): reads the state, plans, writes
-// step by step. Rules: a pass begins with the proof that this instance leads; a step is written
-// only over what it was planned from; a token that is not the newest ends the pass.
+// Runs shard placement on the leader (spec/controlplane.md §9): reads the state, plans and writes.
+// A pass first confirms leadership. Each write is conditional on the generation it was planned
+// from, and a stale fencing token ends the pass.
 
 import { trackTails } from "../placement/in_sync.ts";
 import { trackJoins } from "../placement/join_progress.ts";
@@ -25,8 +25,8 @@ import { policyInForce } from "./stored_policy.ts";
 import { withRests } from "./with_rests.ts";
 
 /**
- * Features of brokers that keep copies of each other's streams, and of caches; with the second one
- * they also hand shards on. Until one is in use, such shards have one copy and stay where they are.
+ * Fleet features that enable replication of streams and of caches; the second also enables shard
+ * moves. Until they are enabled, such shards have one replica and do not move.
  */
 const STREAMS = "replicated_streams";
 const CACHES = "replicated_caches";
@@ -41,37 +41,37 @@ const FROM_THE_START = [
   "deno_jobs",
   "deno_job_records",
 ];
-/** Assignments of one command. */
+/** Maximum assignments per command. */
 export const WRITES_AT_ONCE = 500;
 
-/** What placement has done. */
+/** Placement metrics. */
 export interface PlacementCounters {
   /** Assignments written. */
   written: number;
-  /** Steps that came too late. */
+  /** Steps rejected because the assignment had changed. */
   conflicts: number;
-  /** Writes that another holder of the token ended. */
+  /** Writes rejected for a stale fencing token. */
   fenced: number;
-  /** Times that placement came to this instance. */
+  /** Times this instance took over placement. */
   takeovers: number;
-  /** Those written, by what they do. */
+  /** Assignments written, by action. */
   readonly steps: Partial<Record<StepAction, number>>;
-  /** Gauge: shards without a place. */
+  /** Gauge: shards that cannot be placed. */
   unplaceable: number;
   /** Gauge: shards that wait to be moved. */
   waiting: number;
 }
 
-/** What placement needs. */
+/** Options of `ShardPlacement`. */
 export interface PlacementOptions extends Clocks {
   readonly store: MetadataStore;
   readonly policy: PlacementPolicy;
-  /** Name of this instance among those that may place. */
+  /** This instance's name as holder of the placement lease. */
   readonly holder: string;
   readonly liveness: () => NodeLiveness;
 }
 
-/** Another number after every change that placement should see at once. */
+/** A counter that advances on every change that should wake placement. */
 export function newsOf({ streamFeed, cacheFeed, nodeFeed, placementNews }: Metadata): number {
   return streamFeed.nextSeq + cacheFeed.nextSeq + nodeFeed.nextSeq + placementNews;
 }
@@ -90,14 +90,14 @@ export class ShardPlacement {
   readonly #options: PlacementOptions;
   #joins: ReadonlyMap<string, JoinPosition> = new Map();
   #tails: ReadonlyMap<string, RecentTails> = new Map();
-  /** The news after which there was nothing to do. */
+  /** The value of `newsOf` at the last pass, if that had nothing to do. */
   #restingAt: number | null = null;
 
   constructor(options: PlacementOptions) {
     this.#options = options;
   }
 
-  /** What a plan is made of now. Brokers are as old as their silence, whatever the clock does. */
+  /** The current planner input. Heartbeat ages come from the monotonic clock. */
   input(): PlacementInput {
     const { store: { state }, policy, liveness, nowMs, wallMs } = this.#options;
     const [nowMillis, now] = [Math.floor(wallMs()), nowMs()];
@@ -127,7 +127,7 @@ export class ShardPlacement {
     };
   }
 
-  /** Features of a new cluster that this one could enable, and leaves to its operator. */
+  /** Default features that the brokers support but an operator has yet to enable. */
   pendingFeatures(): string[] {
     const { state } = this.#options.store;
     if (state.generations.size === 0) return [];
@@ -135,7 +135,7 @@ export class ShardPlacement {
     return FROM_THE_START.filter((name) => !state.features.has(name) && supported.includes(name));
   }
 
-  /** What there is to do. */
+  /** Computes the next steps without writing them. */
   async plan(input: PlacementInput = this.input()): Promise<readonly PlannedStep[]> {
     return await withRests(planning(input), this.#options.nowMs);
   }
@@ -147,7 +147,7 @@ export class ShardPlacement {
     await this.#enableFirst();
     const { state, reign } = store;
     const news = newsOf(state);
-    // Copies are looked after as time passes; without any, what rests goes on resting.
+    // Replica repair depends on timeouts; without replicas, unchanged state needs no pass.
     const hasReplicas = state.features.has(STREAMS) || state.features.has(CACHES);
     if (news === this.#restingAt && !hasReplicas) return;
     const input = this.input();
@@ -158,7 +158,7 @@ export class ShardPlacement {
     this.counters.unplaceable = steps.filter(({ action }) => action === "unplaceable").length;
     this.counters.waiting = steps.filter(({ action }) => action === "waiting").length;
     for (let at = 0; at < steps.length; at += WRITES_AT_ONCE) {
-      // Planning takes a while: another instance may place by now, or an operator may want a rest.
+      // While planning, leadership may have changed or an operator may have paused placement.
       const holds = store.leads && store.reign === reign &&
         store.state.placement.paused === input.paused;
       if (!holds) return;
@@ -166,7 +166,7 @@ export class ShardPlacement {
     }
   }
 
-  /** A cluster begins with what its first brokers can do; later an operator decides. */
+  /** A new cluster enables the features its first brokers support; later, an operator must. */
   async #enableFirst(): Promise<void> {
     const { store } = this.#options;
     const { generations, streams, caches, features } = store.state;
@@ -177,7 +177,7 @@ export class ShardPlacement {
     }
   }
 
-  /** What became of each step that writes something; `null`: somebody else places as well. */
+  /** Writes the steps' assignments and returns each outcome; `null` if this instance is fenced. */
   async write(steps: readonly PlannedStep[]): Promise<readonly WriteOutcome[] | null> {
     const actions: StepAction[] = [];
     const writes = steps.flatMap((step): AssignmentWrite[] => {
@@ -212,7 +212,7 @@ export class ShardPlacement {
     }
   }
 
-  /** Whether this instance leads for sure; then placement is its own. */
+  /** Confirms leadership with a quorum and takes the placement lease. */
   async #isLeading(): Promise<boolean> {
     const { store, holder } = this.#options;
     if (!store.leads) return false;

@@ -1,4 +1,4 @@
-// Passes of placement over a real state: shards get a place, follow the fleet, and rest
+// Placement passes over real state: shards are placed, follow the fleet and converge
 // (spec/controlplane.md §9).
 
 import { assertEquals } from "@std/assert";
@@ -62,7 +62,7 @@ function passes(store: MetadataStore) {
 const leadersOf = (store: MemoryStore) =>
   [...store.state.assignments.values()].map(({ leader }) => leader);
 
-Deno.test("new shards are spread over the fleet, and then placement rests", async () => {
+Deno.test("new shards are spread over the fleet, then placement is idle", async () => {
   const store = await fleet("n1", "n2", "n3");
   const streams = [streamOf("a", { shards: 600, durable: false })];
   await store.write({ op: "create_resources", streams, caches: [] });
@@ -96,7 +96,7 @@ Deno.test("a pass without a fleet changes nothing", async () => {
   assertEquals([counters.written, counters.unplaceable], [0, 1]);
 });
 
-Deno.test("brokers that keep no copies are given none, and what is on disk stays", async () => {
+Deno.test("without replication support, shards get no followers and do not move", async () => {
   const store = await fleet("n1");
   const streams = [streamOf("a", { shards: 4, replication_factor: 3 })];
   await store.write({ op: "create_resources", streams, caches: [] });
@@ -109,7 +109,7 @@ Deno.test("brokers that keep no copies are given none, and what is on disk stays
   assertEquals(counters.written, 4);
 });
 
-Deno.test("placement rests until there is news", async () => {
+Deno.test("placement is idle until the state changes", async () => {
   const store = await fleet("n1");
   const streams = [streamOf("a")];
   await store.write({ op: "create_resources", streams, caches: [] });
@@ -123,7 +123,7 @@ Deno.test("placement rests until there is news", async () => {
   assertEquals([leadersOf(store), counters.written], [["n1"], 2]);
 });
 
-Deno.test("a plan is given up when somebody else leads or moves have to wait", async () => {
+Deno.test("a plan is discarded on a leader change or a pause", async () => {
   const store = await fleet("n1");
   const streams = [streamOf("a", { shards: 600, durable: false })];
   await store.write({ op: "create_resources", streams, caches: [] });
@@ -157,7 +157,7 @@ Deno.test("a plan is given up when somebody else leads or moves have to wait", a
   assertEquals(state.assignments.size, 1000);
 });
 
-Deno.test("copies come with a feature that the first brokers or an operator enable", async () => {
+Deno.test("replication starts when the first brokers or an operator enable it", async () => {
   const store = await fleet();
   const [streams, caches] = ["replicated_streams", "replicated_caches"];
   for (const node of ["n1", "n2"]) await register(store, node, [streams!, "other"]);

@@ -1,5 +1,5 @@
-// The placement policy in force: this member's configuration under the settings that the cluster
-// has stored (spec/controlplane.md §9.10).
+// The effective placement policy: this member's configuration, overridden by stored cluster
+// settings (spec/controlplane.md §9.10).
 
 import type { PlacementPolicy } from "../placement/input.ts";
 import type { Metadata } from "../state/metadata.ts";

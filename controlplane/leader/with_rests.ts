@@ -1,12 +1,12 @@
-// Long work of an instance that others count on: a leader that says nothing for an election timeout
-// leads no longer.
+// Runs long computations without blocking the event loop: a leader that is silent for an election
+// timeout loses leadership.
 
 import type { Slices } from "../placement/slices.ts";
 
-/** Work for so long, then let others have a turn. */
+/** Maximum time between yields. */
 const WORK_MS = 20;
 
-/** Does `work` with rests. `nowMs`: monotonic. */
+/** Runs `work`, yielding to the event loop periodically. `nowMs` is monotonic. */
 export async function withRests<Result>(
   work: Slices<Result>,
   nowMs: () => number,

@@ -1,9 +1,9 @@
-// Long work gives way, and answers what it would have answered without.
+// Long computations yield to the event loop without changing their result.
 
 import { assert, assertEquals } from "@std/assert";
 import { withRests } from "./with_rests.ts";
 
-Deno.test("work with rests: others have a turn while it lasts", async () => {
+Deno.test("withRests lets other tasks run during long work", async () => {
   let nowMs = 0;
   const turns: number[] = [];
   const timer = setInterval(() => turns.push(nowMs));

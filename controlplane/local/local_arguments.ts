@@ -1,4 +1,4 @@
-// What `deno task controlplane` was asked for.
+// Parses the arguments of `deno task controlplane`.
 
 import { ConfigError, readArguments } from "@felix/service";
 
@@ -19,7 +19,7 @@ controlplane/README.md lists all settings.
 
 export type Command =
   | { readonly kind: "help" }
-  /** One member of a group that its flags and variables name. */
+  /** One member of a group configured by flags and environment variables. */
   | { readonly kind: "member"; readonly flags: readonly string[] }
   | {
     readonly kind: "local";
@@ -28,7 +28,7 @@ export type Command =
     readonly state: string;
   };
 
-/** Reads a command line. `hasGroup`: variables name a group. @throws {ConfigError} */
+/** Parses the arguments. `hasGroup`: the environment configures a group. @throws {ConfigError} */
 export function parseCommand(args: readonly string[], hasGroup: boolean): Command {
   if (args.includes("--help") || args.includes("-h")) return { kind: "help" };
   const at = args.findIndex((word) => word === "--peers" || word.startsWith("--peers="));

@@ -1,15 +1,12 @@
-// The members of a control plane on this machine: what each is told, kept in its directory so that
-// it comes back where brokers expect it.
+// Ports and secrets of a local control plane's members. They are persisted, so that it restarts at
+// the addresses that brokers know.
 
 import { ConfigError } from "@felix/service";
 import { RealDisk } from "@felix/storage";
 import { randomBytes } from "node:crypto";
 import { join } from "@std/path";
 
-/**
- * Below those that systems give to outgoing connections, so that a group finds its ports free again
- * when it comes back.
- */
+/** Below the ephemeral port range, so that the ports are still free after a restart. */
 const FIRST_PORT = 20_000;
 const PORTS = 12_000;
 const ATTEMPTS = 100;
@@ -23,17 +20,17 @@ export interface LocalMember {
   readonly bootstrap: number;
 }
 
-/** What a directory holds. */
+/** The persisted configuration of a local group. */
 export interface LocalGroup {
   readonly members: readonly LocalMember[];
-  /** Between members. */
+  /** Authenticates members to each other. */
   readonly peerToken: string;
-  /** Opens the bootstrap listeners. */
+  /** Token for the bootstrap listeners. */
   readonly bootstrapToken: string;
 }
 
 /**
- * Reads the group in `directory`, or begins one. `random`: from 0 to 1.
+ * Reads the group in `directory`, or creates one. `random` returns a number from 0 to 1.
  * @throws {ConfigError} it has another size, or cannot be written
  */
 export function openLocalGroup(
@@ -63,8 +60,8 @@ export function openLocalGroup(
 }
 
 /**
- * Keeps other control planes out of `directory` for as long as this process runs.
- * @throws {ConfigError} one is there
+ * Locks `directory` for the lifetime of this process.
+ * @throws {ConfigError} another control plane holds the lock
  */
 export function holdState(directory: string): void {
   const [disk, path] = [new RealDisk(), join(directory, "LOCK")];
@@ -79,14 +76,14 @@ function makeState(directory: string): void {
     writeWhole(join(directory, ".writable"), "");
     Deno.removeSync(join(directory, ".writable"));
   } catch (cause) {
-    // The runtime says "run again with --allow-all" of some places that nobody may write to.
+    // For protected paths, Deno misleadingly advises "run again with --allow-all".
     const why = cause instanceof Deno.errors.NotCapable ? "it is a protected system path" : cause;
     const message = `${directory} is not writable: ${why}; use another --state`;
     throw new ConfigError("bad_value", message, { cause });
   }
 }
 
-/** The variables of one member. What the caller set himself wins where it does no harm. */
+/** The environment variables of one member. User settings override them where that is safe. */
 export function variablesOf(
   { members, peerToken, bootstrapToken }: LocalGroup,
   { id, api, raft, metrics, bootstrap }: LocalMember,
@@ -110,7 +107,7 @@ export function variablesOf(
   };
 }
 
-/** Replaces a file in one step; only its owner may read it. */
+/** Atomically replaces a file, readable only by its owner. */
 export function writeWhole(path: string, text: string): void {
   const draft = `${path}.${Deno.pid}`;
   Deno.writeTextFileSync(draft, text, { mode: 0o600 });
@@ -118,8 +115,8 @@ export function writeWhole(path: string, text: string): void {
 }
 
 /**
- * Ports in a row that nobody has. Where the row begins is up to chance: two groups that begin at
- * the same time look before either of them listens.
+ * Finds consecutive free ports. The start is random because two groups starting together would both
+ * probe before either listens.
  */
 function freePorts(count: number, random: () => number): number[] {
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {

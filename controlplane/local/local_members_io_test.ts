@@ -9,7 +9,7 @@ import type { LocalGroup } from "./local_members.ts";
 const portsOf = ({ members }: LocalGroup) =>
   members.flatMap(({ api, raft, metrics, bootstrap }) => [api, raft, metrics, bootstrap]);
 
-Deno.test("a group comes back with its ports and secrets, and in its size", async () => {
+Deno.test("a local group restarts with the same ports, secrets and size", async () => {
   await using folder = await temporaryFolder();
   const group = openLocalGroup(folder.path, 3);
   assertEquals(new Set(portsOf(group)).size, 12);
@@ -19,9 +19,9 @@ Deno.test("a group comes back with its ports and secrets, and in its size", asyn
   assertThrows(() => openLocalGroup(below, 1), ConfigError, `${below} is not writable`);
 });
 
-Deno.test("groups that begin together share no port, and take none that is in use", async () => {
+Deno.test("groups that start together get distinct, free ports", async () => {
   await using folder = await temporaryFolder();
-  // Nobody listens yet when the second one looks.
+  // The first group is not listening yet when the second probes.
   const [one, other] = [0.1, 0.2].map((chance) =>
     portsOf(openLocalGroup(`${folder.path}/${chance}`, 3, () => chance))
   );

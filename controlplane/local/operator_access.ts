@@ -1,6 +1,6 @@
-// How an operator reaches a control plane on this machine: a file with its addresses, and tokens
-// that may do everything, one for the control plane and one for brokers. They are short-lived like
-// every other, so they are replaced in time.
+// Gives operators access to a local control plane: writes a file with its addresses, and fully
+// privileged tokens for the control plane and for brokers. The tokens are renewed before they
+// expire.
 
 import { join } from "@std/path";
 import { ACTIONS } from "../auth/permissions.ts";
@@ -13,13 +13,13 @@ const OPERATOR = "operator";
 const POLL_MS = 50;
 const RETRY_MS = 2000;
 
-/** Rights over the cluster; all others are over the tenant. */
+/** Actions granted on the cluster; the rest are granted on the tenant. */
 const OVER_CLUSTER: readonly string[] = ["tenant.manage", "node.view", "node.manage"];
 
-/** Whom a token is for, and its file. */
+/** Token file names by audience. */
 const TOKENS = { "felix-controlplane": "operator.token", "felix-broker": "client.token" } as const;
 
-/** The file with what opens the bootstrap listeners: from there come tokens for anybody else. */
+/** File with the bootstrap token, with which tokens for other principals can be requested. */
 const BOOTSTRAP_TOKEN = "bootstrap.token";
 
 interface Token {
@@ -28,10 +28,10 @@ interface Token {
   readonly expires_in: number;
 }
 
-/** What is said once it can be reached. */
+/** Options of `OperatorAccess`. */
 export interface AccessOptions {
   readonly group: LocalGroup;
-  /** How the API is spoken to. */
+  /** URL scheme of the API. */
   readonly scheme: "http" | "https";
   readonly directory: string;
   /** The process of each member, by id. */
@@ -40,7 +40,7 @@ export interface AccessOptions {
   readonly err: (text: string) => void;
 }
 
-/** Keeps `controlplane.json` and the token beside it as they have to be. */
+/** Keeps `controlplane.json` and the token files up to date. */
 export class OperatorAccess {
   readonly #options: AccessOptions;
   readonly #file: string;
@@ -48,7 +48,7 @@ export class OperatorAccess {
   #isOpen = false;
   #isClosed = false;
 
-  /** Begins to ask the members. */
+  /** Starts polling the members for tokens. */
   constructor(options: AccessOptions) {
     this.#options = options;
     this.#file = join(options.directory, "controlplane.json");
@@ -56,7 +56,7 @@ export class OperatorAccess {
     void this.#renew();
   }
 
-  /** Writes which processes there are now, if the file is there already. */
+  /** Rewrites the file with the current process ids, once the control plane is reachable. */
   refresh(): void {
     if (!this.#isOpen || this.#isClosed) return;
     const { group, pids, scheme } = this.#options;
@@ -81,7 +81,7 @@ export class OperatorAccess {
     writeWhole(this.#file, `${JSON.stringify(access, null, 2)}\n`);
   }
 
-  /** Takes the file away: nobody is to be reached. */
+  /** Stops renewing and removes the file. */
   close(): void {
     this.#isClosed = true;
     clearTimeout(this.#timer);
@@ -116,14 +116,14 @@ export class OperatorAccess {
     this.#options.reached(this.#file);
   }
 
-  /** Tokens by their files, from whichever member answers; `null`: none does yet. */
+  /** Pairs of file name and token from the first member that responds; `null` if none does. */
   async #askForTokens(): Promise<[string, Token][] | null> {
     const policies = ACTIONS.map((action) => ({
       subject: "role:tenant-admin",
       object: OVER_CLUSTER.includes(action) ? "cluster:*" : `tenant:${TENANT}`,
       action,
     }));
-    // For credentials of brokers.
+    // Needed to create broker credentials.
     for (const action of ["rbac.view", "rbac.policy.manage"] as const) {
       policies.push({ subject: "role:tenant-admin", object: "cluster:*", action });
     }

@@ -17,7 +17,7 @@ export const ShardKeyBody = z.object({
   kind: z.enum(["stream", "cache"]),
 }).openapi("ShardKey");
 
-/** How far a copy of a shard is. */
+/** A replica's progress. */
 const CopyBody = z.object({
   node_id: z.string(),
   durable_offset: z.number().int().optional().openapi({
@@ -28,18 +28,18 @@ const CopyBody = z.object({
   }),
 }).openapi("ShardReplicaInfo");
 
-/** Who serves a shard, with the routing of its stream. */
+/** A shard's assignment, with the routing of its stream. */
 export const AssignmentBody = ShardKeyBody.extend({
   leader: z.string(),
   /** Never the leader, no repeats. */
   replicas: z.array(z.string()).readonly(),
-  /** Grows with every assignment of the shard, for ever. */
+  /** Increases with every assignment of the shard; never resets. */
   generation: z.number().int(),
   state: z.enum(["assigning", "active", "draining"]),
   successor: z.string().optional(),
   successor_is_learner: z.boolean().optional(),
   joining: z.string().optional(),
-  /** The joining copy is in no majority yet. */
+  /** The joining replica does not count toward the quorum yet. */
   joining_is_learner: z.boolean().optional(),
   replacing: z.string().optional(),
   move_started_at_millis: z.number().int().optional(),
@@ -48,7 +48,7 @@ export const AssignmentBody = ShardKeyBody.extend({
     description: "The last generation whose records an operator gave up, in whole or in part",
   }),
   routing: z.enum(["modulo", "jump_hash"]).optional(),
-  /** Which data directory holds a copy, by broker: its `store_id` when it got the copy. */
+  /** By broker: the `store_id` of the data directory in which it received its replica. */
   stores: z.record(z.string(), z.string()).readonly().optional(),
   copy_missing: z.boolean().optional().openapi({
     description: "The leader started with another data directory and refuses the shard",
@@ -61,7 +61,7 @@ export const AssignmentBody = ShardKeyBody.extend({
 /** A deleted credential, by the id that its tokens carry in `cids`. */
 export const RevocationBody = z.object({ id: z.string() }).openapi("Revocation");
 
-/** A change of each feed; the record is `null` when it is gone. */
+/** Change events of each feed; the record is `null` for a deletion. */
 export const CHANGES = {
   tenants: z.object({
     seq: Seq,

@@ -1,15 +1,15 @@
-// Bodies about brokers (spec/controlplane.md §3, §7). What may be in a broker's record is for the
-// state machine to say: it refuses with a conflict.
+// Schemas for brokers (spec/controlplane.md §3, §7). The state machine validates a broker's values
+// and rejects invalid ones with a conflict.
 
 import { z } from "@hono/zod-openapi";
 
 const Millis = z.number().int();
 
-/** Where a broker is in its life. */
+/** A broker's lifecycle state. */
 export const LifecycleName = z.enum(["live", "draining", "down", "left"]);
 
 const Capacity = z.object({
-  /** Most shards, led or followed; `null`: any number. */
+  /** Maximum shards, led or followed; `null`: unlimited. */
   max_shards: z.number().int().nullable().default(null),
   /** 0: nothing new is placed there. */
   weight: z.number().int().default(1),
@@ -17,7 +17,7 @@ const Capacity = z.object({
 
 const Labels = z.record(z.string(), z.string());
 
-/** What a broker says of itself. */
+/** The properties that a broker registers. */
 export const NodeSpecBody = z.object({
   advertise_addr: z.string(),
   client_addr: z.string().optional(),
@@ -52,9 +52,9 @@ const Machine = z.object({
   /** The volume of the data directory. `is_low`: the broker refuses new data. */
   disk: z.object({ bytes: Bytes, free_bytes: Bytes, reserve_bytes: Bytes, is_low: z.boolean() })
     .optional(),
-  /** Of the broker's certificate that expires first. */
+  /** Earliest expiry among the broker's certificates. */
   certificate_expires_at_millis: Millis.optional(),
-  /** Of the CA that issued its certificate for other brokers. */
+  /** Expiry of the CA that issued its peer certificate. */
   ca_expires_at_millis: Millis.optional(),
 });
 
@@ -71,10 +71,10 @@ const NodeHealthBody = Machine.extend({
   clock: z.object({ offset_ms: Millis.nullable(), is_wrong: z.boolean() }).optional(),
 }).openapi("NodeHealth");
 
-/** What a listing shows of a broker's machine. */
+/** A broker's health as shown in listings. */
 export type NodeHealth = z.infer<typeof NodeHealthBody>;
 
-/** A broker and how it stands. */
+/** A broker with its placement status and health. */
 export const NodeViewBody = z.object({
   node: NodeBody,
   placement: z.object({
@@ -89,7 +89,7 @@ export const NodeViewBody = z.object({
   health: NodeHealthBody.optional(),
 }).openapi("NodeView");
 
-/** What may change of a broker. */
+/** The mutable fields of a broker. */
 export const NodePatchBody = z.object({
   region: z.string().optional(),
   labels: Labels.optional(),

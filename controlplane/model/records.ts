@@ -1,46 +1,45 @@
-// What the control plane keeps (spec/controlplane.md §3). Rule: members are named as the API serves
-// them and as snapshots hold them, so that nothing is translated on the way; integers are safe
-// ones.
+// The control plane's stored records (spec/controlplane.md §3). Field names match the API and
+// snapshots, so nothing needs translating. All integers are safe integers.
 
 import type { z } from "zod";
 import type { AssignmentBody, ShardKeyBody } from "./feed_schemas.ts";
 import type { NodeBody } from "./node_schemas.ts";
 import type { CacheBody, NamespaceBody, StreamBody, TenantBody } from "./schemas.ts";
 
-/** A body as the state holds it: never changed in place, and no member is `undefined`. */
+/** The stored form of an API body: immutable, with no `undefined` members. */
 type Kept<Body> = { readonly [Name in keyof Body]: Kept<Exclude<Body[Name], undefined>> };
 
-/** Owns namespaces, and has keys and rights of its own. */
+/** A tenant, which owns namespaces, signing keys and permissions. */
 export type Tenant = Kept<z.infer<typeof TenantBody>>;
 
 /** A namespace of a tenant. */
 export type Namespace = Kept<z.infer<typeof NamespaceBody>>;
 
-/** What a stream keeps; `null`: the broker's own bound. */
+/** A stream's retention limits; `null` means the broker's own limit. */
 export type RetentionPolicy = Stream["retention"];
 
-/** Who has to have a record before it is acknowledged. */
+/** Which replicas must have a record before it is acknowledged. */
 export type Consistency = Stream["consistency"];
 
 /** How a key picks its shard. */
 export type Routing = NonNullable<Stream["routing"]>;
 
-/** How a stream is sharded, copied and kept. */
+/** A stream's sharding, replication and retention settings. */
 export type Stream = Kept<z.infer<typeof StreamBody>>;
 
-/** How a cache is sharded and copied. */
+/** A cache's sharding and replication settings. */
 export type Cache = Kept<z.infer<typeof CacheBody>>;
 
-/** How much a broker takes. */
+/** A broker's shard limit and placement weight. */
 export type NodeCapacity = NodeSpec["capacity"];
 
-/** What a broker says of itself. */
+/** The properties that a broker registers. */
 export type NodeSpec = Node["spec"];
 
-/** Where a broker is in its life. */
+/** A broker's lifecycle state. */
 export type Lifecycle = NodeStatus["lifecycle"];
 
-/** What the control plane knows of a broker. */
+/** A broker's status, maintained by the control plane. */
 export type NodeStatus = Node["status"];
 
 /** A broker. */
@@ -52,12 +51,12 @@ export type ShardKey = Kept<z.infer<typeof ShardKeyBody>>;
 /** Why a shard moves. */
 export type MoveReason = NonNullable<ShardAssignment["move_reason"]>;
 
-/** Who serves a shard. */
+/** A shard's leader, followers and any move in progress. */
 export type ShardAssignment = Kept<
   Omit<z.infer<typeof AssignmentBody>, "routing" | "copy_missing" | "copies">
 >;
 
-/** What a leader said of its shard's copies. */
+/** A shard leader's report on its replicas. */
 export interface ReplicaReport {
   readonly key: ShardKey;
   readonly generation: number;
@@ -71,13 +70,13 @@ export interface ReplicaReport {
   readonly reported_at_millis: number;
   /** The leader's tail when it first reported at this generation. */
   readonly settling_offset?: number;
-  /** A majority has held the records up to there; it stays so for the generation. */
+  /** A majority has reached `settling_offset`. Stays true for the rest of the generation. */
   readonly settled?: boolean;
-  /** The generation after it, if the same copies count in it: it is settled from its start. */
+  /** The next generation, if it has the same voters and so starts out settled. */
   readonly settled_next?: number;
 }
 
-/** A copy that cannot go on. */
+/** A halted replica. */
 export interface HaltedCopy {
   readonly reason: "diverged" | "needs_bootstrap";
   readonly generation: number;
@@ -106,20 +105,20 @@ export interface IdpIssuer {
   };
 }
 
-/** What a subject may do (spec/auth.md §8.1). */
+/** Grants a subject an action on an object (spec/auth.md §8.1). */
 export interface Policy {
   readonly subject: string;
   readonly object: string;
   readonly action: string;
 }
 
-/** A user has a role; roles may be users of others. */
+/** Assigns a role to a user, which may itself be a role. */
 export interface Grouping {
   readonly user: string;
   readonly role: string;
 }
 
-/** What a chain of refresh tokens was narrowed to (spec/auth.md §4). */
+/** The restrictions that apply to all tokens of a login (spec/auth.md §4). */
 export interface Narrowing {
   readonly requested?: readonly string[];
   readonly resources?: readonly string[];
@@ -130,12 +129,12 @@ export interface Narrowing {
 }
 
 /**
- * The refresh token that one login has at present (spec/auth.md §6). Each renewal puts another one
- * in its place; their ids begin with the family's, so that an older one is known for what it is.
+ * A login's current refresh token (spec/auth.md §6). Each refresh replaces it. Token ids start with
+ * the family id, so reuse of an older token can be detected.
  */
 export interface RefreshToken {
   readonly tenant_id: string;
-  /** 32 hex digits; the first 16 follow from the principal. */
+  /** 32 hex digits; the first 16 are derived from the principal. */
   readonly family_id: string;
   readonly principal_id: string;
   readonly groups: readonly string[];
@@ -146,7 +145,7 @@ export interface RefreshToken {
   readonly issued_at_secs: number;
   readonly expires_at_secs: number;
   readonly narrowing: Narrowing | null;
-  /** The one before, for a client that has lost the answer. */
+  /** The previous token, for a client that lost the response. */
   readonly previous?: {
     readonly token_id: string;
     readonly secret_hash: string;

@@ -1,5 +1,5 @@
-// Bodies of the API (spec/controlplane.md §2.2, §3). Rule: what is wrong is refused here with its
-// place in the body; members that nobody knows are left out.
+// API schemas (spec/controlplane.md §2.2, §3). Invalid fields are rejected with their path; unknown
+// fields are dropped.
 
 import { z } from "@hono/zod-openapi";
 
@@ -24,13 +24,13 @@ const Retention = z.object({
 
 const Consistency = z.enum(["Leader", "Quorum"]);
 
-/** Id of a tenant to be made: not a word that a route has in the same place. */
+/** A new tenant's id; must not collide with a feed route. */
 export const TenantId = Name.refine(
   (name) => name !== "snapshot" && name !== "changes",
   "a route's name",
 );
 
-/** Tells a stream or cache from others that had its name; those of earlier releases have none. */
+/** Distinguishes resources that reuse a name; absent on those from earlier releases. */
 const Incarnation = z.number().int().min(1).optional();
 
 /** What a restore adds to a stream or cache (spec/backup.md §4). */
@@ -45,7 +45,7 @@ export const TenantBody = z.object({
   display_name: z.string().max(1024),
 }).openapi("Tenant");
 
-/** A namespace to be made. */
+/** Request to create a namespace. */
 export const NewNamespace = z.object({ namespace: Name, display_name: z.string().max(1024) });
 
 export const NamespaceBody = NewNamespace.extend({ tenant_id: Name }).openapi("Namespace");
@@ -59,7 +59,7 @@ export const StreamBody = z.object({
   consistency: Consistency,
   delivery: z.enum(["AtMostOnce", "AtLeastOnce"]),
   durable: z.boolean(),
-  /** Where its shards may be; absent: anywhere. */
+  /** The region that its shards are confined to; absent: any. */
   region: z.string().trim().min(1).max(253).optional(),
   /** Absent: `modulo`. */
   routing: z.enum(["modulo", "jump_hash"]).optional(),
@@ -77,13 +77,13 @@ const GIVEN = {
   restoring: true,
 } as const;
 
-/** A stream to be made. */
+/** Request to create a stream. */
 export const NewStream = StreamBody.omit(GIVEN).extend({
   replication_factor: NewFactor,
   retention: Retention.default({ max_age_seconds: null, max_size_bytes: null }),
 }).openapi("NewStream");
 
-/** What may change of a stream. */
+/** The mutable fields of a stream. */
 export const StreamPatch = StreamBody.pick({
   retention: true,
   consistency: true,
@@ -104,7 +104,7 @@ export const CacheBody = z.object({
   ...RESTORED,
 }).openapi("Cache");
 
-/** A cache to be made. */
+/** Request to create a cache. */
 export const NewCache = CacheBody.omit(GIVEN).extend({
   display_name: z.string().max(1024).default(""),
   shards: Shards.default(1),
@@ -112,7 +112,7 @@ export const NewCache = CacheBody.omit(GIVEN).extend({
   consistency: Consistency.default("Leader"),
 }).openapi("NewCache");
 
-/** What may change of a cache. */
+/** The mutable fields of a cache. */
 export const CachePatch = z.object({
   display_name: z.string().max(1024),
   consistency: Consistency,

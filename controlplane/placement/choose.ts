@@ -1,5 +1,5 @@
-// Picks brokers for a shard (spec/controlplane.md §9.4). Rule: the best score wins among those with
-// room, after even load for leaders and after separate domains for followers.
+// Picks brokers for a shard (spec/controlplane.md §9.4). Among brokers with capacity, leaders
+// prefer even load and followers prefer distinct failure domains; then the best score wins.
 
 import { lastOffset } from "./evidence.ts";
 import type { Broker, Fleet } from "./fleet.ts";
@@ -26,13 +26,13 @@ export function favourite<T extends { readonly id: string }>(
   return best;
 }
 
-/** The least loaded; of equals the shard's favourite. */
+/** The least loaded broker; ties go to the best score. */
 function leastLoaded(fleet: Fleet, shard: Shard, brokers: readonly Broker[]): Broker | undefined {
   const least = Math.min(...brokers.map(({ roles }) => roles));
   return favourite(fleet, shard, brokers.filter(({ roles }) => roles === least));
 }
 
-/** Who leads a shard that nobody holds. */
+/** Chooses the leader of a shard that has no replicas. */
 export function chooseLeader(fleet: Fleet, shard: Shard): Broker | undefined {
   const all = fleet.eligible(shard).filter(hasCapacity);
   const healthy = all.filter(({ id }) => fleet.isHealthy(id));
@@ -43,7 +43,7 @@ export function chooseLeader(fleet: Fleet, shard: Shard): Broker | undefined {
     leastLoaded(fleet, shard, withCapacity);
 }
 
-/** The next of some candidates for a set: one in a domain that the set lacks, if there is one. */
+/** Picks the next member of a replica set, preferring a failure domain that the set lacks. */
 export function chooseNext<T extends { readonly id: string }>(
   fleet: Fleet,
   shard: Shard,
@@ -57,8 +57,8 @@ export function chooseNext<T extends { readonly id: string }>(
 }
 
 /**
- * Followers beside a leader, up to `count`: first those of `holders`, which have the records, then
- * new ones with room. Fewer when there are no more.
+ * Chooses up to `count` followers: first from `holders`, which already have the records, then from
+ * brokers with capacity.
  */
 export function chooseFollowers(
   fleet: Fleet,
@@ -78,7 +78,7 @@ export function chooseFollowers(
   return set.slice(1);
 }
 
-/** Of some copies the best to lead: one that may stay, then the furthest, then by score. */
+/** The best replica to lead: live brokers first, then by highest offset, then by score. */
 export function furthest(
   fleet: Fleet,
   shard: Shard,

@@ -1,10 +1,10 @@
-// What a rule decides about one shard, and how a new assignment is written down. Rule: a write
-// names every field of a move that goes on; what it does not name has ended.
+// Decisions of placement rules, and builders for the next assignment. A new assignment must repeat
+// every field of a continuing move; omitted fields are cleared.
 
 import type { MoveReason, ShardAssignment, ShardKey } from "../model/records.ts";
 import type { StepAction } from "./input.ts";
 
-/** What to do about a shard; `null` in its place: nothing. */
+/** The action to take for a shard. Rules return `null` for no action. */
 export interface Decision {
   readonly action: StepAction;
   readonly assignment?: ShardAssignment;
@@ -25,7 +25,7 @@ export const WAITING = {
   settling: "followers catching up",
 } as const;
 
-/** Why a shard has no place. */
+/** Why a shard cannot be placed. */
 export const UNPLACEABLE = {
   noNode: "no live node",
   noStorage: "no node with storage",
@@ -35,7 +35,7 @@ export const UNPLACEABLE = {
   ownerGone: "owner unavailable",
 } as const;
 
-/** The fields of a move or a change of the set. */
+/** Assignment fields that describe a move or a replica set change. */
 export interface MoveFields {
   readonly successor?: string | undefined;
   readonly successor_is_learner?: boolean | undefined;
@@ -51,7 +51,7 @@ export function waiting(reason: string): Decision {
   return { action: "waiting", reason };
 }
 
-/** A shard has no place. */
+/** A decision that the shard cannot be placed. */
 export function unplaceable(reason: string): Decision {
   return { action: "unplaceable", reason };
 }

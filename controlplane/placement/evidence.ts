@@ -1,12 +1,11 @@
-// What the last report of a shard's leader proves (spec/controlplane.md §8). Rule: a report speaks
-// of positions only at the assignment's own generation and while it is fresh; that a copy halted it
-// says for good.
+// Interprets the last report of a shard's leader (spec/controlplane.md §8). Offsets count only if
+// the report is fresh and of the assignment's generation; a reported halt does not expire.
 
 import type { ReplicaReport, ShardAssignment } from "../model/records.ts";
 import type { PlacementInput, PlacementPolicy } from "./input.ts";
 import type { Shard } from "./shard.ts";
 
-/** How long a report is believed, in milliseconds. */
+/** How long a report stays fresh, in milliseconds. */
 export function reportLifetimeMs(policy: PlacementPolicy): number {
   return 2 * policy.expiryTimeoutMs + policy.heartbeatIntervalMs;
 }
@@ -19,7 +18,7 @@ export function currentReport(input: PlacementInput, shard: Shard): ReplicaRepor
   return ageMs <= reportLifetimeMs(input.policy) ? report : undefined;
 }
 
-/** Whether the leader said that a copy cannot go on. */
+/** Whether the leader reported the replica as halted. */
 export function isHalted(shard: Shard, id: string): boolean {
   const { report } = shard;
   return report !== undefined && Object.hasOwn(report.halted, id) && !isRestart(report, id);
@@ -32,8 +31,8 @@ export function isRestart(report: ReplicaReport, id: string): boolean {
 }
 
 /**
- * Whether a copy halted in the assignment's own generation: a copy that was put back after its halt
- * carries the old word until it first reports.
+ * Whether a replica halted in the current generation. A re-added replica still shows its old halt
+ * until it is first reported.
  */
 export function isHaltedNow(shard: Shard, id: string): boolean {
   const generation = isHalted(shard, id) ? shard.report!.halted[id]!.generation : -1;
@@ -41,8 +40,8 @@ export function isHaltedNow(shard: Shard, id: string): boolean {
 }
 
 /**
- * Whether a broker outside the set may be given a copy: one whose copy halted may again some time
- * after the last move, for every new generation begins with a new comparison.
+ * Whether a broker outside the set may receive a replica. One whose replica halted may retry
+ * `restoreAfterMs` after the last move, because each new generation compares the logs again.
  */
 export function mayReceive(
   { input }: { readonly input: PlacementInput },
@@ -56,31 +55,31 @@ export function mayReceive(
     input.nowMillis - move_started_at_millis >= restoreAfterMs;
 }
 
-/** Whether broker `by` says that it cannot reach broker `id`. */
+/** Whether broker `by` reports that it cannot reach broker `id`. */
 export function isSuspected({ suspects = {} }: PlacementInput, id: string, by: string): boolean {
   return Object.hasOwn(suspects, by) && suspects[by]!.includes(id);
 }
 
-/** Last known durable offset of a copy; -1 when none was ever reported. */
+/** Last known durable offset of a replica; -1 if none was ever reported. */
 export function lastOffset(report: ReplicaReport | undefined, id: string): number {
   const offsets = report?.offsets ?? {};
   return Object.hasOwn(offsets, id) ? offsets[id]! : -1;
 }
 
-/** Records that a copy lacks; `undefined` when the report does not say. */
+/** A replica's lag in records; `undefined` if unknown. */
 export function lagOf(report: ReplicaReport, id: string): number | undefined {
   const offset = Object.hasOwn(report.offsets, id) ? report.offsets[id] : undefined;
   if (report.leader_offset === undefined || offset === undefined) return undefined;
   return Math.max(0, report.leader_offset - offset);
 }
 
-/** Whether a copy is close enough to stop the shard for it. */
+/** Whether a replica's lag is small enough to fence the shard and hand it over. */
 export function isNear(report: ReplicaReport | undefined, id: string, maxLag: number): boolean {
   if (report === undefined || Object.hasOwn(report.halted, id)) return false;
   return report.caught_up.includes(id) || (lagOf(report, id) ?? Infinity) <= maxLag;
 }
 
-/** The copy that counts for no majority yet: it was no member before its move or its joining. */
+/** The new replica, joining or a move's destination, that does not yet count toward the quorum. */
 export function learnerOf(
   assignment: Omit<ShardAssignment, "generation">,
 ): string | undefined {

@@ -1,6 +1,6 @@
-// The brokers during one pass: who serves, who takes more, how much each has (spec/controlplane.md
-// §9.2). Rule: a role that a step takes counts at once, one that it gives up counts until the next
-// pass, so that a write which does not land never takes a broker above its bound.
+// Broker status and load during one placement pass (spec/controlplane.md §9.2). Added replicas
+// count immediately and removed ones until the next pass, so a failed write never leaves a broker
+// above its limit.
 
 import type { ShardAssignment } from "../model/records.ts";
 import type { PlacementInput } from "./input.ts";
@@ -8,8 +8,8 @@ import { nodeHash, score } from "./score.ts";
 import { compareText, type Shard } from "./shard.ts";
 
 /**
- * How a broker stands to a shard. `draining`: it serves and should not; `leaving`: it went, and may
- * still believe in its lease; `gone`: it serves nothing.
+ * A broker's status for a shard. `draining`: serving, but should hand the shard off; `leaving`:
+ * stopped, but its lease may still be valid; `gone`: not serving.
  */
 export type Standing = "live" | "draining" | "leaving" | "gone";
 
@@ -20,9 +20,9 @@ export interface Broker {
   readonly region: string;
   /** Whether it has a data directory. */
   readonly hasStorage: boolean;
-  /** Id of that. */
+  /** Id of its data directory. */
   readonly storeId: string | undefined;
-  /** What fails together: its zone, or itself when it names none. */
+  /** Failure domain: its zone, or the broker itself if it has none. */
   readonly domain: string;
   readonly standing: Standing;
   readonly silentMs: number;
@@ -33,9 +33,9 @@ export interface Broker {
   readonly maxRoles: number;
   /** Shards that it leads or follows. */
   roles: number;
-  /** Shards that it leads once the moves under way are done. */
+  /** Shards that it will lead once the current moves finish. */
   leads: number;
-  /** Moves towards it, less those away from it, that wait for a slot. */
+  /** Incoming minus outgoing moves that are waiting for a slot. */
   queued: number;
 }
 
@@ -68,16 +68,16 @@ function brokers(input: PlacementInput): Broker[] {
   }).sort((a, b) => compareText(a.id, b.id));
 }
 
-/** All brokers, and what each has to carry. */
+/** All brokers and their load. */
 export class Fleet {
   readonly #byId: ReadonlyMap<string, Broker>;
   readonly #eligible: readonly Broker[];
-  /** By region and need of storage. */
+  /** Cache for `eligible`, keyed by storage requirement and region. */
   readonly #eligibleFor = new Map<string, readonly Broker[]>();
   readonly #bridges: ReadonlySet<string>;
-  /** Most roles that a first leader's broker should have. */
+  /** Soft limit on the replicas of a broker that is chosen to lead a new shard. */
   readonly cap: number;
-  /** Most shards that a broker should lead. */
+  /** Target maximum of shards led per broker. */
   readonly leaderShare: number;
 
   constructor(input: PlacementInput, shards: readonly Shard[]) {
@@ -111,7 +111,7 @@ export class Fleet {
     return this.#byId.get(id)?.impairment === undefined;
   }
 
-  /** How a broker stands to a shard; one in a region that the shard may not use is draining. */
+  /** A broker's status for a shard; `draining` if the shard may not use its region. */
   standing(shard: Shard, id: string): Standing {
     const broker = this.#byId.get(id);
     if (broker === undefined) return "gone";
@@ -119,7 +119,7 @@ export class Fleet {
     return broker.standing === "live" && !mayStay ? "draining" : broker.standing;
   }
 
-  /** Brokers that take new shards of this one's kind, by id, full ones included. */
+  /** Brokers that may host this shard, including full ones, sorted by id. */
   eligible(shard: Shard): readonly Broker[] {
     const { region, storage } = shard.owner;
     const kind = `${storage} ${region ?? ""}`;
@@ -140,7 +140,7 @@ export class Fleet {
     );
   }
 
-  /** Whether a broker has the storage that a shard needs; caches do without if nobody has any. */
+  /** Whether a broker has the storage a shard needs. Caches need none if no broker has any. */
   suits({ owner: { storage } }: Shard, { hasStorage }: Broker): boolean {
     if (hasStorage || storage === "any") return true;
     return storage === "preferred" && !this.#eligible.some((broker) => broker.hasStorage);
@@ -151,7 +151,7 @@ export class Fleet {
     return this.#eligible.length > 0;
   }
 
-  /** Whether any that takes new shards may have one of a region. */
+  /** Whether any eligible broker may host a shard bound to `region`. */
   reaches(region: string | undefined): boolean {
     return this.#eligible.some((broker) => this.allows(region, broker.region));
   }
@@ -161,12 +161,12 @@ export class Fleet {
     return this.#eligible.some(({ id, domain }) => domain !== `node ${id}`);
   }
 
-  /** What fails together with a broker. */
+  /** A broker's failure domain. */
   domain(id: string): string {
     return this.#byId.get(id)?.domain ?? `node ${id}`;
   }
 
-  /** How many separate domains a set of copies has. */
+  /** Number of distinct failure domains in a replica set. */
   spread(set: readonly string[]): number {
     return new Set(set.map((id) => this.domain(id))).size;
   }
@@ -176,7 +176,7 @@ export class Fleet {
     return score(shard.hash, this.#byId.get(id)?.hash ?? nodeHash(id));
   }
 
-  /** Takes account of an assignment that takes the place of another. */
+  /** Updates the load counts when `after` replaces `before`. */
   replace(before: ShardAssignment | undefined, after: ShardAssignment): void {
     const had = before === undefined ? [] : [before.leader, ...before.replicas];
     for (const id of [after.leader, ...after.replicas]) {

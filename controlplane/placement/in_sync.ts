@@ -8,13 +8,13 @@ import { keyText, type Shard } from "./shard.ts";
 
 /** Minimum time between two samples of a leader's tail. */
 const SAMPLE_MS = 5000;
-/** An older sample proves nothing. */
+/** Older samples are ignored. */
 const MAX_SAMPLE_AGE_MS = 30_000;
 
 /** `unreported`: the leader has no current report, or has only just begun to lead. */
 export type SyncFault = "unreachable" | "lagging" | "unreported";
 
-/** The samples of every reported shard after one more look at the reports. */
+/** Updates each shard's tail samples from the current reports. */
 export function trackTails(
   { reports, recentTails, nowMillis }: PlacementInput,
 ): Map<string, RecentTails> {

@@ -1,6 +1,5 @@
-// What placement plans over and what it answers (spec/controlplane.md §9, §15). Rule: everything
-// that a decision needs is here, so that a plan depends on nothing else, not even on the order of
-// the lists.
+// Input and output types of the planner (spec/controlplane.md §9, §15). A plan depends only on this
+// input, and not on the order of its lists.
 
 import type {
   Cache,
@@ -23,19 +22,19 @@ export interface PlacementPolicy {
   readonly expiryTimeoutMs: number;
   readonly regrantMarginMs: number;
   readonly bridges: readonly RegionBridge[];
-  /** Most moves at a time; 0 starts nothing. */
+  /** Maximum concurrent moves; 0 disables them. */
   readonly maxConcurrentMoves: number;
-  /** Most moves that one broker sends or receives; 0: no limit. */
+  /** Maximum concurrent moves from or to one broker; 0: no limit. */
   readonly maxMovesPerNode: number;
-  /** Most records that a copy may lack when the shard is stopped for it. */
+  /** Maximum lag, in records, of a move's destination when the shard is fenced. */
   readonly fenceMaxLagRecords: number;
-  /** 0: a move is never given up for its age. */
+  /** Time after which a move is abandoned; 0: never. */
   readonly moveTimeoutMs: number;
-  /** How long a copy is missed before it is replaced; 0: never replaced. */
+  /** How long a replica may be missing before it is replaced; 0: never replaced. */
   readonly restoreAfterMs: number;
-  /** How long a restored copy may stand still; 0: until the time-out of moves. */
+  /** How long a rebuilding replica may make no progress; 0: until the move times out. */
   readonly restoreStallMs: number;
-  /** Promote on a fenced shard only who a fresh report names, as upstream does. */
+  /** On a fenced shard, promote only a replica named in a fresh report, as upstream does. */
   readonly promoteRequireReport: boolean;
 }
 
@@ -54,14 +53,14 @@ export const DEFAULT_PLACEMENT_POLICY: PlacementPolicy = {
   promoteRequireReport: false,
 };
 
-/** Where a joining copy stands, and since when (`join_progress.ts`). */
+/** A joining replica's offset and when it last changed (`join_progress.ts`). */
 export interface JoinPosition {
   readonly generation: number;
   readonly offset: number;
   readonly since_millis: number;
 }
 
-/** Where a shard's log ended at two recent moments (`in_sync.ts`). */
+/** Two recent samples of a shard's tail offset (`in_sync.ts`). */
 export interface RecentTails {
   readonly generation: number;
   readonly older: { readonly offset: number; readonly atMillis: number };
@@ -73,34 +72,31 @@ export interface PlacementInput {
   readonly streams: readonly Stream[];
   readonly caches: readonly Cache[];
   /**
-   * With the newest heartbeat times. They and `nowMillis` must be of one clock that is not set
-   * back: now, minus how long the broker has been silent.
+   * Brokers, with heartbeat times computed as `nowMillis` minus each broker's silence, so that a
+   * clock step cannot distort them.
    */
   readonly nodes: readonly Node[];
   readonly assignments: readonly ShardAssignment[];
-  /** A copy that went with its broker's volume is listed in `halted`, the leader's own too. */
+  /** A replica lost with its broker's volume is listed in `halted`, even the leader's. */
   readonly reports: readonly ReplicaReport[];
   readonly policy: PlacementPolicy;
   readonly paused: boolean;
-  /**
-   * The feature that brokers have to have before streams, or caches, get more than one copy;
-   * absent: none.
-   */
+  /** The fleet feature that replication of streams or caches is waiting for, if any. */
   readonly copiesAwait?: { readonly stream?: string; readonly cache?: string };
-  /** Whether brokers can hand a shard on; absent: they can. */
+  /** Whether brokers support leader handover; default true. */
   readonly movesLeaders?: boolean;
   readonly nowMillis: number;
-  /** Brokers that a broker cannot reach, by the broker that says so in a fresh heartbeat. */
+  /** By reporting broker: the brokers it cannot reach, according to a fresh heartbeat. */
   readonly suspects?: Readonly<Record<string, readonly string[]>>;
   /** Brokers that should not lead, because their clock is wrong or their disk is full. */
   readonly impaired?: ReadonlyMap<string, "clock" | "disk">;
-  /** By the text of the shard's key. */
+  /** Keyed by `keyText`. */
   readonly joinPositions?: ReadonlyMap<string, JoinPosition>;
-  /** By the text of the shard's key; for listings only. */
+  /** Keyed by `keyText`; for listings only. */
   readonly recentTails?: ReadonlyMap<string, RecentTails>;
 }
 
-/** What a step does; the first line writes no move, the last one writes nothing. */
+/** The action of a step. `place` starts no move; `waiting` and `unplaceable` write nothing. */
 export type StepAction =
   | "place"
   | "stage"
@@ -122,17 +118,17 @@ export type StepAction =
   | "waiting"
   | "unplaceable";
 
-/** What is to be done about one shard. */
+/** The planned action for one shard. */
 export interface PlannedStep {
   readonly key: ShardKey;
   readonly action: StepAction;
   /**
-   * What to write; absent when there is nothing to write. Its generation is a forecast: the state
-   * machine numbers what it takes.
+   * The assignment to write, if any. Its generation is a prediction: the state machine assigns the
+   * real one.
    */
   readonly assignment?: ShardAssignment;
   /** The generation that was planned from; `null`: the shard had no assignment. */
   readonly expected_generation: number | null;
-  /** Why a shard waits or has no place. */
+  /** Why the shard is waiting or cannot be placed. */
   readonly reason?: string;
 }

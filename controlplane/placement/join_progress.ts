@@ -1,12 +1,11 @@
-// Remembers since when a joining copy, or one that a stopped shard waits for, stands where it is: a
-// report says where a copy is, not since when. Rule: soft state of whoever runs the passes; a new
-// one starts the wait anew, which only makes it longer.
+// Tracks how long a joining replica, or a fenced shard's successor, has made no progress. The state
+// is in memory; a new leader restarts the timers, which only lengthens the wait.
 
 import { lastOffset } from "./evidence.ts";
 import type { JoinPosition, PlacementInput } from "./input.ts";
 import { keyText } from "./shard.ts";
 
-/** The positions to hand to the next pass, from those of the last one. */
+/** Updates the previous pass's positions from the current reports. */
 export function trackJoins(
   before: ReadonlyMap<string, JoinPosition>,
   input: Pick<PlacementInput, "assignments" | "reports" | "nowMillis">,
@@ -18,7 +17,7 @@ export function trackJoins(
     if (copy === undefined) continue;
     const text = keyText(key);
     const report = reports.get(text);
-    // A leader that has not stopped yet waits for nobody.
+    // The timer starts only once the leader has reported at the fenced generation.
     if (state === "draining" && report?.generation !== generation) continue;
     const offset = lastOffset(report, copy);
     const known = before.get(text);

@@ -1,6 +1,5 @@
-// What operators see of placement (spec/controlplane.md §9.8): the moves under way and how many
-// copies each shard has. Rule: pure, in key order, and numbers only from reports that still speak
-// for the shard. What would be done next is `plan` itself.
+// Listings of moves in progress and of replica counts, for operators (spec/controlplane.md §9.8).
+// Pure and in key order. Offsets come only from current reports.
 
 import type { HaltedCopy, MoveReason, ShardKey } from "../model/records.ts";
 import { currentReport, isHalted, isNear, lagOf } from "./evidence.ts";
@@ -10,12 +9,12 @@ import { isMoving, openPass, type Pass } from "./pass.ts";
 import { remedyFor } from "./remedy.ts";
 import type { Shard } from "./shard.ts";
 
-/** A move or a change of followers under way. */
+/** A leader move or follower change in progress. */
 export interface MoveItem extends ShardKey {
   readonly leader: string;
-  /** Who is to lead or to follow; absent when it was dropped. */
+  /** The new leader or follower; absent if it was dropped. */
   readonly destination?: string;
-  /** The follower that goes. */
+  /** The follower being replaced. */
   readonly replacing?: string;
   readonly step: "staged" | "fenced" | "replacing" | "restoring";
   readonly reason?: MoveReason;
@@ -27,29 +26,29 @@ export interface MoveItem extends ShardKey {
   readonly drained: boolean;
 }
 
-/** The copies of a shard. */
+/** A shard's replication status. */
 export interface ReplicationItem extends ShardKey {
   /** `null`: never placed. */
   readonly leader: string | null;
   readonly desired_replicas: number;
-  /** Copies that are seated, on a broker that serves, and not halted; the leader's included. */
+  /** Voting replicas, including the leader, that are on a serving broker and not halted. */
   readonly current_replicas: number;
   /** It has fewer replicas than it should, or one of them is not in sync. */
   readonly under_replicated: boolean;
   /** Followers among `current_replicas` that are not known to be in sync. */
   readonly out_of_sync?: readonly { readonly node_id: string; readonly reason: SyncFault }[];
-  /** Nobody leads it. */
+  /** The shard has no serving leader. */
   readonly unavailable?: true;
   readonly halted?: readonly (HaltedCopy & { readonly node_id: string })[];
-  /** The broker that a new copy is being made on. */
+  /** The broker on which a new replica is being built. */
   readonly restoring?: string;
-  /** More copies are asked for, and made once this feature is in use. */
+  /** The fleet feature that must be enabled before more replicas are created. */
   readonly awaits_feature?: string;
   /** What an operator can do about a shard that waits for brokers that are gone. */
   readonly remedy?: string;
 }
 
-/** How many shards lack copies, and the shards. */
+/** The number of under-replicated shards, and the listed shards. */
 export interface ReplicationListing {
   readonly under_replicated: number;
   readonly items: readonly ReplicationItem[];
@@ -81,7 +80,7 @@ function describeMove(input: PlacementInput, shard: Shard): MoveItem | null {
   };
 }
 
-/** Every move under way. */
+/** Lists the moves in progress. */
 export function listMoves(input: PlacementInput): MoveItem[] {
   return openPass(input).shards.flatMap((shard) => describeMove(input, shard) ?? []);
 }
@@ -97,7 +96,7 @@ function describeReplicas(pass: Pass, shard: Shard): ReplicationItem {
   const seated = copies.filter((id) =>
     !unseated.includes(id) && isServing(id) && !isHalted(shard, id)
   );
-  // Followers of what is in memory hold nothing.
+  // Followers of an in-memory shard hold no data.
   const desired = owner.durable ? owner.factor : 1;
   const current = owner.durable ? seated.length : Math.min(1, seated.length);
   const outOfSync = seated.filter((id) => owner.durable && id !== leader).sort().flatMap((id) => {
@@ -121,7 +120,7 @@ function describeReplicas(pass: Pass, shard: Shard): ReplicationItem {
   };
 }
 
-/** The copies of every shard, or of those alone that lack some. */
+/** Lists the replication status of all shards, or only the under-replicated ones. */
 export function listReplication(
   input: PlacementInput,
   onlyUnderReplicated = false,
@@ -132,7 +131,7 @@ export function listReplication(
   return { under_replicated: lacking.length, items: onlyUnderReplicated ? lacking : items };
 }
 
-/** What shards lack, over the whole cluster. */
+/** Cluster-wide counts of replication problems. */
 export interface ShardsLacking {
   /** Shards with fewer replicas in sync than they should have. */
   readonly underReplicated: number;

@@ -26,7 +26,7 @@ function step(cluster: Cluster, report: Parameters<Cluster["report"]>[1] = {}) {
   return cluster.pass()["s/0"];
 }
 
-Deno.test("members: one of them leads next, or nobody; never a spare [FO6 FO7 FO14]", () => {
+Deno.test("members: only a member is promoted, never a spare [FO6 FO7 FO14]", () => {
   for (const consistency of ["Quorum", "Leader"] as const) {
     const cluster = start({ consistency });
     cluster.kill("a", "b", "c");
@@ -43,7 +43,7 @@ Deno.test("members: one of them leads next, or nobody; never a spare [FO6 FO7 FO
   }
 });
 
-Deno.test("members: an only copy is waited for until it is abandoned [FO8]", () => {
+Deno.test("members: a sole replica is awaited until abandoned [FO8]", () => {
   const cluster = start({ replication_factor: 1 }, []);
   cluster.kill("a", "e");
   cluster.wait(1e9);
@@ -52,12 +52,12 @@ Deno.test("members: an only copy is waited for until it is abandoned [FO8]", () 
   assertEquals(setOf(cluster), ["d"]);
 });
 
-Deno.test("members: one that drains goes once a majority does without it [ME1 ME2]", () => {
+Deno.test("members: a draining one leaves once the rest has a quorum [ME1 ME2]", () => {
   const cluster = start();
   cluster.kill("e");
   cluster.set("draining", ["c"]);
   assertEquals([step(cluster), step(cluster)], ["reseat", "admit"]);
-  // Seated now, `b` and `d` would be a majority without the last record that was acknowledged.
+  // If `d` joined now, `b` and `d` would be a majority without the last acknowledged record.
   const early = { caught_up: ["c"], offsets: { b: 4999, c: 5000, d: 4999 } };
   assertEquals(step(cluster, early), "waiting: destination catching up");
   assertEquals(setOf(cluster), ["a", "b", "c", "d"]);
@@ -87,7 +87,7 @@ Deno.test("members: a pair gets its third, which a failover keeps [ME4]", () => 
   }
 });
 
-Deno.test("members: nothing moves to one that halted, and it is replaced in time [ME5]", () => {
+Deno.test("members: a halted one gets no move and is later replaced [ME5]", () => {
   const cluster = start({ replication_factor: 2 }, ["b"]);
   const halt = {
     reason: "needs_bootstrap",
@@ -118,7 +118,7 @@ Deno.test("members: a damaged replica is replaced within seconds", () => {
   assertEquals(step(cluster, halted), "restore");
 });
 
-Deno.test("members: a copy that stands still leaves its turn to another shard [ME6]", () => {
+Deno.test("members: a stalled replica yields its slot to another shard [ME6]", () => {
   const cluster = start({}, ["b"]);
   cluster.streams.push({ ...cluster.streams[0]!, stream: "t" });
   const other = { ...cluster.at("s"), stream: "t", leader: "d" };

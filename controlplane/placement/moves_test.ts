@@ -25,7 +25,7 @@ function draining(brokers: number, changes: Partial<Stream> = {}): [Cluster, str
   return [cluster, leader];
 }
 
-Deno.test("moves: a single copy is staged, fenced and cut over", () => {
+Deno.test("moves: a single replica is staged, fenced and cut over", () => {
   for (const consistency of ["Leader", "Quorum"] as const) {
     const [cluster, old] = draining(2, { consistency });
     const destination = other(cluster);
@@ -67,7 +67,7 @@ Deno.test("moves: a single copy is staged, fenced and cut over", () => {
   }
 });
 
-Deno.test("moves: a follower that is level takes over without copying; then it is replaced", () => {
+Deno.test("moves: an in-sync follower takes over, then the old leader leaves", () => {
   const [cluster, old] = draining(4, QUORUM);
   const fourth = other(cluster);
   assertEquals(cluster.pass(), { "s/0": "fence" });
@@ -89,7 +89,7 @@ Deno.test("moves: a follower that is level takes over without copying; then it i
   assert(!replicasOf(cluster).includes(old));
 });
 
-Deno.test("moves: a majority's set takes a newcomer for exactly one member", () => {
+Deno.test("moves: a quorum set swaps exactly one member for the destination", () => {
   const [cluster, old] = draining(5, QUORUM);
   const followers = cluster.at("s").replicas;
   // The others lead their share, so that an outsider is the destination.
@@ -133,7 +133,7 @@ Deno.test("moves: the destination dies before the fence, after it, or halts", ()
   assertEquals(cluster.pass(), { "s/0": "abandon" });
   assertEquals([cluster.at("s").state, cluster.at("s").replicas], ["draining", []]);
   assertEquals(cluster.pass(), { "s/0": "waiting: leader stopping" });
-  // Nobody else has the records: the old leader takes the shard back.
+  // No other broker has the records, so the old leader takes the shard back.
   cluster.report("s");
   assertEquals(cluster.pass(), { "s/0": "cut_over" });
   assertEquals(cluster.at("s").leader, old);
@@ -217,7 +217,7 @@ Deno.test("failover: a leader that has only restarted leads the next generation"
   }
 });
 
-Deno.test("every later assignment says at which generation records were given up", () => {
+Deno.test("later assignments record the generation that was abandoned", () => {
   const [cluster, kept] = draining(3, QUORUM);
   const { replicas } = cluster.at("s");
   cluster.kill(...replicas);
@@ -243,7 +243,7 @@ Deno.test("first placement: brokers that are down count towards a quorum", () =>
   assertEquals([replicasOf(small), listReplication(small.input()).under_replicated], [["a"], 1]);
 });
 
-Deno.test("failover: a leader that cannot go on is followed, also where reports must name", () => {
+Deno.test("failover: a halted leader is replaced even if reports are required", () => {
   const [cluster, old] = draining(3, QUORUM);
   cluster.policy = { ...cluster.policy, promoteRequireReport: true };
   const halt = { reason: "needs_bootstrap", generation: 1, since_millis: 0 } as const;
@@ -251,7 +251,7 @@ Deno.test("failover: a leader that cannot go on is followed, also where reports 
   assertEquals(cluster.pass(), { "s/0": "place" });
 });
 
-Deno.test("moves: one that takes too long is given up and goes behind others", () => {
+Deno.test("moves: a slow move times out and is requeued after others", () => {
   const [cluster] = draining(2);
   cluster.pass();
   const started = cluster.nowMillis;
@@ -277,7 +277,7 @@ Deno.test("moves: a fenced one never times out", () => {
   assertEquals(cluster.pass(), { "s/0": "waiting: leader stopping" });
 });
 
-Deno.test("moves: a stopped shard does not wait for a destination that stores nothing", () => {
+Deno.test("moves: a fenced shard does not wait for a stalled destination", () => {
   const [cluster, old] = draining(2);
   cluster.pass();
   cluster.report("s");
@@ -299,7 +299,7 @@ Deno.test("moves: a stopped shard does not wait for a destination that stores no
   assertEquals([cluster.pass(), cluster.at("s").leader], [{ "s/0": "cut_over" }, old]);
 });
 
-Deno.test("moves: the limits hold for starts, and so does a pause; what runs goes on", () => {
+Deno.test("moves: limits and pauses block new moves, not running ones", () => {
   const start = () => {
     const cluster = new Cluster(["a"]);
     cluster.streams = ["s", "t", "u"].map((name) => streamOf(name));
@@ -325,7 +325,7 @@ Deno.test("moves: the limits hold for starts, and so does a pause; what runs goe
   assertEquals(paused.pass(), { "s/0": "fence", "t/0": waits, "u/0": waits });
 });
 
-Deno.test("failover: a majority's shard keeps its set, whoever was caught up", () => {
+Deno.test("failover: a Quorum shard keeps its replica set", () => {
   const cluster = new Cluster(["a", "b", "c", "d"]);
   cluster.streams = [streamOf("s", QUORUM)];
   cluster.pass();
@@ -351,7 +351,7 @@ Deno.test("failover: a majority's shard keeps its set, whoever was caught up", (
   assertEquals(replicasOf(cluster).sort(), before);
 });
 
-Deno.test("failover: a learner never leads a majority's shard", () => {
+Deno.test("failover: a learner never leads a Quorum shard", () => {
   const [cluster, old] = draining(2, { consistency: "Quorum" });
   cluster.pass();
   cluster.report("s");
@@ -371,7 +371,7 @@ Deno.test("failover: a learner never leads a majority's shard", () => {
   assertEquals(replicasOf(growing), [follower, leader]);
 });
 
-Deno.test("failover: a joining copy counts beside an even set only", () => {
+Deno.test("failover: a joining replica votes only next to an even set", () => {
   for (const [factor, stays] of [[3, true], [4, false]] as const) {
     const cluster = new Cluster(["a", "b", "c", "d"].slice(0, factor - 1));
     cluster.streams = [streamOf("s", { consistency: "Quorum", replication_factor: factor })];
@@ -401,7 +401,7 @@ Deno.test("failover: Leader consistency elects the furthest of three, and keeps 
   assertEquals(replicasOf(cluster), [ahead, old, behind]);
 });
 
-Deno.test("failover: half of a Leader pair goes on alone, if it was recently in sync", () => {
+Deno.test("failover: a Leader pair's survivor continues if recently in sync", () => {
   const cluster = new Cluster(["a", "b"]);
   cluster.caches = [cacheOf("s", { replication_factor: 2 })];
   cluster.pass();
@@ -430,7 +430,7 @@ Deno.test("failover: followers that cannot reach a live leader depose it", () =>
   assertEquals(cluster.pass(), {});
 });
 
-Deno.test("failover: also while a copy joins, and where it says that it cannot lead", () => {
+Deno.test("failover: works during a join, and when the leader resigns", () => {
   const cluster = new Cluster(["a", "b", "c"]);
   cluster.streams = [streamOf("s", { ...QUORUM, replication_factor: 4 })];
   cluster.pass();
@@ -450,7 +450,7 @@ Deno.test("failover: also while a copy joins, and where it says that it cannot l
   assertEquals(cluster.at("s").leader === leader, false);
 });
 
-Deno.test("failover: a leader that leaves is followed at once where a majority decides", () => {
+Deno.test("failover: a quorum shard replaces a departing leader at once", () => {
   for (const consistency of ["Quorum", "Leader"] as const) {
     const cluster = new Cluster(["a", "b", "c"]);
     cluster.streams = [streamOf("s", { ...QUORUM, consistency })];

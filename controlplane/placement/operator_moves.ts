@@ -1,6 +1,6 @@
-// What operators ask of placement (spec/controlplane.md §9.8): move a shard, end its move, give its
-// records up. Rule: pure, like a plan, and written on the same conditions, so that of an operator
-// and a pass that want the last slot one wins and the other plans anew.
+// Plans operator requests: move a shard, cancel its move, abandon its records (spec/controlplane.md
+// §9.8). Pure. The writes are conditional like those of a pass, so if both want the last move slot,
+// one wins and the other replans.
 
 import type { ShardAssignment, ShardKey } from "../model/records.ts";
 import { hasCapacity } from "./choose.ts";
@@ -21,11 +21,11 @@ import { beginMove } from "./rules/start_move.ts";
 /** A step that an operator asked for. */
 export interface RequestedStep extends PlannedStep {
   readonly assignment: ShardAssignment;
-  /** Separate zones of the copies; only in a cluster whose brokers name zones. */
+  /** Distinct zones of the replicas; only if brokers have zones. */
   readonly zones_before?: number;
-  /** The same once the move is done. */
+  /** Distinct zones of the replicas after the move. */
   readonly zones_after?: number;
-  /** One past the newest record that the kept copy was last known to hold. */
+  /** One past the last record that the retained replica is known to hold. */
   readonly kept_below?: number;
 }
 
@@ -51,7 +51,7 @@ function requested(shard: Shard, decision: Decision): RequestedStep {
   return { ...step, assignment: step.assignment! };
 }
 
-/** Whether the leader can begin a move: it serves, and with it the majority that it needs. */
+/** Whether the leader can start a move: it is serving and has the quorum that it needs. */
 function isLeaderReady(
   { input, fleet }: Pass,
   shard: Shard,
@@ -136,8 +136,8 @@ export function requestMove(
 }
 
 /**
- * Ends a shard's move. Before the leader is told to stop the copy is dropped (`cancel`), afterwards
- * the leader takes the shard back (`retake`). Throws {@linkcode PlacementRefusal}.
+ * Cancels a shard's move. Before the fence, the new replica is dropped (`cancel`); after it, the
+ * leader takes the shard back (`retake`). Throws {@linkcode PlacementRefusal}.
  */
 export function cancelMove(input: PlacementInput, key: ShardKey): RequestedStep {
   const [pass, shard, current] = findPlaced(input, key);
@@ -165,9 +165,9 @@ export function cancelMove(input: PlacementInput, key: ShardKey): RequestedStep 
 }
 
 /**
- * Makes the copy of broker `kept` the only one of a shard that cannot be served any more, because
- * too many of those that count are gone: what only they had is lost. They come back as newcomers.
- * Throws {@linkcode PlacementRefusal}.
+ * Makes the replica on `kept` the only one of a shard that has lost its quorum. Records that only
+ * the others had are lost, and those brokers rejoin as new replicas. Throws {@linkcode
+ * PlacementRefusal}.
  */
 export function keepReplica(input: PlacementInput, key: ShardKey, kept: string): RequestedStep {
   const [pass, shard, current] = findPlaced(input, key);
@@ -189,8 +189,8 @@ export function keepReplica(input: PlacementInput, key: ShardKey, kept: string):
 }
 
 /**
- * Starts a durable shard anew although its records are lost with it: only when no broker that
- * holds them can lead. Throws {@linkcode PlacementRefusal}.
+ * Resets a durable shard to empty, losing its records. Allowed only if no broker that holds them
+ * can lead. Throws {@linkcode PlacementRefusal}.
  */
 export function abandonShard(input: PlacementInput, key: ShardKey): RequestedStep {
   const [pass, shard] = find(input, key);

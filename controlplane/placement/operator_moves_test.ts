@@ -21,7 +21,7 @@ function assertRefused(code: RefusalCode, request: () => unknown): void {
   assert(false, `not refused with ${code}`);
 }
 
-/** Two copies on `a` and `b`, led by `a`; `c` and `d` are free. */
+/** Two replicas on `a` and `b`, led by `a`; `c` and `d` are free. */
 function start(): Cluster {
   const cluster = new Cluster(["a", "b", "c", "d"]);
   cluster.streams = [streamOf("s", { replication_factor: 2 })];
@@ -37,7 +37,7 @@ function start(): Cluster {
   return cluster;
 }
 
-Deno.test("operator: a move to a copy that is level stops the leader at once", () => {
+Deno.test("operator: a move to an in-sync replica fences at once", () => {
   const cluster = start();
   cluster.paused = true;
   const step = requestMove(cluster.input(), KEY, "b");
@@ -126,7 +126,7 @@ Deno.test("operator: a move is cancelled before the fence and taken back after i
   assertRefused("leader_unavailable", () => cancelMove(cluster.input(), KEY));
 });
 
-Deno.test("operator: records are given up only when nobody who has them can lead", () => {
+Deno.test("operator: abandon is allowed only if no replica can lead", () => {
   const cluster = start();
   assertRefused("not_stranded", () => abandonShard(cluster.input(), KEY));
   cluster.kill("a", "b");
@@ -138,7 +138,7 @@ Deno.test("operator: records are given up only when nobody who has them can lead
   assertRefused("unknown_shard", () => abandonShard(cluster.input(), { ...KEY, stream: "no" }));
 });
 
-Deno.test("operator: copies that wait for a feature are not lacking, and say so", () => {
+Deno.test("operator: replicas awaiting a feature are not listed as missing", () => {
   const cluster = new Cluster(["a", "b"]);
   cluster.streams = [
     streamOf("kept", { replication_factor: 2 }),
@@ -153,14 +153,14 @@ Deno.test("operator: copies that wait for a feature are not lacking, and say so"
       item.awaits_feature,
     ]);
   cluster.pass();
-  // Nothing is copied of what is in memory, however many brokers are named.
+  // In-memory streams are not replicated, whatever their replication factor.
   const others = [["memory", 1, 1, undefined], ["single", 1, 1, undefined]];
   assertEquals(listed(), [["kept", 2, 2, undefined], ...others]);
   assertEquals(listed({ stream: "copies" })[0]!.slice(2), [1, "copies"]);
   assertEquals(listed({ stream: "copies" }).slice(1), others);
 });
 
-Deno.test("operator: a copy counts when seated, sound and on a broker that serves [SH4]", () => {
+Deno.test("operator: only voting, healthy, serving replicas count [SH4]", () => {
   const cluster = start();
   cluster.report("s");
   const list = () => listReplication(cluster.input());
@@ -190,7 +190,7 @@ Deno.test("operator: a copy counts when seated, sound and on a broker that serve
   });
 });
 
-Deno.test("operator: of a majority that is gone for good the last copy goes on alone", () => {
+Deno.test("operator: the last replica can continue after a lost majority", () => {
   const cluster = new Cluster(["a", "b", "c", "d"]);
   cluster.streams = [streamOf("s", { replication_factor: 3, consistency: "Quorum" })];
   cluster.assignments.set("t1/ns/s/0/stream", {

@@ -1,6 +1,6 @@
-// What the rules share during one pass: the input, the brokers as they fill, and the slots of
-// moves. Rule: a move holds its slot from its first write until a pass sees it done, and one whose
-// leader is gone holds none, or a shard that nobody can serve would stop all others.
+// State shared by the rules during one pass: the input, broker load and move slots. A move holds
+// its slot from its first write until a pass sees it finish. A move whose leader is gone holds
+// none, or an unavailable shard would block all other moves.
 
 import type { ShardAssignment } from "../model/records.ts";
 import { WAITING } from "./decision.ts";
@@ -9,13 +9,13 @@ import type { PlacementInput } from "./input.ts";
 import { collectShards, type Shard } from "./shard.ts";
 import { atOnce, type Slices } from "./slices.ts";
 
-/** Whether a shard's leader or set is being changed. */
+/** Whether a shard's leader or replica set is being changed. */
 export function isMoving(assignment: ShardAssignment): boolean {
   return assignment.successor !== undefined || assignment.joining !== undefined ||
     assignment.state === "draining";
 }
 
-/** Slots of moves: all together, and per broker that ships or receives. */
+/** Limits concurrent moves, cluster-wide and per broker. */
 export class Slots {
   #taken = 0;
   readonly #byNode = new Map<string, number>();
@@ -29,7 +29,7 @@ export class Slots {
     return this.maxPerNode > 0 && [leader, receiver].some(isFull) ? WAITING.nodeSlot : null;
   }
 
-  /** A move runs between two brokers; the receiver may have been dropped. */
+  /** Takes a slot for a move; `receiver` is `undefined` if it was dropped. */
   take(leader: string, receiver: string | undefined): void {
     this.#taken++;
     for (const id of receiver === undefined ? [leader] : [leader, receiver]) {
@@ -55,12 +55,12 @@ export function moveRefusal(
   return input.movesLeaders === false ? WAITING.disabled : slots.refusal(leader, destination);
 }
 
-/** Reads the input into what the rules work with. */
+/** Builds the state of a pass from the input. */
 export function openPass(input: PlacementInput): Pass {
   return atOnce(openingPass(input));
 }
 
-/** The same in slices. */
+/** Like `openPass`, but yields periodically. */
 export function* openingPass(input: PlacementInput): Slices<Pass> {
   const shards = yield* collectShards(input);
   const fleet = new Fleet(input, shards);

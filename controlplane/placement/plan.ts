@@ -1,6 +1,5 @@
-// Decides what is to be done about every shard (spec/controlplane.md §9). Rule: a pure function of
-// its input; the order of the lists changes nothing, and applying its steps again and again comes
-// to rest.
+// Plans the next step for every shard (spec/controlplane.md §9). A pure function that does not
+// depend on the order of the input lists. Applying its steps repeatedly converges.
 
 import { type Decision, WAITING, waiting } from "./decision.ts";
 import { planSetChange } from "./rules/change_set.ts";
@@ -28,14 +27,14 @@ export function decide(pass: Pass, shard: Shard): Decision | null {
   }
   const handOver = planImpairedLeader(pass, shard, current);
   if (handOver !== null) return handOver;
-  // A shard that cannot leave its broker gets its copies all the same.
+  // When leaders cannot move, replica changes go first so that a waiting move cannot block them.
   const rules = pass.input.movesLeaders === false
     ? [planSetChange, planLeaderMove]
     : [planLeaderMove, planSetChange];
   return rules[0]!(pass, shard, current) ?? rules[1]!(pass, shard, current);
 }
 
-/** A decision as a step to write or to show. */
+/** Converts a decision to a step. */
 export function toStep(shard: Shard, decision: Decision): PlannedStep {
   const { action, assignment, reason } = decision;
   const isAbandoned = action === "discard" || action === "keep";
@@ -50,12 +49,12 @@ export function toStep(shard: Shard, decision: Decision): PlannedStep {
   };
 }
 
-/** One step for every shard that does not stay as it is, in key order. */
+/** Returns a step for every shard that needs one, in key order. */
 export function plan(input: PlacementInput): PlannedStep[] {
   return atOnce(planning(input));
 }
 
-/** The same in slices. */
+/** Like `plan`, but yields periodically. */
 export function* planning(input: PlacementInput): Slices<PlannedStep[]> {
   const pass = yield* openingPass(input);
   const decisions = new Map<Shard, Decision>();

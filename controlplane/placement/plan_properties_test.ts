@@ -1,5 +1,5 @@
-// What holds for every fleet and every history: random clusters go through random changes, and
-// after each of them placement comes to rest within its bounds.
+// Property tests: after every random change to a random cluster, placement converges within its
+// limits.
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -40,7 +40,7 @@ const change = fc.record({
   index: fc.nat(IDS.length - 1),
   broker,
   stream,
-  /** Passes until the next change: few of them end in the middle of a move. */
+  /** Passes before the next change; small counts interrupt a move. */
   passes: fc.constantFrom(1, 2, 3, 4, 600),
 });
 
@@ -79,7 +79,7 @@ function happen(cluster: Cluster, { what, index, broker, stream }: History["chan
   }
 }
 
-/** Every order of the lists but the given one is as good. */
+/** The input with its lists reordered, which must not change the plan. */
 function shuffled(input: PlacementInput): PlacementInput {
   const turn = <T>(list: readonly T[]): T[] => {
     const middle = list.length >> 1;
@@ -96,8 +96,8 @@ function shuffled(input: PlacementInput): PlacementInput {
 }
 
 /**
- * A durable shard is led only by who has its records, and the set of a majority's shard gains and
- * loses one member at most in a write.
+ * Checks that a durable shard's leader has its records, and that one write adds and removes at most
+ * one member of a quorum set.
  */
 function checkWrites(cluster: Cluster, steps: readonly PlannedStep[]): void {
   for (const { key, assignment } of steps) {
@@ -132,7 +132,7 @@ function checkRegions(cluster: Cluster, steps: readonly PlannedStep[]): void {
   }
 }
 
-/** Runs passes, each checked on its way. Answers whether they came to rest. */
+/** Runs and checks up to `most` passes; returns whether placement converged. */
 function advance(cluster: Cluster, most: number): boolean {
   for (let passes = 0; passes < most; passes++) {
     const steps = plan(cluster.input());
@@ -157,7 +157,7 @@ function settle(cluster: Cluster): void {
   assert(advance(cluster, 600), `no rest: ${JSON.stringify(plan(cluster.input()))}`);
 }
 
-Deno.test("plan: any history comes to rest, in any order of the lists, within max_shards", () => {
+Deno.test("plan: any history converges, in any input order, within max_shards", () => {
   fc.assert(
     fc.property(history, (given) => {
       const cluster = open(given);
@@ -196,7 +196,7 @@ function openPlain(
 const leaders = (cluster: Cluster) =>
   new Map([...cluster.assignments].map(([text, { leader }]) => [text, leader]));
 
-Deno.test("plan: alike brokers lead alike; one that joins or leaves moves its share only", () => {
+Deno.test("plan: leaders are even; a join or leave moves only that share", () => {
   fc.assert(
     fc.property(plain, (given) => {
       const cluster = openPlain(given);

@@ -45,7 +45,7 @@ Deno.test("plan: leaders are even, followers are in other zones", () => {
   }
 });
 
-Deno.test("plan: why a shard has no place", () => {
+Deno.test("plan: an unplaceable shard has a reason", () => {
   const cluster = new Cluster();
   cluster.streams = [streamOf("s")];
   assertEquals(cluster.pass(), { "s/0": "unplaceable: no live node" });
@@ -67,7 +67,7 @@ Deno.test("plan: why a shard has no place", () => {
   assertEquals(cluster.pass(), { "r/0": "place", "t/0": "place" });
 });
 
-Deno.test("plan: what is kept on disk is for brokers that have one", () => {
+Deno.test("plan: durable shards go only to brokers with storage", () => {
   const cluster = new Cluster();
   for (const id of ["a", "b"]) cluster.join(id, { hasStorage: false });
   cluster.streams = [streamOf("kept"), streamOf("memory", { durable: false })];
@@ -83,7 +83,7 @@ Deno.test("plan: what is kept on disk is for brokers that have one", () => {
   }
 });
 
-Deno.test("plan: where no leader can move a stream gets its copies all the same", () => {
+Deno.test("plan: a stream gets its replicas even if leaders cannot move", () => {
   const cluster = new Cluster(["a"]);
   cluster.streams = names(4).map((name) => streamOf(name));
   cluster.pass();
@@ -121,7 +121,7 @@ Deno.test("plan: an in-memory shard stays on a draining broker when there is no 
   assertEquals(cluster.pass(), { "s/0": "unplaceable: no live node" });
 });
 
-Deno.test("plan: the only copy of a durable shard waits for its broker [FO8]", () => {
+Deno.test("plan: a single-replica durable shard waits for its broker [FO8]", () => {
   const cluster = new Cluster(["a", "b"]);
   cluster.streams = [streamOf("s")];
   cluster.caches = [cacheOf("c")];
@@ -183,7 +183,7 @@ Deno.test("plan: a shard in a region that it may not use any more moves back", (
   assertEquals(cluster.at("s").leader, "west");
 });
 
-Deno.test("plan: 100,000 shards at rest and as many new ones", () => {
+Deno.test("plan: scales to 100,000 placed or new shards", () => {
   const cluster = new Cluster(Array.from({ length: 10 }, (_, index) => `broker-${index}`));
   cluster.streams = names(100).map((name) => streamOf(name, { shards: 1000 }));
   cluster.pass();

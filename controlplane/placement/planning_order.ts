@@ -1,6 +1,6 @@
-// Who is planned first, and so gets room and slots first (spec/controlplane.md §9.3). Rule: what
-// moves or has no leader, then what lacks a follower, then the rest; a shard whose last move was
-// given up lets the others go before it.
+// The order in which shards get capacity and move slots (spec/controlplane.md §9.3): moving or
+// leaderless shards, then under-replicated ones, then the rest. Shards whose last move was
+// abandoned go last.
 
 import { isHalted } from "./evidence.ts";
 import { isMoving, type Pass } from "./pass.ts";
@@ -27,6 +27,6 @@ export function planningOrder(pass: Pass): Shard[] {
       started: wasGivenUp ? assignment.move_started_at_millis! : 0,
     };
   });
-  // The sort is stable: what is equal stays in key order.
+  // The sort is stable, so ties stay in key order.
   return ranked.sort((a, b) => a.rank - b.rank || a.started - b.started).map(({ shard }) => shard);
 }

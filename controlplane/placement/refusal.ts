@@ -1,5 +1,5 @@
-// Why an operator's request about a shard is refused (spec/controlplane.md §2.1, §9.8). Rule: the
-// codes are those that the API answers.
+// Errors for operator requests about shards (spec/controlplane.md §2.1, §9.8). The codes are
+// returned by the API.
 
 /** Code of a refusal; the first two are answered with 404, the others with 409. */
 export type RefusalCode =
@@ -20,7 +20,7 @@ export type RefusalCode =
   | "source_not_gone"
   | "unplaceable";
 
-/** A request that cannot be done as things are. */
+/** A placement request that the current state does not allow. */
 export class PlacementRefusal extends Error {
   override readonly name = "PlacementRefusal";
 

@@ -1,5 +1,5 @@
-// Tells an operator what a shard needs that placement cannot bring back (spec/controlplane.md
-// §9.8). Rule: a command that is named here is one that `operator_moves.ts` accepts.
+// Advises operators on shards that placement cannot recover (spec/controlplane.md §9.8). It
+// suggests only commands that `operator_moves.ts` accepts.
 
 import type { ShardAssignment } from "../model/records.ts";
 import { furthest } from "./choose.ts";

@@ -1,5 +1,5 @@
-// Copies that join a set: one that is lost, or that was never there, is made again while the shard
-// serves (spec/controlplane.md §9.6, spec/replication.md §13).
+// Lost or missing replicas are rebuilt while the shard serves (spec/controlplane.md §9.6,
+// spec/replication.md §13).
 
 import { assert, assertEquals } from "@std/assert";
 import type { Stream } from "../model/records.ts";
@@ -12,7 +12,7 @@ const QUORUM: Partial<Stream> = { consistency: "Quorum", replication_factor: 3 }
 const replicasOf = (cluster: Cluster) => [cluster.at("s").leader, ...cluster.at("s").replicas];
 const WAITS = { "s/0": "waiting: destination catching up" };
 
-Deno.test("restore: a copy learns, counts and is seated, each once the set has settled", () => {
+Deno.test("restore: each step of a join waits for the set to settle", () => {
   const cluster = new Cluster(["a", "b"]);
   cluster.streams = [streamOf("s", QUORUM)];
   cluster.pass();
@@ -61,7 +61,7 @@ Deno.test("restore: a set of one grows while it is written to", () => {
   assertEquals([cluster.at("s").joining, cluster.at("s").replicas], [undefined, [joining]]);
 });
 
-Deno.test("restore: a copy that stands still is dropped", () => {
+Deno.test("restore: a stalled replica is dropped", () => {
   const cluster = new Cluster(["a", "b", "c", "d"]);
   cluster.streams = [streamOf("s", QUORUM)];
   cluster.pass();
@@ -84,7 +84,7 @@ Deno.test("restore: a copy that stands still is dropped", () => {
   assertEquals(look(), ["stalled"]);
 });
 
-Deno.test("restore: a broker that lost its volume copies anew when there is no other", () => {
+Deno.test("restore: a wiped broker is rebuilt in place if there is no spare", () => {
   const cluster = new Cluster(["a", "b", "c"]);
   cluster.streams = [streamOf("s", QUORUM)];
   cluster.pass();
@@ -111,7 +111,7 @@ Deno.test("restore: a broker that lost its volume copies anew when there is no o
   assertEquals([cluster.pass(), replicasOf(cluster).length], [{}, 3]);
 });
 
-Deno.test("restore: beside an even set a copy is not dropped while the others cannot go on", () => {
+Deno.test("restore: a joiner stays while its even set lacks a live majority", () => {
   const cluster = new Cluster(["a", "b"]);
   cluster.streams = [streamOf("s", { ...QUORUM, replication_factor: 2 })];
   cluster.pass();
@@ -136,7 +136,7 @@ Deno.test("restore: beside an even set a copy is not dropped while the others ca
   assert(!replicasOf(cluster).includes(lost));
 });
 
-Deno.test("fewer copies: they go one at a time, and none that the others would miss", () => {
+Deno.test("a lower factor drops replicas one at a time, keeping a quorum", () => {
   const cluster = new Cluster(["a", "b", "c"]);
   cluster.streams = [streamOf("s", QUORUM)];
   cluster.pass();
@@ -155,7 +155,7 @@ Deno.test("fewer copies: they go one at a time, and none that the others would m
   assertEquals([replicasOf(cluster), cluster.pass()], [[leader], {}]);
 });
 
-Deno.test("restore: what is left of a pair goes on alone if it is known to have everything", () => {
+Deno.test("restore: a pair's survivor continues if it has every record", () => {
   for (const isSettled of [true, false]) {
     const cluster = new Cluster(["a", "b"]);
     cluster.streams = [streamOf("s", { ...QUORUM, replication_factor: 2 })];
@@ -165,7 +165,7 @@ Deno.test("restore: what is left of a pair goes on alone if it is known to have 
     cluster.kill(lost);
     assertEquals(cluster.pass(), { "s/0": "place" });
     assertEquals(replicasOf(cluster), [left, lost]);
-    // It cannot open: a majority of two is both.
+    // The leader cannot open the shard: a majority of two is both.
     cluster.wait(279_999);
     assertEquals(cluster.pass(), {});
     cluster.wait(1);

@@ -1,6 +1,6 @@
-// How well a broker suits a shard (spec/controlplane.md §9.1): rendezvous hashing, so that a broker
-// that comes or goes changes the places of its own shards only. Rule: the numbers are those of the
-// specification to the last bit, and both sides are hashed once and combined cheaply.
+// Rendezvous hashing of shards to brokers (spec/controlplane.md §9.1), so that adding or removing a
+// broker moves only its own shards. Scores must match the specification bit for bit. Shard and
+// broker are each hashed once and combined cheaply.
 
 import type { ShardKey } from "../model/records.ts";
 
@@ -13,7 +13,7 @@ const encoder = new TextEncoder();
 // V8 keeps arithmetic under `asUintN(64, …)` in machine words, which is why it wraps every product.
 const wrap = (value: bigint): bigint => BigInt.asUintN(64, value);
 
-/** FNV-1a over fields, each closed by a byte 0xff, so that their borders count. */
+/** FNV-1a over the fields, each terminated by 0xff so that boundaries affect the hash. */
 export function fnv(fields: readonly (string | Uint8Array)[]): bigint {
   let hash = OFFSET_BASIS;
   for (const field of fields) {
@@ -33,7 +33,7 @@ export function mix(value: bigint): bigint {
   return hash ^ (hash >> 31n);
 }
 
-/** A shard's side of the score. */
+/** The shard's input to `score`. */
 export function shardHash(key: ShardKey): bigint {
   const shard = new Uint8Array(4);
   new DataView(shard.buffer).setUint32(0, key.shard);
@@ -41,12 +41,12 @@ export function shardHash(key: ShardKey): bigint {
   return mix(fnv(key.kind === "cache" ? [...fields, "cache"] : fields));
 }
 
-/** A broker's side of the score. */
+/** The broker's input to `score`. */
 export function nodeHash(nodeId: string): bigint {
   return mix(fnv([nodeId]));
 }
 
-/** How well the two go together; the greatest wins. */
+/** The rendezvous score of a shard and a broker; the highest wins. */
 export function score(shard: bigint, node: bigint): bigint {
   return mix(wrap(shard * GOLDEN) ^ wrap((node << 32n) | (node >> 32n)));
 }

@@ -10,13 +10,13 @@ function key(stream: string, shard: number, kind: ShardKey["kind"] = "stream"): 
   return { tenant_id: "t1", namespace: "ns", stream, shard, kind };
 }
 
-Deno.test("score: the vectors of the parts", () => {
+Deno.test("score: the hash functions match the test vectors", () => {
   assertEquals(hex(fnv([])), "cbf29ce484222325");
   assertEquals(hex(fnv(["a"])), "089bc907b544c769");
   assertEquals(hex(mix(1n)), "5692161d100b05e5");
 });
 
-Deno.test("score: the vectors of shards and brokers", () => {
+Deno.test("score: shard and broker scores match the test vectors", () => {
   const rows: [ShardKey, string[]][] = [
     [key("orders", 0), ["00891b71db717135", "7fa07c584cd2ee19", "c2a05ceb289320b4"]],
     [key("orders", 1), ["a40b019829d066ff", "83563acbc891cae5", "187e836965987261"]],

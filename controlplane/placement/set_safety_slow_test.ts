@@ -1,8 +1,7 @@
-// That no change of a set loses an acknowledged record. One shard that a majority acknowledges
-// lives through random deaths, drains, moves and lost volumes, with brokers as small as the rules
-// allow: a leader opens on the best log of any majority of its set (spec/replication.md §9.2) and
-// counts records by a majority. Whatever was acknowledged has to be in the log of every later
-// leader.
+// Checks that no replica set change loses an acknowledged record. One `Quorum` shard goes through
+// random crashes, drains, moves and lost volumes. Brokers are a minimal model: a leader starts from
+// the best log of any majority (spec/replication.md §9.2) and commits by majority. Every
+// acknowledged record must be in every later leader's log.
 
 import { assert } from "@std/assert";
 import fc from "fast-check";
@@ -23,7 +22,7 @@ interface Entry {
   readonly id: number;
 }
 
-/** Numbers from 0 to below `bound`, the same for the same seed. */
+/** A seeded generator of integers in [0, `bound`). */
 function dice(seed: number): (bound: number) => number {
   let state = seed >>> 0;
   return (bound) => {
@@ -37,7 +36,7 @@ const isNewer = (a: readonly Entry[], b: readonly Entry[]): boolean => {
   return last > other || (last === other && a.length > b.length);
 };
 
-/** Length of what two logs share. */
+/** Length of the common prefix of two logs. */
 function shared(a: readonly Entry[], b: readonly Entry[]): number {
   const end = Math.min(a.length, b.length);
   let length = 0;
@@ -53,7 +52,7 @@ class Shard {
   acknowledged: Entry[] = [];
   #open: ShardAssignment | undefined;
   #ids = 0;
-  /** How seldom something happens, and how often a follower is passed over, in fifths. */
+  /** How rarely faults occur, and how often (in fifths) a follower is skipped. */
   readonly #calm: number;
   lazy: number;
   /** Leaders that opened; a history without any proves nothing. */
@@ -81,7 +80,7 @@ class Shard {
     return ["live", "draining"].includes(this.cluster.nodes.get(id)!.status.lifecycle);
   }
 
-  /** A wiped copy takes part again once it is put back at a newer generation. */
+  /** A wiped replica takes part again once it is re-added at a newer generation. */
   #takesPart(id: string, current: ShardAssignment): boolean {
     const since = this.wiped.get(id);
     if (since !== undefined && current.generation > since && current.joining === id) {
@@ -95,7 +94,7 @@ class Shard {
     this.logs.set(current.leader, [...this.log(current.leader), entry]);
   }
 
-  /** Opens the leader if it is not; answers whether it serves. */
+  /** Opens the shard on its leader if needed; returns whether it is serving. */
   #lead(current: ShardAssignment): boolean {
     const { leader, generation, state } = current;
     if (!this.#takesPart(leader, current)) return false;
@@ -178,7 +177,7 @@ class Shard {
     }
   }
 
-  /** For a while nobody reaches the leader, though it serves. */
+  /** Makes the leader unreachable for a while, though it keeps serving. */
   #suspect(leader: string): void {
     const { cluster } = this;
     const isOver = Object.keys(cluster.suspects).length > 0;
@@ -186,7 +185,7 @@ class Shard {
     cluster.suspects = isOver ? {} : Object.fromEntries(all);
   }
 
-  /** Something happens to somebody, or nothing. */
+  /** Possibly injects a random fault. */
   disturb(): void {
     const { cluster, roll } = this;
     const leader = cluster.assignments.size > 0 ? cluster.at("s").leader : "b0";
@@ -201,7 +200,7 @@ class Shard {
     else if (event === 11 && cluster.assignments.size > 0 && roll(4) === 0) this.#wipe(id);
   }
 
-  /** One pass of placement, then a moment at the brokers. */
+  /** Runs one placement pass, then one step of the brokers. */
   tick(): void {
     const { cluster, roll } = this;
     cluster.pass();

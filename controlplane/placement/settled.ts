@@ -1,7 +1,7 @@
-// When a durable shard's replica set may change. Rule: only once a majority of the present set
-// holds everything that its leader opened with. Two changes without that in between can leave a
-// record that was acknowledged on one broker alone (the rule of Raft's single-server changes: an
-// entry of the own term first).
+// Decides when a durable shard's replica set is "settled" and may change: once a majority holds
+// every record that the leader started its generation with. Two changes without that in between can
+// leave an acknowledged record on one broker only. Raft has the same rule for single-server
+// changes: first commit an entry of the current term.
 
 import type { ReplicaReport, ShardAssignment } from "../model/records.ts";
 import { learnerOf, members } from "./evidence.ts";
@@ -18,8 +18,8 @@ function isHeld(report: ReplicaReport, assignment: ShardAssignment, offset: numb
 }
 
 /**
- * A report as it is to be kept: with what earlier ones of its generation have proved. Without this
- * a set of two could not be mended after one of them is lost.
+ * Carries the settled state over from earlier reports of the same generation. Without it, a set of
+ * two could not be repaired after losing one.
  */
 export function noteSettled(
   held: ReplicaReport | undefined,
@@ -35,8 +35,8 @@ export function noteSettled(
 }
 
 /**
- * The held report once `after` has been written over `before`. Where the same copies count nothing
- * is proved again: with half of a set of two lost, nothing could be.
+ * Carries the settled state into `after` if its voters are those of `before`. A set of two that has
+ * lost one could not prove it again.
  */
 export function carrySettled(
   held: ReplicaReport,
@@ -50,7 +50,7 @@ export function carrySettled(
   return isSame && isSettled ? { ...held, settled_next: after.generation } : held;
 }
 
-/** Whether the set of a shard may change. */
+/** Whether the shard's replica set may change. */
 export function isSettled({ owner, assignment, report }: Shard): boolean {
   if (!owner.durable || assignment === undefined || members(assignment).length === 1) return true;
   if (report?.settled_next === assignment.generation) return true;
@@ -59,8 +59,9 @@ export function isSettled({ owner, assignment, report }: Shard): boolean {
 }
 
 /**
- * Whether a copy may go without another in its place. Beside an even set a joining copy may be the
- * only one but the leader's with the newest records: it stays until the others can take them.
+ * Whether a replica may be dropped without replacement. Next to an even set, a joining replica may
+ * be the only follower with the newest records, so it stays until a majority of the rest is
+ * serving.
  */
 export function canDrop(
   { fleet }: Pass,

@@ -1,13 +1,12 @@
-// A shard as placement sees it: what its owner asks for, who serves it and what its leader last
-// said. Rule: shards come in key order (tenant, namespace, name, number, streams before caches),
-// whatever the order of the records they are made from.
+// A shard as placement sees it: its settings, assignment and last report. Shards are always in key
+// order: tenant, namespace, name, number, then streams before caches.
 
 import type { ReplicaReport, ShardAssignment, ShardKey } from "../model/records.ts";
 import type { PlacementInput } from "./input.ts";
 import { shardHash } from "./score.ts";
 import { SLICE, type Slices } from "./slices.ts";
 
-/** One text per key; names hold no `/`. */
+/** A unique string for a shard key; names contain no `/`. */
 export function keyText(key: ShardKey): string {
   return `${key.tenant_id}/${key.namespace}/${key.stream}/${key.shard}/${key.kind}`;
 }
@@ -23,24 +22,24 @@ export function compareKeys(a: ShardKey, b: ShardKey): number {
     compareText(a.stream, b.stream) || a.shard - b.shard || -compareText(a.kind, b.kind);
 }
 
-/** What the owner of shards asks for. */
+/** Placement requirements of a stream or cache. */
 export interface ShardOwner {
   readonly shards: number;
-  /** Copies, the leader's included; at least 1. */
+  /** Replicas, including the leader; at least 1. */
   readonly factor: number;
-  /** The feature without which it has fewer copies than it asks for. */
+  /** The disabled fleet feature that limits it to one replica, if any. */
   readonly awaits: string | undefined;
-  /** Its records survive a restart, so that it cannot be started elsewhere without a copy. */
+  /** Its records survive a restart, so a new leader needs a replica of them. */
   readonly durable: boolean;
-  /** Whether it is only for brokers that have a data directory, or rather for them. */
+  /** Whether it needs, or prefers, brokers with a data directory. */
   readonly storage: "needed" | "preferred" | "any";
   /** Durable, and its writes are acknowledged by a majority. */
   readonly isQuorum: boolean;
-  /** Where it may be; `undefined`: anywhere. */
+  /** The region that it is confined to; `undefined`: any. */
   readonly region: string | undefined;
 }
 
-/** One shard with what is known of it. */
+/** A shard with its settings, assignment and last report. */
 export class Shard {
   #hash: bigint | undefined;
 
@@ -52,7 +51,7 @@ export class Shard {
     readonly report: ReplicaReport | undefined,
   ) {}
 
-  /** Its side of the score; few shards need it in a pass. */
+  /** The shard's hash for scoring; lazy, because few shards need it in a pass. */
   get hash(): bigint {
     return this.#hash ??= shardHash(this.key);
   }
@@ -60,7 +59,7 @@ export class Shard {
 
 type Named = Pick<ShardKey, "tenant_id" | "namespace" | "stream" | "kind">;
 
-/** How many copies are to be made now of those that are asked for. */
+/** The effective replication factor: 1 while a required feature is disabled. */
 function replicasOf(asked: number, feature: string | undefined) {
   const awaits = asked > 1 ? feature : undefined;
   return { factor: awaits === undefined ? Math.max(1, asked) : 1, awaits };
@@ -68,7 +67,7 @@ function replicasOf(asked: number, feature: string | undefined) {
 
 function* owners(input: PlacementInput): Generator<[Named, ShardOwner]> {
   for (const stream of input.streams) {
-    // Its restore assigns the shards, to the brokers that it has sent the records to.
+    // The restore itself assigns the shards, to the brokers that received the records.
     if (stream.restoring) continue;
     const { tenant_id, namespace, shards, durable, region } = stream;
     const copies = replicasOf(stream.replication_factor, input.copiesAwait?.stream);
@@ -88,7 +87,7 @@ function* owners(input: PlacementInput): Generator<[Named, ShardOwner]> {
   }
 }
 
-/** Records by the text of their keys. */
+/** Indexes rows by `keyText`. */
 function* byKey<Row>(
   rows: readonly Row[],
   keyOf: (row: Row) => ShardKey,

@@ -1,13 +1,13 @@
-// Work over all shards in slices, so that a leader with a hundred thousand of them can answer in
-// between. Rule: nothing that such work reads changes while it rests.
+// Splits work over all shards into slices, so that a leader with 100,000 shards stays responsive.
+// The work's input must not change while it is paused.
 
-/** Work that may rest wherever it yields. */
+/** A computation that can be paused at each `yield`. */
 export type Slices<Result> = Generator<void, Result, void>;
 
-/** Steps between two places to rest: some milliseconds. */
+/** Steps between yields; a few milliseconds of work. */
 export const SLICE = 1000;
 
-/** Does the work without a rest. */
+/** Runs the work to completion without pausing. */
 export function atOnce<Result>(work: Slices<Result>): Result {
   for (;;) {
     const { done, value } = work.next();

@@ -1,13 +1,13 @@
-// What becomes of a leader's report when it is taken (spec/controlplane.md §8). Rule: a copy that
-// could not go on stays marked until a report shows that it does, also across changes of the set;
-// else it would be chosen again before its leader had a word to say.
+// Merges a leader's report into the stored one (spec/controlplane.md §8). A halted replica stays
+// marked until a report shows progress, even across replica set changes. Otherwise it could be
+// chosen again before its leader reports.
 
 import type { HaltedCopy, ReplicaReport, ShardAssignment } from "../model/records.ts";
 import { noteSettled } from "./settled.ts";
 
 /**
- * The report to keep in place of `held`, of the shard as it is assigned. Whatever it says of them,
- * copies in `lost` are in a directory that their broker came without.
+ * Merges `said` into `held`. Ignores progress reported for the brokers in `lost`, which returned
+ * without their data directory.
  */
 export function keepReport(
   held: ReplicaReport | undefined,
@@ -27,15 +27,15 @@ export function keepReport(
   return noteSettled(held, { ...report, halted }, assignment);
 }
 
-/** A report that says nothing good of a copy. */
+/** Removes a replica's offset and caught-up status from a report. */
 function withoutWord(report: ReplicaReport, nodeId: string): ReplicaReport {
   const { [nodeId]: _, ...offsets } = report.offsets;
   return { ...report, caught_up: report.caught_up.filter((id) => id !== nodeId), offsets };
 }
 
 /**
- * The report to keep of a shard when a broker that leads or follows it registers with another
- * volume than before: its copy is gone, whatever its leader said.
+ * Marks a broker's replica as lost, overriding the leader's report, because the broker registered
+ * with a different volume.
  */
 export function markLostReplica(
   held: ReplicaReport | undefined,
@@ -51,7 +51,7 @@ export function markLostReplica(
     offsets: {},
     drained: false,
     halted: {},
-    // Nobody has reported: what is this old is not believed.
+    // No leader has reported; time 0 makes this report stale.
     reported_at_millis: 0,
   };
   const { halted, ...rest } = withoutWord(held ?? none, nodeId);

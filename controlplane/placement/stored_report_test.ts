@@ -1,5 +1,4 @@
-// What is kept of a leader's reports: since when a copy has been halted, that a volume was lost,
-// and that a set has settled.
+// Stored reports retain halt times, lost volumes and the settled state.
 
 import { assertEquals } from "@std/assert";
 import type { ReplicaReport } from "../model/records.ts";
@@ -28,7 +27,7 @@ function reportOf(offset: number | null, changes: Partial<ReplicaReport> = {}): 
   };
 }
 
-Deno.test("kept report: a copy is halted since it was first said, until it goes on [SH4]", () => {
+Deno.test("stored report: a halt keeps its first time until it ends [SH4]", () => {
   const halt = (since_millis: number) => ({
     halted: { [follower]: { reason: "diverged" as const, generation: 1, since_millis } },
   });
@@ -39,7 +38,7 @@ Deno.test("kept report: a copy is halted since it was first said, until it goes 
   assertEquals(keepReport(silent, reportOf(1), at).halted, {});
 });
 
-Deno.test("kept report: a copy that went with its volume counts for nothing", () => {
+Deno.test("stored report: a replica lost with its volume does not count", () => {
   const halted = { [follower]: { reason: "needs_bootstrap", generation: 1, since_millis: 7 } };
   const held = reportOf(100, { caught_up: [follower] });
   const marked = markLostReplica(held, at, follower, 7);
@@ -50,7 +49,7 @@ Deno.test("kept report: a copy that went with its volume counts for nothing", ()
   assertEquals<unknown>([fresh.halted, fresh.reported_at_millis], [halted, 0]);
 });
 
-Deno.test("kept report: a set that has settled stays so for its generation", () => {
+Deno.test("stored report: a set stays settled for its generation", () => {
   const behind = keepReport(undefined, reportOf(99), at);
   const later = keepReport(behind, reportOf(100, { leader_offset: 500 }), at);
   const without = keepReport(later, reportOf(null, { leader_offset: 900 }), at);

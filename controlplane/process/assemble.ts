@@ -1,4 +1,4 @@
-// What is behind the listeners of one instance, put together.
+// Wires up the components of one instance.
 
 import type { CertificateWatch, Logger, ProbeRoutes } from "@felix/service";
 import type { OpenAPIHono } from "@hono/zod-openapi";
@@ -31,20 +31,20 @@ import { InstanceMetrics } from "./instance_metrics.ts";
 import type { ControlPlaneSettings } from "./settings.ts";
 import { VERSION } from "./version.ts";
 
-/** What an instance is made of. */
+/** Dependencies of an instance. */
 export interface InstanceOptions {
   readonly settings: ControlPlaneSettings;
   /** The instance closes it. */
   readonly store: MetadataStore;
-  /** Shown in every answer: the member's id, or `memory`. */
+  /** Sent in every response: the member's id, or `memory`. */
   readonly name: string;
   readonly log: Logger;
   readonly audit: (event: AuditEvent) => void;
-  /** What its listeners show; the instance closes it. */
+  /** Reloads the listeners' certificates; the instance closes it. */
   readonly certificates: CertificateWatch;
 }
 
-/** How an instance goes: first nobody new should come, then nobody may wait. */
+/** Shutdown phases: `draining` fails readiness, then `closing` ends waiting requests. */
 export interface GoingSignals {
   readonly draining: AbortSignal;
   readonly closing: AbortSignal;
@@ -58,11 +58,11 @@ export interface Assembly {
   /** Metrics and probes. */
   readonly probes: ProbeRoutes<Promise<Response>>;
   readonly counts: InstanceMetrics;
-  /** What the leading instance does by itself. */
+  /** Options of the leader's background tasks. */
   readonly loops: LeaderLoopOptions;
 }
 
-/** Changes of a feed in one answer. */
+/** Maximum changes in one feed response. */
 const CHANGES_PER_PAGE = 1000;
 const wallMs = () => Date.now();
 
@@ -133,7 +133,7 @@ export function assemble(options: InstanceOptions, going: GoingSignals): Assembl
   return { api, bootstrap, probes, counts, loops };
 }
 
-/** Who leads, what brokers say, and where shards go. */
+/** Builds the leader's components: request forwarding, heartbeats and placement. */
 function loopsOf(
   { settings, store, name, log }: InstanceOptions,
   failed: (task: string) => void,
@@ -182,7 +182,7 @@ function placementPolicy(settings: ControlPlaneSettings): PlacementPolicy {
   return { ...settings, bridges, regrantMarginMs: regrantMarginMs ?? expiryTimeoutMs / 4 };
 }
 
-/** Who callers are, and their tokens. */
+/** Builds the authentication and token services. */
 function authOf(
   { settings, store, log }: InstanceOptions,
   { tokens: told }: InstanceMetrics,

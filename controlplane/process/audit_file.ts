@@ -1,5 +1,4 @@
-// The file of the audit log. Rule: whoever rotates it has only to move it away and say so; no event
-// is lost in between.
+// The audit log file. To rotate it, rename it and send SIGHUP; no events are lost in between.
 
 import { ConfigError, lineWriter } from "@felix/service";
 
@@ -16,14 +15,14 @@ export class AuditFile {
     this.#file = open(path);
   }
 
-  /** Goes on in a file of that name, made anew if it was moved away. @throws {ConfigError} */
+  /** Reopens the path, creating the file if it was rotated away. @throws {ConfigError} */
   reopen(): void {
     const next = open(this.#path);
     this.#file.close();
     this.#file = next;
   }
 
-  /** Ends it. */
+  /** Closes the file. */
   close(): void {
     this.#file.close();
   }

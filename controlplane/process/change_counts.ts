@@ -1,19 +1,19 @@
-// Counts what happens to the metadata, for Prometheus. Rule: only the leading instance counts, so
-// that the sum over all of them is how often something happened.
+// Counts metadata changes for Prometheus. Only the leader counts, so the sum over all instances is
+// the true total.
 
 import type { Lifecycle, Node } from "../model/records.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
 
-/** What is counted. */
+/** Counters of metadata changes. */
 export interface ChangeCounts {
-  /** A stream, a cache, a broker or a shard's place was made, changed or removed. */
+  /** A stream, cache, broker or shard assignment was created, changed or removed. */
   changed(kind: ChangeKind, op: string): void;
   registered(outcome: "new" | "restart"): void;
-  /** A broker has come from one part of its life to the next. */
+  /** A broker's lifecycle state changed. */
   moved(from: Lifecycle, to: Lifecycle): void;
 }
 
-/** What changes are about. */
+/** The kind of record that changed. */
 export type ChangeKind = "stream" | "cache" | "node" | "shard_assignment";
 
 const FEEDS = {
@@ -25,8 +25,8 @@ const FEEDS = {
 const KINDS = Object.keys(FEEDS) as ChangeKind[];
 
 /**
- * Counts from now on, for as long as the store lives. Of more changes than a feed keeps, made by
- * one command, the first ones are left out.
+ * Counts changes for the lifetime of the store. If one command makes more changes than a feed
+ * retains, the earliest are missed.
  */
 export function countChanges(store: MetadataStore, counts: ChangeCounts): void {
   const seen = new Map(KINDS.map((kind) => [kind, store.state[FEEDS[kind]].nextSeq]));

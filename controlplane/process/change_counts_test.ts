@@ -1,11 +1,11 @@
-// What happens to the metadata is counted once, by whoever leads.
+// Metadata changes are counted once, by the leader.
 
 import { assertEquals } from "@std/assert";
 import { MemoryStore } from "../store/memory_store.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
 import { countChanges } from "./change_counts.ts";
 
-Deno.test("changes are counted by the leading instance, brokers by their lives", async () => {
+Deno.test("the leader counts changes and broker lifecycle transitions", async () => {
   const store = new MemoryStore(() => 1_000_000);
   const { state } = store;
   const watch = (listener: () => void) => store.watch(listener);

@@ -1,6 +1,6 @@
-// One instance of the control plane: its listeners, and how it goes (spec/controlplane.md §1, §12).
-// Rule: what was promised is kept while it goes: it says that it is on its way out, serves on until
-// others have noticed, ends what waits, and only then leaves.
+// One control plane instance: its listeners and graceful shutdown (spec/controlplane.md §1, §12).
+// On shutdown it fails readiness, keeps serving until clients notice, ends waiting requests, and
+// then closes.
 
 import { Listener, listenToProbes, readKeyPair, readPem } from "@felix/service";
 import type { Answer, Credentials } from "@felix/service";
@@ -20,7 +20,7 @@ interface Listeners {
   readonly bootstrap: Listener | null;
 }
 
-/** An instance that serves. */
+/** A running instance. */
 export class Instance {
   readonly listeners: Listeners;
   readonly #options: InstanceOptions;
@@ -58,7 +58,7 @@ export class Instance {
       counts.answered(response.status);
       return response;
     };
-    // The last to go, and so the first to come: whoever looks sees the others come and go.
+    // Starts first and stops last, so that probes cover the other listeners' whole lifetime.
     const metrics = await listenToProbes(settings.metricsBind, probes);
     return new Instance(
       options,
@@ -78,7 +78,7 @@ export class Instance {
     );
   }
 
-  /** Leaves. `hurry`: aborted when nobody should wait for others to notice. */
+  /** Shuts down gracefully. Aborting `hurry` skips the pre-drain delay. */
   async stop(hurry: AbortSignal): Promise<void> {
     const { settings: { predrainMs, drainMs }, store, certificates, log } = this.#options;
     const { api, bootstrap, metrics } = this.listeners;

@@ -1,5 +1,5 @@
-// The numbers of one instance for Prometheus (spec/controlplane.md §14). Rule: none is labelled by
-// node, tenant or stream.
+// Prometheus metrics of one instance (spec/controlplane.md §14). None is labelled by node, tenant
+// or stream.
 
 import { Counts, gauge, labelled, MetricsPage, samples } from "@felix/service";
 import type { CertificateWatch, Family } from "@felix/service";
@@ -12,7 +12,7 @@ import { SEVERITIES } from "../status/finding.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
 import type { ChangeCounts } from "./change_counts.ts";
 
-/** What is read when somebody scrapes. */
+/** Sources that are read at scrape time. */
 export interface InstanceReadings {
   readonly store: MetadataStore;
   readonly placement: PlacementCounters;
@@ -23,7 +23,7 @@ export interface InstanceReadings {
   readonly clockOffsetMs?: () => number;
 }
 
-/** What an instance counts, and everything as text. */
+/** An instance's counters and their Prometheus rendering. */
 export class InstanceMetrics {
   readonly #families: Family[] = [];
   readonly #store: MetadataStore;
@@ -47,11 +47,11 @@ export class InstanceMetrics {
     "felix_leader_failures_total",
     "Failed runs of the leader's background tasks",
   );
-  /** A shutdown did not wait for this many requests. */
+  /** Counts requests cancelled by a shutdown. */
   readonly cut = this.#counter("felix_drain_forced_total", "Requests cancelled by a shutdown");
-  /** What happens to tokens. */
+  /** Token counters. */
   readonly tokens: TokenEvents = this.#tokenCounts();
-  /** What happens to the metadata. */
+  /** Metadata change counters. */
   readonly changes: ChangeCounts = this.#changeCounts();
 
   constructor(readings: InstanceReadings) {
@@ -64,23 +64,23 @@ export class InstanceMetrics {
     ));
   }
 
-  /** The API answered. */
+  /** Counts an API response. */
   answered(status: number): void {
     this.#requests.add({ status });
   }
 
-  /** Something was told to the audit log. */
+  /** Counts an audit event. */
   audited({ event, outcome, reason = "other" }: AuditEvent): void {
     this.#events.add({ event, outcome });
     if (event === "auth.refused") this.#refusals.add({ reason });
   }
 
-  /** Somebody tried to initialize a tenant. */
+  /** Counts an attempt to initialize a tenant. */
   attempted(...[outcome, reason]: BootstrapAttempt): void {
     this.#attempts.add({ outcome, reason });
   }
 
-  /** Something that the leading instance does by itself has failed. */
+  /** Counts a failed run of a background task. */
   failed(task: string): void {
     this.#failures.add({ task });
   }
@@ -128,7 +128,7 @@ export class InstanceMetrics {
     };
   }
 
-  /** Everything in Prometheus' format, the consensus' own numbers included. */
+  /** Renders all metrics, including Raft's, in Prometheus format. */
   async render(): Promise<string> {
     return await new MetricsPage(this.#families).render() + this.#store.metrics;
   }
@@ -139,7 +139,7 @@ export class InstanceMetrics {
     return counts;
   }
 
-  /** A counter without labels, which is there from the start. */
+  /** An unlabelled counter, exported as 0 from the start. */
   #counter(name: string, help: string): (times: number) => void {
     const counts = this.#counts<never>(name, help);
     counts.add({}, 0);
@@ -147,7 +147,7 @@ export class InstanceMetrics {
   }
 }
 
-/** A gauge whose first name ends like a counter's, under that one and under a better one. */
+/** Exports a gauge under its legacy `_total` name and without the suffix. */
 function renamed(name: string, help: string, read: () => number): Family[] {
   return [gauge(name, help, read), gauge(name.replace(/_total$/, ""), help, read)];
 }
@@ -185,7 +185,7 @@ function shardFamilies({ store, placement, figures }: InstanceReadings): Family[
     );
   // A former leader's last plan is out of date.
   const ofLeader = (name: "unplaceable" | "waiting") => () => store.leads ? placement[name] : 0;
-  // Found out once for each scrape, by the family that is read first.
+  // Computed once per scrape, by the first family that needs it.
   let now: ClusterFigures;
   return [
     gauge(

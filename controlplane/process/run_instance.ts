@@ -29,18 +29,18 @@ import { parseSeed } from "./seed_file.ts";
 import { checkBackend, ineffectiveVariables, readSettings } from "./settings.ts";
 import type { ControlPlaneSettings } from "./settings.ts";
 
-/** What a process is told besides its variables. */
+/** Options of `runInstance`. */
 export interface RunOptions {
   readonly read: ReadVariable;
   /** Keep the metadata in memory, and lose it at the end. */
   readonly isInMemory: boolean;
-  /** Called once the listeners are there; what it answers is called when they go. */
+  /** Called once the listeners are open; returns a callback to run at shutdown. */
   readonly serving?: (instance: Instance) => () => void;
   readonly out: (text: string) => void;
   readonly err: (text: string) => void;
 }
 
-/** Runs until it is told to stop; resolves to the exit code. */
+/** Runs until asked to stop; resolves to the exit code. */
 export async function runInstance(options: RunOptions): Promise<number> {
   const { read, out, err } = options;
   let requests: ProcessRequests | null = null;
@@ -95,7 +95,7 @@ async function openStore(
   if (isInMemory) return new MemoryStore(() => Date.now());
   const paths = readTls(read, (path) => path);
   const readPeers = paths === null ? null : () => readPeerTls(paths);
-  // First: it says which file is at fault.
+  // Read first, because its errors name the offending file.
   const tls = readPeers?.() ?? null;
   return await RaftStore.start({
     settings: { ...readMemberSettings(read, readText), tls },
@@ -145,7 +145,7 @@ async function startInstance(
   }
 }
 
-/** After a SIGHUP: certificates may be new, and the audit log may have been moved away. */
+/** Handles SIGHUP: reloads certificates and reopens the audit log. */
 function reload(certificates: CertificateWatch, audit: AuditFile | null, log: Logger): void {
   void certificates.look();
   try {
@@ -155,7 +155,7 @@ function reload(certificates: CertificateWatch, audit: AuditFile | null, log: Lo
   }
 }
 
-/** Waits for a request to stop, then for `stop`; a second request has it hurry. */
+/** Waits for a stop request, then runs `stop`; a second request aborts `hurry`. */
 async function stopped(
   requests: ProcessRequests,
   reload: () => void,

@@ -1,6 +1,5 @@
-// What one instance is told at start: the environment, then the file that FELIX_CONTROLPLANE_CONFIG
-// names, then the default. Rule: a value that cannot be read ends the start and is named; nothing
-// falls back silently.
+// Reads an instance's settings: the environment first, then the file FELIX_CONTROLPLANE_CONFIG,
+// then defaults. An invalid value fails startup with its name; there is no silent fallback.
 
 import {
   ConfigError,
@@ -13,13 +12,13 @@ import {
 import type { Values } from "@felix/service";
 import { TABLE } from "./settings_table.ts";
 
-/** Everything that an instance is told, its Raft settings aside. */
+/** An instance's settings, except those of Raft. */
 export type ControlPlaneSettings = Values<typeof TABLE>;
 
 /** Every setting, in the order of the documentation. */
 export const SETTINGS: SettingsTable = new SettingsTable(settingsIn(TABLE));
 
-/** Reads and checks the settings; `readFile` answers `null` for no file. @throws {ConfigError} */
+/** Reads and checks the settings; `readFile` returns `null` if absent. @throws {ConfigError} */
 export function readSettings(
   read: (variable: string) => string | undefined,
   readFile: (path: string) => string | null,

@@ -26,14 +26,14 @@ Deno.test("the environment wins over the file, and the file over defaults", () =
   ]);
 });
 
-Deno.test("what looks like a number stays as written, and a secret loses its line's end", () => {
+Deno.test("numeric-looking text is unchanged, and a secret is trimmed", () => {
   for (const text of ["007", "1e3", "1.10"]) {
     assertEquals(read({}, `region_id: ${text}`).regionId, text);
   }
   assertEquals(read({ FELIX_BOOTSTRAP_TOKEN: "secret\n" }).bootstrapToken, "secret");
 });
 
-Deno.test("a switch is read as the brokers read it", () => {
+Deno.test("booleans are parsed as in the broker", () => {
   const isOn = (text: string) => read({ FELIX_PROMOTE_REQUIRE_REPORT: text }).promoteRequireReport;
   assertEquals(["1", "true", "yes", "YES"].map(isOn), [true, true, true, true]);
   assertEquals(["0", "false", "no", "No"].map(isOn), [false, false, false, false]);
@@ -66,7 +66,7 @@ const REFUSED: readonly (readonly [Record<string, string>, string])[] = [
   [{ FELIX_BOOTSTRAP_DEV_TOKENS: "true" }, "loopback"],
 ];
 
-Deno.test("what makes no sense is refused by name", () => {
+Deno.test("an invalid setting is refused by name", () => {
   for (const [variables, part] of REFUSED) {
     assertThrows(() => read(variables), ConfigError, part);
   }
@@ -74,7 +74,7 @@ Deno.test("what makes no sense is refused by name", () => {
   assertThrows(() => read({}, "{"), ConfigError, "f line 1");
 });
 
-Deno.test("no server calls a setting of the control plane unknown", () => {
+Deno.test("no server warns that a control plane setting is unknown", () => {
   const names = Object.fromEntries([...SETTINGS.byName.keys()].map((name) => [name, "x"]));
   assertEquals(unknownVariables({ ...names, FELIX_REGION_IT: "x" }), [
     { name: "FELIX_REGION_IT", didYouMean: ["FELIX_REGION_ID"] },

@@ -1,5 +1,5 @@
-// Every setting of the control plane (spec/controlplane.md §15), the Raft group's aside: README.md
-// lists what is here.
+// All control plane settings except Raft's (spec/controlplane.md §15). README.md mirrors this
+// table.
 
 import {
   ADDRESS,
@@ -26,7 +26,7 @@ const ALGORITHMS: Kind<ProviderPolicy["algorithms"]> = {
   },
 };
 
-/** One way between two regions. */
+/** A one-way bridge between two regions. */
 export interface Bridge {
   readonly source: string;
   readonly destination: string;
@@ -44,7 +44,7 @@ const BRIDGES: Kind<Bridge[]> = {
   },
 };
 
-/** By the member of the settings object that a row is. */
+/** Setting definitions, keyed by their field in `ControlPlaneSettings`. */
 export const TABLE = {
   bind: setting("FELIX_CONTROLPLANE_BIND", ADDRESS, "0.0.0.0:8443", {
     key: "bind_addr",

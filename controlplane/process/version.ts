@@ -1,4 +1,4 @@
-// What this build calls itself.
+// The version of this build.
 
 import manifest from "../deno.json" with { type: "json" };
 

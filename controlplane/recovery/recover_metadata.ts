@@ -15,13 +15,13 @@ import { isStoredOnDisk } from "../state/shard_commands.ts";
 /** More generations than a shard goes through between a backup and the loss of the cluster. */
 export const GENERATION_GAP = 1_000_000;
 
-/** Who is left. */
+/** The brokers and members that survive a recovery. */
 export interface Survivors {
   /** The broker of the machine that is recovered. */
   readonly node: string;
   /** Id of its data directory; `null`: it has none. */
   readonly storeId: string | null;
-  /** Its credential as its file has it, which may be newer than the metadata. */
+  /** Its credential from its own file, which may be newer than the metadata. */
   readonly credential: { readonly tenant_id: string; readonly secret_hash: string };
   /** Other brokers that still have their data. */
   readonly kept: readonly string[];
@@ -35,8 +35,8 @@ export interface ShardOutcome {
   readonly shard: string;
   readonly kind: "stream" | "cache";
   /**
-   * `leader`: its last known leader is left. `follower`: only followers are. `partial`: only
-   * a replica that was still being built is. `unavailable`: none is.
+   * What survives: the last known `leader`, only a `follower`, only a `partial` replica that was
+   * still being built, or nothing (`unavailable`).
    */
   readonly state: "leader" | "follower" | "partial" | "unavailable";
   /** The remaining replicas were last reported to hold the records before this offset. */
@@ -65,7 +65,7 @@ function brokersOf(permissions: readonly string[]): string[] {
     .map((text) => text.slice(OWN_NODE.length));
 }
 
-/** Changes `state` so that it needs nobody but the survivors. */
+/** Rewrites `state` to depend only on the survivors. */
 export function recoverMetadata(
   state: Metadata,
   survivors: Survivors,

@@ -1,6 +1,6 @@
-// Signing keys, identity providers, policies and roles of a tenant (spec/auth.md §3, §5.1, §8).
-// Rule: whether a caller may hand out a right is decided here, against the rules of this very
-// moment, so that no role can gain a right between the check and the write.
+// Commands for a tenant's signing keys, identity providers, policies and roles (spec/auth.md §3,
+// §5.1, §8). Grants are authorized here, at apply time, so a role cannot gain permissions between
+// the check and the write.
 
 import { needsClusterPermission } from "../auth/providers/issuer_administration.ts";
 import { mayAssignRole, mayUnassignRole, mayWritePolicy } from "../auth/rbac_administration.ts";
@@ -12,7 +12,7 @@ import { CommandRefused } from "./command_refused.ts";
 import type { Metadata, TenantAuth } from "./metadata.ts";
 import { keyOf } from "./table.ts";
 
-/** Keys of a tenant beside the one that signs: a token is tried with each of them. */
+/** Maximum verify-only keys per tenant; verification may try each of them. */
 const MAX_VERIFYING_KEYS = 16;
 
 /** Key of a policy: they are listed by subject, object and action. */
@@ -24,7 +24,7 @@ export function groupingKey(tenant: string, { user, role }: Grouping): string {
   return keyOf(tenant, user, role);
 }
 
-/** Carries out a command. @throws {CommandRefused} and has changed nothing */
+/** Applies a command. @throws {CommandRefused} nothing has changed */
 export function applyAuth(state: Metadata, command: AuthCommand, { level }: Moment): unknown {
   const { tenant_id: tenant } = command;
   switch (command.op) {
@@ -62,7 +62,7 @@ export function applyAuth(state: Metadata, command: AuthCommand, { level }: Mome
   }
 }
 
-/** What a tenant's keys are called, the one that signs first. */
+/** Stores a tenant's keys and returns their ids. */
 function store(state: Metadata, tenant: string, keys: TenantAuth): unknown {
   state.auth.set(tenant, keys);
   return {

@@ -1,4 +1,4 @@
-// Keys, rights and refresh tokens as commands change them (spec/auth.md §3, §6, §8.6).
+// Commands for keys, permissions and refresh tokens (spec/auth.md §3, §6, §8.6).
 
 import { assertEquals } from "@std/assert";
 import type { Policy, RefreshToken } from "../model/records.ts";
@@ -13,7 +13,7 @@ const BOOTSTRAP = {
   groupings: [{ user: "p:admin", role: "role:tenant-admin" }],
 } as const;
 
-Deno.test("a tenant is initialized until an administrator logs in, and its key stays", () => {
+Deno.test("reinitializing keeps the key and ends with an administrator's login", () => {
   const machine = TestMachine.withBasics();
   const issuer = {
     issuer: "https://mistyped.example",
@@ -49,7 +49,7 @@ Deno.test("a tenant is initialized until an administrator logs in, and its key s
   assertEquals(machine.run(known), { kid: "k1" }, "it had a key");
 });
 
-Deno.test("what an earlier release initialized stays so", () => {
+Deno.test("a tenant from an earlier release cannot be reinitialized", () => {
   const machine = new TestMachine();
   machine.level = 2;
   assertEquals(machine.run(BOOTSTRAP), { kid: "k9" });
@@ -96,7 +96,7 @@ Deno.test("taking over an issuer that is trusted already takes an operator", () 
   assertEquals([put("t1", "b", true), put("t9", "a", true)], [null, null]);
 });
 
-Deno.test("nobody hands out a right beyond his own", () => {
+Deno.test("a caller cannot grant permissions beyond its own scopes", () => {
   const machine = TestMachine.withBasics();
   const add = (object: string, scopes: string[]) => {
     const policy: Policy = { subject: "role:r", object, action: "stream.publish" };
@@ -165,7 +165,7 @@ function rotate(
   return (answer as { outcome: string }).outcome;
 }
 
-Deno.test("a refresh token is spent once; one that comes again ends its login", () => {
+Deno.test("a refresh token is single-use, and reuse revokes its login", () => {
   const machine = TestMachine.withBasics();
   const begin = (family: string) =>
     machine.run({ op: "insert_refresh_token", token: login(family) });
@@ -191,7 +191,7 @@ Deno.test("a refresh token is spent once; one that comes again ends its login", 
   assertEquals(machine.state.refreshTokens.size, 0);
 });
 
-Deno.test("who lost an answer may ask again at once; what was in it is good no longer", () => {
+Deno.test("a quick retry is allowed and invalidates the lost response's token", () => {
   const machine = TestMachine.withBasics();
   const begin = (family: string) =>
     machine.run({ op: "insert_refresh_token", token: login(family) });
@@ -223,7 +223,7 @@ Deno.test("who lost an answer may ask again at once; what was in it is good no l
   assertEquals(rotate(machine, "4", "a", "c", "guess"), "replayed");
 });
 
-Deno.test("the oldest logins make room, and a principal's can be ended", () => {
+Deno.test("the oldest logins are evicted, and a principal's can be revoked", () => {
   const machine = TestMachine.withBasics();
   const familyOf = (at: number) => `${"0".repeat(16)}${String(at).padStart(3, "0")}`;
   for (let at = 0; at < 102; at++) {

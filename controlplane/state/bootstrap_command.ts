@@ -1,6 +1,6 @@
-// The first rights of a tenant (spec/controlplane.md §13). Rule: they can be set anew until one of
-// the administrators that they name has had a token, and no longer: a name that was mistyped must
-// not lock everybody out, and who got in must not be thrown out.
+// Sets a tenant's initial permissions (spec/controlplane.md §13). They can be replaced until one of
+// the named administrators obtains a token. A mistyped name thus locks no one out, and an active
+// administrator cannot be displaced.
 
 import { subjectsOf } from "../auth/effective_permissions.ts";
 import { parseObject, within } from "../auth/rbac_object.ts";
@@ -15,7 +15,7 @@ import { keyOf } from "./table.ts";
 /** The role of a tenant's first administrators. */
 export const ADMIN_ROLE = "role:tenant-admin";
 
-/** Initializes a tenant. @throws {CommandRefused} and has changed nothing */
+/** Initializes a tenant. @throws {CommandRefused} nothing has changed */
 export function applyBootstrap(
   state: Metadata,
   { tenant, signing_key, policies, groupings, issuers }: BootstrapCommand,
@@ -47,7 +47,7 @@ export function applyBootstrap(
   return { kid: keys.current.kid };
 }
 
-/** Notes who gets a token: with an administrator's the tenant's beginning is over. */
+/** Ends a tenant's bootstrap phase when one of its administrators logs in. */
 export function noteLogin(state: Metadata, login: RefreshToken): void {
   const { tenant_id, principal_id, groups } = login;
   const auth = state.auth.get(tenant_id);
@@ -70,7 +70,7 @@ function dropRules(state: Metadata, tenant: string): void {
   }
 }
 
-/** What the first administrators of a tenant need, unless the request grants it already. */
+/** Default policies of the administrator role, added unless the request covers them. */
 function defaultPolicies(tenant: string): Policy[] {
   const subject = ADMIN_ROLE;
   const actions = ["tenant.manage", "rbac.view", "rbac.policy.manage", "rbac.assignment.manage"];

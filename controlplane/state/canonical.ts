@@ -1,12 +1,12 @@
-// One text for equal values, whatever order their members came in. What is in order already is
-// written as it is, which is several times faster: tables keep their rows like that.
+// Canonical JSON: equal values give equal text, regardless of key order. Already sorted values are
+// serialized several times faster, so tables store their rows sorted.
 
 /** Text that two values share exactly when they are equal. */
 export function canonical(value: unknown): string | undefined {
   return JSON.stringify(ordered(value));
 }
 
-/** `value` itself if all members are in order, else a copy in which they are. */
+/** Returns `value` with its keys sorted recursively; copies only if needed. */
 export function inOrder<Value>(value: Value): Value {
   return ordered(value) as Value;
 }

@@ -1,5 +1,5 @@
-// Tenants, namespaces, streams and caches (spec/controlplane.md §3, §4). Rule: what goes takes
-// along everything below it, in an order that follows from the names.
+// Commands for tenants, namespaces, streams and caches (spec/controlplane.md §3, §4). Deletes
+// cascade in name order.
 
 import { canonical } from "./canonical.ts";
 import type { Cache, Stream } from "../model/records.ts";
@@ -12,22 +12,22 @@ import { keyOf } from "./table.ts";
 
 /** Feature of the fleet that lets new streams map keys by jump hash. */
 const JUMP_HASH = "jump_hash_routing";
-/** Brokers that have it keep records by the incarnation of their stream or cache. */
+/** Feature of brokers that store records per incarnation of a stream or cache. */
 const INCARNATIONS = "resource_incarnations";
 
-/** What became of one of several resources. */
+/** The result for one resource of a batch. */
 export interface Created<Resource> {
   readonly status: "created" | "unchanged";
   readonly resource: Resource;
 }
 
-/** What `create_resources` answers, in the order of the request. */
+/** The result of `create_resources`, in request order. */
 export interface CreatedResources {
   readonly streams: readonly Created<Stream>[];
   readonly caches: readonly Created<Cache>[];
 }
 
-/** Carries out a command. @throws {CommandRefused} and has changed nothing */
+/** Applies a command. @throws {CommandRefused} nothing has changed */
 export function applyCatalog(
   state: Metadata,
   command: CatalogCommand,
@@ -88,7 +88,7 @@ export function applyCatalog(
   }
 }
 
-/** Stores a tenant and tells. */
+/** Stores a tenant and appends the change to its feed. */
 export function addTenant(
   state: Metadata,
   tenant: Parameters<Metadata["tenants"]["set"]>[1],
@@ -198,7 +198,7 @@ function createResources(
   return answer;
 }
 
-/** A stream keeps its mapping for life; who names none gets the best that the fleet can. */
+/** Routing is fixed at creation; the default is jump hash once the fleet has enabled it. */
 function withRouting(state: Metadata, stream: NewStream, held: Stream | undefined): Stream {
   const { routing: asked, ...plain } = stream;
   const canJump = state.features.has(JUMP_HASH);
@@ -214,9 +214,9 @@ function withRouting(state: Metadata, stream: NewStream, held: Stream | undefine
 }
 
 /**
- * Whether new streams and caches get an incarnation: once every member of the group and every
- * broker that may come back knows what it is. One that does not would keep their records where it
- * does not look for them later.
+ * Whether new streams and caches get an incarnation: only once every member, and every broker that
+ * may return, supports it. An older broker would store their records where it would not find them
+ * later.
  */
 function hasIncarnations(state: Metadata, level: number): boolean {
   return level >= 2 &&

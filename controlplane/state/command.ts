@@ -1,6 +1,6 @@
-// What can be asked of the state (spec/raft.md §9.3). Rule: a command carries everything that is
-// chosen or read elsewhere: ids, keys, decisions that depend on settings. Applying it reads nothing
-// but the command, the state and the time that its entry carries.
+// Commands of the metadata state machine (spec/raft.md §9.3). A command carries all
+// non-deterministic inputs: ids, keys and decisions based on settings. Applying it reads only the
+// command, the state and its log entry's time.
 
 import type {
   Cache,
@@ -22,21 +22,21 @@ import type {
 
 import type { RotationRequest } from "../auth/token_state.ts";
 
-/** Names of a stream or cache. */
+/** The tenant and namespace of a stream or cache. */
 export type ResourceKey = { readonly tenant_id: string; readonly namespace: string };
 
-/** What may change of a stream. */
+/** The mutable fields of a stream. */
 export type StreamPatch = Partial<
   Pick<Stream, "retention" | "consistency" | "delivery" | "durable" | "replication_factor">
 >;
-/** What may change of a cache. */
+/** The mutable fields of a cache. */
 export type CachePatch = Partial<
   Pick<Cache, "display_name" | "consistency" | "replication_factor">
 >;
-/** What may change of a broker without its registering anew. */
+/** The fields of a broker that can change without a new registration. */
 export type NodePatch = Partial<Pick<NodeSpec, "region" | "labels" | "capacity">>;
 
-/** A stream as it is asked for: which routing it gets is decided when it is created. */
+/** A stream to create; its default routing is chosen when the command is applied. */
 export type NewStream = Stream;
 
 /** Tenants, namespaces, streams, caches. */
@@ -45,12 +45,12 @@ export type CatalogCommand =
   | { readonly op: "delete_tenant"; readonly tenant_id: string }
   | { readonly op: "create_namespace"; readonly namespace: Namespace }
   | { readonly op: "delete_namespace"; readonly key: ResourceKey }
-  /** Several at once: all or nothing. */
+  /** Creates several resources atomically. */
   | {
     readonly op: "create_resources";
     readonly streams: readonly NewStream[];
     readonly caches: readonly Cache[];
-    /** What those that are new get; a random number above 0. */
+    /** Incarnation for newly created resources; a random positive number. */
     readonly incarnation?: number;
   }
   | {
@@ -79,18 +79,18 @@ export type NodeCommand =
     readonly op: "patch_node";
     readonly node_id: string;
     readonly patch: NodePatch;
-    /** Only between `live` and `draining`, or what it is. */
+    /** May only switch between `live` and `draining`, or stay unchanged. */
     readonly lifecycle?: Lifecycle;
   }
   | {
     readonly op: "set_node_lifecycle";
     readonly node_id: string;
     readonly lifecycle: Exclude<Lifecycle, "down">;
-    /** Only in this life of the broker; absent: in whichever. */
+    /** Apply only at this incarnation of the broker; absent: at any. */
     readonly incarnation?: number;
   }
   | { readonly op: "delete_node"; readonly node_id: string }
-  /** Each only if it still serves at that incarnation. */
+  /** Marks each broker down if it is still serving at that incarnation. */
   | { readonly op: "expire_nodes"; readonly nodes: readonly NodeIncarnation[] }
   | {
     readonly op: "checkpoint_heartbeats";
@@ -98,7 +98,7 @@ export type NodeCommand =
   }
   | { readonly op: "finalize_fleet_feature"; readonly feature: string };
 
-/** One life of a broker. */
+/** One registration of a broker. */
 export interface NodeIncarnation {
   readonly node_id: string;
   readonly incarnation: number;
@@ -106,19 +106,19 @@ export interface NodeIncarnation {
 
 /** One shard's new assignment. */
 export interface AssignmentWrite {
-  /** Its generation is what the state makes it. */
+  /** The state machine assigns the generation. */
   readonly assignment: Omit<ShardAssignment, "generation">;
   /** `null`: there is none yet. */
   readonly expected_generation: number | null;
-  /** The records that there were are given up: every copy begins anew where its broker is now. */
+  /** The old records are abandoned; each replica restarts in its broker's current directory. */
   readonly is_anew?: boolean;
 }
 
-/** Who serves which shard. */
+/** Shard assignments and replica reports. */
 export type ShardCommand =
   | { readonly op: "take_placement_lease"; readonly holder: string }
   | { readonly op: "set_moves_paused"; readonly paused: boolean }
-  /** Each only over the generation that it was planned from; all by the newest token alone. */
+  /** Each write needs its expected generation, and the batch the newest fencing token. */
   | {
     readonly op: "put_shard_assignments";
     readonly writes: readonly AssignmentWrite[];
@@ -135,7 +135,7 @@ export type ShardCommand =
     readonly reports: readonly Omit<ReplicaReport, "reported_at_millis">[];
   };
 
-/** What a tenant begins with. */
+/** Initializes a tenant's key, identity providers and permissions. */
 export interface BootstrapCommand {
   readonly op: "bootstrap_tenant_auth";
   readonly tenant: Tenant;
@@ -145,7 +145,7 @@ export interface BootstrapCommand {
   readonly groupings: readonly Grouping[];
 }
 
-/** Keys, issuers, rights. */
+/** Signing keys, identity providers and permissions. */
 export type AuthCommand =
   | { readonly op: "stage_signing_key"; readonly tenant_id: string; readonly key: SigningKey }
   | { readonly op: "activate_signing_key"; readonly tenant_id: string; readonly kid: string }
@@ -154,7 +154,7 @@ export type AuthCommand =
     readonly op: "upsert_idp_issuer";
     readonly tenant_id: string;
     readonly issuer: IdpIssuer;
-    /** Whether the caller may change whom an issuer that is trusted already speaks for. */
+    /** Whether the caller may change an already trusted issuer. */
     readonly may_take_over: boolean;
   }
   | { readonly op: "delete_idp_issuer"; readonly tenant_id: string; readonly issuer: string }
@@ -176,7 +176,7 @@ export type AuthCommand =
 /** Refresh tokens. */
 export type RefreshCommand =
   | { readonly op: "insert_refresh_token"; readonly token: RefreshToken }
-  /** Spends a token and puts another in its place, in one step. */
+  /** Atomically redeems a token and stores its replacement. */
   | ({ readonly op: "rotate_refresh_token" } & RotationRequest)
   | {
     readonly op: "revoke_refresh_family";
@@ -221,7 +221,7 @@ export interface Seed {
   readonly credentials: readonly Omit<NewCredential, "tenant_id" | "created_by">[];
 }
 
-/** Gives blank metadata its seed. */
+/** Seeds metadata that has never had a tenant. */
 export interface SeedCommand extends Seed {
   readonly op: "seed_cluster";
   readonly signing_key: SigningKey;
@@ -274,7 +274,7 @@ export type RestoreCommand =
       readonly (readonly { readonly node_id: string; readonly store_id: string }[])[];
   };
 
-/** Everything that can be asked. */
+/** Any command of the state machine. */
 export type Command =
   | CatalogCommand
   | NodeCommand
@@ -287,10 +287,10 @@ export type Command =
   | RestoreCommand
   | SeedCommand;
 
-/** What a command may know besides itself and the state. */
+/** The time and compatibility level at which a command is applied. */
 export interface Moment {
-  /** Wall clock of the leader that took it, milliseconds since 1970; never goes back. */
+  /** The proposing leader's wall clock, as Unix time in ms; never decreases. */
   readonly nowMs: number;
-  /** What every member of the group understands (spec/raft.md §9.5). */
+  /** The highest level that all members support (spec/raft.md §9.5). */
   readonly level: number;
 }

@@ -1,11 +1,11 @@
-// Which level a group must have for a command (spec/raft.md §9.5). Rule: what an older member would
-// decide otherwise than this one is not proposed while there is one.
+// The group level that a command requires (spec/raft.md §9.5). A command that an older member would
+// apply differently is not proposed while such a member exists.
 
 import { splitPermission } from "@felix/service";
 import { namesKeys, namesPrefix, parseObject } from "../auth/rbac_object.ts";
 import type { Command } from "./command.ts";
 
-/** The lowest level at which every member reads `command` alike. */
+/** The lowest level at which all members apply `command` identically. */
 export function levelOf(command: Command): number {
   const policies = [
     ...("policy" in command ? [command.policy] : []),

@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { levelOf } from "./command_level.ts";
 
-Deno.test("rights over keys wait for members that can read them", () => {
+Deno.test("cache key permissions wait for members that can read them", () => {
   const level = (object: string, scope: string) => {
     const policy = { subject: "role:app", action: "cache.read", object };
     return levelOf({ op: "add_rbac_policy", tenant_id: "t1", policy, scopes: [scope] });

@@ -1,5 +1,5 @@
-// Why a command changed nothing. The codes are those that the API answers with
-// (spec/controlplane.md §2.1); a refusal is the same on every member.
+// The error for a rejected command, identical on every member. The codes are those of the API
+// (spec/controlplane.md §2.1).
 
 /** What went wrong; stable. */
 export type RefusalCode =

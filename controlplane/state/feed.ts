@@ -1,5 +1,5 @@
-// The latest changes of one kind, numbered (spec/controlplane.md §6). Rules: numbers have no gaps;
-// a reader that asks for what is gone finds out by the first number it gets.
+// A bounded log of recent changes of one kind (spec/controlplane.md §6). Sequence numbers have no
+// gaps, so a reader detects dropped changes from the first number it receives.
 
 /** A change and its number. */
 export interface FeedItem {
@@ -10,7 +10,7 @@ export interface FeedItem {
 export interface FeedPage<Item> {
   /** Ascending, without gaps. */
   readonly items: readonly Item[];
-  /** What to ask for next. */
+  /** Sequence number to request next. */
   readonly next_seq: number;
 }
 
@@ -20,10 +20,10 @@ export class Feed<Item extends FeedItem> {
   nextSeq = 0;
   readonly #capacity: number;
   #items: Item[] = [];
-  /** Items at the front that are let go of. */
+  /** Number of expired items at the front of `#items`. */
   #gone = 0;
 
-  /** `capacity`: changes that are kept, 1 or more. */
+  /** `capacity`: the number of changes to retain, at least 1. */
   constructor(capacity: number) {
     this.#capacity = capacity;
   }
@@ -38,12 +38,12 @@ export class Feed<Item extends FeedItem> {
     }
   }
 
-  /** Changes that are kept, oldest first. */
+  /** The retained changes, oldest first. */
   kept(): readonly Item[] {
     return this.#items.slice(this.#gone);
   }
 
-  /** Up to `limit` changes from number `since` on, or from the oldest that is kept. */
+  /** Up to `limit` changes, starting at `since` or at the oldest retained one. */
   since(since: number, limit: number): FeedPage<Item> {
     const oldest = this.nextSeq - (this.#items.length - this.#gone);
     const from = this.#gone + Math.max(0, since - oldest);
@@ -52,7 +52,7 @@ export class Feed<Item extends FeedItem> {
     return { items, next_seq: last === undefined ? this.nextSeq : last.seq + 1 };
   }
 
-  /** Becomes what a snapshot holds. */
+  /** Replaces the contents with those of a snapshot. */
   restore(nextSeq: number, items: Item[]): void {
     this.nextSeq = nextSeq;
     this.#items = items;

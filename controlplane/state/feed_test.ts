@@ -1,5 +1,4 @@
-// What readers of a feed see: pages, the edge of what is kept, and the signals that they have
-// missed something (spec/controlplane.md §6).
+// Feed pagination, retention and detection of missed changes (spec/controlplane.md §6).
 
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -11,7 +10,7 @@ function filled(changes: number, capacity: number): Feed<{ seq: number }> {
   return feed;
 }
 
-Deno.test("pages, and what tells that changes were missed", () => {
+Deno.test("pages have no gaps, and missed changes are detectable", () => {
   const feed = filled(25, 10);
   const page = (since: number, limit = 4) => {
     const { items, next_seq } = feed.since(since, limit);
@@ -24,7 +23,7 @@ Deno.test("pages, and what tells that changes were missed", () => {
   assertEquals(page(99), [[], 25], "the feed is behind the reader: it began anew");
 });
 
-Deno.test("a reader that follows the rules misses nothing without knowing", () => {
+Deno.test("a conforming reader never misses a change unnoticed", () => {
   const sizes = fc.tuple(fc.integer({ min: 1, max: 20 }), fc.integer({ min: 1, max: 7 }));
   const steps = fc.array(fc.oneof(fc.constant("read" as const), fc.nat(12)), { maxLength: 40 });
   fc.assert(fc.property(sizes, steps, ([capacity, limit], run) => {

@@ -1,5 +1,5 @@
-// Everything that the control plane's group keeps the same on every member (spec/raft.md §9.4), and
-// the ways to change it that also tell the feeds. Rule: only commands change it; reading is free.
+// The control plane's replicated state (spec/raft.md §9.4), with mutators that also update the
+// feeds. Only commands may change it; any code may read it.
 
 import type {
   Cache,
@@ -54,13 +54,13 @@ export interface CacheChange extends FeedItem, Deletion {
   readonly cache: Cache | null;
 }
 
-/** A change of a broker; nobody is served these. */
+/** A change of a broker; this feed is internal. */
 export interface NodeChange extends FeedItem {
   readonly op: "registered" | "updated" | "deregistered";
   readonly node_id: string;
 }
 
-/** A change of who serves a shard. */
+/** A change of a shard assignment. */
 export interface AssignmentChange extends FeedItem {
   readonly op: "assigned" | "updated" | "unassigned";
   readonly key: ShardKey;
@@ -82,20 +82,20 @@ export interface RevocationChange extends FeedItem {
   readonly revocation: Pick<Revocation, "id"> | null;
 }
 
-/** What a tenant's tokens rest on. */
+/** A tenant's signing keys and bootstrap state. */
 export interface TenantAuth extends TenantKeys {
   /** Whether its first administrators have been named. */
   readonly bootstrapped: boolean;
-  /** None of them has had a token yet: they may be named anew. */
+  /** No administrator has obtained a token yet, so the tenant may be initialized again. */
   readonly awaits_admin?: true;
 }
 
-/** Who places shards, and whether. */
+/** The placement lease and pause flag. */
 export interface Placement {
-  /** Grows with every write of an assignment and every new holder. */
+  /** Fencing token; increases with every assignment write and every new holder. */
   readonly token: number;
   readonly holder: string | null;
-  /** Whether moves that placement starts by itself wait. */
+  /** Whether automatic moves are paused. */
   readonly paused: boolean;
 }
 
@@ -105,12 +105,12 @@ export function shardKey(key: ShardKey): string {
   return keyOf(tenant_id, namespace, kind, stream, String(shard).padStart(4, "0"));
 }
 
-/** The members of a shard key alone. */
+/** Copies only the key fields. */
 export function bareShardKey({ tenant_id, namespace, stream, shard, kind }: ShardKey): ShardKey {
   return { tenant_id, namespace, stream, shard, kind };
 }
 
-/** Changes that each feed keeps. No setting: members that kept other numbers would part. */
+/** Changes retained per feed. Not configurable: members with different values would diverge. */
 const RETAINED_CHANGES = 10_000;
 
 /** The state. */
@@ -131,13 +131,13 @@ export class Metadata {
   readonly refreshTokens: Table<RefreshToken> = new Table();
   readonly credentials: Table<Credential> = new Table();
   readonly revocations: Table<Revocation> = new Table();
-  /** Features of the fleet that are in use for good. */
+  /** Fleet features that are permanently enabled. */
   readonly features: Table<true> = new Table();
   /** Cluster-wide settings that an operator has stored, by name. */
   readonly settings: Table<unknown> = new Table();
   placement: Placement = { token: 0, holder: null, paused: false };
 
-  /** Counts what placement should see at once and no feed tells; not kept. */
+  /** Counts changes outside the feeds that should wake placement; not persisted. */
   placementNews = 0;
 
   readonly tenantFeed: Feed<TenantChange>;
@@ -148,7 +148,7 @@ export class Metadata {
   readonly assignmentFeed: Feed<AssignmentChange>;
   readonly revocationFeed: Feed<RevocationChange>;
 
-  /** An empty state. `retainedChanges`: another number of changes, for tests. */
+  /** An empty state. Tests may override `retainedChanges`. */
   constructor(retainedChanges: number = RETAINED_CHANGES) {
     this.tenantFeed = new Feed(retainedChanges);
     this.namespaceFeed = new Feed(retainedChanges);
@@ -159,7 +159,7 @@ export class Metadata {
     this.revocationFeed = new Feed(retainedChanges);
   }
 
-  /** Stores a stream and tells. */
+  /** Stores a stream and appends the change to its feed. */
   putStream(stream: Stream, op: "created" | "updated"): void {
     const { tenant_id, namespace, stream: name } = stream;
     this.streams.set(keyOf(tenant_id, namespace, name), stream);
@@ -167,7 +167,7 @@ export class Metadata {
     this.streamFeed.add((seq) => ({ seq, op, key, stream }));
   }
 
-  /** Stores a cache and tells. */
+  /** Stores a cache and appends the change to its feed. */
   putCache(cache: Cache, op: "created" | "updated"): void {
     const { tenant_id, namespace, cache: name } = cache;
     this.caches.set(keyOf(tenant_id, namespace, name), cache);
@@ -175,28 +175,28 @@ export class Metadata {
     this.cacheFeed.add((seq) => ({ seq, op, key, cache }));
   }
 
-  /** Stores a broker and tells. */
+  /** Stores a broker and appends the change to its feed. */
   putNode(node: Node, op: "registered" | "updated"): void {
     const { node_id } = node;
     this.nodes.set(node_id, node);
     this.nodeFeed.add((seq) => ({ seq, op, node_id }));
   }
 
-  /** Removes a stream with all that hangs on it; assignments are the caller's to remove. */
+  /** Removes a stream and appends the change to its feed. The caller removes its assignments. */
   dropStream({ tenant_id, namespace, stream, ...rest }: Stream): void {
     this.streams.delete(keyOf(tenant_id, namespace, stream));
     const key = { tenant_id, namespace, stream };
     this.streamFeed.add((seq) => ({ seq, op: "deleted", key, stream: null, ...deletionOf(rest) }));
   }
 
-  /** Removes a cache, as a stream. */
+  /** Removes a cache and appends the change to its feed. The caller removes its assignments. */
   dropCache({ tenant_id, namespace, cache, ...rest }: Cache): void {
     this.caches.delete(keyOf(tenant_id, namespace, cache));
     const key = { tenant_id, namespace, cache };
     this.cacheFeed.add((seq) => ({ seq, op: "deleted", key, cache: null, ...deletionOf(rest) }));
   }
 
-  /** Removes the assignments below these parts of their keys, and what was reported of them. */
+  /** Removes the assignments under a key prefix, with their reports. */
   dropAssignments(...parts: readonly string[]): void {
     for (const assignment of [...this.assignments.under(parts)]) this.dropAssignment(assignment);
   }

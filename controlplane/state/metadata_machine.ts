@@ -1,5 +1,5 @@
-// The metadata as a state machine for the consensus (spec/raft.md §9). Rules: a command is answered
-// whatever it is; a refused one changes nothing; the same commands make the same state.
+// The metadata as a deterministic Raft state machine (spec/raft.md §9). Every command gets a
+// result, even a malformed one; a refused command changes nothing.
 
 import type { CommandContext, StateMachine } from "@felix/raft";
 import { applyAuth } from "./auth_commands.ts";
@@ -18,12 +18,12 @@ import { applySetting } from "./setting_commands.ts";
 import { applyShard } from "./shard_commands.ts";
 import { restoreMetadata, saveMetadata } from "./snapshot.ts";
 
-/** What a command is answered. */
+/** The result of a command. */
 export type CommandAnswer =
   | { readonly ok: unknown }
   | { readonly err: { readonly code: RefusalCode; readonly message: string } };
 
-/** Who carries out which command. */
+/** The handler of each command. */
 const APPLIERS = {
   create_tenant: applyCatalog,
   delete_tenant: applyCatalog,
@@ -77,7 +77,7 @@ export function encodeCommand(command: Command): Uint8Array {
   return new TextEncoder().encode(JSON.stringify(command));
 }
 
-/** Reads what `MetadataMachine` answered. */
+/** Decodes a result of `MetadataMachine.apply`. */
 export function decodeAnswer(bytes: Uint8Array): CommandAnswer {
   return JSON.parse(new TextDecoder().decode(bytes)) as CommandAnswer;
 }
@@ -91,29 +91,29 @@ export class MetadataMachine implements StateMachine {
    * on name prefixes, and that only read or append; revocations.
    */
   readonly level = 6;
-  /** What has been applied. Another object after a snapshot was restored. */
+  /** The applied state. Restoring a snapshot replaces the object. */
   state: Metadata = new Metadata();
   readonly #listeners = new Set<() => void>();
 
-  /** Carries out a command. */
+  /** Applies a command. */
   apply(command: Uint8Array, context: CommandContext): Uint8Array {
     const answer = new TextEncoder().encode(JSON.stringify(this.#answer(command, context)));
     this.#tell();
     return answer;
   }
 
-  /** Has `listener` called after every command and restore; the answer ends it. */
+  /** Calls `listener` after every command and restore; returns an unsubscribe function. */
   watch(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }
 
-  /** The state, a record at a time. */
+  /** Serializes the state in chunks. */
   save(): Iterable<Uint8Array> {
     return saveMetadata(this.state);
   }
 
-  /** Becomes the state that `save` wrote. */
+  /** Replaces the state with one that `save` wrote. */
   restore(bytes: Uint8Array): void {
     const state = new Metadata();
     restoreMetadata(state, bytes);
@@ -136,7 +136,7 @@ export class MetadataMachine implements StateMachine {
     try {
       return { ok: apply(this.state, command, { nowMs, level }) ?? null };
     } catch (error) {
-      // A member that threw would stop, and so would all: what makes no sense is answered as well.
+      // Throwing would stop every member, so a malformed command gets an error result too.
       if (!(error instanceof CommandRefused)) {
         return { err: { code: "invalid", message: `${error}` } };
       }

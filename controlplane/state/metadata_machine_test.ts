@@ -8,7 +8,7 @@ import type { Command } from "./command.ts";
 import { keyOf, shardOf, streamOf, TestMachine } from "./testing/machine_fixture.ts";
 import { MetadataMachine } from "./metadata_machine.ts";
 
-Deno.test("what hangs on a tenant goes with it, in the order of the names", () => {
+Deno.test("deleting a tenant cascades in name order", () => {
   const machine = TestMachine.withBasics();
   machine.create(streamOf("b", { shards: 2 }), streamOf("a"));
   for (const key of [shardOf("b", 1), shardOf("b"), shardOf("a")]) machine.assign(key, "n1");
@@ -26,7 +26,7 @@ Deno.test("what hangs on a tenant goes with it, in the order of the names", () =
   assertEquals(machine.run({ op: "delete_tenant", tenant_id: "t1" }), "not_found");
 });
 
-Deno.test("resources are created all or none, and again when they are the same", () => {
+Deno.test("resource creation is atomic and idempotent", () => {
   const machine = TestMachine.withBasics();
   const statuses = (answer: unknown): string[] =>
     (answer as { streams: { status: string }[] }).streams.map(({ status }) => status);
@@ -38,7 +38,7 @@ Deno.test("resources are created all or none, and again when they are the same",
   assertEquals([machine.state.streams.size, machine.state.streamFeed.nextSeq], [2, events]);
 });
 
-Deno.test("what is made anew has another incarnation, once all members and brokers know it", () => {
+Deno.test("a recreated resource gets a new incarnation once all support it", () => {
   const machine = TestMachine.withBasics();
   const make = (stream: string, incarnation: number): number | undefined => {
     machine.run({ op: "create_resources", streams: [streamOf(stream)], caches: [], incarnation });
@@ -68,7 +68,7 @@ Deno.test("jump hash needs the whole fleet, and then new streams have it", () =>
   assertEquals(machine.register("n4"), "conflict", "it lacks what the fleet uses");
 });
 
-Deno.test("a broker's life", () => {
+Deno.test("a broker's lifecycle transitions", () => {
   const machine = TestMachine.withBasics();
   const lifecycle = (to: "live" | "draining" | "left") => {
     const answer = machine.run({ op: "set_node_lifecycle", node_id: "n1", lifecycle: to });
@@ -93,7 +93,7 @@ Deno.test("a broker's life", () => {
   assertEquals(machine.run({ op: "delete_node", node_id: "n1" }), null);
 });
 
-Deno.test("a generation is never used twice, and an old token writes nothing", () => {
+Deno.test("generations are never reused, and a stale fencing token is refused", () => {
   const machine = TestMachine.withBasics();
   const generation = () => machine.state.assignments.values().next().value?.generation;
   machine.create(streamOf("a"));
@@ -118,7 +118,7 @@ Deno.test("a generation is never used twice, and an old token writes nothing", (
   assertEquals([lease, put(token + 1, 3)], [{ token: token + 2 }, "fenced"]);
 });
 
-Deno.test("reports are judged by the assignment of the moment", () => {
+Deno.test("reports are checked against the current assignment", () => {
   const machine = TestMachine.withBasics();
   machine.create(streamOf("a"));
   const report = (node_id: string, generation: number, leader_offset: number) =>
@@ -148,7 +148,7 @@ Deno.test("reports are judged by the assignment of the moment", () => {
   assertEquals(report("n1", 1, 99), ["stale"]);
 });
 
-Deno.test("what is no command is answered and changes nothing", () => {
+Deno.test("a malformed command gets an error and changes nothing", () => {
   const machine = TestMachine.withBasics();
   const before = machine.text();
   const context = { index: 9, nowMs: 0, level: 1 };
@@ -198,7 +198,7 @@ Deno.test("equal commands make equal states, also over a snapshot", () => {
   );
 });
 
-Deno.test("a copy is where its broker kept it, and a broker that comes without it is known", () => {
+Deno.test("a broker that returns without its data directory is detected", () => {
   const machine = TestMachine.withBasics();
   const register = (store_id: string) => machine.register("n1", [], store_id);
   const leave = () => machine.run({ op: "set_node_lifecycle", node_id: "n1", lifecycle: "left" });
@@ -230,7 +230,7 @@ Deno.test("a copy is where its broker kept it, and a broker that comes without i
   assertEquals(held().stores, { n1: "disk 2" }, "somebody gave the records up");
 });
 
-Deno.test("a member that copies anew does so into the directory that its broker has", () => {
+Deno.test("a rebuilt replica uses its broker's current data directory", () => {
   const machine = TestMachine.withBasics();
   const held = () => [...machine.state.assignments.values()][0]!;
   const put = (changes: object) => {

@@ -1,6 +1,6 @@
-// Brokers: who they are and where they are in their lives (spec/controlplane.md §7). Rules: only a
-// registration brings a broker back to life; a broker that an assignment names cannot be deleted;
-// what the whole fleet can do is switched on once and for good.
+// Commands for broker registration and lifecycle (spec/controlplane.md §7). Only a registration
+// revives a broker. A broker with assigned shards cannot be deleted. Enabling a fleet feature is
+// permanent.
 
 import type { Lifecycle, Node, NodeSpec, ShardAssignment } from "../model/records.ts";
 import type { Moment, NodeCommand } from "./command.ts";
@@ -11,7 +11,7 @@ import { CommandRefused } from "./command_refused.ts";
 import { isStoredOnDisk } from "./shard_commands.ts";
 import { checkNodeSpec } from "./node_spec.ts";
 
-/** What may follow what by request; `down` comes by silence and goes by registering. */
+/** Transitions allowed by request. `down` is entered on expiry and left by registering. */
 const TRANSITIONS: Readonly<Record<Lifecycle, readonly Lifecycle[]>> = {
   live: ["live", "draining", "left"],
   draining: ["draining", "live", "left"],
@@ -19,7 +19,7 @@ const TRANSITIONS: Readonly<Record<Lifecycle, readonly Lifecycle[]>> = {
   left: ["left"],
 };
 
-/** Carries out a command. @throws {CommandRefused} and has changed nothing */
+/** Applies a command. @throws {CommandRefused} nothing has changed */
 export function applyNode(state: Metadata, command: NodeCommand, moment: Moment): unknown {
   switch (command.op) {
     case "register_node":
@@ -64,12 +64,12 @@ export function applyNode(state: Metadata, command: NodeCommand, moment: Moment)
   }
 }
 
-/** Whether a broker takes part: it may be on its way out. */
+/** Whether a broker is live or draining. */
 export function isServing({ status: { lifecycle } }: Node): boolean {
   return lifecycle === "live" || lifecycle === "draining";
 }
 
-/** What every serving broker can do, sorted; nothing when none serves. */
+/** The features that all serving brokers support, sorted; empty if none is serving. */
 export function supportedFeatures(state: Metadata): string[] {
   const serving = [...state.nodes.values()].filter(isServing);
   const [first, ...others] = serving.map(({ status }) => status.features ?? []);
@@ -119,7 +119,7 @@ function register(
   const isOther = before !== undefined && before !== store_id;
   if (level >= 2 && isOther && store_id !== undefined && isServing(known!)) {
     const why = "serves with another data directory; give each broker an id of its own";
-    // After a crash it passes when the broker has been silent for long enough.
+    // After a crash, a retry succeeds once the old registration has expired.
     throw new CommandRefused("still_serving", `node ${node_id} ${why}`);
   }
   checkAddress(state, node_id, spec);
@@ -151,8 +151,8 @@ function register(
 }
 
 /**
- * Which of the shards that name a broker have their copy in the directory that it came with. What
- * an assignment of an earlier release does not say was in the one that it had `before`.
+ * Marks a registering broker's replicas as lost or present, by its data directory. Assignments from
+ * earlier releases record no directory and are assumed to use `before`.
  */
 function checkReplicas(
   state: Metadata,
@@ -184,7 +184,7 @@ function storedShardsOf(state: Metadata, node_id: string): ShardAssignment[] {
   });
 }
 
-/** The broker came back without the records that it had: none of its copies counts. */
+/** Marks all of a broker's replicas as lost: it returned without its data. */
 function markLost(state: Metadata, node_id: string, nowMs: number): void {
   for (const assignment of storedShardsOf(state, node_id)) {
     const at = shardKey(assignment);

@@ -1,12 +1,12 @@
-// What a broker may say of where it is and how much it takes (spec/controlplane.md §2.2). Addresses
-// are checked where a broker tells them.
+// Validates a broker's location, labels and capacity (spec/controlplane.md §2.2). The registration
+// route validates addresses.
 
 import type { NodeSpec } from "../model/records.ts";
 import { CommandRefused } from "./command_refused.ts";
 
 const MAX_LENGTH = 253;
 
-/** Checks a broker's place, labels and capacity. @throws {CommandRefused} `conflict` */
+/** Checks a broker's location, labels and capacity. @throws {CommandRefused} `conflict` */
 export function checkNodeSpec({ region, zone, labels, capacity }: NodeSpec): void {
   const { max_shards, weight } = capacity;
   const faults = [

@@ -1,5 +1,5 @@
-// Refresh tokens, one for each login (spec/auth.md §6). Rule: a token is spent and its successor
-// stored in one step; a login that is over leaves nothing behind.
+// Commands for refresh tokens, one per login (spec/auth.md §6). Rotation is atomic, and an ended
+// login leaves no record.
 
 import { familyOf, spend } from "../auth/refresh_family.ts";
 import type { Rotation } from "../auth/token_state.ts";
@@ -10,10 +10,10 @@ import { CommandRefused } from "./command_refused.ts";
 import type { Metadata } from "./metadata.ts";
 import { keyOf } from "./table.ts";
 
-/** Logins that one principal may have; the oldest go first. */
+/** Maximum logins per principal; the oldest are evicted. */
 const MAX_FAMILIES = 100;
 
-/** Carries out a command. @throws {CommandRefused} and has changed nothing */
+/** Applies a command. @throws {CommandRefused} nothing has changed */
 export function applyRefresh(state: Metadata, command: RefreshCommand, moment: Moment): unknown {
   switch (command.op) {
     case "insert_refresh_token": {
@@ -48,7 +48,7 @@ export function applyRefresh(state: Metadata, command: RefreshCommand, moment: M
   }
 }
 
-/** Logins of one principal lie side by side. */
+/** Keys of one principal's logins share a prefix. */
 function keyOfFamily(tenant: string, family: string): string {
   return keyOf(tenant, family.slice(0, 16), family.slice(16));
 }

@@ -43,7 +43,7 @@ Deno.test("a restore replaces an unfinished one, and never a stream that is serv
   assertEquals(again.streams[0]!.status, "unchanged", "applications find what they would create");
 });
 
-Deno.test("a restore does not finish on a lost disk, or with a shard that nobody holds", () => {
+Deno.test("a restore does not finish with a lost disk or a shard without replicas", () => {
   const { machine, finish } = restoring();
   const before = machine.text();
   const doubled = [[REPLICAS[0]!, REPLICAS[0]!]];

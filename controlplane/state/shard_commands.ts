@@ -1,6 +1,6 @@
-// Who serves which shard (spec/controlplane.md §8, §9). Rules: an assignment is written by whoever
-// holds placement's newest token and knows the newest generation; a generation is never used again,
-// not even by a stream that was deleted and made anew.
+// Commands for shard assignments and replica reports (spec/controlplane.md §8, §9). A write needs
+// the newest fencing token and the current generation. Generations are never reused, even if a
+// stream is deleted and recreated.
 
 import type { ReplicaReport, ShardAssignment, ShardKey } from "../model/records.ts";
 import type { AssignmentWrite, Moment, ShardCommand } from "./command.ts";
@@ -13,7 +13,7 @@ import { CommandRefused } from "./command_refused.ts";
 import type { RefusalCode } from "./command_refused.ts";
 import { keyOf } from "./table.ts";
 
-/** What became of one report (spec/controlplane.md §8). */
+/** The outcome of one report (spec/controlplane.md §8). */
 export type ReportOutcome =
   | "accepted"
   | "stale"
@@ -21,19 +21,19 @@ export type ReportOutcome =
   | "unassigned"
   | "future_generation";
 
-/** What a write came to: the assignment, or why there is none. */
+/** The written assignment, or the reason it was refused. */
 export type WriteOutcome =
   | ShardAssignment
   | { readonly code: RefusalCode; readonly message: string };
 
-/** States that an assignment may go to. */
+/** Allowed transitions of an assignment's state. */
 const STATES = {
   assigning: ["assigning", "active", "draining"],
   active: ["active", "draining"],
   draining: ["draining", "assigning"],
 };
 
-/** Carries out a command. @throws {CommandRefused} and has changed nothing */
+/** Applies a command. @throws {CommandRefused} nothing has changed */
 export function applyShard(
   state: Metadata,
   command: ShardCommand,
@@ -69,7 +69,7 @@ export function applyShard(
   }
 }
 
-/** Writes what still fits what it was planned from; answers what became of each. */
+/** Applies each write whose expected generation still matches; returns the outcomes. */
 function putAll(
   state: Metadata,
   { writes, fence }: Extract<ShardCommand, { op: "put_shard_assignments" }>,
@@ -114,7 +114,7 @@ export function putAssignment(
   if (held !== undefined && report !== undefined && level >= 2) {
     state.reports.set(at, carrySettled(report, held, assignment));
   }
-  // Another one may move now.
+  // A move slot was freed, so wake placement.
   if (held !== undefined && isInProgress(held) && !isInProgress(assignment)) state.placementNews++;
   const key = bareShardKey(wanted);
   const op = held === undefined ? "assigned" : "updated";
@@ -122,7 +122,7 @@ export function putAssignment(
   return assignment;
 }
 
-/** Whether brokers keep what a shard holds. */
+/** Whether the shard's data is stored on disk. */
 export function isStoredOnDisk(state: Metadata, key: ShardKey): boolean {
   const { kind, tenant_id, namespace, stream } = key;
   return kind === "cache" ||
@@ -130,8 +130,8 @@ export function isStoredOnDisk(state: Metadata, key: ShardKey): boolean {
 }
 
 /**
- * Where each copy is: where it was, or where its broker keeps what it gets now. A copy that begins
- * to learn begins anew, also when its broker was a member.
+ * The data directory of each replica: the recorded one, else its broker's current one. A new
+ * learner always uses the current one, even if its broker was already a member.
  */
 function storesOf(
   state: Metadata,
@@ -187,7 +187,7 @@ function stamped(
   return { ...report, halted: Object.fromEntries(halted), reported_at_millis: nowMs };
 }
 
-/** Brokers that came with another directory than the one with their copy. */
+/** Brokers whose current data directory is not the one that holds their replica. */
 function lostReplicas(state: Metadata, { stores = {} }: ShardAssignment): string[] {
   return Object.keys(stores).filter((node) =>
     state.nodes.get(node)?.status.store_id !== stores[node]

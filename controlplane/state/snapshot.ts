@@ -47,10 +47,10 @@ type Line =
   | { readonly feed: keyof Feeds; readonly next_seq: number; readonly items: FeedItem[] }
   | { readonly placement: Placement };
 
-/** Characters of one piece: encoding every line by itself takes longer than writing it. */
+/** Characters per chunk; encoding each line separately would cost more than writing it. */
 const PIECE = 32 * 1024;
 
-/** The state in pieces. */
+/** Serializes the state in chunks. */
 export function* saveMetadata(state: Metadata): Generator<Uint8Array> {
   const encoder = new TextEncoder();
   let text = "";

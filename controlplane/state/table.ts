@@ -1,12 +1,12 @@
-// Records by key, in the order of their keys: what a page of a listing, a cascade and a snapshot go
-// by. Rule: the order follows from the keys alone, never from when they came.
+// A map sorted by key, for pagination, cascading deletes and snapshots. The order never depends on
+// insertion order.
 
 import { inOrder } from "./canonical.ts";
 
 /** Below every character of a name: a key sorts as the tuple of its parts. */
 const SEPARATOR = "\u0000";
 
-/** The key of several names. Names are ASCII, so their order is that of their bytes. */
+/** Joins names into a key. Names are ASCII, so they sort bytewise. */
 export function keyOf(...parts: readonly string[]): string {
   return parts.join(SEPARATOR);
 }
@@ -31,7 +31,7 @@ export class Table<Row> {
     return this.#rows.has(key);
   }
 
-  /** Adds a row or takes the place of the one that is there. */
+  /** Inserts or replaces a row. */
   set(key: string, row: Row): void {
     if (!this.#rows.has(key)) {
       const last = this.#keys.at(-1);
@@ -41,7 +41,7 @@ export class Table<Row> {
     this.#rows.set(key, inOrder(row));
   }
 
-  /** Removes a row and answers it. */
+  /** Removes a row and returns it. */
   delete(key: string): Row | undefined {
     const row = this.#rows.get(key);
     if (row === undefined) return undefined;
@@ -61,8 +61,8 @@ export class Table<Row> {
   }
 
   /**
-   * Rows whose keys begin with these parts, in order, from the one behind `after` on. Changing the
-   * table ends the use of what is left.
+   * Rows under a key prefix, in order, starting after the key `after`. Changing the table
+   * invalidates the iterator.
    */
   *under(parts: readonly string[], after: string | null = null): Generator<Row> {
     const prefix = parts.length === 0 ? "" : keyOf(...parts) + SEPARATOR;
@@ -70,7 +70,7 @@ export class Table<Row> {
     for (; this.#keys[at]?.startsWith(prefix); at++) yield this.#rows.get(this.#keys[at]!)!;
   }
 
-  /** Where a key is, or would be. */
+  /** The index of `key`, or its insertion point. */
   #placeOf(key: string): number {
     let low = 0;
     let high = this.#keys.length;

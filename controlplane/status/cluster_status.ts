@@ -16,7 +16,7 @@ export interface ClusterFigures extends ShardsLacking {
 
 /** The findings of a cluster. */
 export class ClusterStatus {
-  /** Asks the leading instance. @throws {StoreUnavailable} */
+  /** Fetches the findings from the leader. @throws {StoreUnavailable} */
   readonly findings: (nothing: null) => Promise<readonly Finding[]>;
   readonly #store: MetadataStore;
   readonly #heartbeats: Heartbeats;

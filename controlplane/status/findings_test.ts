@@ -135,7 +135,7 @@ Deno.test("members that are silent or do not vote are named", () => {
   ]);
 });
 
-Deno.test("what cannot lose a machine by design is a notice, unless it is in memory", () => {
+Deno.test("low redundancy by design is a notice, except for in-memory streams", () => {
   assertEquals(healthy(["a", "b"]).codes(), ["few_replicas"]);
   const { cluster, found, codes } = healthy();
   cluster.streams.push(streamOf("ticks", { durable: false }));

@@ -11,7 +11,7 @@ import { isServing } from "../state/node_commands.ts";
 import { hostOf, listed, MIN_REDUNDANT, type Observation } from "./finding.ts";
 
 const DAY_MS = 86_400_000;
-/** As the alert `FelixCertificateEnds`. */
+/** Matches the alert `FelixCertificateEnds`. */
 const EXPIRY_WARNING_MS = 14 * DAY_MS;
 /** Many Raft heartbeats. */
 const MEMBER_SILENCE_MS = 5000;
@@ -50,7 +50,7 @@ export function* brokerFindings(
   { nodes, nowMillis, policy }: PlacementInput,
   health: ReadonlyMap<string, NodeHealth | undefined>,
 ): Generator<Observation> {
-  // Sooner than placement gives it up, and later than one lost heartbeat.
+  // Shorter than the expiry timeout, but tolerates one lost heartbeat.
   const maxSilenceMs = Math.max(2 * policy.heartbeatIntervalMs, policy.expiryTimeoutMs * 2 / 3);
   const isUp = (node: Node): boolean =>
     isServing(node) && nowMillis - node.status.last_heartbeat_at_millis <= maxSilenceMs;

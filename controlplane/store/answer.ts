@@ -1,4 +1,4 @@
-// What the state machine answered, as a value or an error.
+// Converts a state machine result to a value or an error.
 
 import { CommandRefused } from "../state/command_refused.ts";
 import { decodeAnswer } from "../state/metadata_machine.ts";

@@ -8,7 +8,7 @@ import { answerOf } from "./answer.ts";
 import { StoreUnavailable } from "./metadata_store.ts";
 import type { MetadataStore } from "./metadata_store.ts";
 
-/** A store that forgets everything at its end. */
+/** A store that persists nothing. */
 export class MemoryStore implements MetadataStore {
   readonly leads = true;
   readonly reign = 0;

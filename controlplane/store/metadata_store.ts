@@ -1,5 +1,5 @@
-// The metadata as the rest of the control plane uses it: read here and now, changed by commands.
-// Rule: what `write` answered is applied here, so whoever wrote reads his own writes.
+// The control plane's interface to the metadata: local reads, and writes as commands. `write`
+// resolves after the command is applied locally, so callers read their own writes.
 
 import type { MemberStatus } from "@felix/raft";
 import type { CertifiedListener } from "@felix/service";
@@ -7,49 +7,49 @@ import type { Command } from "../state/command.ts";
 import type { Metadata } from "../state/metadata.ts";
 
 export interface MetadataStore {
-  /** What has been applied here; may lag behind other members. Another object after a restore. */
+  /** The locally applied state, which may lag. A restore replaces the object. */
   readonly state: Metadata;
-  /** Whether this instance may decide for all: it leads, or it is alone. */
+  /** Whether this instance is the leader; always true without Raft. */
   readonly leads: boolean;
-  /** Another number each time that this instance may have begun to lead. */
+  /** Changes whenever this instance may have become leader. */
   readonly reign: number;
-  /** What this instance answers as the leader; whoever knows sets it. */
+  /** Handles `askLeader` requests while this instance leads; set by `LeaderDesk`. */
   answerAsLeader: ((question: Uint8Array) => Promise<Uint8Array>) | null;
   /** The time that commands get while this instance leads; the wall clock until it is set. */
   wallMs: () => number;
-  /** Has the leader answer; `StoreUnavailable` when nobody leads or answers. */
+  /** Sends a request to the leader; `StoreUnavailable` if there is none or it is silent. */
   askLeader(question: Uint8Array): Promise<Uint8Array>;
-  /** Why this instance must not be asked yet; `null` when it may. */
+  /** Why this instance is not ready; `null` if it is. */
   readonly notReady: string | null;
   /** Whether this instance is not ready although another one leads; absent: never. */
   readonly isBehind?: boolean;
-  /** What an operator wants to know of the consensus; `null`: there is none. */
+  /** This member's Raft status; `null` without Raft. */
   readonly consensus: MemberStatus | null;
   /** Id of the Raft group; absent: there is none. */
   readonly clusterId?: string;
   /** As the leader, takes a member out of the group, if it is in it; `StoreUnavailable`. */
   removeMember?(id: number): Promise<void>;
-  /** Numbers of the consensus as Prometheus text. */
+  /** Raft metrics in Prometheus format. */
   readonly metrics: string;
   /**
-   * Has a command carried out. Rejects with `CommandRefused` when it changes nothing, and with
-   * `StoreUnavailable` when nobody knows whether it will.
+   * Commits and applies a command. Rejects with `CommandRefused` if it was refused, or with
+   * `StoreUnavailable` if the outcome is unknown.
    */
   write(command: Command): Promise<unknown>;
   /** Waits until everything that was written before is applied here; `StoreUnavailable`. */
   barrier(): Promise<void>;
   /**
-   * Has `listener` called after every command that was applied here, and after a restore; it must
-   * not throw. The answer ends it.
+   * Calls `listener`, which must not throw, after every applied command and restore. Returns an
+   * unsubscribe function.
    */
   watch(listener: () => void): () => void;
-  /** Where the group is shown a certificate; absent: nowhere. */
+  /** The Raft peer listener, for certificate reloads; absent without peer TLS. */
   readonly certified?: CertifiedListener;
-  /** Ends it. */
+  /** Closes the store. */
   close(): Promise<void>;
 }
 
-/** There was no majority in time. A write may have been carried out, or may be yet. */
+/** No quorum responded in time. A write may have been applied, or may still be. */
 export class StoreUnavailable extends Error {
   override readonly name = "StoreUnavailable";
   readonly code = "unavailable";

@@ -1,5 +1,4 @@
-// Metadata that a Raft group keeps: one member of it, with its own log on the segment log. A group
-// of one is a store on one disk.
+// A metadata store backed by one member of a Raft group, which may be a group of one.
 
 import { RaftError, RaftMember } from "@felix/raft";
 import type { MemberSettings, MemberStatus } from "@felix/raft";
@@ -19,9 +18,9 @@ import type { MetadataStore } from "./metadata_store.ts";
 
 type PeerTls = NonNullable<MemberSettings["tls"]>;
 
-/** Between two attempts to seed blank metadata. */
+/** Interval between attempts to seed blank metadata. */
 const SEED_MS = 100;
-/** Longest wait for the commit of a removal, and the time between two looks at it. */
+/** Maximum wait for a removal to commit, and the polling interval. */
 const REMOVAL_MS = 1500;
 const COMMIT_POLL_MS = 10;
 
@@ -29,13 +28,13 @@ const COMMIT_POLL_MS = 10;
 export interface RaftStoreOptions {
   readonly settings: MemberSettings;
   readonly disk: Disk;
-  /** Reads again what members show each other; `null`: it stays what `settings` say. */
+  /** Rereads the peer TLS files; `null` disables reloading. */
   readonly readTls: (() => PeerTls) | null;
   /** What blank metadata starts with; the store is not ready before that is written. */
   readonly seed?: Seed | null;
-  /** Something worth a line in the log. */
+  /** Logs an event. */
   readonly tell: (event: string, details: Readonly<Record<string, unknown>>) => void;
-  /** The member cannot go on: the process has to end. */
+  /** Called on a fatal error; the process must exit. */
   readonly failed: (error: unknown) => void;
 }
 
@@ -129,10 +128,10 @@ export class RaftStore implements MetadataStore {
   }
 
   async write(command: Command): Promise<unknown> {
-    // With what the whole group knows; a member that lags asks for less, and gets that.
+    // Use the group's level as known here. A lagging member may request a lower one.
     const level = Math.max(this.#member.loop?.replica.level ?? 1, levelOf(command));
     const result = await unlessUnavailable(this.#member.write(encodeCommand(command), level));
-    // The group remembers that it carried out a command that came again, not always what it said.
+    // For a duplicate command, the group may no longer have the original result.
     if (result.kind !== "answer") throw new StoreUnavailable("the outcome is no longer known");
     return answerOf(result.answer);
   }

@@ -1,4 +1,4 @@
-// What members of a group answer when they are asked at the same moment.
+// Concurrent requests to several members of a Raft group.
 
 import { assertEquals } from "@std/assert";
 import type { Rotation } from "../auth/token_state.ts";
@@ -35,7 +35,7 @@ async function race(
   return outcomes.sort();
 }
 
-Deno.test("two members that are shown a refresh token at once spend it once", async () => {
+Deno.test("a refresh token sent to two members at once is redeemed once", async () => {
   const stores = await startGroup(3);
   try {
     const [one, two] = stores.filter(({ leads }) => !leads) as [RaftStore, RaftStore];

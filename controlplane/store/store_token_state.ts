@@ -1,11 +1,11 @@
-// What issuing tokens needs, out of the metadata.
+// Adapts a `MetadataStore` to the token issuer.
 
 import type { Rotation, RotationRequest, TokenState } from "../auth/token_state.ts";
 import type { TenantKeys } from "../auth/signing_keys.ts";
 import type { Grouping, IdpIssuer, Policy, RefreshToken } from "../model/records.ts";
 import type { MetadataStore } from "./metadata_store.ts";
 
-/** The state behind tokens, in a store. */
+/** A `TokenState` backed by a metadata store. */
 export class StoreTokenState implements TokenState {
   readonly #store: MetadataStore;
 

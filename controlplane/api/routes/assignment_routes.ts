@@ -1,5 +1,5 @@
-// Who serves which shard (spec/controlplane.md §4, §6). Rule: an assignment is served with the
-// routing of its stream, which is not stored with it.
+// Shard assignment routes (spec/controlplane.md §4, §6). Responses include the stream's routing,
+// which is not stored with the assignment.
 
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import { z } from "@hono/zod-openapi";
@@ -17,13 +17,13 @@ import { json, routesOf } from "../route.ts";
 export interface RoutedAssignment extends ShardAssignment {
   /** Absent: `modulo`, or a cache. */
   readonly routing?: Routing;
-  /** The leader came with another data directory than the one that holds its copy. */
+  /** The leader registered with a different data directory than the one holding its replica. */
   readonly copy_missing?: true;
-  /** Each copy as the leader last reported it. Absent: there is no report of this assignment. */
+  /** Each replica as the leader last reported it; absent if this assignment has no report. */
   readonly copies?: readonly ReplicaStatus[];
 }
 
-/** How far a copy is. */
+/** A replica's progress. */
 interface ReplicaStatus {
   readonly node_id: string;
   /** One past its last record on disk. Absent: its broker has not been reached. */
@@ -39,7 +39,7 @@ export function routed(state: Metadata, assignment: ShardAssignment): RoutedAssi
   return routing === undefined ? assignment : { ...assignment, routing };
 }
 
-/** `assignment`, and whether its leader has the copy that it is to serve. */
+/** Sets `copy_missing` if the leader's data directory has changed. */
 function judged(state: Metadata, assignment: RoutedAssignment): RoutedAssignment {
   const { leader, stores } = assignment;
   const store = stores?.[leader];
@@ -47,12 +47,12 @@ function judged(state: Metadata, assignment: RoutedAssignment): RoutedAssignment
   return isMissing ? { ...assignment, copy_missing: true } : assignment;
 }
 
-/** `assignment`, and how far its copies are, the leader's first. */
+/** Adds the reported progress of each replica to `assignment`, the leader first. */
 export function reported(state: Metadata, assignment: RoutedAssignment): RoutedAssignment {
   const { leader, replicas, generation } = assignment;
   const report = state.reports.get(shardKey(assignment));
   if (report?.generation !== generation) return assignment;
-  // Of an only copy nothing is told but that it is damaged: that it is not is no news.
+  // A sole replica is reported only when damaged, so an empty report is omitted.
   const isSilent = Object.keys({ ...report.offsets, ...report.halted }).length === 0;
   if (replicas.length === 0 && isSilent) return assignment;
   const copies = [leader, ...replicas].map((node_id): ReplicaStatus => {

@@ -52,7 +52,7 @@ const Backup = z.object({
   caches: z.array(CacheBody),
 }).openapi("Backup");
 
-/** A standalone broker has neither, and gets this cluster's defaults. */
+/** A standalone broker's backup has neither field, so this cluster's defaults apply. */
 const DEFAULTED = { replication_factor: true, consistency: true } as const;
 const Resource = z.union([StreamBody.partial(DEFAULTED), CacheBody.partial(DEFAULTED)]);
 const ResourceKey = z.object(ShardKeyBody.shape).omit({ shard: true });
@@ -153,7 +153,7 @@ function* entriesOf(state: Metadata): Generator<Read<typeof Entry>> {
   }
 }
 
-/** A new cluster takes over the backup's features. In any other, the operator decides. */
+/** A new cluster enables the backup's features; otherwise the operator must finalize them. */
 async function enableFeatures(
   { store }: ApiContext,
   features: readonly string[],

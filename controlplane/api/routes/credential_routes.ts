@@ -186,8 +186,8 @@ function addExchange(app: OpenAPIHono<ApiVariables>, context: ApiContext): void 
 }
 
 /**
- * Whether this member has every acknowledged write. If not, it still accepts the secrets that it
- * knows, so that clients outlive the loss of a majority.
+ * Returns whether this member has every acknowledged write. If not, it still accepts the secrets
+ * that it knows, so that clients survive a loss of quorum.
  */
 async function catchUp(store: MetadataStore): Promise<boolean> {
   if (store.notReady !== null) return false;

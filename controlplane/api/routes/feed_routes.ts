@@ -1,5 +1,5 @@
-// The feeds over HTTP (spec/controlplane.md §6). Rule: these paths are literals where others have a
-// name, so they are added before those.
+// HTTP routes of the change feeds (spec/controlplane.md §6). Their literal paths must be added
+// before the parameterized routes that would also match.
 
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
@@ -15,23 +15,23 @@ import { json, routesOf } from "../route.ts";
 import { CacheBody, NamespaceBody, StreamBody, TenantBody } from "../../model/schemas.ts";
 import { StateWaiters } from "../state_waiters.ts";
 
-/** Longest that a question for changes may wait. */
+/** Maximum duration of a long poll. */
 const MAX_WAIT_MS = 25_000;
 
-/** A number that counts as 0 when it is missing or none. */
+/** A numeric query parameter; 0 if missing or invalid. */
 const Count = z.string().optional()
   .transform((text) => /^\d{1,15}$/.test(text ?? "") ? Number(text) : 0)
   .openapi({ type: "integer" });
 
 /** One feed as it is served. */
 interface ServedFeed<Change extends FeedItem> {
-  /** The path behind `/v1/`. */
+  /** The path after `/v1/`. */
   readonly name: string;
   readonly item: z.ZodType;
   readonly change: z.ZodType;
   readonly rows: (state: Metadata) => Iterable<unknown>;
   readonly feed: FeedOf<Change>;
-  /** What is served of a change; default: itself. */
+  /** Transforms a change for the response; default: unchanged. */
   readonly shown?: (state: Metadata, change: Change) => unknown;
 }
 
@@ -80,7 +80,7 @@ export function addFeedRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContex
     name: "shard-assignments",
     item: AssignmentBody,
     change: CHANGES.assignments,
-    // A broker that starts learns here how far its replicas were, and so notices an old backup.
+    // A starting broker compares the reported offsets with its logs to detect an old backup.
     rows: (state) => state.assignments.values().map((each) => reported(state, routed(state, each))),
     feed: ({ assignmentFeed }) => assignmentFeed,
     shown: routedChange,

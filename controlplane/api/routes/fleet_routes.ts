@@ -1,5 +1,5 @@
-// What the whole fleet can do (spec/controlplane.md §7.6). Rule: a feature is switched on once and
-// for good, when every serving node has it.
+// Fleet feature routes (spec/controlplane.md §7.6). A feature can be enabled once every serving
+// node supports it, and stays enabled permanently.
 
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";

@@ -1,5 +1,5 @@
-// A tenant's signing keys and their rotation (spec/auth.md §3.2). Rule: answers name keys and never
-// hold one.
+// A tenant's signing keys and their rotation (spec/auth.md §3.2). Responses contain key ids only,
+// never key material.
 
 import type { OpenAPIHono, z } from "@hono/zod-openapi";
 import { createSigningKey } from "../../auth/signing_keys.ts";

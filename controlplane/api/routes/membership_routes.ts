@@ -1,4 +1,4 @@
-// What brokers say of themselves (spec/controlplane.md §7.1, §7.2, §8).
+// Broker registration, heartbeats and replica reports (spec/controlplane.md §7.1, §7.2, §8).
 
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
@@ -27,7 +27,7 @@ import type { Read } from "../route.ts";
 
 const Millis = z.number().int();
 const Count = z.number().int().min(0);
-/** What a broker may send as larger than any number that it can mean. */
+/** Not limited to safe integers: a broker may send an oversized value. */
 const Offset = z.number().min(0);
 
 const Terms = {
@@ -139,7 +139,7 @@ async function refuseRevoked(store: ApiContext["store"], caller: Caller): Promis
 async function freeAddress(store: ApiContext["store"], id: string, address: string): Promise<void> {
   for (const { node_id, spec, status: { lifecycle, incarnation } } of store.state.nodes.values()) {
     if (node_id === id || spec.advertise_addr !== address || lifecycle === "left") continue;
-    // A member tries again until the other broker has expired or moved; a stranger is refused.
+    // A known node retries until the other broker expires or moves; a new node is refused.
     const busy = new ApiError(503, "unavailable", `${address} is still in use by node ${node_id}`);
     if (lifecycle !== "down") {
       if (store.state.nodes.has(id)) throw busy;
@@ -171,7 +171,7 @@ function reportOf(shard: Read<typeof Report>) {
   };
 }
 
-/** Brokers and clients have to reach what a broker says; only clients look names up. */
+/** Validates advertised addresses. Only the client-facing ones may be host names. */
 function checkAddresses(spec: Read<typeof NodeSpecBody>): void {
   const { advertise_addr, client_addr, kafka_addr } = spec;
   const faults = [

@@ -1,5 +1,5 @@
-// Brokers, as operators see and move them (spec/controlplane.md §7.4, §7.5). What brokers say of
-// themselves comes in through `membership_routes.ts`.
+// Operator routes for brokers (spec/controlplane.md §7.4, §7.5). Brokers themselves use
+// `membership_routes.ts`.
 
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
@@ -42,7 +42,7 @@ function viewOf(context: ApiContext, node: Node, heard: HeardNode | undefined) {
     ? heartbeats.lastHeardMs(node)
     : Math.floor(now - heard.silentMs);
   const clock = { nowMs: now, lastHeardMs, expiryTimeoutMs };
-  // A heartbeat that the leader has heard may be ahead of this clock.
+  // A heartbeat time from the leader may be ahead of this member's clock.
   const last_heartbeat_at_millis = Math.min(clock.lastHeardMs, clock.nowMs);
   const shown = { ...node, status: { ...node.status, last_heartbeat_at_millis } };
   const health = heard?.health === undefined ? {} : { health: heard.health };

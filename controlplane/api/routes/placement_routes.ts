@@ -1,4 +1,4 @@
-// Where shards are, go, and should be, for operators (spec/controlplane.md §9.8).
+// Operator routes for shard placement and moves (spec/controlplane.md §9.8).
 
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";

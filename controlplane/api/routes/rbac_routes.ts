@@ -1,5 +1,5 @@
-// Policies and groupings of a tenant (spec/auth.md §8.6). Rule: a caller sees and hands out what is
-// within his own scopes; the state machine judges a change at the moment it is made.
+// Policies and groupings of a tenant (spec/auth.md §8.6). Callers see and grant only permissions
+// within their own scopes. The state machine authorizes each change when it applies it.
 
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
@@ -18,16 +18,16 @@ import { json, routesOf } from "../route.ts";
 type Policy = z.infer<typeof PolicyBody>;
 type Grouping = z.infer<typeof GroupingBody>;
 
-/** What sets policies and groupings apart here. */
+/** The differences between the policy and grouping routes. */
 interface Rules<Rule> {
   readonly name: "policy" | "grouping";
   readonly place: "policies" | "groupings";
   readonly schema: typeof PolicyBody | typeof GroupingBody;
   readonly manage: "rbac.policy.manage" | "rbac.assignment.manage";
-  /** Of listing, adding, and removing one. */
+  /** Summaries of the list, add and remove routes. */
   readonly summaries: readonly [string, string, string];
   readonly keyOf: (tenant: string, rule: Rule) => string;
-  /** As the audit log has it. */
+  /** Formats a rule for the audit log. */
   readonly textOf: (rule: Rule) => string;
   readonly visible: (tenant: string, scopes: readonly RbacObject[]) => readonly Rule[];
 }

@@ -1,5 +1,5 @@
-// Streams and caches, one by one and several at once (spec/controlplane.md §4.2, §4.3). Rule: a
-// caller sees and makes what his rights reach, and learns nothing of a namespace that they do not.
+// Stream and cache routes, single and batch (spec/controlplane.md §4.2, §4.3). Callers see and
+// create only resources that their permissions cover, and learn nothing about other namespaces.
 
 import type { Context } from "@hono/hono";
 import { z } from "@hono/zod-openapi";
@@ -29,10 +29,10 @@ import {
 } from "../../model/schemas.ts";
 
 const NAMESPACE = "/v1/tenants/{tenant}/namespaces/{namespace}";
-/** Most streams and caches of one request. */
+/** Maximum streams and caches in one request. */
 const MAX_ITEMS = 256;
 
-/** Most warnings in one response, to keep its headers small. */
+/** Maximum warnings in one response, to keep its headers small. */
 const MAX_WARNINGS = 16;
 
 const CreateQuery = z.object({
@@ -42,7 +42,7 @@ const CreateQuery = z.object({
   }),
 });
 
-/** What sets streams and caches apart here. */
+/** The differences between the stream and cache routes. */
 const KINDS = {
   stream: {
     tag: "Streams",
@@ -231,7 +231,7 @@ export async function awaitInitialBrokers(
   throw new ApiError(503, "not_ready", message);
 }
 
-/** Creates what is not there; demands the right to each first. */
+/** Authorizes each resource, then creates those that do not exist. */
 async function create(
   { store }: ApiContext,
   request: Context<ApiVariables>,

@@ -37,7 +37,7 @@ Deno.test("a bridge reaches placement and the system's information", async () =>
   assertEquals(api.placement.input().policy.bridges, []);
 });
 
-Deno.test("the configured bridges are the initial value, and count no more afterwards", () => {
+Deno.test("configured bridges apply only until a list is stored", () => {
   const [a, b, c] = ["a", "b", "c"].map((source) => ({ source, destination: "z" }));
   const [state, restored] = [new Metadata(), new Metadata()];
   const command = { op: "set_region_bridge", bridge: b!, exists: true, initial: [a!] } as const;

@@ -1,4 +1,4 @@
-// What is wrong with the cluster, for the CLI and the console (spec/controlplane.md §7.9).
+// Cluster problems, for the CLI and the console (spec/controlplane.md §7.9).
 
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";

@@ -107,7 +107,7 @@ export function addSystemRoutes(app: OpenAPIHono<ApiVariables>, context: ApiCont
   );
 }
 
-/** Names as every other body has them. */
+/** Converts the status to the API's snake_case field names. */
 function raftStatusOf(status: MemberStatus) {
   const { id, role, term, leader, commit, applied, level } = status;
   return {

@@ -20,7 +20,7 @@ import { whyNotReady } from "../readiness.ts";
 import { json, routesOf } from "../route.ts";
 
 const TENANT = "/v1/tenants/{tenant}";
-/** A user's token outlives the permissions that it was made from by this long at most. */
+/** Bounds how long a user token can outlive the permissions it was derived from. */
 const MAX_USER_TOKEN_SECONDS = 3600;
 
 /** Adds the routes. */

@@ -1,5 +1,4 @@
-// The API on any store, without a network, with a tenant for operators and tokens for whoever a
-// test needs. Used by tests only.
+// Test fixture: the API on any store, without a network, with an operator tenant and token helpers.
 
 import { Callers } from "../../auth/caller.ts";
 import { mintToken } from "../../auth/felix_token.ts";
@@ -23,7 +22,7 @@ import { createApp } from "../app.ts";
 import type { AppOptions } from "../app.ts";
 import type { AuditEvent } from "../audit_event.ts";
 
-/** An answer, as much of it as tests look at. */
+/** The parts of a response that tests check. */
 export interface Answer {
   readonly status: number;
   // deno-lint-ignore no-explicit-any -- tests look into bodies of every shape
@@ -64,7 +63,7 @@ export class TestApi {
   nowMs = NOW * 1000;
   readonly #app: TestApp;
 
-  /** `providers`: who identifies people. */
+  /** `providers` stands in for the identity providers. */
   constructor(readonly store: MetadataStore, providers: ProviderLab = new ProviderLab([])) {
     const nowSeconds = (): number => Math.floor(this.nowMs / 1000);
     const events = { issued() {}, replayed() {}, badSecret() {}, revoked() {} };
@@ -126,7 +125,7 @@ export class TestApi {
     this.#app = createApp(this.options);
   }
 
-  /** On a store in memory unless there is another. */
+  /** Opens the API, by default on an in-memory store. */
   static async open(
     store: MetadataStore = new MemoryStore(() => NOW * 1000),
     providers?: ProviderLab,
@@ -144,7 +143,7 @@ export class TestApi {
     return await this.tokenFor("felix-controlplane", tenant, ...permissions);
   }
 
-  /** A token for somebody else than the API, if need be. */
+  /** Like `token`, for any audience. */
   async tokenFor(
     audience: "felix-broker" | "felix-controlplane",
     tenant: string,

@@ -1,6 +1,5 @@
-// The contract of the API, for any store (spec/controlplane.md §17): each route without a token,
-// with one for somebody else, with the wrong right, for what is not there, and as it should be.
-// Used by tests only.
+// Checks the API contract on any store (spec/controlplane.md §17). Each route is called without a
+// token, with the wrong audience, with the wrong permission, on a missing resource, and correctly.
 
 import { assert, assertEquals } from "@std/assert";
 import { providerKey, ProviderLab, providerToken } from "../../auth/testing/provider_lab.ts";
@@ -10,13 +9,10 @@ import { TestApi } from "./api_fixture.ts";
 import { CONSENSUS, NAMES, ROWS } from "./contract_rows_fixture.ts";
 import type { ContractRow } from "./contract_rows_fixture.ts";
 
-/** A right over nothing that any route is about. */
+/** A permission that no route accepts. */
 const NOTHING = { ops: "cache.read:cache:ops/none/none", t1: "cache.read:cache:t1/none/none" };
 
-/**
- * Holds the API on this store to its contract. The store is empty, and the caller's to close;
- * `nowMs` is the time by its clock.
- */
+/** Checks the contract on an empty store, which the caller closes. `nowMs` is the store's time. */
 export async function checkContract(store: MetadataStore, nowMs: number): Promise<void> {
   const key = await providerKey("k1");
   const api = await TestApi.open(store, new ProviderLab([key]));
@@ -83,7 +79,7 @@ async function checkRefusals(
     const code = expected === 401 ? "unauthorized" : "forbidden";
     assertEquals([status, answer.code], [expected, code], `${route}: ${what}`);
   }
-  // Who may not call learns nothing of what is wrong with the call.
+  // An unauthorized caller must not see validation errors.
   const nonsense = body === undefined ? undefined : "nonsense";
   assertEquals((await api.ask(`${request}?limit=x`, null, nonsense)).status, 401, route);
 }
@@ -92,7 +88,7 @@ function requestOf({ route, query = "" }: ContractRow, names: Record<string, str
   return route.replace(/{(\w+)}/g, (_, name) => encodeURIComponent(names[name]!)) + query;
 }
 
-/** Every route that the document names is in the table, and the other way round. */
+/** Checks that the OpenAPI document and the table list the same routes. */
 async function checkCoverage(api: TestApi): Promise<void> {
   const { body } = await api.ask("GET /v1/openapi.json", null);
   const described = Object.entries<object>(body.paths).flatMap(([path, methods]) =>

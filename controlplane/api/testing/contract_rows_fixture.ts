@@ -1,5 +1,4 @@
-// Every route of the API with whoever may call it, in an order in which each finds what it needs.
-// Used by tests only.
+// Test fixture: every API route with the permissions it needs, in dependency order.
 
 import { principalId } from "../../auth/principal_id.ts";
 import { ISSUER, labIssuer } from "../../auth/testing/provider_lab.ts";
@@ -10,23 +9,23 @@ export type Answers = ReadonlyMap<string, Answer>;
 
 /** A route and one call of it that succeeds. */
 export interface ContractRow {
-  /** As the document names it. */
+  /** As named in the OpenAPI document. */
   readonly route: string;
   /** Required parameters, with the leading `?`. */
   readonly query?: string;
-  /** Names in the path beside `NAMES`. */
+  /** Path parameters that override `NAMES`. */
   readonly names?:
     | Readonly<Record<string, string>>
     | ((answers: Answers) => Record<string, string>);
   readonly body?: unknown | ((answers: Answers, api: TestApi) => unknown);
-  /** The tenant of the caller's token and his rights; `null`: the route is open. */
+  /** The caller's tenant and permissions; `null` for a public route. */
   readonly rights: readonly [string, ...string[]] | null;
-  /** Names that make it a call for something that is not there. */
+  /** Path parameters that name a missing resource. */
   readonly missing?: Readonly<Record<string, string>>;
   readonly status: number;
 }
 
-/** Names in paths unless a row has others. */
+/** Default path parameters. */
 export const NAMES: Readonly<Record<string, string>> = {
   tenant: "t1",
   namespace: "ns",
@@ -41,7 +40,7 @@ export const NAMES: Readonly<Record<string, string>> = {
   destination: "west",
 };
 
-/** Whom `ISSUER` vouches for in these tests. */
+/** The test user at `ISSUER`. */
 const ALICE = principalId(ISSUER, "alice");
 
 const OPERATOR = ["ops", "tenant.manage:cluster:*"] as const;
@@ -185,7 +184,7 @@ const CLUSTER: readonly ContractRow[] = [
   ...["pause", "resume"].map((name) => {
     return { route: `POST /v1/placement/${name}`, rights: MANAGER, status: 200 };
   }),
-  // No shard is left by now; what they do where there is one has tests of its own.
+  // No shards remain at this point; other tests cover these routes with shards.
   { route: "POST /v1/shard-moves", rights: MANAGER, body: MOVE, status: 404 },
   { route: `DELETE /v1/shard-moves/${SHARD}`, rights: MANAGER, status: 404 },
   {
@@ -257,7 +256,7 @@ const RIGHTS: readonly ContractRow[] = ["policies", "groupings"].flatMap((name) 
     { route: `POST ${route}`, rights, body, status: 204 },
     { route: `GET ${route}`, rights: ["t1", "rbac.view:tenant:t1"] as const, status: 200 },
     { route: `DELETE ${route}`, rights, body, status: 204 },
-    // Tokens are given below to somebody with a right.
+    // The token routes below need a principal with a permission.
     { route: `POST ${route}`, rights, body, status: 204 },
   ];
 });
@@ -414,7 +413,7 @@ const BACKUP: readonly ContractRow[] = [
   },
 ];
 
-/** The whole table but the status of the consensus, which only some stores have. */
+/** All routes except the Raft status, which only some stores have. */
 export const ROWS: readonly ContractRow[] = [
   ...SYSTEM,
   ...CATALOG,
@@ -425,7 +424,7 @@ export const ROWS: readonly ContractRow[] = [
   ...BACKUP,
 ];
 
-/** The status of the consensus. */
+/** The Raft status route. */
 export const CONSENSUS: ContractRow = {
   route: "GET /v1/system/raft",
   rights: VIEWER,

@@ -1,13 +1,12 @@
-// The API over a cluster with two brokers and streams that have their places: `a` is durable, `m`
-// in memory. Used by tests only.
+// Test fixture: the API over two brokers and two placed streams, `a` (durable) and `m` (in memory).
 
 import { streamOf } from "../../state/testing/machine_fixture.ts";
 import { TestApi } from "./api_fixture.ts";
 
-/** What a test begins with. */
+/** The initial state of a test. */
 export interface PlacedApi {
   readonly api: TestApi;
-  /** A token that may manage nodes, and one that may look. */
+  /** Tokens with `node.manage` and `node.view`. */
   readonly manager: string;
   readonly viewer: string;
   /** The broker that leads both streams. */
@@ -17,7 +16,7 @@ export interface PlacedApi {
 
 const COPYING = ["replicated_streams", "replicated_caches"];
 
-/** Opens it; `features`: what its brokers can do, which all later ones have to. */
+/** Opens the fixture. `features` are its brokers' features, which later brokers need too. */
 export async function placedApi(features: readonly string[] = COPYING): Promise<PlacedApi> {
   const api = await TestApi.open();
   const { store } = api;
@@ -31,7 +30,7 @@ export async function placedApi(features: readonly string[] = COPYING): Promise<
   for (const at of [1, 2]) {
     const node = { node_id: `n${at}`, advertise_addr: `10.0.0.${at}:5001`, region: "local" };
     await api.ask("POST /v1/nodes", manager, { ...node, features, store_id: `disk ${at}` });
-    // The second broker finds everything placed.
+    // Place all shards before the second broker registers.
     if (at === 1) await api.placement.pass();
   }
   return {

@@ -1,9 +1,8 @@
-// Requests made up from the API's own description: some as it asks for them, some not at all. Used
-// by tests only.
+// Generates valid and invalid requests from the OpenAPI document, for fuzzing.
 
 import fc from "fast-check";
 
-/** A schema of the description. */
+/** An OpenAPI schema. */
 interface Schema {
   readonly $ref?: string;
   readonly type?: string | readonly string[];
@@ -25,7 +24,7 @@ interface Operation {
   };
 }
 
-/** The description, as much of it as requests are made from. */
+/** The parts of the OpenAPI document that the generator uses. */
 export interface Description {
   readonly paths: Readonly<Record<string, Readonly<Record<string, Operation>>>>;
   readonly components: { readonly schemas: Readonly<Record<string, Schema>> };
@@ -38,7 +37,7 @@ export interface MadeUpRequest {
   readonly body: string | undefined;
 }
 
-/** Names that exist, names that do not, and what is no name. */
+/** Existing, missing and invalid names. */
 const NAMES = [
   "t1",
   "ns",
@@ -53,7 +52,7 @@ const NAMES = [
   "é",
   "x".repeat(300),
 ];
-/** Objects, besides: what text is about in many places. */
+/** Also RBAC objects, which many text fields expect. */
 const TEXTS = [
   ...NAMES,
   "",
@@ -95,7 +94,7 @@ export function madeUpRequests(description: Description): fc.Arbitrary<MadeUpReq
   });
 }
 
-/** Mostly what exists: the rest of a route is behind it. */
+/** Mostly existing names, so that requests get past the lookup. */
 function nameOf(name: string): fc.Arbitrary<string> {
   const existing: Record<string, string> = { tenant: "t1", namespace: "ns", node: "n1" };
   return fc.oneof(

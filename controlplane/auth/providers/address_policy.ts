@@ -1,14 +1,14 @@
-// Where an identity provider may be (spec/auth.md §5). Rule: a tenant's administrator names the
-// addresses that this process fetches from, so he must not be able to name what only this process
-// can reach: private, link-local and metadata addresses. Loopback stays allowed.
+// SSRF protection for identity provider URLs (spec/auth.md §5). Tenant administrators choose the
+// URLs that this process fetches, so private, link-local and metadata addresses are blocked.
+// Loopback is allowed.
 
 import { BlockList, isIP } from "node:net";
 
-/** What an operator lifts of the rule. */
+/** Exceptions that an operator can enable. */
 export interface AddressPolicy {
-  /** `http` to any host, private ones included. */
+  /** Allows `http` to any host, including private ones. */
   readonly allowInsecureHttp: boolean;
-  /** Hosts with private addresses. */
+  /** Allows hosts with private addresses. */
   readonly allowPrivate: boolean;
 }
 
@@ -24,14 +24,14 @@ const PRIVATE_V4: readonly [string, number][] = [
   ["224.0.0.0", 3],
 ];
 
-/** The only part of IPv6 that is routed in public, and in it the ranges that carry IPv4. */
+/** The publicly routed IPv6 range, and the IPv4 tunnel ranges inside it. */
 const PUBLIC_V6 = blockList([["2000::", 3]], "ipv6");
 const TUNNELS_V6 = blockList([["2001::", 32], ["2002::", 16]], "ipv6");
-/** IPv4 addresses as networks without IPv4 reach them (RFC 6052). */
+/** NAT64 addresses (RFC 6052). */
 const TRANSLATED_V6 = blockList([["64:ff9b::", 96]], "ipv6");
 const BLOCKED_V4 = blockList(PRIVATE_V4, "ipv4");
 
-/** What is wrong with the address `text` before its host is resolved; `null`: nothing. */
+/** Why the URL is not allowed, before resolving its host; `null` if it is. */
 export function faultOfUrl(text: string, policy: AddressPolicy): string | null {
   const url = URL.parse(text);
   if (url === null) return "it is not a URL";
@@ -43,7 +43,7 @@ export function faultOfUrl(text: string, policy: AddressPolicy): string | null {
   return isIP(host) === 0 ? null : faultOfAddresses([host], policy);
 }
 
-/** What is wrong with a host that has these addresses; `null`: nothing. */
+/** Why a host with these addresses is not allowed; `null` if it is. */
 export function faultOfAddresses(
   addresses: readonly string[],
   policy: AddressPolicy,

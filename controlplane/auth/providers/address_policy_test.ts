@@ -1,4 +1,4 @@
-// Addresses that a tenant's administrator must not make this process ask.
+// SSRF protection: addresses that an identity provider URL must not reach.
 
 import { assertEquals } from "@std/assert";
 import { faultOfAddresses, faultOfUrl } from "./address_policy.ts";
@@ -46,7 +46,7 @@ const REFUSED = [
   "https://[ff02::1]/",
 ];
 
-Deno.test("an address is judged by what it means, not by how it is spelled", () => {
+Deno.test("alternative spellings of a private address are blocked too", () => {
   for (const url of ALLOWED) assertEquals(faultOfUrl(url, STRICT), null, url);
   for (const url of REFUSED) assertEquals(typeof faultOfUrl(url, STRICT), "string", url);
   const told = faultOfUrl("https://user:secret@idp.example/", STRICT)!;
@@ -60,7 +60,7 @@ Deno.test("one private address among many refuses the host", () => {
   }
 });
 
-Deno.test("an operator lifts the rule in two steps", () => {
+Deno.test("allowPrivate and allowInsecureHttp relax the address checks", () => {
   const inside = { ...STRICT, allowPrivate: true };
   assertEquals(faultOfUrl("https://10.0.0.1/", inside), null);
   assertEquals(typeof faultOfUrl("http://10.0.0.1/", inside), "string");

@@ -1,6 +1,5 @@
-// People come with a token of their own identity provider; this says who they are (spec/auth.md
-// §5). Rule: what can be refused without asking the provider is refused first, and only issuers
-// that the tenant has configured speak for anybody.
+// Verifies identity provider tokens (spec/auth.md §5). Only issuers that the tenant has configured
+// are trusted. Checks that need no request to the provider run first.
 
 import { isRecord } from "@felix/service";
 import { compactVerify } from "jose";
@@ -29,7 +28,7 @@ const KEY_TYPES = {
 /** An algorithm that a provider may sign with. */
 export type ProviderAlgorithm = keyof typeof KEY_TYPES;
 
-/** What providers are held to. */
+/** Restrictions on identity providers. */
 export interface ProviderPolicy extends AddressPolicy {
   readonly algorithms: readonly ProviderAlgorithm[];
 }
@@ -39,7 +38,7 @@ export function isProviderAlgorithm(text: unknown): text is ProviderAlgorithm {
   return typeof text === "string" && Object.hasOwn(KEY_TYPES, text);
 }
 
-/** Judges tokens of identity providers. Holds no timer and nothing to close. */
+/** Verifies identity provider tokens. Needs no cleanup. */
 export class IdentityProviders {
   readonly #network: ProviderNetwork;
   readonly #policy: ProviderPolicy;
@@ -52,7 +51,7 @@ export class IdentityProviders {
   }
 
   /**
-   * Who `token` is about, if one of `issuers` vouches for it.
+   * Verifies `token` against `issuers` and returns the user's identity.
    *
    * @throws {Refused} `malformed_token`, `invalid_token`; `forbidden` for an issuer that is not
    * configured
@@ -79,7 +78,7 @@ export class IdentityProviders {
    */
   async checkIssuer(issuer: IdpIssuer): Promise<void> {
     const { issuer: name, claim_mappings: { subject_claim } } = issuer;
-    // `#` ends the issuer in a group's name, `|` in what a principal's id is made of.
+    // `#` and `|` delimit the issuer in group names and principal ids.
     if (name.trim() === "" || /[#|]/.test(name)) {
       throw new Refused("bad_request", "`issuer` is blank or holds `#` or `|`");
     }

@@ -1,4 +1,4 @@
-// Tokens of identity providers: good ones, forged ones, and providers that misbehave or are away.
+// Identity provider tokens: valid ones, forged ones, and faulty or unreachable providers.
 
 import { assertEquals } from "@std/assert";
 import type { IdpIssuer } from "../../model/records.ts";
@@ -19,7 +19,7 @@ const key = await providerKey("k1");
 const rsa = await providerKey("rsa", "RS256");
 const other = await providerKey("k2");
 
-Deno.test("a provider's token says who somebody is and which groups he is in", async () => {
+Deno.test("a provider's token yields the user's identity and groups", async () => {
   const lab = new ProviderLab([key, rsa]);
   const token = await providerToken(key, { groups: ["staff", "ops"] });
   const alice = { issuer: ISSUER, subject: "alice" };
@@ -74,7 +74,7 @@ for (const [name, changes, reason] of CLAIMS) {
   });
 }
 
-Deno.test("what cannot be valid costs no request", async () => {
+Deno.test("a clearly invalid token causes no request to the provider", async () => {
   const lab = new ProviderLab([key]);
   const [header = "", payload = ""] = (await providerToken(key)).split(".");
   const none = btoa(JSON.stringify({ alg: "none", kid: "k1" })).replace(/=+$/, "");
@@ -94,7 +94,7 @@ Deno.test("what cannot be valid costs no request", async () => {
   assertEquals(["EdDSA", "HS256", "none", "toString"].some(isProviderAlgorithm), false);
 });
 
-Deno.test("a key verifies only what it is for", async () => {
+Deno.test("a key verifies only with its declared algorithm and use", async () => {
   const token = await providerToken(key);
   const { jwk } = key;
   const published = [
@@ -137,7 +137,7 @@ Deno.test("a flood of unknown keys costs one request each 30 seconds", async () 
   assertEquals(lab.keyRequests, 2);
 });
 
-Deno.test("keys that are known outlive an outage of an hour, others wait for its end", async () => {
+Deno.test("cached keys survive an hour's outage; unknown keys fail until it ends", async () => {
   const lab = new ProviderLab([key]);
   const identify = async (by = key) =>
     await lab.providers.identify(await providerToken(by, { exp: NOW + 9999 }), [labIssuer()]);
@@ -180,7 +180,7 @@ for (const [name, answer] of ANSWERS) {
   });
 }
 
-Deno.test("a name that leads to a private address is not asked", async () => {
+Deno.test("a host that resolves to a private address is not contacted", async () => {
   const lab = new ProviderLab([key]);
   lab.addresses = ["93.184.216.34", "169.254.169.254"];
   const token = await providerToken(key);
@@ -213,7 +213,7 @@ Deno.test("an issuer is checked before it is stored", async () => {
   assertEquals(lab.asked, []);
 });
 
-Deno.test("a clock that is set back makes documents old", async () => {
+Deno.test("setting the clock back expires cached documents", async () => {
   const lab = new ProviderLab([key]);
   const policy = { allowInsecureHttp: false, allowPrivate: false };
   const documents = new ProviderDocuments(lab, policy);

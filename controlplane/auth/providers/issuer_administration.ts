@@ -1,7 +1,8 @@
-// Who may change which identity provider a tenant trusts (spec/auth.md §5.1). Rule: whoever
-// controls an issuer's keys can become any of its people, holders of cluster rights among them; so
-// taking over an issuer that is trusted already needs a right over the cluster. Removing one and
-// trusting it anew with other keys is such a change in two steps.
+// Authorizes changes to a tenant's identity providers (spec/auth.md §5.1).
+//
+// Control of an issuer's keys allows impersonating any of its users, including cluster
+// administrators. Changing an already trusted issuer therefore needs a cluster permission. Removing
+// it and adding it again with other keys is the same change in two steps.
 
 import type { IdpIssuer, Policy } from "../../model/records.ts";
 import type { Permission } from "../permissions.ts";
@@ -20,8 +21,8 @@ export function needsClusterPermission(
 }
 
 /**
- * Whether removing an issuer needs `tenant.manage` over the cluster besides the tenant: not for a
- * caller who writes the tenant's policies, while none of `policies` gives anybody more than that.
+ * Whether removing an issuer also needs `tenant.manage` on the cluster. It does not if the caller
+ * manages the whole tenant's policies and none of `policies` exceeds the caller's scopes.
  */
 export function removalNeedsClusterPermission(
   tenant: string,

@@ -1,5 +1,5 @@
-// Which changes of an identity provider a tenant's administrator makes alone, and that whoever may
-// add something may remove it.
+// Which identity provider changes a tenant administrator may make, and that the permission to add a
+// resource also allows removing it.
 
 import { assertEquals } from "@std/assert";
 import { TestApi } from "../../api/testing/api_fixture.ts";
@@ -7,7 +7,7 @@ import { ROWS } from "../../api/testing/contract_rows_fixture.ts";
 import { needsClusterPermission } from "./issuer_administration.ts";
 import { ISSUER, labIssuer } from "../testing/provider_lab.ts";
 
-Deno.test("an issuer that is trusted already is not taken over by a tenant's administrator", () => {
+Deno.test("a tenant administrator cannot take over an already trusted issuer", () => {
   const current = labIssuer({ audiences: ["a", "b"] });
   assertEquals(needsClusterPermission(current, null, false), false);
   assertEquals(needsClusterPermission(current, null, true), true);
@@ -24,7 +24,7 @@ Deno.test("an issuer that is trusted already is not taken over by a tenant's adm
   }
 });
 
-Deno.test("an administrator removes what he added unless he gains by it", async () => {
+Deno.test("an administrator may remove an issuer unless that could escalate", async () => {
   const api = await TestApi.open();
   const actions = ["tenant.manage", "rbac.policy.manage"];
   const admin = await api.token("t1", ...actions.map((action) => `${action}:tenant:t1`));
@@ -44,19 +44,19 @@ Deno.test("an administrator removes what he added unless he gains by it", async 
   assertEquals([await add(), await remove(admin), await remove(operator)], [204, 403, 204]);
 });
 
-/** Where removing takes more than adding, and why. */
+/** Routes where removing needs more permissions than adding, with the reason. */
 const UNEQUAL: Readonly<Record<string, string>> = {
   "/v1/nodes/{node}": "a broker registers itself; that it is gone for good is an operator's word",
   "/v1/system/members/{member}": "a member joins through Raft; no route adds one",
   "/v1/tenants/{tenant}/idp-issuers/{issuer}": "as the test above has it",
 };
 
-Deno.test("the same right adds and removes", () => {
+Deno.test("adding and removing need the same permission", () => {
   const rightsOf = (route: string) => ROWS.find((row) => row.route === route)?.rights;
   const removals = ROWS.filter(({ route }) => route.startsWith("DELETE "));
   const unequal = removals.flatMap(({ route, rights }) => {
     const path = route.replace("DELETE ", "");
-    // What is added is named in the body, by one name or by several.
+    // The added resource is identified by one or more body fields.
     const places = path.split("/").map((_, at, parts) => parts.slice(0, at + 1).join("/"));
     const added = places.findLast((place) => rightsOf(`POST ${place}`) !== undefined)!;
     const isEqual = JSON.stringify(rightsOf(`POST ${added}`)) === JSON.stringify(rights);

@@ -1,10 +1,10 @@
-// What the verified token of an identity provider says about a person (spec/auth.md §5). Rule: a
-// claim of another type than expected is no claim; nothing is converted.
+// Checks the claims of a verified identity provider token (spec/auth.md §5). A claim of the wrong
+// type counts as missing; nothing is coerced.
 
 import type { IdpIssuer } from "../../model/records.ts";
 import { Refused } from "../refusal.ts";
 
-/** Somebody, as an identity provider knows him. */
+/** A user's identity at an identity provider. */
 export interface ProviderIdentity {
   readonly issuer: string;
   readonly subject: string;
@@ -15,7 +15,7 @@ export interface ProviderIdentity {
 const SKEW_SECONDS = 60;
 
 /**
- * Who `payload` is about.
+ * Checks the claims in `payload` and returns the user's identity.
  *
  * @throws {Refused} `invalid_token`
  */
@@ -29,7 +29,7 @@ export function checkProviderClaims(
   if (!issuer.audiences.some((each) => audiences.includes(each))) {
     throw invalid("it is for another audience");
   }
-  // Whoever else it is for may have been the one who asked for it (OpenID Connect Core §3.1.3.7).
+  // Another audience may have requested the token (OpenID Connect Core §3.1.3.7).
   const isShared = audiences.some((each) => !issuer.audiences.includes(each));
   if (isShared && !issuer.audiences.some((each) => each === azp)) {
     throw invalid("it was issued to another party (`azp`)");

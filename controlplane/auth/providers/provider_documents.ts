@@ -1,16 +1,15 @@
-// JSON documents of identity providers: their descriptions and their keys (spec/auth.md §5). Rule:
-// one request per address at a time, a document holds for an hour, and nobody makes us ask again
-// within 30 seconds, however many tokens with unknown keys he sends.
+// Fetches and caches the discovery and JWKS documents of identity providers (spec/auth.md §5). One
+// request per URL is in flight at a time, and documents are cached for an hour. Tokens with unknown
+// keys trigger at most one refetch every 30 seconds.
 
 import { boundedText, isRecord } from "@felix/service";
 import { faultOfAddresses, faultOfUrl, hostOf } from "./address_policy.ts";
 import type { AddressPolicy } from "./address_policy.ts";
 
-/** What touches the network and the clock. */
+/** Network and clock access. */
 export interface ProviderNetwork {
   /**
-   * Asks for `url` at one of `addresses`, which its host has, and follows no redirect. Empty: the
-   * host may have any address.
+   * Fetches `url` from one of its host's `addresses` (any, if empty). Does not follow redirects.
    */
   fetch(url: URL, addresses: readonly string[], signal: AbortSignal): Promise<Response>;
   /** Every address of a host. */
@@ -24,7 +23,7 @@ export interface ProviderNetwork {
 /** A JSON object that a provider serves; the same object until it is fetched again. */
 export type ProviderDocument = Readonly<Record<string, unknown>>;
 
-/** A document that cannot be had. */
+/** A provider's document could not be fetched. */
 export class ProviderDocumentError extends Error {
   override readonly name = "ProviderDocumentError";
   /** Stable code of this class. */
@@ -45,7 +44,7 @@ interface Entry {
   asking: Promise<ProviderDocument> | null;
 }
 
-/** Documents by address. Holds no timer and nothing to close. */
+/** Cache of provider documents by URL. Needs no cleanup. */
 export class ProviderDocuments {
   readonly #network: ProviderNetwork;
   readonly #policy: AddressPolicy;
@@ -64,7 +63,7 @@ export class ProviderDocuments {
   async get(url: string): Promise<ProviderDocument> {
     const entry = this.#entry(url);
     if (entry.document !== null && this.#within(KEEP_MS, entry.fetchedMs)) return entry.document;
-    // A provider that is down is not asked by every caller in turn.
+    // Back off, so that not every caller retries a provider that is down.
     if (entry.asking === null && this.#within(RETRY_MS, entry.askedMs)) {
       throw new ProviderDocumentError(
         "the last request to the identity provider failed; retry shortly",
@@ -74,7 +73,7 @@ export class ProviderDocuments {
   }
 
   /**
-   * A newer document than the one `get` gives, if it may be asked for already; else that one.
+   * Refetches the document, or returns the cached one if the last request was too recent.
    *
    * @throws {ProviderDocumentError}
    */
@@ -84,7 +83,7 @@ export class ProviderDocuments {
     return recent ? await this.get(url) : await this.#ask(url, entry);
   }
 
-  /** What is wrong with `url` now that its host is resolved; `null`: nothing that is known. */
+  /** Why `url` is not allowed, after resolving its host; `null` if no reason is known. */
   async faultOf(url: string): Promise<string | null> {
     const fault = faultOfUrl(url, this.#policy);
     if (fault !== null) return fault;
@@ -102,7 +101,7 @@ export class ProviderDocuments {
     return fresh;
   }
 
-  /** A clock that was set back makes everything old, not everything new. */
+  /** If the clock moves backwards, entries count as expired. */
   #within(ms: number, sinceMs: number): boolean {
     const age = this.#network.nowMs() - sinceMs;
     return age >= 0 && age < ms;
@@ -137,7 +136,7 @@ export class ProviderDocuments {
     }
   }
 
-  /** Empty when it does not matter, so that a name only the system knows can be used then. */
+  /** Empty if private addresses are allowed, which leaves name resolution to the system. */
   async #addresses(url: URL): Promise<readonly string[]> {
     if (this.#policy.allowPrivate || this.#policy.allowInsecureHttp) return [];
     const addresses = await this.#network.resolve(hostOf(url));
@@ -166,7 +165,7 @@ function parse(text: string): unknown {
   }
 }
 
-/** By its code alone: whoever logs in reads it, and the runtime's words hold addresses. */
+/** Uses only the error code: users see this text, and runtime messages contain addresses. */
 function causeOf(error: unknown): string {
   const code = error instanceof Error && "code" in error ? error.code : null;
   if (typeof code !== "string") return "";

@@ -1,6 +1,5 @@
-// Groups that an identity provider says a person is in (spec/auth.md §8.4). Rule: a group carries
-// its issuer in its name, so that no provider can put anybody into another one's groups. An issuer
-// has no `#`, which makes the name readable again.
+// Names for identity provider groups (spec/auth.md §8.4). A name includes the issuer, so one
+// provider cannot add users to another's groups. Issuers contain no `#`, so names are unambiguous.
 
 /** The subject that stands for `group` of `issuer` in policies and groupings. */
 export function groupSubject(issuer: string, group: string): string {
@@ -20,8 +19,8 @@ export function groupsOfIssuers(
 }
 
 /**
- * `subjects` and each group's name without its issuer, as old policies spell it. Insecure: any
- * trusted provider then speaks for all. A group that looks like a name with an issuer gets none.
+ * Adds each group's name without its issuer, as old policies spell it. Insecure: any trusted
+ * provider can then claim any group. Names that contain `#` are skipped.
  */
 export function withUnscopedGroups(subjects: readonly string[]): string[] {
   const names = subjects.map((subject) => subject.slice(subject.indexOf("#") + 1));

@@ -1,6 +1,6 @@
-// The real network behind identity providers. Rule: a request goes to an address that was checked.
-// The runtime's `fetch` resolves names by itself, and a name may mean another address by then; so
-// this connects to the given address and still demands the certificate of the name.
+// Network access to identity providers. `fetch` resolves names itself, which would allow DNS
+// rebinding. This module connects to the checked address and still verifies the certificate against
+// the host name.
 
 import { lookup } from "node:dns/promises";
 import { request as requestHttp } from "node:http";
@@ -12,7 +12,7 @@ import { Readable } from "node:stream";
 import { hostOf } from "./address_policy.ts";
 import type { ProviderNetwork } from "./provider_documents.ts";
 
-/** The system's network and clock. Private authorities come from `NODE_EXTRA_CA_CERTS`. */
+/** The system's network and clock. Private CAs come from `NODE_EXTRA_CA_CERTS`. */
 export const providerNetwork: ProviderNetwork = {
   async resolve(host) {
     return (await lookup(host, { all: true })).map(({ address }) => address);

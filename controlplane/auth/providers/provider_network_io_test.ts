@@ -1,5 +1,4 @@
-// The real network, on loopback: a request goes to the address that was checked, whatever the name
-// means to the system.
+// Over loopback: a request goes to the checked address, whatever the name resolves to.
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { IdentityProvider } from "../../../tests/support/identity_provider.ts";

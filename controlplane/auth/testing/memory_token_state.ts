@@ -1,4 +1,4 @@
-// For tests of token exchange: the state as plain members.
+// An in-memory `TokenState` for token exchange tests.
 
 import type { Grouping, IdpIssuer, Policy, RefreshToken } from "../../model/records.ts";
 import { familyOf, spend } from "../refresh_family.ts";
@@ -13,7 +13,7 @@ export class MemoryTokenState implements TokenState {
   rules: { policies: Policy[]; groupings: Grouping[] } = { policies: [], groupings: [] };
   /** By the id of their family. */
   readonly records = new Map<string, RefreshToken>();
-  /** What the next write rejects with. */
+  /** The error that the next write rejects with. */
   failure: Error | null = null;
 
   isReady(): boolean {

@@ -1,5 +1,4 @@
-// For tests of identity providers: one that signs what a test wants, on a network and a clock that
-// only the test moves.
+// A fake identity provider that signs any claims, with a test-controlled network and clock.
 
 import { exportJWK, generateKeyPair, SignJWT } from "jose";
 import type { CryptoKey, JWK } from "jose";
@@ -51,7 +50,7 @@ export function providerToken(
     .sign(key.privateKey);
 }
 
-/** A provider on a network in the test's hands. */
+/** A fake provider and its network. */
 export class ProviderLab implements ProviderNetwork {
   /** URLs asked for, in order. */
   readonly asked: string[] = [];

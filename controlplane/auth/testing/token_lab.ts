@@ -6,7 +6,7 @@ import { Refused } from "../refusal.ts";
 import type { RefusalReason } from "../refusal.ts";
 import { publishedJwk } from "../signing_keys.ts";
 
-/** Seconds at which tests take place. */
+/** The fixed test time, in Unix seconds. */
 export const NOW = 1_700_000_000;
 
 const fromHex = (hex: string): string =>
@@ -19,7 +19,7 @@ export const RFC_KEY: SigningKey = {
   public_key: fromHex("d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a"),
 };
 
-/** Claims of a token that is good; `undefined` takes one away. */
+/** Valid claims with `changes` applied; `undefined` removes a claim. */
 export function labClaims(changes: Record<string, unknown> = {}): Record<string, unknown> {
   return {
     iss: "felix-auth",
@@ -44,13 +44,13 @@ export function labToken(
     .sign({ ...publishedJwk(key), d: key.private_key }, { crit: { x: true } });
 }
 
-/** A part of a token that nobody signed. */
+/** Encodes a token segment, for unsigned tokens. */
 export function labPart(value: unknown): string {
   return new TextEncoder().encode(JSON.stringify(value))
     .toBase64({ alphabet: "base64url", omitPadding: true });
 }
 
-/** What `attempt` is refused with; fails the test when it is not, or when a secret is told. */
+/** The refusal that `attempt` throws. Fails if it succeeds or the message leaks a secret. */
 export async function refusalOf(
   attempt: () => Promise<unknown>,
   secrets: readonly string[] = [],

@@ -1,6 +1,6 @@
-// Gives the copies in a data directory to the broker that has it now (spec/controlplane.md §9.8).
-// Rule: only a name changes. The directory brings its records and ballots along, so every majority
-// is of the same disks as before, and no directory gets two places in a set.
+// Reassigns the replicas in a data directory to the broker that now has it (spec/controlplane.md
+// §9.8). Only the node id changes. Records and ballots move with the directory, so quorums consist
+// of the same disks as before. No directory appears twice in a replica set.
 
 import type { ShardAssignment, ShardKey } from "../../model/records.ts";
 import { assign } from "../decision.ts";
@@ -17,13 +17,13 @@ export interface AdoptRequest {
   readonly from: string;
 }
 
-/** What is left to write, and the shards that go on naming the old id. */
+/** The steps left to write, and the shards that keep the old id. */
 export interface AdoptionPlan {
   readonly steps: readonly PlannedStep[];
   readonly skipped: readonly ShardKey[];
 }
 
-/** Names `node` wherever `from` has a copy on disk. Throws {@linkcode PlacementRefusal}. */
+/** Replaces `from` with `node` in durable shards. Throws {@linkcode PlacementRefusal}. */
 export function planAdoption(input: PlacementInput, request: AdoptRequest): AdoptionPlan {
   const { node, from } = request;
   const { fleet, shards } = openPass(input);
@@ -36,7 +36,7 @@ export function planAdoption(input: PlacementInput, request: AdoptRequest): Adop
     const set = [current.leader, ...current.replicas];
     if (!set.includes(from)) continue;
     const isElsewhere = (current.stores?.[from] ?? storeId) !== storeId;
-    // Under a new name a halted copy would pass for a sound one.
+    // Renaming would make a halted replica look healthy.
     const isUnsound = members(current).length > 1 &&
       (isHalted(shard, from) || isHalted(shard, node));
     if (isElsewhere || isUnsound || set.includes(node)) skipped.push(key);

@@ -21,7 +21,7 @@ function start(changes: Partial<ShardAssignment> = {}): Cluster {
   return cluster;
 }
 
-Deno.test("adoption: the new id has the part of the old one, at the next generation", () => {
+Deno.test("adoption: the new id takes the old one's role at the next generation", () => {
   const parts: ((id: string) => Partial<ShardAssignment>)[] = [
     (id) => ({ leader: id, replicas: [] }),
     (id) => ({ replicas: ["b", id] }),
@@ -37,7 +37,7 @@ Deno.test("adoption: the new id has the part of the old one, at the next generat
   }
 });
 
-Deno.test("adoption: no copy counts that is halted, elsewhere, or counted already", () => {
+Deno.test("adoption: halted, relocated and duplicate replicas are skipped", () => {
   const halted = start();
   halted.report("s", { halted: { old: { reason: "diverged", generation: 4, since_millis: 0 } } });
   const elsewhere = start({ stores: { old: "an earlier disk" } });

@@ -1,6 +1,6 @@
-// Evens out how many shards each broker leads (spec/controlplane.md §9.2, §9.6). Rule: a shard goes
-// only from a broker above its share to one below, so that every move brings rest nearer; a move
-// that waits for a slot counts as made, or every shard of a full broker would wait.
+// Balances shard leadership across brokers (spec/controlplane.md §9.2, §9.6). Shards move only from
+// brokers above their share to brokers below it, so balancing converges. Queued moves count as
+// done, or every shard of an overloaded broker would be queued.
 
 import type { Broker } from "../fleet.ts";
 import type { Pass } from "../pass.ts";
@@ -20,7 +20,7 @@ export function isUnderShare({ fleet }: Pass, id: string): boolean {
     planned(broker) < fleet.leaderShare;
 }
 
-/** A move from one broker to another waits for its slot. */
+/** Counts a move that is waiting for a slot. */
 export function queueMove({ fleet }: Pass, from: string, to: string): void {
   const [source, destination] = [fleet.broker(from), fleet.broker(to)];
   if (source !== undefined) source.queued--;

@@ -1,6 +1,6 @@
-// Starts changes of a durable shard's followers (spec/controlplane.md §9.6 `reseat`, `restore`,
-// spec/replication.md §13). Rule: one change at a time, and a newcomer copies before it counts and
-// before anybody goes; a set that is short is filled before a member is replaced.
+// Starts changes to a durable shard's followers (spec/controlplane.md §9.6 `reseat`, `restore`,
+// spec/replication.md §13). One change runs at a time. A new replica catches up before it votes and
+// before another is removed. Missing replicas are added before any is replaced.
 
 import type { MoveReason, ReplicaReport, ShardAssignment } from "../../model/records.ts";
 import { chooseNext, favourite, hasCapacity } from "../choose.ts";
@@ -14,14 +14,14 @@ import type { Shard } from "../shard.ts";
 /** Wait before a damaged replica is rebuilt: unlike a missing volume, it will not come back. */
 const DAMAGED_MS = 5000;
 
-/** A newcomer, or a member whose copy is lost, and the follower that goes for it. */
+/** The broker that gets a new or rebuilt replica, and the follower that it replaces. */
 interface SetChange {
   readonly newcomer: string;
   readonly replacing?: string;
   readonly reason: MoveReason;
 }
 
-/** Whether a copy has been missed for so long that another takes its place. */
+/** Whether a replica has been missing long enough to be replaced. */
 export function isLost({ fleet, input }: Pass, shard: Shard, id: string): boolean {
   const { restoreAfterMs } = input.policy;
   if (restoreAfterMs === 0) return false;
@@ -29,7 +29,7 @@ export function isLost({ fleet, input }: Pass, shard: Shard, id: string): boolea
     return (fleet.broker(id)?.silentMs ?? Infinity) >= restoreAfterMs;
   }
   if (!isHalted(shard, id)) return false;
-  // A broker that is back with another data directory has nothing to wait for.
+  // The broker returned with a different data directory, so waiting is pointless.
   const store = shard.assignment?.stores?.[id];
   const current = fleet.broker(id)?.storeId;
   if (store !== undefined && current !== undefined && current !== store) return true;
@@ -44,7 +44,7 @@ function newcomers(pass: Pass, shard: Shard, current: ShardAssignment): Broker[]
   );
 }
 
-/** A follower that shares its zone with another copy, and a broker in a zone of its own. */
+/** Finds a follower that shares a zone with another replica, and a broker in an unused zone. */
 function findBetterZone(
   { fleet }: Pass,
   shard: Shard,
@@ -95,7 +95,7 @@ function findChange(
   if (lost !== undefined) {
     const newcomer = pick(sound, lost);
     if (newcomer !== undefined) return { newcomer, replacing: lost, reason: "restore" };
-    // Nobody else can take its place: where its broker serves, it copies anew.
+    // No other broker is available, so rebuild the replica in place if its broker is live.
     const canReturn = fleet.standing(shard, lost) === "live" && canDrop(pass, shard, current, lost);
     return canReturn ? { newcomer: lost, reason: "restore" } : null;
   }
@@ -103,8 +103,8 @@ function findChange(
 }
 
 /**
- * A set that is too large, after a failover or because fewer copies are wanted, loses one: who is
- * lost, or who lags, or who scores worst; never one that a majority of the others would miss.
+ * Removes one follower from an oversized set (after a failover or a lower replication factor): a
+ * lost one, else a lagging one, else the worst scoring. A majority of the rest must be in sync.
  */
 function planTrim(
   pass: Pass,
@@ -132,8 +132,8 @@ function planTrim(
 }
 
 /**
- * What to do about a pair of which one is lost, while the other cannot open without it: what was
- * acknowledged is on both, so that the one that is left may go on alone.
+ * Shrinks a two-replica set whose follower is lost, since the leader cannot open the shard without
+ * it. Both had every acknowledged record, so the survivor may continue alone.
  */
 function planHalfPair(
   pass: Pass,
@@ -165,7 +165,7 @@ export function planSetChange(
   }
   const change = findChange(pass, shard, current);
   if (change === null) return null;
-  // No change begins inside a promotion: the leader's report is the sign that it has opened.
+  // Wait for a promotion to finish: the leader's report shows that it has opened the shard.
   if (report === undefined && current.replicas.length > 0) return waiting(WAITING.noReport);
   if (!isSettled(shard)) return waiting(WAITING.settling);
   if (input.paused) return waiting(WAITING.paused);

@@ -1,6 +1,6 @@
-// The write that gives a stopped shard to its next leader (spec/controlplane.md §9.6 `cut_over`,
-// spec/replication.md §12.1). Rule: the set changes by one member at most, so that every majority
-// of the new set meets every one of the old.
+// Hands a fenced shard to its next leader (spec/controlplane.md §9.6 `cut_over`,
+// spec/replication.md §12.1). At most one member changes, so every majority of the new set
+// intersects every majority of the old.
 
 import type { ReplicaReport, ShardAssignment } from "../../model/records.ts";
 import { furthest } from "../choose.ts";
@@ -9,7 +9,7 @@ import { isHalted, learnerOf, members } from "../evidence.ts";
 import type { Pass } from "../pass.ts";
 import type { Shard } from "../shard.ts";
 
-/** Who makes room for a newcomer: who goes anyway, who is lost, then who is missed least. */
+/** The member to drop: a departing leader, else a lost or draining one, else the least useful. */
 function leavingMember(
   { fleet }: Pass,
   shard: Shard,

@@ -16,11 +16,11 @@ import type { Shard } from "../shard.ts";
 export interface HeldShard extends ShardKey {
   /** What it waits for, or the step that comes next. */
   readonly reason: string;
-  /** What an operator has to do; absent: it leaves the broker without help. */
+  /** What an operator must do; absent if the shard will leave the broker by itself. */
   readonly remedy?: string;
 }
 
-/** What can be written now, and every shard that names the broker before that. */
+/** The steps to write now, and all shards currently assigned to the broker. */
 export interface EvictionPlan {
   readonly steps: readonly PlannedStep[];
   readonly shards: readonly HeldShard[];

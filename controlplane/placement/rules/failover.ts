@@ -1,6 +1,6 @@
-// Chooses who leads a durable shard whose leader is gone or has resigned (spec/controlplane.md
-// §9.5). Rule: the set of voters stays as it was, because the new leader has to find the last
-// records among them. Only a pair with `Leader` consistency goes on with the replica that is left.
+// Chooses a new leader for a durable shard whose leader is gone or has resigned
+// (spec/controlplane.md §9.5). The voters stay the same, because the new leader must recover the
+// latest records from them. Only a pair with `Leader` consistency shrinks to its survivor.
 
 import type { ShardAssignment } from "../../model/records.ts";
 import { furthest } from "../choose.ts";
@@ -22,8 +22,8 @@ const isServing = ({ fleet }: Pass, shard: Shard, id: string): boolean => {
 };
 
 /**
- * Who votes: the seated set, and a copy that was joining if the set was even.
- * Beside an odd set its word made no majority, so that it may be dropped.
+ * The voters: the established members, plus a joining replica if their number is even. Next to an
+ * odd number it never decided a majority, so it may be dropped.
  */
 function voters(current: ShardAssignment): string[] {
   const all = members(current);
@@ -31,7 +31,7 @@ function voters(current: ShardAssignment): string[] {
   return seated.length % 2 === 1 ? seated : all;
 }
 
-/** Whether one of two replicas may go on alone, at the price of the newest acknowledged records. */
+/** Whether one of two replicas may continue alone, risking the newest acknowledged records. */
 function isLeaderPair(shard: Shard, current: ShardAssignment): boolean {
   return !shard.owner.isQuorum && voters(current).length === 2;
 }
@@ -41,7 +41,7 @@ function hasRestarted({ report }: Shard, { leader, generation }: ShardAssignment
   return report?.generation === generation && isRestart(report, leader);
 }
 
-/** Replicas that may lead after the leader, best or not. */
+/** Replicas eligible to succeed the leader, unranked. */
 function heirs(pass: Pass, shard: Shard, current: ShardAssignment): string[] {
   const report = currentReport(pass.input, shard);
   // A leader that has resigned names no replica as caught up.
@@ -54,7 +54,7 @@ function heirs(pass: Pass, shard: Shard, current: ShardAssignment): string[] {
   );
   const well = serving.filter((id) => !isHalted(shard, id));
   if (well.length > 0) return well;
-  // A copy that could not go on may do so in the next generation, which compares it anew.
+  // A halted replica may recover in the next generation, which compares the logs again.
   return serving.filter((id) => !isHaltedNow(shard, id) && hasItsDisk(pass, current, id));
 }
 
@@ -63,7 +63,7 @@ export function hasItsDisk({ fleet }: Pass, { stores }: ShardAssignment, id: str
   return stores?.[id] === undefined || stores[id] === fleet.broker(id)?.storeId;
 }
 
-/** Whether a majority of the set says that it cannot reach a leader that still serves. */
+/** Whether a majority reports a still-serving leader as unreachable, and a successor exists. */
 function isDeposed(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
   return isUnreachable(pass, shard, current, current.leader) &&
     heirs(pass, shard, current).length > 0;
@@ -78,8 +78,8 @@ function isUnreachable(pass: Pass, shard: Shard, current: ShardAssignment, id: s
 }
 
 /**
- * Whether a leader said that it goes. Where a majority decides nobody waits for the end of its
- * lease; one that has handed everything on is followed by whom it was handed to.
+ * Whether to fail over from a deregistered leader without waiting for its lease, which is safe with
+ * a quorum election. A leader that has finished draining is cut over instead.
  */
 function hasLeft(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
   const { report } = shard;
@@ -105,7 +105,7 @@ export function hasLostLeader(pass: Pass, shard: Shard, current: ShardAssignment
     hasRestarted(shard, current) || isDeposed(pass, shard, current);
 }
 
-/** Gives a durable shard that lost its leader the best copy there is. */
+/** Promotes the best available replica of a durable shard that lost its leader. */
 export function planFailover(pass: Pass, shard: Shard, current: ShardAssignment): Decision {
   const { leader } = current;
   // A restarted leader has the furthest log, with records that it may not have shipped yet.

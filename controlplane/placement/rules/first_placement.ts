@@ -1,6 +1,6 @@
-// Places a shard that nobody holds: a new one, one that lived in the memory of a lost broker, one
-// that an operator gave up (spec/controlplane.md §9.4). Rule: a set is as large as it can be made,
-// and for a new `Quorum` shard a broker that is down counts, so that an outage shrinks no quorum.
+// Places a shard that has no replicas: a new one, an in-memory one whose broker was lost, or an
+// abandoned one (spec/controlplane.md §9.4). The replica set is as large as possible. A new
+// `Quorum` shard may include brokers that are down, so that an outage does not shrink its quorum.
 
 import { chooseFollowers, chooseLeader, hasCapacity } from "../choose.ts";
 import { assign, type Decision, UNPLACEABLE, unplaceable } from "../decision.ts";

@@ -1,6 +1,6 @@
 // Hands a durable shard over when its leader's disk is full or its clock is wrong
-// (spec/controlplane.md §9.6). Rule: only a healthy broker takes it, so that a cluster whose disks
-// are all full comes to rest and serves reads.
+// (spec/controlplane.md §9.6). Only a healthy broker takes it, so if all disks are full, shards
+// stay in place and serve reads.
 
 import type { ShardAssignment } from "../../model/records.ts";
 import { furthest } from "../choose.ts";

@@ -1,6 +1,6 @@
-// Shards of streams that live in memory (spec/controlplane.md §9.5, item 4). Rule: there is nothing
-// to copy, so one write moves such a shard; as its recent records go with that, it is moved only
-// off a broker that goes, and for balance one slot at a time.
+// Placement of in-memory shards (spec/controlplane.md §9.5, item 4). One write moves such a shard,
+// but loses its records. It is therefore moved only off a departing broker, or for balance within
+// the move limit.
 
 import type { ShardAssignment } from "../../model/records.ts";
 import { isOverShare, isUnderShare, queueMove } from "./balance.ts";
@@ -10,7 +10,7 @@ import { placeAnew } from "./first_placement.ts";
 import { moveRefusal, type Pass } from "../pass.ts";
 import type { Shard } from "../shard.ts";
 
-/** The shard under another leader, by one write. */
+/** The assignment that hands the shard directly to `leader`. */
 export function handOver(
   { fleet }: Pass,
   shard: Shard,
@@ -44,7 +44,7 @@ function planBalance(pass: Pass, shard: Shard, current: ShardAssignment): Decisi
   return { action: "place", assignment: handOver(pass, shard, current, destination.id) };
 }
 
-/** Followers of such a shard hold nothing: those that went are simply named anew. */
+/** In-memory followers hold no data, so lost ones are simply replaced. */
 function planFollowers(pass: Pass, shard: Shard, current: ShardAssignment): Decision | null {
   const { fleet, input } = pass;
   const wanted = shard.owner.factor - 1;

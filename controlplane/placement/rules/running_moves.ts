@@ -1,6 +1,6 @@
-// Carries on with moves and changes of a set that have begun (spec/controlplane.md §9.6). Rule: one
-// write at a time, each on the strength of a report made at the generation of the write before; a
-// move whose shard is stopped always ends in a cut-over, if need be without its destination.
+// Advances moves and replica set changes in progress (spec/controlplane.md §9.6). Each write is
+// based on a report from the previous write's generation. A fenced move always ends in a cut-over,
+// if necessary without its destination.
 
 import type { ShardAssignment } from "../../model/records.ts";
 import { planCutOver } from "./cut_over.ts";
@@ -27,15 +27,15 @@ function standsStill(pass: Pass, { key, assignment }: Shard, limitMs: number): b
     hasExpired(pass, position?.since_millis, limitMs);
 }
 
-/** Why a receiver cannot go on; `null` when it can. */
+/** Why the destination has failed; `null` if it has not. */
 function failureOf(pass: Pass, shard: Shard, receiver: string): "abandon" | "halted" | null {
   if (pass.fleet.standing(shard, receiver) !== "live") return "abandon";
   return isHaltedNow(shard, receiver) ? "halted" : null;
 }
 
 /**
- * What is left of a move whose receiver failed before the leader was told to stop. One that halted
- * is not asked again before the delay of restores, which counts from the start time.
+ * Move fields to retain when the destination fails before the fence. A halted one is not retried
+ * until `restoreAfterMs` after the start time.
  */
 function afterFailure(failure: "abandon" | "halted", current: ShardAssignment): MoveFields {
   const { move_started_at_millis } = current;
@@ -43,8 +43,8 @@ function afterFailure(failure: "abandon" | "halted", current: ShardAssignment): 
 }
 
 /**
- * Gives up what had taken too long. The start time stays, which puts the shard behind others; and
- * a copy that counts already stays where the set is short of members anyway.
+ * Abandons a move that took too long. The start time is retained, so other shards go first. A
+ * replica that already votes stays if the set is under-replicated.
  */
 function giveUpLate(
   action: StepAction,
@@ -61,11 +61,11 @@ function giveUpLate(
   };
 }
 
-/** The leader has been told to stop and has not yet: all that can happen is that a copy fails. */
+/** Waits for the fenced leader to drain; drops the destination if it fails meanwhile. */
 function planFenced(pass: Pass, shard: Shard, current: ShardAssignment): Decision {
   const { successor, move_started_at_millis, move_reason } = current;
   if (successor === undefined) return waiting(WAITING.leaderStopping);
-  // Nobody serves the shard meanwhile: who stores nothing has no more time than who says nothing.
+  // The shard is unavailable meanwhile, so a stalled destination times out like a silent one.
   const isStalled = standsStill(pass, shard, pass.input.policy.expiryTimeoutMs) ||
     isSuspected(pass.input, successor, current.leader);
   const failure = failureOf(pass, shard, successor) ?? (isStalled ? "stalled" : null);
@@ -75,7 +75,7 @@ function planFenced(pass: Pass, shard: Shard, current: ShardAssignment): Decisio
   return { action: failure, assignment: revise(current, replicas, "draining", move) };
 }
 
-/** The destination copies while the leader serves. */
+/** Waits for the destination to catch up while the leader serves, then fences. */
 function planStaged(
   pass: Pass,
   shard: Shard,
@@ -99,13 +99,13 @@ function planStaged(
   return waiting(WAITING.catchingUp);
 }
 
-/** Whether a joining copy can take the next step: it is near, and the last step is safe. */
+/** Whether a joining replica has nearly caught up and the previous change has settled. */
 function canAdvance({ input }: Pass, shard: Shard, joining: string): boolean {
   const report = currentReport(input, shard);
   return isNear(report, joining, input.policy.fenceMaxLagRecords) && isSettled(shard);
 }
 
-/** A copy that is near begins to count; one that counts is seated, and whom it replaces goes. */
+/** Promotes a learner to voter, or completes the join and drops the replaced follower. */
 function advance(current: ShardAssignment): Decision {
   const { replicas, state, replacing } = current;
   if (current.joining_is_learner) {
@@ -115,7 +115,7 @@ function advance(current: ShardAssignment): Decision {
   return { action: "seat", assignment: revise(current, without(replicas, replacing), state) };
 }
 
-/** A new follower copies, then counts; then the one it replaces goes. */
+/** Advances a joining follower: it catches up, votes, then replaces the old one. */
 function planJoining(
   pass: Pass,
   shard: Shard,
@@ -151,11 +151,11 @@ function planJoining(
 export function planRunningMove(pass: Pass, shard: Shard, current: ShardAssignment): Decision {
   const { report } = shard;
   const isFenced = current.state === "draining";
-  // Nothing is written after `drained`, so that this word does not age.
+  // The leader appends nothing after reporting `drained`, so this report never goes stale.
   if (isFenced && report?.drained && report.generation === current.generation) {
     return planCutOver(pass, shard, current, report);
   }
-  // A write under a leader that is going would outdate the report that its heirs are chosen by.
+  // A new generation now would invalidate the report used to choose the next leader.
   if (pass.fleet.standing(shard, current.leader) === "leaving") {
     return waiting(WAITING.leaderStopping);
   }

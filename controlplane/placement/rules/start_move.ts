@@ -1,6 +1,6 @@
-// Starts the move of a durable shard to another leader (spec/controlplane.md §9.6 `stage`,
-// `fence`). Rule: a copy that is level already is the first choice, for it costs no copying; a move
-// that is only for balance never gives up a zone.
+// Starts moving a durable shard to another leader (spec/controlplane.md §9.6 `stage`, `fence`). An
+// in-sync replica is preferred, since it needs no copying. A move for balance never reduces the
+// number of zones.
 
 import type { MoveReason, ReplicaReport, ShardAssignment } from "../../model/records.ts";
 import { isOverShare, isUnderShare, queueMove } from "./balance.ts";
@@ -12,7 +12,7 @@ import { moveRefusal, type Pass } from "../pass.ts";
 import { isSettled } from "../settled.ts";
 import type { Shard } from "../shard.ts";
 
-/** The first write of a move: `fence` when the destination is a near copy already. */
+/** The first write of a move: `fence` if the destination is nearly in sync, else `stage`. */
 export function beginMove(
   pass: Pass,
   shard: Shard,
@@ -34,7 +34,7 @@ export function beginMove(
   return { action: isReady ? "fence" : "stage", assignment };
 }
 
-/** Separate domains of the set once a broker leads it. */
+/** Number of distinct failure domains in the set if `leader` led it. */
 function spreadUnder(pass: Pass, shard: Shard, current: ShardAssignment, leader: string): number {
   return pass.fleet.spread([leader, ...followersUnder(pass, shard, current, leader)]);
 }
@@ -75,7 +75,7 @@ function chooseDestination(
     ?.id;
 }
 
-/** Moves a shard off a leader that goes or that leads too many. */
+/** Moves a shard off a leader that is draining or leads more than its share. */
 export function planLeaderMove(
   pass: Pass,
   shard: Shard,
@@ -83,12 +83,12 @@ export function planLeaderMove(
 ): Decision | null {
   const { fleet, slots, input } = pass;
   const { leader } = current;
-  // Nobody else can fire the timers of a shard that has no follower.
+  // Timers need a correct clock, and without a follower the shard must move to get one.
   const isStuck = fleet.broker(leader)?.impairment === "clock" && current.replicas.length === 0;
   const reason = fleet.standing(shard, leader) === "live" && !isStuck ? "balance" : "drain";
   const isBalance = reason === "balance";
   if (isBalance && !isOverShare(pass, leader)) return null;
-  // A leader with followers may still be opening; only its report says that it has the records.
+  // A leader with followers may still be recovering; only its report proves it has the records.
   const report = currentReport(input, shard);
   if (report === undefined && current.replicas.length > 0) {
     return isBalance ? null : waiting(WAITING.noReport);

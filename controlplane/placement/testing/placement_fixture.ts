@@ -1,6 +1,5 @@
-// A small cluster for tests of placement: records by short names, an applier that numbers and
-// checks what it writes as the state machine does, and leaders that report what they would see when
-// every live copy keeps up. It holds no rule of placement.
+// A model cluster for placement tests. It numbers and checks writes like the state machine, and its
+// leaders report every live replica as in sync. It contains no placement rules.
 
 import { assert, assertEquals } from "@std/assert";
 import type {
@@ -22,7 +21,7 @@ import { plan } from "../plan.ts";
 import { carrySettled } from "../settled.ts";
 import { keyText } from "../shard.ts";
 
-/** What a test says of a broker. */
+/** Options of a test broker. */
 export interface BrokerOptions {
   readonly zone?: string;
   readonly region?: string;
@@ -32,7 +31,7 @@ export interface BrokerOptions {
   readonly hasStorage?: boolean;
 }
 
-/** A durable stream of one shard and one copy, but for what is given. */
+/** A stream; by default durable, with one shard and one replica. */
 export function streamOf(name: string, changes: Partial<Stream> = {}): Stream {
   return {
     tenant_id: "t1",
@@ -49,7 +48,7 @@ export function streamOf(name: string, changes: Partial<Stream> = {}): Stream {
   };
 }
 
-/** A cache of one shard and one copy, but for what is given. */
+/** A cache; by default with one shard and one replica. */
 export function cacheOf(name: string, changes: Partial<Cache> = {}): Cache {
   return {
     tenant_id: "t1",
@@ -101,7 +100,7 @@ export class Cluster {
     });
   }
 
-  /** Changes where brokers are in their life; `silentMs` since their last heartbeat. */
+  /** Sets the brokers' lifecycle state, and `silentMs` since their last heartbeat. */
   set(lifecycle: Lifecycle, ids: readonly string[], silentMs = 0): void {
     for (const id of ids) {
       const node = this.nodes.get(id)!;
@@ -116,7 +115,7 @@ export class Cluster {
     this.set("down", ids, 20_000);
   }
 
-  /** Time passes; who serves sends heartbeats. */
+  /** Advances the clock; serving brokers send heartbeats. */
   wait(ms: number): void {
     this.nowMillis += ms;
     for (const [id, { status }] of this.nodes) {
@@ -166,7 +165,7 @@ export class Cluster {
     );
   }
 
-  /** A leader reports; by default that live copies are level and, if told to stop, that it did. */
+  /** Stores a leader's report; by default live replicas are in sync and a fenced leader drained. */
   report(name: string, changes: Partial<ReplicaReport> = {}): void {
     for (const [text, assignment] of this.assignments) {
       const { leader, replicas, generation, state, ...rest } = assignment;
@@ -191,7 +190,7 @@ export class Cluster {
     }
   }
 
-  /** Passes with reports in between until nothing is written any more. Answers how many wrote. */
+  /** Alternates passes and reports until convergence; returns how many passes wrote. */
   settle(mostPasses = 1000): number {
     for (let passes = 0; passes < mostPasses; passes++) {
       const steps = plan(this.input());

@@ -1,4 +1,4 @@
-// A metadata machine that is told commands as objects and answers with values. Used by tests only.
+// Test fixture: a metadata machine that takes command objects and returns values.
 
 import type { ShardKey, SigningKey, Stream } from "../../model/records.ts";
 import type { Command } from "../command.ts";
@@ -11,11 +11,11 @@ import { decodeAnswer, encodeCommand, MetadataMachine } from "../metadata_machin
 export class TestMachine {
   readonly machine = new MetadataMachine();
   nowMs = 1_000_000;
-  /** What the whole group understands. */
+  /** The group's compatibility level. */
   level = 3;
   #index = 0;
 
-  /** What has been applied. */
+  /** The applied state. */
   get state(): Metadata {
     return this.machine.state;
   }
@@ -88,7 +88,7 @@ export class TestMachine {
   }
 }
 
-/** A key that signs nothing. */
+/** A placeholder key that cannot sign. */
 export function keyOf(kid: string): SigningKey {
   return { kid, private_key: "private", public_key: "public" };
 }

@@ -6,7 +6,7 @@ import { freePorts } from "../../../tests/support/free_ports.ts";
 import { poll } from "../../../tests/support/poll.ts";
 import { RaftStore } from "../raft_store.ts";
 
-/** Starts `size` members and waits until all may be asked. */
+/** Starts `size` members and waits until all are ready. */
 export async function startGroup(size: number): Promise<RaftStore[]> {
   const ports = await freePorts(size);
   const members = ports.map((port, at) => ({ id: at + 1, address: `127.0.0.1:${port}` }));
