@@ -1,4 +1,4 @@
-// Puts jobs on a stream and works through them as a queue: one fails once and comes again.
+// Puts jobs on a stream and works through them as a queue: one fails once and is retried.
 //
 //   deno task dev                                  # in another terminal
 //   deno run --allow-net --allow-read --allow-env examples/quickstart_queues.ts
@@ -10,19 +10,19 @@ import { connect } from "@felix/client";
 await using client = await connect();
 console.log("connected to", client.endpoints().join(", "));
 
-// A queue is a consumer group on a durable stream. A new group begins at the oldest record; this
-// one is to see only what comes from now on.
+// A queue is a consumer group on a durable stream. A new group starts at the oldest record; seek to
+// the end so that this one sees only new records.
 const events = client.stream("events");
 const jobs = events.group("quickstart");
 await jobs.seek("latest");
 await events.publishBatch(["resize 1", "resize 2", "resize 3"]);
 
-// By hand: claim, work, settle. What is not settled in time comes again.
+// Manually: claim, work, acknowledge. A record not acknowledged in time is redelivered.
 const [first] = await jobs.poll({ maxRecords: 1 });
 console.log("claimed", first?.text());
 await first?.ack();
 
-// Or let a worker do it: returning acks a record, throwing gives it back.
+// Or use a worker: returning acknowledges a record, and throwing schedules a retry.
 let left = 2;
 const finished = Promise.withResolvers<void>();
 await using worker = jobs.consume((claim) => {

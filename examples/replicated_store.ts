@@ -53,7 +53,7 @@ async function answer(request: Request): Promise<Response> {
     const value = result.kind === "answer" ? decodeKeyValueAnswer(result.answer) : {};
     return Response.json({ index: result.index, ...value });
   }
-  // Without `local` the answer holds every write that was acknowledged before the question.
+  // Without `local`, the read is linearizable: it sees every previously acknowledged write.
   if (!searchParams.has("local")) await member.barrier();
   const value = machine.get(key);
   return value === null ? new Response("nothing\n", { status: 404 }) : new Response(value);

@@ -14,7 +14,7 @@ export function parseRoute(hash: string, defaultNamespace: string): Route {
   try {
     if (hash.startsWith("#/")) parts = hash.slice(2).split("/").map(decodeURIComponent);
   } catch {
-    // A broken escape: the overview is shown.
+    // On a malformed escape, show the overview.
   }
   const [namespace, page, ...rest] = parts;
   return { namespace: namespace || defaultNamespace, page: page || "overview", rest };

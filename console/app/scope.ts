@@ -1,4 +1,4 @@
-// What every page is given: the clients, bound to the namespace that the user is in.
+// Context for every page: the clients, bound to the current namespace.
 
 import type { FelixClient, NamespaceView } from "@felix/client";
 import type { AdminClient } from "@felix/client/admin";

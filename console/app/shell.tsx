@@ -1,4 +1,4 @@
-// What surrounds every page: navigation, the namespace, the connection's state and messages.
+// The layout around every page: navigation, namespace, connection state and notifications.
 
 import { UnsupportedError } from "@felix/client/errors";
 import type { JSX } from "preact";
@@ -100,7 +100,7 @@ function useRoute(defaultNamespace: string): Route {
   return parseRoute(hash, defaultNamespace);
 }
 
-/** Reaches a broker. A single one has no topology, which the client says once it is connected. */
+/** Checks that a broker is reachable. `UnsupportedError` means connected to a single broker. */
 async function checkConnection(session: Session): Promise<true> {
   await (await session.client()).refreshTopology().catch((error) => {
     if (!(error instanceof UnsupportedError)) throw error;

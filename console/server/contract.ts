@@ -1,6 +1,6 @@
-// What the page and its server tell each other. Everything else goes through the public API.
+// Types shared by the page and its server. Everything else goes through the public API.
 
-/** Who accepts a token. */
+/** A token's audience. */
 export type Audience = "felix-broker" | "felix-controlplane";
 
 /** `GET /console/config.json`. */
@@ -11,7 +11,7 @@ export interface ConsoleConfig {
   readonly relay: boolean;
 }
 
-/** The answer to `POST /console/session`, which spends a one-time link. */
+/** The response to `POST /console/session`, which redeems a one-time link. */
 export interface LinkSession {
   /** Exchanged for tokens at `POST /console/token`. */
   readonly secret: string;

@@ -6,7 +6,7 @@ import type { Audience, LinkSession } from "./contract.ts";
 /** Browsers that can be signed in at once; one more signs out the oldest. */
 const MAX_SESSIONS = 64;
 
-/** What a link gives access to. */
+/** Options of `SignInLinks`. */
 export interface LinkOptions {
   /** The namespace that the page opens. */
   readonly namespace: string;
@@ -24,7 +24,7 @@ function newSecret(): string {
 export class SignInLinks {
   readonly #options: LinkOptions;
   readonly #sessions = new Set<string>();
-  /** A set, whose lookup time says nothing about a common prefix. */
+  /** A set, so that lookup time does not leak a matching prefix. */
   readonly #codes = new Set([newSecret()]);
 
   /** Starts with one valid link. */
@@ -37,7 +37,7 @@ export class SignInLinks {
     return `${address}#code=${[...this.#codes][0]}`;
   }
 
-  /** Spends a code; `null` if it is not the valid one. */
+  /** Redeems a code; `null` if it is not the valid one. */
   redeem(code: string): LinkSession | null {
     if (!this.#codes.delete(code)) return null;
     this.#codes.add(newSecret());

@@ -69,7 +69,7 @@ export function serveLocalConsole(options: LocalConsoleOptions): LocalConsole {
 
   const answer = async (request: Request): Promise<Response> => {
     const { hostname, pathname, search } = new URL(request.url);
-    // Another name would be a page elsewhere whose DNS record points here.
+    // Any other host name indicates DNS rebinding.
     if (!["127.0.0.1", "localhost"].includes(hostname) || !isSameOrigin(request)) {
       return refusal(403, "forbidden", `open ${address}`);
     }

@@ -6,11 +6,11 @@ import { FILE_TYPES, type FileName, type FileSource, ownFiles } from "./files.ts
 import type { SignInLinks } from "./links.ts";
 import { contentSecurityPolicy } from "./policy.ts";
 
-/** What a server says about its console. */
+/** Options of `consoleSite`. */
 export interface SiteOptions {
   /** Client addresses of the brokers, as `host:port`. */
   readonly brokers: () => readonly string[];
-  /** Told why a file could not be served. */
+  /** Called when a file cannot be served. */
   readonly failed: (error: unknown) => void;
   /** Without it the server has no one-time links. */
   readonly links?: SignInLinks;
@@ -23,7 +23,7 @@ export interface SiteOptions {
 /** Answers a request; `null` if its path is not the console's. */
 export type ConsoleSite = (request: Request) => Promise<Response> | null;
 
-/** A refusal in the form of the control plane's. */
+/** An error response in the control plane's format. */
 export function refusal(status: number, code: string, message: string): Response {
   return Response.json({ code, message, request_id: null }, { status });
 }
@@ -66,7 +66,7 @@ export function consoleSite(options: SiteOptions): ConsoleSite {
     const { pathname } = new URL(request.url);
     if (pathname.startsWith("/console/")) return answer(request, pathname.slice(9) || "index.html");
     if (request.method !== "GET" || (pathname !== "/" && pathname !== "/console")) return null;
-    // Relative, so that it holds behind a proxy that adds a prefix.
+    // Relative, so that it works behind a proxy that adds a prefix.
     return Promise.resolve(new Response(null, { status: 302, headers: { location: "console/" } }));
   };
 }

@@ -1,6 +1,5 @@
-// The programs of Felix as one file each, with everything they need, for machines without this
-// repository. Rule: nothing in them names the machine that made them, and whose code is in them is
-// said beside them.
+// Bundles each Felix program into one self-contained file. Bundles contain no paths of the build
+// machine, and ship with the licences of the third-party code in them.
 
 import { buildConsole } from "@felix/console";
 import { join } from "@std/path";
@@ -15,18 +14,18 @@ const SOURCES: Readonly<Record<string, string>> = {
   server: "broker/machine/main.ts",
   worker: "broker/process/workers/worker.ts",
 };
-/** What a person starts, by the name of its task. */
+/** User-facing commands, by task name. */
 const COMMANDS = ["broker", "controlplane", "dev", "felix", "server"];
-/** Where a bundle says that a package's file comes from: the cache of the machine that made it. */
+/** Matches a path into the build machine's npm cache, as it appears in a bundle. */
 const PACKAGE_PATH = /(?:\.\.\/)*[^"'\s]*?\/npm\/[^/"'\s]+\/((?:@[^/]+\/)?[^/]+\/\d[^/]*)\//g;
 
-/** The part of `deno.json` that says how programs are started. */
+/** The part of `deno.json` that defines how programs are started. */
 interface Configuration {
   readonly unstable: readonly string[];
   readonly tasks: Readonly<Record<string, { readonly command: string }>>;
 }
 
-/** Writes the bundles, how to start them, and the licences of what is in them to `folder`. */
+/** Writes the bundles, their launchers and third-party licences to `folder`. */
 export async function writeBundles(root: string, folder: string): Promise<void> {
   await Deno.mkdir(folder, { recursive: true });
   const packages = new Set<string>();
@@ -52,7 +51,7 @@ export async function writeBundles(root: string, folder: string): Promise<void> 
   await Deno.writeTextFile(join(folder, "THIRD_PARTY_LICENSES"), await licences(root, packages));
 }
 
-/** A bundle's text without the paths of this machine, and with the commands of an installation. */
+/** Strips build machine paths, and replaces `deno task` commands with `felix` ones. */
 function portable(text: string, packages: Set<string>): string {
   return text
     .replace(PACKAGE_PATH, (_, name: string) => {
@@ -65,7 +64,7 @@ function portable(text: string, packages: Set<string>): string {
     );
 }
 
-/** What `deno` is started with for each command, as its task does; the last is the bundle. */
+/** The `deno` arguments for each command, taken from its task; the last is the bundle. */
 function commandLines({ unstable, tasks }: Configuration): Record<string, readonly string[]> {
   const common = ["run", "--quiet", "--no-config", ...unstable.map((name) => `--unstable-${name}`)];
   return Object.fromEntries(COMMANDS.map((name) => {
@@ -74,7 +73,7 @@ function commandLines({ unstable, tasks }: Configuration): Record<string, readon
   }));
 }
 
-/** The command `felix` without Node: Deno takes the place of the shell, so signals reach it. */
+/** A `felix` launcher script that needs no Node. It uses `exec`, so signals reach Deno. */
 function shellCommand(programs: Readonly<Record<string, readonly string[]>>): string {
   const start = (name: string): string => {
     const words = programs[name]!;

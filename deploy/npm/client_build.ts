@@ -39,7 +39,7 @@ const fetch = (input, init) => {
 };
 `;
 
-/** The fields of a `package.json` that say how the folder is loaded. */
+/** The `package.json` fields that control module resolution. */
 interface ClientManifest {
   readonly type: "module";
   readonly main: string;

@@ -8,7 +8,7 @@ import { posix } from "node:path";
 const IMAGE = /!\[[^\][]*\]\((?![a-z]+:)[^)\s]+\)\n*/g;
 const RELATIVE_LINK = /\[([^\][]+)\]\((?![a-z]+:|#)([^)#\s]+)(#[^)\s]*)?\)/g;
 
-/** Pages about the servers and the command, which the client's package does without. */
+/** Server and CLI pages, which the client's package omits. */
 export const SERVER_PAGES: readonly string[] = [
   "architecture",
   "benchmarks",

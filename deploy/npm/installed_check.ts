@@ -1,6 +1,6 @@
-// What people install, used from an empty folder as the README says: the package that `deno task
-// package` makes, and the one that npm makes from a repository. Needs npm. Also the client alone in
-// common build tools, and the libraries under a strict compiler.
+// Tests the installable packages from an empty folder, following the README: the tarball of `deno
+// task package`, and the one that npm builds from a repository. Also tests the client in common
+// build tools, and the libraries under a strict compiler. Needs npm.
 
 import { assert, assertEquals, assertExists, assertMatch } from "@std/assert";
 import { existsSync } from "node:fs";
@@ -153,7 +153,7 @@ Deno.test("a cache is created", async () => {
 });
 `;
 
-Deno.test("the package made here, in an empty folder: the README's tour", async (context) => {
+Deno.test("the local package runs the README's tour in an empty folder", async (context) => {
   await using folder = await temporaryFolder();
   await run("npm", ["install", `${ROOT}dist/felix-${VERSION}.tgz`], folder.path);
   await whileServing("npx felix dev\n", folder.path, async () => {
@@ -179,7 +179,7 @@ Deno.test("the package made here, in an empty folder: the README's tour", async 
       const bytes = sizes.split("\n").reduce((sum, size) => sum + Number(size), 0);
       assert(bytes < MAX_CLIENT_BYTES, `${bytes} bytes`);
     });
-    await context.step("the example of jobs, on Node", async () => {
+    await context.step("the jobs example runs on Node", async () => {
       await Deno.copyFile(`${ROOT}examples/jobs.mjs`, `${alone.path}/jobs.mjs`);
       assertEquals((await run("node", [`${alone.path}/jobs.mjs`], folder.path)).split("\n"), [
         "duplicate: true",
@@ -188,7 +188,7 @@ Deno.test("the package made here, in an empty folder: the README's tour", async 
         "",
       ]);
     });
-    await context.step("the testing entry, in node:test and with its types in Deno", async () => {
+    await context.step("the testing entry works in node:test and type-checks in Deno", async () => {
       await Deno.writeTextFile(`${folder.path}/mail_check.mjs`, await readme("startFelix"));
       await run("node", ["--test", "mail_check.mjs"], folder.path);
       await Deno.writeTextFile(`${folder.path}/cache_test.ts`, DENO_TEST);
@@ -202,13 +202,13 @@ Deno.test("the package made here, in an empty folder: the README's tour", async 
   });
 });
 
-Deno.test("the package made here, in test runners", async (context) => {
+Deno.test("the local package works in Jest and Vitest", async (context) => {
   await using folder = await temporaryFolder();
   await run("npm", ["install", `${ROOT}dist/felix-${VERSION}.tgz`], folder.path);
   await checkTestRunners(context, folder.path);
 });
 
-Deno.test("the package made here: the commands of dev's greeting work", async () => {
+Deno.test("the commands in the local package's dev greeting work", async () => {
   const tarball = `${ROOT}dist/felix-${VERSION}.tgz`;
   for (const start of [`npx -y "file:${tarball}"`, "npx felix"]) {
     await using folder = await temporaryFolder();
@@ -236,7 +236,7 @@ console.log(await admin.rbac.removePolicy(policy), (await subscription.next()).t
 await client.close();
 `;
 
-Deno.test("the package: a cluster in four commands, and Node with credentials", async () => {
+Deno.test("the package starts a cluster, and Node connects with credentials", async () => {
   await using folder = await temporaryFolder();
   await run("npm", ["install", "--prefix", ".", `${ROOT}dist/felix-${VERSION}.tgz`], folder.path);
   await using machines = new Machines(folder.path, `${folder.path}/node_modules/.bin`);
@@ -245,7 +245,7 @@ Deno.test("the package: a cluster in four commands, and Node with credentials", 
   assertMatch(await run("node", ["program.mjs"], folder.path), /true.* hello\n/);
 });
 
-Deno.test("the README's first command, in an empty folder, and its tour", async (context) => {
+Deno.test("the README's first command and tour work in an empty folder", async (context) => {
   await using folder = await temporaryFolder();
   await using elsewhere = await temporaryFolder();
   const runtimes = await installRuntimes(elsewhere.path);

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
-// The command `felix` as npm installs it: runs the bundle of what was asked for under the Deno that
-// came with the package. It ends as that ends, and passes on what it is told. Rule: Node runs this
-// file alone; it knows nothing of Felix but which programs there are.
+// The `felix` command that npm installs. It runs the requested bundle with the package's Deno,
+// forwards signals and exits with its status. Node runs this file on its own, so it imports nothing
+// from Felix.
 
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
@@ -10,9 +10,9 @@ import { delimiter, dirname, join, sep } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 
-/** What the package was made with. */
+/** The contents of `programs.json`. */
 interface Programs {
-  /** The version of Deno that it was tried with. */
+  /** The Deno version that the package was tested with. */
   readonly deno: string;
   /** Arguments of `deno` for each program; the last is its bundle. */
   readonly programs: Readonly<Record<string, readonly string[]>>;
@@ -36,7 +36,7 @@ function findDeno(): string {
   }
 }
 
-/** What runs this installation from another terminal in the same folder. */
+/** The command that runs this installation from another terminal in the same folder. */
 function commandLine(): string {
   const byPath = `node "${join(HERE, "launcher.js")}"`;
   // After `npx URL` nothing is installed, and `npx felix` would fetch an unrelated package.
@@ -54,7 +54,7 @@ function start(args: readonly string[]): ChildProcess {
   const isProgram = Object.hasOwn(programs, name);
   const before = programs[isProgram ? name : "felix"]!;
   const env = { ...process.env, NPM_FELIX_COMMAND: commandLine() } as NodeJS.ProcessEnv;
-  // npm says with it where a script was called; this is no script of a project.
+  // npm sets this to the directory a project script was run from, which does not apply here.
   delete env["INIT_CWD"];
   const child = spawn(findDeno(), [
     ...before.slice(0, -1),
@@ -71,7 +71,7 @@ function start(args: readonly string[]): ChildProcess {
 }
 
 const child = start(process.argv.slice(2));
-// Ctrl-C reaches both: a terminal tells all that run in it.
+// A terminal sends Ctrl-C to the child too, so it must not be forwarded.
 const told = (signal: NodeJS.Signals): boolean => signal === "SIGINT" && process.stdin.isTTY;
 let isStopping = false;
 for (const signal of SIGNALS) {
@@ -80,7 +80,7 @@ for (const signal of SIGNALS) {
     if (!told(signal)) child.kill(signal);
   });
 }
-// `npx` puts a shell in between that ends without a word when it is told to.
+// `npx` runs this through a shell that exits on a signal without forwarding it.
 const parent = process.ppid;
 if (process.env["npm_command"] === "exec") {
   setInterval(() => {

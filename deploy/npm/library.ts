@@ -3,7 +3,7 @@
 import { join } from "@std/path";
 import { run } from "./run.ts";
 
-/** Writes a room as npm takes it to `folder`, which is there. */
+/** Writes the workspace package `room` in npm's format to the existing `folder`. */
 export async function writeLibrary(root: string, room: string, folder: string): Promise<void> {
   const packed = join(folder, "packed.tgz");
   const args = ["pack", "--quiet", "--allow-dirty", "--no-source-maps", "--output", packed];

@@ -1,5 +1,5 @@
-// `deno task package`: what npm installs, in `dist/`. The command `felix` with both servers and the
-// client, and the libraries. `--bundles` makes only what npm itself packs when it installs from a
+// `deno task package`: builds the npm tarballs in `dist/`: the `felix` command with both servers
+// and the client, and the libraries. `--bundles` builds only what npm needs to install from a
 // repository. For tests, `FELIX_BUNDLES_CACHE` names a folder in which builds of one commit share
 // their bundles: npm builds twice for each installation.
 // deno-lint-ignore-file no-console -- a command that prints what it made

@@ -1,12 +1,12 @@
-// The commands that packaging stands on. Rule: one that fails says what it printed.
+// Runs external commands for packaging. A failure includes the command's output.
 
-/** A command that packaging needs and that failed. */
+/** An external packaging command failed. */
 export class PackagingFailed extends Error {
   override readonly name = "PackagingFailed";
   readonly code = "packaging_failed";
 }
 
-/** Runs a command in a directory; what it printed. @throws {PackagingFailed} */
+/** Runs a command in `cwd` and returns its standard output. @throws {PackagingFailed} */
 export async function run(command: string, args: readonly string[], cwd: string): Promise<string> {
   const { success, stdout, stderr } = await new Deno.Command(command, { args: [...args], cwd })
     .output();

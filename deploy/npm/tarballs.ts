@@ -20,7 +20,7 @@ async function readJson<Content>(path: string): Promise<Content> {
   return JSON.parse(await Deno.readTextFile(path)) as Content;
 }
 
-/** Packs what `fill` puts into a folder; the path of the tarball. */
+/** Packs the folder that `fill` populates; returns the tarball's path. */
 async function pack(path: string, fill: (folder: string) => Promise<void>): Promise<string> {
   const folder = await Deno.makeTempDir({ prefix: "felix-package-" });
   try {
@@ -33,7 +33,7 @@ async function pack(path: string, fill: (folder: string) => Promise<void>): Prom
   }
 }
 
-/** The command `felix`, from its bundles. */
+/** Packs the `felix` command from its bundles. */
 export async function packCommand(root: string, dist: string): Promise<string> {
   const manifest = await readJson<Manifest>(join(root, "package.json"));
   // In the repository Deno is a peer, so that Deno itself does not take it for a dependency.
@@ -48,7 +48,7 @@ export async function packCommand(root: string, dist: string): Promise<string> {
   });
 }
 
-/** The client alone, from the folder that `writeClient` built. */
+/** Packs the client from the folder that `writeClient` built. */
 export async function packClient(root: string, dist: string, built: string): Promise<string> {
   const { version, license, engines, peerDependencies } = await readJson<Manifest>(
     join(root, "package.json"),
@@ -78,7 +78,7 @@ export async function packClient(root: string, dist: string, built: string): Pro
   });
 }
 
-/** A room as a library. */
+/** Packs a workspace package as a library. */
 export async function packLibrary(root: string, dist: string, room: string): Promise<string> {
   const { version } = await readJson<Manifest>(join(root, room, "deno.json"));
   return await pack(join(dist, `felix-${room}-${version}.tgz`), async (folder) => {
@@ -86,7 +86,7 @@ export async function packLibrary(root: string, dist: string, room: string): Pro
     await Deno.copyFile(join(root, "LICENSE"), join(folder, "LICENSE"));
     const path = join(folder, "package.json");
     const manifest = await readJson<Manifest>(path);
-    // The versions that this was tried with, not what came after them.
+    // Pin dependencies to the tested versions.
     const packages = Object.entries(manifest.dependencies ?? {})
       .map(([name, range]) => [name, range.replace(/^\^/, "")]);
     const dependencies = Object.fromEntries(packages);

@@ -4,7 +4,7 @@
 import { join } from "@std/path";
 import { run } from "./run.ts";
 
-/** Type imports and interfaces, which are declarations as they stand. */
+/** Matches type imports and interfaces, which are valid declarations unchanged. */
 const TYPES = /^import (?:type .*|\{ AdminClient \}.*)$|^\/\*\*.*\nexport interface [^]*?^\}$/gm;
 /** Written out, because `deno transpile --declaration` fails on modules that import Node's. */
 const VALUES = `/** The broker did not start; the message has its log. */

@@ -14,7 +14,7 @@ import { Empty, Loading, Problem } from "../ui/states.tsx";
 import { PAGE_ROWS, Pager, Table } from "../ui/table.tsx";
 import { type Entry, KeyPage } from "./key_page.ts";
 
-/** Loads `page`, and yields its changes. Without watches it yields none and ends. */
+/** Loads `page` and returns a feed of its changes, which is empty if watches are unavailable. */
 async function follow(cache: CacheHandle, prefix: string, page: KeyPage): Promise<Feed<WatchItem>> {
   // Opened first, so that no change falls between the list and the watch.
   const watch = await ifOffered(cache.watch({ prefix }));

@@ -4,12 +4,12 @@
 import type { CacheHandle } from "@felix/client";
 import { ifOffered } from "../ui/diagnosis.ts";
 
-/** A key and what it holds. */
+/** A cache entry. */
 export interface Entry {
   readonly key: string;
   /** `null`: it was deleted. */
   readonly value: Uint8Array | null;
-  /** `null`: never; `undefined`: the broker does not say. */
+  /** `null`: never; `undefined`: unknown. */
   readonly expiresAt: Date | null | undefined;
 }
 
@@ -34,7 +34,10 @@ export class KeyPage {
     return this.#sorted().filter(({ expiresAt }) => !expiresAt || expiresAt.getTime() > nowMs);
   }
 
-  /** Applies a change if its key is within this page. A full page passes its last key on. */
+  /**
+   * Applies a change to a key in this page's range. On overflow the last key moves to the next
+   * page.
+   */
   apply(entry: Entry): void {
     const { key, value } = entry;
     if (this.#after !== undefined && key <= this.#after) return;
@@ -62,7 +65,7 @@ export class KeyPage {
   }
 }
 
-/** Only a watch tells when a key expires. */
+/** Reads through a watch, because only watches report a key's expiry. */
 async function readEntry(cache: CacheHandle, key: string): Promise<Entry> {
   const watch = await ifOffered(cache.watch({ key, retained: true }));
   if (watch === null) return { key, value: await cache.get(key), expiresAt: undefined };

@@ -1,4 +1,4 @@
-// Who may do what in the tenant: policies and roles.
+// The tenant's policies and role assignments.
 
 import type { Grouping, Policy } from "@felix/client/admin";
 import type { JSX } from "preact";
@@ -11,10 +11,10 @@ import { useQuery } from "../ui/query.ts";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { PagedTable } from "../ui/table.tsx";
 
-/** What taking a permission away does not do. */
+/** Warning that revoking a permission does not affect issued tokens. */
 export const TOKENS_LAST = "Tokens that were already issued work until they expire.";
 
-/** The tenant's policies, and who has which role. */
+/** The tenant's policies and role assignments. */
 export function Permissions(): JSX.Element {
   return (
     <>

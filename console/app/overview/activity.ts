@@ -1,9 +1,9 @@
-// Rates and trends from samples of groups. Pure. A large namespace is sampled a part at a time,
-// so each stream counts with its own last two samples.
+// Computes rates and trends from samples of consumer groups. Pure. A large namespace is sampled in
+// parts, so each stream's rate uses its own last two samples.
 
 import type { GroupSummary } from "../queues/groups.ts";
 
-/** Lag is growing if it rose from each of this many samples to the next. */
+/** Lag counts as growing if it rose across this many consecutive samples. */
 const TREND_SAMPLES = 4;
 
 /** A stream at one moment. */
@@ -32,7 +32,7 @@ export class Activity {
     this.#samples.set(stream, [...this.#samples.get(stream) ?? [], sample].slice(-TREND_SAMPLES));
   }
 
-  /** Drops the streams that `isGone`. */
+  /** Drops the streams that match `isGone`. */
   forget(isGone: (stream: string) => boolean): void {
     for (const stream of this.#samples.keys()) if (isGone(stream)) this.#samples.delete(stream);
   }

@@ -6,7 +6,7 @@ import type { BrokerState } from "./traffic.ts";
 
 /** A disk is nearly full when less than this share of it is free. */
 const LOW_FREE_SHARE = 0.1;
-/** As the alert `FelixCertificateEnds`. */
+/** Matches the alert `FelixCertificateEnds`. */
 const EXPIRY_WARNING_MS = 14 * 86_400_000;
 
 /** The findings of `broker`, which link to `href`. */

@@ -1,5 +1,5 @@
-// Samples the brokers' figures, with one request for each. Rule: a broker that does not answer
-// never hides the others.
+// Samples broker statistics, with one request per broker, so that an unresponsive broker never
+// hides the others.
 
 import type { FelixClient } from "@felix/client";
 import { ifOffered } from "../ui/diagnosis.ts";
@@ -11,7 +11,7 @@ export class BrokerSampler {
   readonly traffic: Traffic = new Traffic();
   /** Oldest first. */
   points: readonly Point<Figure>[] = [];
-  /** Why each broker that gave no figures in the last round did not. */
+  /** Errors of the brokers that failed in the last round. */
   failures: readonly Error[] = [];
 
   /** Asks every broker. Throws the first failure if none answers. */

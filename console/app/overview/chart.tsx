@@ -40,7 +40,7 @@ function optionsFor(element: HTMLElement): uPlot.Options {
   };
 }
 
-/** Draws one member of `points`. */
+/** Plots the `figure` field of `points`. */
 export function Chart<Name extends string>(
   { title, points, figure }: {
     title: string;

@@ -1,10 +1,10 @@
-// What the overview asks the control plane. Rule: it shows the findings that `felix cluster status`
-// shows, and reads the listings only if the control plane cannot give those.
+// Fetches the overview's data from the control plane: the findings of `felix cluster status` or, if
+// those are unavailable, the node and shard listings.
 
 import type { AdminClient } from "@felix/client/admin";
 import type { Evidence } from "./findings.ts";
 
-/** The control plane's part of the evidence. */
+/** Fetches the control plane's findings, or the listings to derive them from. */
 export async function clusterEvidence(
   admin: AdminClient,
 ): Promise<Pick<Evidence, "reported" | "nodes" | "shards">> {

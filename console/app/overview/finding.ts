@@ -1,4 +1,4 @@
-// What the overview lists under "Needs attention". Rule: every finding has a remedy.
+// An entry of the overview's "Needs attention" list. Every finding has a remedy.
 
 /** One thing that is wrong. */
 export interface Finding {

@@ -1,4 +1,4 @@
-// What needs an operator's attention, each with its remedy. Pure. The most urgent comes first.
+// Derives the problems that need an operator's attention, most urgent first. Pure.
 
 import type { Finding as ClusterFinding, NodeInfo, ShardCopies } from "@felix/client/admin";
 import { href } from "../route.ts";
@@ -8,13 +8,13 @@ import { brokerFindings } from "./broker_findings.ts";
 import type { Finding } from "./finding.ts";
 import type { BrokerState } from "./traffic.ts";
 
-/** What is known of the cluster and of one namespace. */
+/** Data about the cluster and one namespace, from which findings are derived. */
 export interface Evidence {
   readonly namespace: string;
-  /** The control plane's findings; absent if it has none, and `nodes` and `shards` stand in. */
+  /** The control plane's findings; if absent, they are derived from `nodes` and `shards`. */
   readonly reported?: readonly ClusterFinding[];
   readonly nodes: readonly NodeInfo[];
-  /** The brokers that gave their figures. */
+  /** The brokers that returned statistics. */
   readonly states: readonly BrokerState[];
   readonly nowMs: number;
   /** The shards that lack replicas or a leader. */
@@ -107,7 +107,7 @@ export function findingsOf(evidence: Evidence): Finding[] {
     .sort((one, other) => URGENCY[one.tone] - URGENCY[other.tone]);
 }
 
-/** Leaves a leading id, such as `node-1`, as it is. */
+/** Capitalizes the first word, unless it is an id such as `node-1`. */
 function capitalized(text: string): string {
   return text.replace(/^[a-z](?=[a-z]*[ ,])/, (letter) => letter.toUpperCase());
 }

@@ -2,7 +2,7 @@
 
 const HISTORY_MS = 10 * 60_000;
 
-/** Figures at one moment; `null` is not known yet. */
+/** Chart values at one moment; `null` means not known yet. */
 export type Point<Name extends string> =
   & { readonly atMs: number }
   & Readonly<Record<Name, number | null>>;

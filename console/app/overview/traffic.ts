@@ -1,5 +1,5 @@
-// Rates and health from the brokers' own figures. Pure. Each broker counts with its own clock and
-// last two answers, so a slow answer or a restart causes no spike.
+// Computes rates and health from broker statistics. Pure. Rates use each broker's own uptime and
+// last two samples, so a slow response or a restart causes no spike.
 
 import type { InspectedBroker } from "@felix/client";
 
@@ -22,11 +22,11 @@ interface Seen {
   readonly fullAtMs: number;
 }
 
-/** The last answers of the brokers. */
+/** The latest statistics of each broker. */
 export class Traffic {
   #seen = new Map<string, Seen>();
 
-  /** Takes the answers of one round, and forgets the brokers that gave none. */
+  /** Records one round's responses, and forgets brokers that did not respond. */
   record(answers: readonly InspectedBroker[]): void {
     this.#seen = new Map(answers.map((last): [string, Seen] => {
       const known = this.#seen.get(last.nodeId);

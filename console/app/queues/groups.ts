@@ -6,9 +6,9 @@ import type { NamespaceView } from "@felix/client";
 export interface GroupSummary {
   readonly stream: string;
   readonly group: string;
-  /** Records that are not finished. */
+  /** Number of unfinished records. */
   readonly lag: number;
-  /** Records that are finished. */
+  /** Number of finished records. */
   readonly finished: number;
   readonly inFlight: number;
   readonly deadLetters: number;

@@ -1,4 +1,4 @@
-// The jobs of a queue in one state, and what a user can do to them.
+// Lists a queue's jobs in one state, with their actions.
 
 import type { JobInfo, JobState } from "@felix/client";
 import type { JSX } from "preact";
@@ -15,10 +15,10 @@ import type { Queue } from "./queue.ts";
 
 type Job = JobInfo<Uint8Array, Uint8Array>;
 
-/** Dead jobs that are discarded at a time. */
+/** Batch size for discarding dead jobs. */
 const DISCARD_BATCH = 64;
 
-/** Names this job only: by the time of a click, its id may belong to a newer one. */
+/** A stable reference to this job: by the time of a click, a newer job may have its id. */
 function refOf({ ref, id }: Job): string {
   return ref ?? id;
 }

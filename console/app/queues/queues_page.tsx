@@ -1,5 +1,5 @@
-// The queues of a namespace. Brokers list groups by stream, so one page of streams is asked at a
-// time.
+// The queues of a namespace. Brokers list groups per stream, so only one page of streams is queried
+// at a time.
 
 import type { JSX } from "preact";
 import { useScope } from "../scope.ts";

@@ -1,5 +1,5 @@
-// What the user signed in with, and where the browser stores it. Rule: a token or credential lasts
-// only as long as its tab. A link's session is shared by all tabs, and ends with its server.
+// The user's login and its storage in the browser. A token or credential lasts only as long as its
+// tab. A sign-in link's session is shared by all tabs and ends with its server.
 
 import type { Audience, LinkSession } from "../../server/contract.ts";
 import { request, SignInError } from "./request.ts";
@@ -18,7 +18,7 @@ export type Login =
     readonly namespace: string;
   };
 
-/** What a token says of itself. Only servers verify it. */
+/** A token's claims, unverified; only servers verify them. */
 export interface Claims {
   readonly tid: string;
   readonly sub: string;
@@ -34,7 +34,7 @@ export function claimsOf(token: string): Claims {
     const claims = JSON.parse(new TextDecoder().decode(utf8));
     if (typeof claims.tid === "string" && typeof claims.sub === "string") return claims;
   } catch {
-    // Refused below.
+    // Falls through to the error below.
   }
   throw new SignInError("This is not a Felix token. Paste a whole token or credentials file.");
 }
@@ -63,7 +63,7 @@ function parseCredential(text: string): Login {
   throw new SignInError("This is not a file that `felix credential create` wrote.");
 }
 
-/** Spends the one-time link in the address bar; `null` if there is none. @throws {SignInError} */
+/** Redeems the one-time link in the address bar; `null` if none. @throws {SignInError} */
 export async function redeemLink(): Promise<Login | null> {
   const code = /^#code=(\w+)$/.exec(location.hash)?.[1];
   if (code === undefined) return null;

@@ -2,7 +2,7 @@
 
 import { ConnectionError } from "@felix/client/errors";
 
-/** What the user signed in with is not accepted. The message says what to do. */
+/** The login was rejected. The message explains what to do. */
 export class SignInError extends Error {
   override readonly name = "SignInError";
   readonly code = "sign_in";

@@ -1,4 +1,4 @@
-// The shards of a stream: who leads each, its replicas and its offsets.
+// The shards of a stream, with their leaders, replicas and offsets.
 
 import type { FelixClient, InspectedReplica } from "@felix/client";
 import type { JSX } from "preact";
@@ -15,7 +15,7 @@ interface ShardRow {
   readonly leader: string;
   /** `null` without `node.view`. */
   readonly followers: readonly InspectedReplica[] | null;
-  /** Or why they are not known. */
+  /** The shard's offset range, or the error from reading it. */
   readonly bounds: { readonly oldest: bigint; readonly tail: bigint } | Error;
 }
 

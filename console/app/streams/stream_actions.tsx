@@ -1,4 +1,4 @@
-// What a user can do to a stream: create, edit, delete and publish.
+// Stream actions: create, edit, delete and publish.
 
 import type { Consistency, StreamInfo } from "@felix/client/admin";
 import type { JSX } from "preact";

@@ -1,5 +1,5 @@
-// A button that changes something. Rule: it asks once, in a dialog that shows the equivalent
-// command, and a refusal stays in that dialog with what the user entered.
+// A button for a mutating action. It asks for confirmation in a dialog that shows the equivalent
+// command. On an error, the dialog stays open with the user's input.
 
 import type { JSX } from "preact";
 import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
@@ -16,13 +16,13 @@ export interface Field {
   readonly hint?: string;
 }
 
-/** What an action asks and does. `Name`: the names of its fields. */
+/** Props of `Action`. `Name` is the union of its field names. */
 export interface ActionProps<Name extends string> {
   /** The text of the button, and of the one that confirms. */
   readonly label: string;
   readonly title: string;
   readonly tone?: "primary" | "danger";
-  /** What will happen. */
+  /** Describes the consequences, in the dialog. */
   readonly effect?: string;
   readonly fields?: Readonly<Record<Name, Field>>;
   /** The `felix` command that does the same. */

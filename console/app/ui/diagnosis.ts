@@ -1,4 +1,4 @@
-// What a failure means for the user, and what to do about it.
+// Maps errors to user-facing titles and advice.
 
 /** A failure in the user's terms. */
 export interface Diagnosis {
@@ -50,7 +50,7 @@ export function diagnose(error: Error): Diagnosis {
   }
 }
 
-/** `null` in place of what this user or this server does not offer; other failures are thrown. */
+/** Resolves to `null` if the request is forbidden or unsupported; rethrows other errors. */
 export function ifOffered<Data>(answer: Promise<Data>): Promise<Data | null> {
   return answer.catch((error: Error) => {
     if (["forbidden", "unsupported"].includes(diagnose(error).kind)) return null;

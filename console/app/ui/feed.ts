@@ -11,7 +11,7 @@ export interface Feed<Item> extends AsyncIterable<Item> {
   close(): Promise<void>;
 }
 
-/** How a feed is doing. */
+/** The connection state of a feed. */
 export interface FeedState {
   readonly isOpen: boolean;
   readonly error?: Error;

@@ -41,7 +41,7 @@ export function commandLine(words: readonly string[]): string {
   return ["felix", ...words.map(quoted)].join(" ");
 }
 
-/** A payload as text. What is not UTF-8 is shown as hex, and what is not JSON as it is. */
+/** Formats a payload. Invalid UTF-8 falls back to hex, and invalid JSON to plain text. */
 export function payloadText(bytes: Uint8Array, format: PayloadFormat, isCut = false): string {
   if (format === "hex") return hex(bytes);
   try {

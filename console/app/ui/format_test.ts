@@ -14,7 +14,7 @@ Deno.test("JSON is indented without changing numbers or strings", () => {
   assertEquals(payloadText(bytes("{not json"), "json"), "{not json");
 });
 
-Deno.test("what is not UTF-8 is shown as hex, unless it was cut within a character", () => {
+Deno.test("invalid UTF-8 is shown as hex, unless truncation split a character", () => {
   const cut = bytes("aé").subarray(0, 2);
   assertEquals([payloadText(cut, "text"), payloadText(cut, "text", true)], ["61 c3", "a"]);
 });

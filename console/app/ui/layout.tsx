@@ -48,7 +48,7 @@ export function Badge(
   return <span class={`badge ${tone ?? ""}`}>{children}</span>;
 }
 
-/** Figures by their names. */
+/** A list of labelled values. */
 export function Facts({ facts }: { facts: Readonly<Record<string, string>> }): JSX.Element {
   return (
     <dl class="facts">

@@ -1,4 +1,4 @@
-// What a view shows in place of data: loading, empty, or a failure. Each says what to do.
+// Placeholders for loading, empty and failed views, each with advice for the user.
 
 import type { ComponentChildren, JSX } from "preact";
 import { diagnose } from "./diagnosis.ts";
@@ -20,7 +20,7 @@ export function Loading(): JSX.Element {
   );
 }
 
-/** There is nothing to show. */
+/** Placeholder for a view without data. */
 export function Empty(
   { title, advice, command }: { title: string; advice: string; command?: string },
 ): JSX.Element {
@@ -33,7 +33,7 @@ export function Empty(
   );
 }
 
-/** A failure, with the server's own words. */
+/** An error with the server's message and advice. */
 export function Problem({ error }: { error: Error }): JSX.Element {
   const { kind, title, advice } = diagnose(error);
   const isExpected = kind === "forbidden" || kind === "unsupported";

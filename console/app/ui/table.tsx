@@ -14,7 +14,7 @@ export type Column<Row> = readonly [
   layout?: "number" | "wide" | "text" | "actions",
 ];
 
-/** What a table shows. */
+/** Props of `Table`. */
 export interface TableProps<Row> {
   /** Its name for screen readers. */
   readonly label: string;
@@ -68,7 +68,7 @@ export function PagedTable<Row>(props: TableProps<Row>): JSX.Element {
   );
 }
 
-/** The current page of `all`, and the control that turns it. */
+/** The current page of `all`, and its pagination control. */
 export function usePage<Row>(all: readonly Row[], noun = ""): [readonly Row[], ComponentChildren] {
   const [wanted, setPage] = useState(0);
   const last = Math.max(0, Math.ceil(all.length / PAGE_ROWS) - 1);
