@@ -12,7 +12,7 @@ import { CONFORMANCE, hasSlowName, runsOf, SLOW_FOLDERS, type TestRun } from "./
 
 /** These files run one at a time in their own process: the quiche binding is not thread-safe. */
 const SERIAL = "transport/";
-/** All of them: Playwright looks into `/proc` when it loads, which Deno allows with no less. */
+/** Grant all: Playwright reads `/proc` when it loads, which Deno allows with no less. */
 const PERMISSIONS = ["net", "read", "write", "env", "run", "ffi", "sys", "import"]
   .map((name) => `--allow-${name}`);
 const IGNORE = "--ignore=";

@@ -1,4 +1,4 @@
-// The console in a tab of real Chromium, as its tests use it. Every wait has a deadline of 60 s.
+// Drives the console in a real Chromium tab. Every wait has a deadline of 60 s.
 
 import { assertEquals } from "@std/assert";
 import axe from "axe-core";

@@ -1,5 +1,4 @@
-// `felix` commands about the cluster, called in the folder that a control plane was started in, and
-// from elsewhere.
+// `felix` cluster commands, run in a control plane's folder and from elsewhere.
 
 import { assertEquals, assertMatch, assertNotEquals, assertStringIncludes } from "@std/assert";
 import { done, fails, felixIn, felixTaskIn } from "../support/felix_command.ts";
@@ -71,7 +70,7 @@ async function tokens(felix: Felix, plane: LocalControlPlane): Promise<void> {
   const shown = JSON.parse(await done(felix, "dev-token operator --json"));
   assertEquals([shown.expires_in, shown.refresh_token.length], [900, 129]);
   const save = "--audience felix-controlplane --save mine.token";
-  // The command's own way to write a file is part of this.
+  // Use a real subprocess, to test how the command writes files.
   const task = felixTaskIn(plane.directory);
   assertEquals(
     await done(task, `dev-token operator ${save} --json`),
@@ -98,7 +97,7 @@ async function beginning(felix: Felix, { directory }: LocalControlPlane): Promis
   await done(felix, "dev-token ann --tenant shop --audience felix-controlplane --save ann.token");
   const ann = `--token-file ${directory}/ann.token --tenant shop`;
   assertStringIncludes(await done(felix, `issuer list ${ann}`), "https://issuer.example");
-  // What a broker needs can be given by an operator alone.
+  // Only an operator can grant a broker's permissions.
   await done(felix, `rbac policy add ${principal} node.manage node:broker-9 ${ann}`);
   await done(felix, `rbac policy add ${principal} node.view cluster:* ${ann}`);
   await fails(felix, 4, `bootstrap bob --tenant shop ${issuer}`);
@@ -120,12 +119,13 @@ async function elsewhere(plane: LocalControlPlane): Promise<void> {
   await fails(felix, 4, `tenant list --controlplane ${plane.api} --token none`);
 }
 
-Deno.test("felix: commands about the cluster against a control plane", async (test) => {
+Deno.test("felix: cluster commands work against a control plane", async (test) => {
   await using plane = await LocalControlPlane.start();
   const felix = felixIn(plane.directory);
-  await test.step("tenants, namespaces, streams, caches", () => catalog(felix));
-  await test.step("brokers, shards, keys, rights", () => cluster(felix, plane));
-  await test.step("tokens", () => tokens(felix, plane));
-  await test.step("a tenant's beginning", () => beginning(felix, plane));
-  await test.step("from elsewhere", () => elsewhere(plane));
+  await test.step("commands for tenants, namespaces, streams and caches", () => catalog(felix));
+  await test.step("commands for brokers, shards, keys and permissions", () =>
+    cluster(felix, plane));
+  await test.step("commands for tokens", () => tokens(felix, plane));
+  await test.step("commands for bootstrapping a tenant", () => beginning(felix, plane));
+  await test.step("commands run from another directory", () => elsewhere(plane));
 });

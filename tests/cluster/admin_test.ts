@@ -1,4 +1,4 @@
-// The admin client against a real control plane: every subject, with what it answers and refuses.
+// The admin client against a real control plane: results and errors for every resource.
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { AdminClient, AdminError, bootstrap, devToken } from "@felix/client/admin";
@@ -8,7 +8,7 @@ async function idsOf<Item>(items: AsyncIterable<Item>, idOf: (item: Item) => str
   return (await Array.fromAsync(items)).map(idOf);
 }
 
-/** Runs what has to be refused; the code. */
+/** Runs a call that must be refused; returns the error code. */
 async function refusal(call: () => Promise<unknown>): Promise<string> {
   return (await assertRejects(call, AdminError)).code;
 }
@@ -165,12 +165,12 @@ async function beginning(plane: LocalControlPlane): Promise<void> {
   assertEquals(await refusal(() => admin.tokens.exchange("no token")), "unauthorized");
 }
 
-Deno.test("the admin client: every subject against a control plane", async (test) => {
+Deno.test("the admin client manages every resource of a control plane", async (test) => {
   await using plane = await LocalControlPlane.start();
   const admin = new AdminClient({ url: plane.api, token: await plane.token() });
   assertEquals(await admin.health(), { live: true, ready: true });
   await test.step("tenants, namespaces, streams, caches", () => catalog(admin));
-  await test.step("rights, identity providers, keys", () => rights(admin));
+  await test.step("permissions, identity providers and keys", () => rights(admin));
   await test.step("brokers, shards, placement, features", () => cluster(admin, plane));
-  await test.step("a tenant's beginning, and its tokens", () => beginning(plane));
+  await test.step("tenant bootstrap and tokens", () => beginning(plane));
 });

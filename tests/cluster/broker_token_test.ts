@@ -1,5 +1,5 @@
-// A broker keeps its own token valid: with a refresh token it needs nobody, not even after a rest
-// longer than the token's life. And no secret of either process reaches a log.
+// A broker renews its own token with a refresh token, even after a downtime longer than the token's
+// lifetime. No secret of either process reaches a log.
 
 import { assert, assertEquals, assertNotEquals, assertStringIncludes } from "@std/assert";
 import { provideCertificates } from "../support/certificates.ts";
@@ -12,7 +12,7 @@ import { LocalControlPlane } from "./local_control_plane.ts";
 
 const LIFE_SECONDS = 3;
 
-Deno.test("a broker renews its token by itself, and tells no log of it", async () => {
+Deno.test("a broker renews its own token and logs no secrets", async () => {
   await using plane = await LocalControlPlane.start({
     FELIX_EXCHANGE_TOKEN_TTL_SECONDS: String(LIFE_SECONDS),
     FELIX_LOG: "debug",

@@ -68,7 +68,7 @@ export class Cluster implements AsyncDisposable {
     }
   }
 
-  /** What clients connect to; both brokers, or one. */
+  /** Client addresses of the given brokers; by default both. */
   addresses(...brokers: number[]): string[] {
     const wanted = brokers.length === 0 ? BROKERS : brokers;
     return wanted.map((at) => `127.0.0.1:${this.ports[at]}`);
@@ -93,7 +93,7 @@ export class Cluster implements AsyncDisposable {
     }));
   }
 
-  /** Whether all control planes answer, and know the same. */
+  /** Whether all control planes respond with the same streams. */
   async agree(): Promise<boolean> {
     const [first, ...others] = (await this.streamsOfEach()).map(String);
     return others.every((other) => other === first);
@@ -111,7 +111,7 @@ export class Cluster implements AsyncDisposable {
     });
   }
 
-  /** Starts a broker, for the first time or with what it had. */
+  /** Starts or restarts a broker with its existing data. */
   startBroker(at: number): void {
     this.#brokers[at] = new ServerProcess({
       module: "broker/main.ts",
@@ -162,7 +162,7 @@ export class Cluster implements AsyncDisposable {
     await poll(isReady, { deadlineMs: 60_000, what: `broker ${at} ${readiness}` });
   }
 
-  /** Asks the first control plane that answers, again and again until one does. */
+  /** Sends a request to the control planes in turn until one responds. */
   // deno-lint-ignore no-explicit-any -- tests look into bodies of every shape
   async ask(method: string, path: string, body?: object): Promise<any> {
     const init = {
@@ -186,7 +186,7 @@ export class Cluster implements AsyncDisposable {
     return answer;
   }
 
-  /** Makes a stream and waits until both brokers know who serves its shards. */
+  /** Creates a stream and waits until both brokers know its shard leaders. */
   async createStream(stream: string, shards: number, durable = true): Promise<void> {
     await this.ask("POST", `/v1/tenants/${TENANT}/namespaces/${NAMESPACE}/streams`, {
       stream,
@@ -199,7 +199,7 @@ export class Cluster implements AsyncDisposable {
     await this.#known("stream", stream, shards);
   }
 
-  /** Makes a cache, and waits likewise. */
+  /** Creates a cache and waits until both brokers know its shard leaders. */
   async createCache(cache: string, shards: number): Promise<void> {
     const path = `/v1/tenants/${TENANT}/namespaces/${NAMESPACE}/caches`;
     await this.ask("POST", path, { cache, shards });

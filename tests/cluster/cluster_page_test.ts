@@ -15,7 +15,7 @@ const MACHINES = [1, 2, 3];
 /** Every port of the page, and those of the probes. */
 const PORTS = ["5000", "5001", "8080", "8081", "8443", "8444", "9095"];
 
-/** What the page looks at until it is so, with what it says that one sees. */
+/** Commands that the page repeats until they show the expected output. */
 const LOOKS: readonly (readonly [command: string, seen: RegExp])[] = [
   ["felix node list", /(live[^]*){3}/],
   ["felix shard list", /in sync, .*in sync/],
@@ -28,7 +28,7 @@ to="\${@: -1}"
 cp -r "\${@:1:$#-1}" "\${to#*:}"
 `;
 
-/** The page's names and ports as they are here: the only place where it is changed. */
+/** Substitutes local names and ports; the only change made to the page. */
 function replaced(text: string, folder: string, issuer: string, ports: readonly number[]): string {
   return PORTS.reduce(
     (page, port, at) => page.replaceAll(`:${port}`, `:${ports[at]}`),
@@ -39,7 +39,7 @@ function replaced(text: string, folder: string, issuer: string, ports: readonly 
   ).replaceAll("https://id.acme.example", issuer);
 }
 
-/** What keeps three machines apart on one: each listens at its own address. */
+/** Binds each machine to its own loopback address. */
 function bindings(machine: number, ports: readonly number[]): Record<string, string> {
   const [quic, internal, metrics, probes, api, raft, bootstrap] = ports.map((port) =>
     `127.0.0.${machine}:${port}`
@@ -82,7 +82,7 @@ Deno.test("a cluster is set up by following docs/cluster-manual.md", async () =>
       return "";
     }
     if (lead.endsWith("On the first machine:")) {
-      // Nobody has logged in yet: what was mistyped can be said again.
+      // No administrator has logged in yet, so a mistyped name can be corrected.
       await machines[0]!.type(code.replace(" ann)", " amn)"));
       return await machines[0]!.type(code);
     }

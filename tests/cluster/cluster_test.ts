@@ -1,15 +1,15 @@
-// Brokers that follow their control plane: shards are spread and found, and traffic goes on while
-// control planes are killed, are all gone, and come back.
+// Brokers under a control plane: shards are spread and found, and traffic continues while control
+// planes are killed, all down, and restarted.
 
 import { assert, assertEquals } from "@std/assert";
 import type { FelixClient } from "@felix/client";
 import { Cluster } from "./cluster.ts";
 import { poll, sleep } from "../support/poll.ts";
 
-/** Often enough that records fall into every moment of a change, and little work for a machine. */
+/** Frequent enough to hit every phase of a change, yet a light load. */
 const EVERY_MS = 10;
 
-/** Publishes keyed records one after the other until it is told to stop; none may fail. */
+/** Publishes keyed records sequentially until stopped; none may fail. */
 class Traffic {
   isOver = false;
   readonly acknowledged: string[] = [];
@@ -51,7 +51,7 @@ async function readAll(client: FelixClient, stream: string, count: number): Prom
   return texts.sort();
 }
 
-/** They show each other certificates, and say where they are reached. */
+/** Checks that the brokers exchange certificates and advertise their addresses. */
 async function brokersListenToEachOther(cluster: Cluster): Promise<void> {
   const { items } = await cluster.ask("GET", "/v1/nodes");
   const said = items.map((
@@ -78,12 +78,12 @@ async function shardsAreSpread(cluster: Cluster): Promise<void> {
     const listed = await client.stream("spread").groups();
     const own = listed.filter(({ group }) => group === `g${entry}`);
     assertEquals(own.map(({ shard }) => shard), leaders.map((_, shard) => shard));
-    // The token has every right that the control plane gives to clients.
+    // The token has every permission that the control plane grants to clients.
     assertEquals(await cluster.metric(entry, "felix_broker_unknown_permissions_total"), 0);
   }
 }
 
-/** Something bad for one control plane; it is back, or coming back, when this resolves. */
+/** Faults for one control plane, which is back or restarting when one resolves. */
 const STRIKES: Readonly<Record<string, (cluster: Cluster, id: number) => Promise<void>>> = {
   killed: (cluster, id) => Promise.resolve(Deno.kill(cluster.member(id).pid, "SIGKILL")),
   "restarted in order": (cluster, id) =>
@@ -100,12 +100,12 @@ const STRIKES: Readonly<Record<string, (cluster: Cluster, id: number) => Promise
   },
 };
 
-Deno.test("shards and traffic while leading control planes are struck [QU51]", async (context) => {
+Deno.test("shards and traffic survive control plane leader faults [QU51]", async (context) => {
   await using cluster = await Cluster.start();
   await brokersListenToEachOther(cluster);
   await context.step({
     name: "shards are spread over the brokers, and found from either of them",
-    // The cluster's processes are read from all the time.
+    // Reads of the processes' output stay pending throughout.
     sanitizeOps: false,
     sanitizeResources: false,
     fn: () => shardsAreSpread(cluster),
@@ -117,7 +117,7 @@ Deno.test("shards and traffic while leading control planes are struck [QU51]", a
   for (const [how, strike] of Object.entries(STRIKES)) {
     await context.step({
       name: how,
-      // So they are, and the traffic goes on beside it.
+      // Output reads and background traffic stay pending across steps.
       sanitizeOps: false,
       sanitizeResources: false,
       fn: async () => {
@@ -141,12 +141,12 @@ Deno.test("shards and traffic while leading control planes are struck [QU51]", a
   assertEquals(await readAll(client, "wide", acknowledged.length), acknowledged.toSorted());
 });
 
-/** Long before an outage ends in this test, every lease and every silence is over. */
+/** Short timeouts, so that every lease expires long before the outage ends. */
 const HASTY = { FELIX_NODE_HEARTBEAT_INTERVAL_MS: "300", FELIX_NODE_EXPIRY_TIMEOUT_MS: "1500" };
-/** Further milliseconds of the outage, to try a long one. */
+/** Extra outage time in milliseconds, to test a long outage. */
 const OUTAGE_MS = Number(Deno.env.get("FELIX_TEST_OUTAGE_MS") ?? 0);
 
-Deno.test("traffic goes on without control planes, and brokers start without them", async () => {
+Deno.test("traffic continues and brokers start without a control plane", async () => {
   await using cluster = await Cluster.start(HASTY);
   await cluster.createStream("wide", 4);
   await using client = await cluster.connect();

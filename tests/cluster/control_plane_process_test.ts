@@ -1,11 +1,11 @@
-// A process of the control plane and who started it: what ends it, and what a SIGHUP is for.
+// Signals and startup errors of the control plane process.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { poll } from "../support/poll.ts";
 import { ServerProcess } from "../support/server_process.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 
-Deno.test("a SIGHUP ends no control plane: its audit log goes on in a new file", async () => {
+Deno.test("SIGHUP reopens the audit log without stopping the control plane", async () => {
   await using folder = await temporaryFolder();
   const auditLog = `${folder.path}/audit.log`;
   await using plane = new ServerProcess({
@@ -38,7 +38,7 @@ Deno.test("a SIGHUP ends no control plane: its audit log goes on in a new file",
   assertEquals((await plane.ended()).code, 0);
 });
 
-Deno.test("what another process has is named: a state, an address", async () => {
+Deno.test("a state directory or address in use is named in the error", async () => {
   await using folder = await temporaryFolder();
   const start = (state: string, env: Readonly<Record<string, string>>) =>
     new ServerProcess({

@@ -1,4 +1,4 @@
-// A volume that is not mounted: what a broker acknowledged is not in the directory that it finds.
+// A broker whose volume is not mounted lacks the records that it acknowledged.
 
 import { assertEquals } from "@std/assert";
 import { shardForKey } from "@felix/wire";

@@ -52,7 +52,7 @@ Deno.test("a development cluster serves, and ends with its launcher", async () =
   assertEquals(dev.streams, ["events", "wide", "ledger"]);
   {
     await using client = await connectToCluster(dev);
-    // Brokers hear of a new stream a moment after it was made.
+    // Brokers learn of a new stream shortly after its creation.
     const width = async () => (await client.stream("wide").routing()).shards;
     assertEquals(await poll(width, { what: "the stream's width" }), 8);
     const shards = new Set<number | null>();
@@ -100,7 +100,7 @@ Deno.test("a development cluster serves, and ends with its launcher", async () =
   await poll(answers, { what: "the end of the control planes" });
 });
 
-Deno.test("one in memory has no stream of several copies", async () => {
+Deno.test("an in-memory development cluster has no replicated stream", async () => {
   await using folder = await temporaryFolder();
   const { launcher, dev } = await startDevCluster(folder.path, "--memory");
   await using _launcher = launcher;

@@ -1,5 +1,5 @@
-// A control plane for a test: of one process that keeps nothing, as `deno task controlplane
-// --memory` starts it, or the three members of a group whose state somebody stored.
+// A control plane for tests: one in-memory process, as with `deno task controlplane --memory`, or a
+// group of three, optionally with restored state.
 
 import { assertEquals } from "@std/assert";
 import { poll } from "../support/poll.ts";
@@ -8,7 +8,7 @@ import type { ServerProcessOptions } from "../support/server_process.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 import type { TemporaryFolder } from "../support/temporary_folder.ts";
 
-/** Long for a member that runs. */
+/** A running member responds well within this time. */
 const SILENCE_MS = 500;
 const START_MS = 60_000;
 
@@ -44,9 +44,8 @@ export class LocalControlPlane implements AsyncDisposable {
   }
 
   /**
-   * Starts one, with further variables, and waits until an operator has a token. `restore` puts the
-   * state of a group of three into the directory that it is given, or leaves it to the group to
-   * begin one.
+   * Starts one with extra variables and waits for an operator token. With `restore` it is a group
+   * of three; the callback may fill the state directory or leave it empty.
    */
   static async start(
     env: Readonly<Record<string, string>> = {},
@@ -86,12 +85,12 @@ export class LocalControlPlane implements AsyncDisposable {
     }
   }
 
-  /** The folder that it was started in: `.felix/` there says where it is. */
+  /** Its working directory, which contains `.felix/`. */
   get directory(): string {
     return this.#folder.path;
   }
 
-  /** Everything that it said. */
+  /** All of its output. */
   get logs(): string {
     return this.#process.stdout + this.#process.stderr;
   }
@@ -106,7 +105,7 @@ export class LocalControlPlane implements AsyncDisposable {
     return this.#access.members.map(({ api }) => api);
   }
 
-  /** That of a member that answers; of a group one may be away. */
+  /** The API address of a member that responds; one of a group may be down. */
   async reachableApi(): Promise<string> {
     for (const api of this.apis.length === 1 ? [] : this.apis) {
       const signal = AbortSignal.timeout(SILENCE_MS);
@@ -138,13 +137,13 @@ export class LocalControlPlane implements AsyncDisposable {
     }
   }
 
-  /** Lets them go on. */
+  /** Unfreezes every member. */
   resume(): void {
     for (const pid of this.#suspended) Deno.kill(pid, "SIGCONT");
     this.#suspended.clear();
   }
 
-  /** Kills the member of a group that leads it; it comes back by itself. */
+  /** Kills the group's leader, which is restarted automatically. */
   async killLeader(): Promise<void> {
     const headers = { authorization: `Bearer ${await this.token()}` };
     const response = await fetch(`${this.api}/v1/system/raft`, { headers });
@@ -165,7 +164,7 @@ export class LocalControlPlane implements AsyncDisposable {
     return `${this.directory}/.felix/controlplane`;
   }
 
-  /** File with a token for brokers and operators, replaced before it ends. */
+  /** File with a token for brokers and operators, renewed before it expires. */
   get tokenFile(): string {
     return this.#access.tokenFile;
   }
@@ -180,14 +179,14 @@ export class LocalControlPlane implements AsyncDisposable {
     return (await Deno.readTextFile(this.#access.tokenFile)).trim();
   }
 
-  /** Address of the bootstrap listener, and what opens it. */
+  /** URL and token of the bootstrap listener. */
   async bootstrap(): Promise<{ url: string; token: string }> {
     const members = await Deno.readTextFile(`${this.directory}/.felix/controlplane/members.json`);
     const port = /"bootstrap":(\d+)/.exec(this.#process.stdout)![1];
     return { url: `http://127.0.0.1:${port}`, token: JSON.parse(members).bootstrapToken };
   }
 
-  /** Registers a broker that is not there, at an address of its own. */
+  /** Registers a fake broker with its own address. */
   async register(id: string, port: number): Promise<void> {
     const response = await fetch(`${this.api}/v1/nodes`, {
       method: "POST",
@@ -200,7 +199,7 @@ export class LocalControlPlane implements AsyncDisposable {
         advertise_addr: `127.0.0.1:${port}`,
         region: "local",
         labels: { rack_no: id },
-        // Without it shards stay where they are.
+        // Without these features shards cannot move.
         features: ["replicated_streams", "replicated_caches"],
         store_id: id,
       }),

@@ -17,7 +17,7 @@ import {
 import { poll } from "../support/poll.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 
-/** Starts a machine that was removed, which has to refuse. */
+/** Starts a removed machine, which must refuse to run. */
 async function expectFenced(machines: Machines, id: number): Promise<void> {
   machines.start(id);
   await poll(() => /was removed from the cluster[^]*stopped/.test(machines.log(id)), PATIENT);
@@ -63,7 +63,7 @@ Deno.test("running, dead and never-started machines are removed under load", asy
 
     await machines.kill(4);
     using admin = new AdminClient(credentialsOf(machines));
-    // Asked at once: that the machine responded a moment ago does not count.
+    // Check immediately: a response from before the request must not count.
     const verdict = () =>
       admin.members.remove(2, { dryRun: true })
         .then(() => "accepted", ({ message }) => /lose its quorum/.test(message) && "refused");

@@ -112,7 +112,7 @@ Deno.test("brokers are added, renamed and removed, and machines restart, under l
   await machines.expectRecords(records);
 });
 
-Deno.test("copied directories, damaged logs and lost brokers are dealt with", async () => {
+Deno.test("recovery from copied directories, damaged logs and lost brokers", async () => {
   await using folder = await temporaryFolder();
   await using machines = new Machines(folder.path, folder.path);
   const { shell } = machines;

@@ -13,7 +13,7 @@ const KILLS = Number(Deno.env.get("FELIX_TEST_KILLS") ?? 6);
 const SEED = Number(Deno.env.get("FELIX_TEST_SEED") ?? Date.now() % 1_000_000);
 const WRITERS = 8;
 
-/** Writes to any member until it is told to stop; the last acknowledged value of each key. */
+/** Writes to any member until stopped, and tracks each key's acknowledged value. */
 class Load {
   stopped = false;
   acknowledged = 0;
@@ -29,7 +29,7 @@ class Load {
     await this.#writers;
   }
 
-  /** Each key gets one value, so that a write without an answer harms no other. */
+  /** Each key is written once, so a write with an unknown outcome affects no other. */
   async #write(writer: number): Promise<void> {
     for (let at = 0; !this.stopped; at++) {
       const key = `${writer}.${at}`;
@@ -44,7 +44,7 @@ class Load {
   }
 }
 
-/** Something bad for one member, over when this resolves. */
+/** Injects a random fault into one member, and ends it before resolving. */
 async function strike(member: StoreProcess, random: Random): Promise<void> {
   if (random.chance(0.3)) {
     member.freeze();
@@ -58,7 +58,7 @@ async function strike(member: StoreProcess, random: Random): Promise<void> {
   await sleep(random.between(0, 1000));
 }
 
-Deno.test("three members, killed and frozen at random: acknowledged writes stay", async () => {
+Deno.test("acknowledged writes survive random kills and freezes of members", async () => {
   const random = new Random(SEED);
   await using folder = await temporaryFolder();
   const members = await threeMembers(folder.path);
@@ -101,14 +101,14 @@ Deno.test("a member without its volume joins again, and votes once it has caught
   await poll(async () => await wiped!.put("after", "it") !== null, { what: "a write by two" });
 });
 
-Deno.test("raft bug 29: a leader that stands still holds up no write for long", async () => {
+Deno.test("raft bug 29: a frozen leader delays writes only briefly", async () => {
   await using folder = await temporaryFolder();
   const members = await threeMembers(folder.path);
   await using _end = endOf(members);
   for (const member of members) member.start();
   const { leader } = await agreed(members);
   members[leader - 1]!.freeze();
-  // It takes the connection and never answers; the write has ten seconds for all its attempts.
+  // The frozen leader accepts but never responds; the write has ten seconds in total.
   assert(await members[leader % 3]!.put("a", "b") !== null);
   members[leader - 1]!.thaw();
   await agreed(members);

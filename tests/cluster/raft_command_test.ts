@@ -1,5 +1,5 @@
-// `felix raft` against three real members: it shows them, changes who belongs to the group and who
-// leads it, and brings the state of a lost group into a new one.
+// `felix raft` against three real members: status, membership changes, leader transfer, and
+// importing a lost group's state into a new one.
 
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { freePorts } from "../support/free_ports.ts";
@@ -14,7 +14,7 @@ function raft(member: StoreProcess, ...args: string[]) {
   return raftCommand(member.environment, args);
 }
 
-/** The same in a process of its own, for what it does with the files of its machine. */
+/** Runs `felix raft` as a subprocess, for commands that use local files. */
 async function raftProcess(member: StoreProcess, ...args: string[]) {
   const { code, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
     args: ["run", "--quiet", "-A", "felix.ts", "raft", ...args],
@@ -54,7 +54,7 @@ Deno.test("felix raft: status, members, a fourth member, a new leader", async ()
   await poll(async () => (await fourth.status()).role === "leader", { what: "the new leader" });
 });
 
-Deno.test("felix raft: a group that is lost goes on from its export in a new one", async () => {
+Deno.test("felix raft: a lost group's export is imported into a new group", async () => {
   await using folder = await temporaryFolder();
   const lost = await threeMembers(`${folder.path}/lost`);
   const next = await threeMembers(`${folder.path}/next`, "existing");

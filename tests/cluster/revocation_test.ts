@@ -62,7 +62,7 @@ Deno.test("deleting a credential ends its clients and its users' clients", async
     assertInstanceOf(error, AuthError);
     assert(!end.retryable && !error.retryable && error.message.includes("deleted"), error.message);
   }
-  // Brokers learn of it one by one, and a publish that a stream's end cuts off is undecided.
+  // Brokers learn of it one by one, and a publish cut off by that has an unknown outcome.
   const publish = () => backend.stream("orders").publish("after");
   await poll(() => assertRejects(publish, AuthError, "deleted"), PATIENT);
   await assertRejects(() => tokenOf(backend), Error, "deleted");

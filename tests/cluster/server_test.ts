@@ -31,7 +31,7 @@ Deno.test("four commands make a cluster that loses a machine and no record", asy
   assertEquals(await app.counters("hits", { create: true }).add("home", 1), 1n);
 });
 
-Deno.test("one machine grows to three with its data, and never founds again", async () => {
+Deno.test("one machine grows to three, keeps its data and bootstraps only once", async () => {
   await using folder = await temporaryFolder();
   await installFelix(folder.path);
   await using machines = new Machines(folder.path, folder.path);

@@ -5,7 +5,7 @@ import { freePorts } from "../support/free_ports.ts";
 import { poll } from "../support/poll.ts";
 import { ServerProcess } from "../support/server_process.ts";
 
-/** What a member says of itself. */
+/** A member's `/status` response. */
 export interface StoreStatus {
   readonly role: string;
   readonly leader: number;
@@ -21,7 +21,7 @@ export interface StoreStatus {
 export class StoreProcess {
   #process: ServerProcess | null = null;
   frozen = false;
-  /** Settings on top of those that all have. */
+  /** Additional settings of this member. */
   settings: Readonly<Record<string, string>> = {};
 
   constructor(
@@ -41,12 +41,12 @@ export class StoreProcess {
     return this.#process?.pid ?? 0;
   }
 
-  /** What it wrote on its way. */
+  /** Its output so far. */
   get output(): string {
     return `${this.#process?.stdout ?? ""}${this.#process?.stderr ?? ""}`;
   }
 
-  /** What the process and the command `felix raft` are told of the group. */
+  /** The Raft variables for the process and for `felix raft`. */
   get environment(): Record<string, string> {
     return {
       FELIX_RAFT_NODE_ID: `${this.id}`,
@@ -62,7 +62,7 @@ export class StoreProcess {
     return this.peers.split(",").find((peer) => peer.startsWith(`${this.id}=`))!.split("=")[1]!;
   }
 
-  /** Starts the process; it finds its way back by itself. */
+  /** Starts the process, which rejoins the group by itself. */
   start(): void {
     this.#process = new ServerProcess({
       module: "examples/replicated_store.ts",
@@ -78,27 +78,27 @@ export class StoreProcess {
     });
   }
 
-  /** Ends the process at once. */
+  /** Kills the process. */
   async kill(): Promise<void> {
     this.thaw();
     await this.#process?.kill();
     this.#process = null;
   }
 
-  /** Asks it to hand over and end. */
+  /** Stops it gracefully, handing over leadership. */
   async stop(): Promise<void> {
     this.thaw();
     await this.#process?.stop();
     this.#process = null;
   }
 
-  /** Lets the process stand still. */
+  /** Freezes the process. */
   freeze(): void {
     this.frozen = true;
     this.#process?.signal("SIGSTOP");
   }
 
-  /** Lets it go on. */
+  /** Unfreezes the process. */
   thaw(): void {
     if (this.frozen) this.#process?.signal("SIGCONT");
     this.frozen = false;
@@ -115,12 +115,12 @@ export class StoreProcess {
     }
   }
 
-  /** What the member says of itself; fails when it does not answer. */
+  /** Fetches the member's status; fails if it does not respond. */
   async status(): Promise<StoreStatus> {
     return await (await this.#fetch("/status")).json() as StoreStatus;
   }
 
-  /** What this member itself holds under `key`. */
+  /** Reads `key` from this member's local state. */
   async local(key: string): Promise<string | null> {
     const response = await this.#fetch(`/keys/${key}?local`);
     const text = await response.text();
@@ -145,7 +145,7 @@ export async function threeMembers(
   );
 }
 
-/** Ends all members with the scope that it is used in, so that a failing test leaves none. */
+/** A disposable that kills all members, so that a failing test leaves none running. */
 export function endOf(members: readonly StoreProcess[]): AsyncDisposable {
   return {
     async [Symbol.asyncDispose](): Promise<void> {
@@ -154,7 +154,7 @@ export function endOf(members: readonly StoreProcess[]): AsyncDisposable {
   };
 }
 
-/** Waits until all members are ready and hold the same; their common status. */
+/** Waits until all members are ready and have equal state; returns their common status. */
 export async function agreed(members: readonly StoreProcess[]): Promise<StoreStatus> {
   return await poll(async () => {
     const all = await Promise.all(members.map((member) => member.status()));

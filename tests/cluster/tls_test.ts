@@ -1,5 +1,5 @@
-// The control plane over TLS: a new certificate is shown without a restart, and nobody reaches the
-// bootstrap listener without one.
+// The control plane over TLS: certificates reload without a restart, and the bootstrap listener
+// requires a client certificate.
 
 import { assertEquals, assertMatch, assertRejects, assertStringIncludes } from "@std/assert";
 import { ensureDevelopmentCertificates } from "@felix/transport";
@@ -26,7 +26,7 @@ async function start(folder: string, env: Readonly<Record<string, string>>) {
   return { plane, api: `https://localhost:${api}`, bootstrap: `https://localhost:${bootstrap}` };
 }
 
-/** Asks for `url` as somebody who trusts `ca`. */
+/** Fetches `url`, trusting `ca`. */
 async function ask(url: string, ca: string, own: Partial<Deno.TlsCertifiedKeyPem> = {}) {
   const { cert, key } = own;
   const identity = cert === undefined || key === undefined ? {} : { cert, key };
@@ -35,7 +35,7 @@ async function ask(url: string, ca: string, own: Partial<Deno.TlsCertifiedKeyPem
   return `${response.status} ${await response.text()}`;
 }
 
-Deno.test("the control plane shows a new certificate while it serves", async () => {
+Deno.test("the control plane reloads its certificate while serving", async () => {
   await using folder = await temporaryFolder();
   const certificatesIn = (name: string) => ensureDevelopmentCertificates(`${folder.path}/${name}`);
   const [old, next] = [await certificatesIn("old"), await certificatesIn("next")];
@@ -54,7 +54,7 @@ Deno.test("the control plane shows a new certificate while it serves", async () 
   await assertRejects(() => ask(initialize, old.ca), TypeError);
   await assertRejects(() => ask(initialize, old.ca, next), TypeError);
 
-  // The key does not belong to it yet: what was shown before stays.
+  // The key does not match yet, so the old certificate stays in use.
   await Deno.copyFile(next.certFile, old.certFile);
   plane.signal("SIGHUP");
   await poll(() => plane.stdout.includes("cannot be used"), { what: "a refusal" });
@@ -69,14 +69,14 @@ Deno.test("the control plane shows a new certificate while it serves", async () 
   await assertRejects(() => ask(`${api}/v1/tenants`, old.ca), TypeError);
   assertMatch(await ask(initialize, next.ca, client), /^401 /);
 
-  // Somebody who connects and never says a word keeps nobody from going.
+  // An idle connection must not block shutdown.
   const { port } = new URL(api);
   using _silent = await Deno.connect({ hostname: "127.0.0.1", port: Number(port) });
   assertMatch(await ask(`${api}/v1/tenants`, next.ca), /^401 /);
   assertEquals(await plane.stop(20_000), 0);
 });
 
-Deno.test("members show each other a new certificate while they serve", async () => {
+Deno.test("members reload their peer certificates while serving", async () => {
   await using folder = await temporaryFolder();
   const certificatesIn = (name: string) => ensureDevelopmentCertificates(`${folder.path}/${name}`);
   const [old, next] = [await certificatesIn("old"), await certificatesIn("next")];
@@ -107,7 +107,7 @@ Deno.test("members show each other a new certificate while they serve", async ()
   await assertRejects(() => ask(member, old.ca, old), TypeError);
 });
 
-Deno.test("a control plane whose certificate cannot be used says so and ends", async () => {
+Deno.test("a control plane with an unusable certificate exits with an error", async () => {
   await using folder = await temporaryFolder();
   const file = `${folder.path}/cert.pem`;
   const env = { FELIX_CONTROLPLANE_TLS_CERT: file, FELIX_CONTROLPLANE_TLS_KEY: file };

@@ -33,7 +33,7 @@ Deno.test("admin results serialize as JSON, and ensure rejects too few replicas"
   }
 });
 
-Deno.test("what the records of the releases do not cover still compiles", () => {
+Deno.test("usage that the recorded APIs do not cover still compiles", () => {
   const engineOf = ({ transport }: Partial<ConnectOptions>): string | undefined => transport?.name;
   assertEquals(engineOf({ transport: "tcp" }), undefined);
   assertEquals([SIZE_BOUNDS[0], SIZE_BOUNDS.at(-1)], [64, 16 * 1024 * 1024]);

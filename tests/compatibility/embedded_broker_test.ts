@@ -1,5 +1,5 @@
-// A program that embeds a broker, written before brokers kept anything on disk or had others beside
-// them: its settings, catalog and grants have the members of then and no others.
+// A program that embeds a broker and predates durable storage and clustering: its settings, catalog
+// and grants have only the original members.
 
 import { type Catalog, createBrokerMetrics, FileCatalog, startBroker } from "@felix/broker";
 import { connect } from "@felix/client";
@@ -18,7 +18,7 @@ const EVENTS = {
 } as const;
 const SESSIONS = { tenant: "t1", namespace: "default", cache: "sessions", shards: 1 };
 
-Deno.test("a catalog in memory says at once what a list changed", async () => {
+Deno.test("an in-memory catalog reports changes synchronously", async () => {
   const catalog = new FileCatalog({ streams: {}, cacheMemoryBytes: 1024 });
   const list = { tenants: ["t1"], streams: [EVENTS], caches: [SESSIONS] };
   const { added } = catalog.apply(list);
@@ -30,7 +30,7 @@ Deno.test("a catalog in memory says at once what a list changed", async () => {
   assertEquals((await catalog.apply(list)).added, ["stream t1/default/events"]);
 });
 
-Deno.test("a broker starts from the settings, the catalog and the grants of then", async () => {
+Deno.test("a broker starts with the original settings, catalog and grants", async () => {
   const { ca, cert, key } = await testCertificates();
   const file = new FileCatalog({ streams: {}, cacheMemoryBytes: 1024 * 1024 });
   file.apply({ tenants: ["t1"], streams: [EVENTS], caches: [SESSIONS] });

@@ -1,18 +1,18 @@
-// How the types in `released/` are held to today's, by the type checker alone.
+// Helper types with which the type checker compares the API in `released/` to the current one.
 
-/** What a program was given: an error here says that today's code does not give it any more. */
+/** Fails to compile unless the current type is assignable to the released one. */
 export type Kept<Now extends Then, Then> = Now;
 
 /**
- * A type that still has its name. What is in it is compared where a function, a class or a constant
- * takes or gives it: what is taken may ask for less than it did, and what is given may have more.
+ * Checks only that the type still exists. Its members are compared wherever a function, class or
+ * constant uses it: inputs may require less than before, and outputs may have more.
  */
 export type Named<_Now, Then> = Then;
 
-/** The same for a choice, which may have got new alternatives. */
+/** Like `Named`, for a union that may have gained alternatives. */
 export type Grown<Now, Then> = Then | Exclude<Now, Like<Then>>;
 
-/** Whatever has the same tag; words and numbers are their own. */
+/** Any type with the same discriminant; literals match only themselves. */
 type Like<Then> = Then extends { readonly type: infer Tag } ? { readonly type: Tag }
   : Then extends { readonly op: infer Tag } ? { readonly op: Tag }
   : Then;

@@ -1,5 +1,5 @@
-// What counts as kept, and what does not. `deno task check` reads this: an error that it does
-// not find where one is expected is an error.
+// Examples of compatible and incompatible changes. `deno task check` fails if an expected type
+// error is missing.
 
 import type { Grown, Kept, Named } from "./kept.ts";
 

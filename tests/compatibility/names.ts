@@ -1,11 +1,11 @@
-// Every name that Felix answers to beside its types: settings, commands, flags and metrics. Each is
-// taken from where it counts, or from a page that other tests hold to that place.
+// Collects Felix's public names other than types: settings, commands, flags and metrics. Each comes
+// from its definition, or from a page that other tests check against it.
 
 import { configFromEnv } from "@felix/client";
 import { Cluster } from "../cluster/cluster.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
 
-/** What belongs to a name: the key of a variable, the flags of a command, the type of a metric. */
+/** Details by name: a variable's file key, a command's flags or a metric's type. */
 export type Names = Map<string, Set<string>>;
 
 const PAGES = ["docs/configuration.md", "docs/commands.md", "controlplane/README.md"];
@@ -34,7 +34,7 @@ export async function todaysNames(): Promise<Names> {
   return names;
 }
 
-/** What `configFromEnv` asks its environment for. */
+/** The variables that `configFromEnv` reads. */
 function clientVariables(): string[] {
   const asked: string[] = [];
   configFromEnv(new Proxy({}, { get: (_, name) => void asked.push(String(name)) }));

@@ -4,7 +4,7 @@
 import { assertEquals } from "@std/assert";
 import { todaysNames } from "./names.ts";
 
-Deno.test("every name of every release is still there", async () => {
+Deno.test("every released setting, command, flag and metric still exists", async () => {
   const folder = new URL("released/", import.meta.url);
   const released = [...Deno.readDirSync(folder)]
     .map(({ name }) => Deno.readTextFileSync(new URL(`${name}/names.txt`, folder))).join("");

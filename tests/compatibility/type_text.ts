@@ -1,19 +1,18 @@
-// Types as `deno doc --json` describes them, as TypeScript again, each on one line. Rule: a method
-// becomes a member that is a function, because the type checker compares the arguments of methods
-// in both directions and would let a new required one pass.
+// Prints types from `deno doc --json` as one-line TypeScript. Methods become function-typed
+// properties, because method parameters are bivariant and a new required one would go unnoticed.
 
-/** A part of the description; which members it has depends on its `kind`. */
+/** A `deno doc` node; its members depend on its `kind`. */
 // deno-lint-ignore no-explicit-any
 export type Described = any;
 
-/** Says what is written for a name that comes from a module, or, with `null`, for a value's. */
+/** Returns the text for a referenced name; `resolution` is `null` for a value. */
 export type NameText = (name: string, resolution: Described) => string;
 
-/** Writes types with `name` for the names in them. */
+/** Prints types, using `name` for referenced names. */
 export class TypeText {
   readonly #name: NameText;
 
-  /** `name` answers what is written for a name. */
+  /** `name` returns the text for a referenced name. */
   constructor(name: NameText) {
     this.#name = name;
   }
@@ -149,7 +148,7 @@ function literal(value: Described): string {
   return "string";
 }
 
-/** In brackets where what stands around it would bind closer. */
+/** Parenthesizes a type where precedence requires it. */
 function enclosed(text: string): string {
   return / (?:\||&|=>) |^(?:readonly|keyof) /.test(text) && !/^[({][^(){}]*[)}]$/.test(text)
     ? `(${text})`

@@ -15,7 +15,7 @@ const IMPLEMENTED = new Map([["@felix/transport", "Transport"], ["@felix/storage
 /** Only `package.json` exports it, so the records import it by path. */
 const TESTING = "@felix/felix/testing";
 
-/** Doors by name, from the rooms' `deno.json`, with their files. */
+/** Entry point names and files, from each package's `deno.json`. */
 async function doors(): Promise<[string, string][]> {
   const { workspace } = JSON.parse(await Deno.readTextFile(new URL("deno.json", ROOT)));
   const found: [string, string][] = [];
@@ -42,10 +42,10 @@ async function symbolsOf(file: string): Promise<Described[]> {
   return Object.values(nodes).flatMap(({ symbols }: Described) => symbols);
 }
 
-/** The declarations of one door. */
+/** The declarations of one entry point. */
 class Door {
   readonly #symbols: readonly Described[];
-  /** Names that are there when a program runs. */
+  /** Names that exist at run time. */
   readonly #values: ReadonlySet<string>;
   readonly #classes: ReadonlySet<string>;
   readonly #text: TypeText;
@@ -63,7 +63,7 @@ class Door {
       if (resolution === null) {
         return names.has(name) ? `now.${name}` : name in globalThis ? name : "any";
       }
-      // What only Felix makes is what it makes today: another door's things, instances of classes.
+      // Only Felix creates class instances and other entry points' types, so use the current ones.
       const { specifier } = resolution;
       if (specifier?.startsWith("@felix/")) return `import("${specifier}").${name}`;
       if (!names.has(name)) return "any";
@@ -71,7 +71,7 @@ class Door {
     });
   }
 
-  /** The types that it exports, one after the other, then its values in one. */
+  /** Its exported types, followed by one type for all its values. */
   lines(): string[] {
     const types: string[] = [];
     const constants: string[] = [];
@@ -118,7 +118,7 @@ class Door {
     }
     const parents = (def.extends ?? [])
       .map((each: Described) => `${text.type(each).replace(/^Omit</, "Without<")} & `).join("");
-    // Where a door gives nothing but types, they are what a program reads.
+    // A types-only entry point describes data that programs read, so compare structurally.
     const how = this.#values.size === 0 ? "Kept" : "Named";
     return `${start} ${how}<${now}, ${parents}${text.members(def)}>;`;
   }
@@ -139,7 +139,7 @@ function publicMembers({ properties = [], methods = [] }: Described, isStatic: b
   return { properties: properties.filter(isMeant), methods: methods.filter(isMeant) };
 }
 
-/** Members of what a class makes, those included that its constructor declares. */
+/** A class's instance members, including constructor parameter properties. */
 function instanceOf(def: Described) {
   const { properties, methods } = publicMembers(def, false);
   const declared = (def.constructors ?? []).flatMap(({ params }: Described) =>

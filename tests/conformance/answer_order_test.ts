@@ -1,5 +1,5 @@
-// Every answer of a stream keeps its place, whatever its kind (spec/wire.md §4.2, §8.3): one that
-// is at hand does not overtake a write that still waits for the device.
+// Responses on a stream stay in request order (spec/wire.md §4.2, §8.3): an immediate one does not
+// overtake a write that is waiting for fsync.
 
 import { assertEquals } from "@std/assert";
 import { testsOnOneBroker } from "../support/one_broker.ts";
@@ -12,7 +12,7 @@ type Message = Record<string, unknown>;
 
 const BIG = "A".repeat(4 * 3 * 1024 * 1024);
 
-/** What is answered at once, the type of its answer, and whether its stream ends with it. */
+/** Requests with an immediate response, its type, and whether it ends the stream. */
 function atHand(namespace: string): [request: Message, answer: string, ends?: "ends"][] {
   const scope = { tenant_id: "t1", namespace };
   const cache = { ...scope, cache: "sessions", key: "k" };
@@ -68,7 +68,7 @@ async function behindWrites(broker: DevBroker, namespace: string): Promise<void>
   }
 }
 
-/** An `error` names no publish: those before it have their answers by then. */
+/** An `error` has no request id, so all earlier publishes must be answered first. */
 async function behindPublishes(broker: DevBroker, namespace: string): Promise<void> {
   await using connection = await RawConnection.connect(broker);
   const one = (requestId: number): Uint8Array => publish({ namespace, payloads: ["x"], requestId });

@@ -63,7 +63,7 @@ Deno.test("a standalone broker is restored with its records, values and jobs", a
   assertEquals((await client.queue("mail").job("timer").info())?.state, "delayed");
 
   await reader.stream("orders").publishBatch(["lost", "lost"]);
-  // A new generation has taken offset 2, by which a reader of the old log is told (log identity).
+  // Offset 2 is the new generation's marker, which warns readers of the old log (log identity).
   assertEquals((await client.stream("orders").publish("new")).offset, 3n);
 
   // The folder's newest backup is of the other history now, and the first one is still whole.
@@ -77,7 +77,7 @@ Deno.test("a standalone broker is restored with its records, values and jobs", a
   }
 });
 
-Deno.test("a damaged backup is named and never restored, and the next one mends it", async () => {
+Deno.test("a damaged backup is reported, not restored, and repaired by the next", async () => {
   await using folder = await temporaryFolder();
   const { broker, felix } = await start();
   await using _ = broker;
@@ -107,7 +107,7 @@ Deno.test("a damaged backup is named and never restored, and the next one mends 
   assertMatch(await fails(felix, 2, `backup create ${broker.state}`), /holds other files/);
 });
 
-Deno.test("a backup follows retention, and old backups take their data with them", async () => {
+Deno.test("backups follow retention, and pruning old ones frees their data", async () => {
   await using folder = await temporaryFolder();
   const { broker, felix } = await start({ FELIX_DURABLE_RETENTION_INTERVAL_SECONDS: "1" });
   await using _ = broker;

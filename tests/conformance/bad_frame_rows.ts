@@ -160,7 +160,7 @@ const malformed: BadInputRow[] = [
   then: "ends",
 }));
 
-/** Rows about what cannot be read, in the order of the table. */
+/** Rows about unparsable input, in the order of the table. */
 export const BAD_FRAME_ROWS: readonly BadInputRow[] = [
   ...headers,
   ...flags,

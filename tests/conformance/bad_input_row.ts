@@ -1,9 +1,9 @@
-// One row of the bad-input table for streams in both directions (spec/wire.md §10): what a client
-// sends after which `auth`, what it must read, and whether the stream goes on. Data, no behaviour.
+// One row of the bad-input table for bidirectional streams (spec/wire.md §10): the `auth` offer,
+// the bytes sent, the expected response, and whether the stream stays open.
 
 import type { Offer } from "./raw_client.ts";
 
-/** What comes back: a JSON message (its named members), a failed ack, or nothing. */
+/** The expected response: a JSON message (listed members only), a failed ack, or nothing. */
 export type Expected =
   | { readonly json: Readonly<Record<string, unknown>> }
   | { readonly ack: Readonly<Record<string, unknown>> };
@@ -19,15 +19,15 @@ export interface BadInputRow {
   readonly then: "goes on" | "ends";
 }
 
-/** An `error` as a client that reads codes sees it. */
+/** An `error` as sent to a client that negotiated error codes. */
 export const error = (message: string, code: string, retry = "fatal"): Expected => ({
   json: { type: "error", message, code, retry },
 });
-/** An `error` as a client that reads no codes sees it. */
+/** An `error` as sent to a client without error codes. */
 export const plainError = (message: string): Expected => ({
   json: { type: "error", message, code: undefined, retry: undefined },
 });
-/** An `error` that says only that the request is invalid. */
+/** An `error` for an invalid request, with any message. */
 export const invalid: Expected = {
   json: { type: "error", code: "invalid_request", retry: "fatal" },
 };

@@ -1,5 +1,5 @@
-// spec/wire.md §10 row by row, against a real broker: what comes back, whether the stream goes on,
-// and that the connection always does.
+// Tests spec/wire.md §10 row by row against a real broker: the response, whether the stream stays
+// open, and that the connection always does.
 
 import { assertEquals } from "@std/assert";
 import { DevBroker } from "../support/servers.ts";

@@ -314,7 +314,7 @@ const lookups: BadInputRow[] = [
   },
 ];
 
-/** Rows about what must be refused, in the order of the table. */
+/** Rows about refused requests, in the order of the table. */
 export const BAD_REQUEST_ROWS: readonly BadInputRow[] = [
   ...unknown,
   ...tenancy,

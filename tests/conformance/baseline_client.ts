@@ -1,5 +1,5 @@
-// A client of the 0.8 line, as spec/wire.md §3.7 describes it: what it offers, what it insists on,
-// and its frames with keys and headers. It shares no code with the broker's codec.
+// A 0.8 client as spec/wire.md §3.7 describes it: its offer, its required capabilities, and its
+// frames with keys and headers. It shares no code with the broker's codec.
 
 import { assertEquals } from "@std/assert";
 import { concat, frame, publish, readAck, textOf, uint, utf8 } from "./frames.ts";
@@ -7,7 +7,7 @@ import type { Ack, Publish } from "./frames.ts";
 import { RawConnection } from "./raw_client.ts";
 import type { FrameStream, RawStream, RawTarget } from "./raw_client.ts";
 
-/** Its baseline, and all that an application can ask for on top. */
+/** Its baseline capabilities plus all optional ones. */
 export const NEWEST_OFFER = {
   client_flags: 0xffff,
   client_features: 0xffff_ffff,
@@ -22,7 +22,7 @@ export const K = "01000000026b31000000020001610000000131000262630000000378797a";
 /** A payload and its block in hex. */
 export type Sent = readonly [payload: string, block: string];
 
-/** An event as a frame tells it. */
+/** An event decoded from a frame. */
 export interface Seen {
   readonly offset: number | null;
   readonly record: Sent;
@@ -63,7 +63,7 @@ export async function seen(events: FrameStream, count: number): Promise<Seen[]> 
   return all;
 }
 
-/** A connection that is about one stream. */
+/** A connection bound to one Felix stream. */
 export class BaselineClient implements AsyncDisposable {
   private constructor(
     readonly connection: RawConnection<RawTarget>,
@@ -72,7 +72,7 @@ export class BaselineClient implements AsyncDisposable {
     readonly stream: string,
   ) {}
 
-  /** Connects, and fails where the broker lacks a bit (§1.2). */
+  /** Connects; fails if the broker lacks a required capability (§1.2). */
   static async connect(target: RawTarget, name = "events"): Promise<BaselineClient> {
     const connection = await RawConnection.connect(target);
     const { stream, answer } = await connection.authenticated(NEWEST_OFFER);
@@ -88,7 +88,7 @@ export class BaselineClient implements AsyncDisposable {
     return JSON.parse(textOf(Uint8Array.fromBase64(claims, { alphabet: "base64url" }))).sub;
   }
 
-  /** Asks about shard 0. */
+  /** Sends a request for shard 0. */
   // deno-lint-ignore no-explicit-any -- tests look into answers of every shape
   async ask(type: string, members: Record<string, unknown> = {}): Promise<any> {
     const { tenant: tenant_id, namespace } = this.connection.broker;

@@ -8,7 +8,7 @@ import { BaselineClient } from "./baseline_client.ts";
 import { concat, json, readJson } from "./frames.ts";
 import { FULL_OFFER, RawConnection } from "./raw_client.ts";
 
-/** A client that is not told versions, which only caches on logs have. */
+/** A client that does not negotiate versions, which only durable caches have. */
 const OFFER = {
   ...FULL_OFFER,
   client_features: (FULL_OFFER.client_features! & ~0x0200_0000) >>> 0,
@@ -148,12 +148,12 @@ KINDS.forEach(({ name, durable }) =>
     fn: async (test) => {
       await using broker = await DevBroker.start({ durable });
       await using connection = await RawConnection.connect(broker);
-      await test.step("put, get, delete", () => putGetDelete(connection));
-      await test.step("pipelined, answered in order", () => pipelined(connection));
-      await test.step("unusual keys and values", () => unusualKeysAndValues(connection));
-      await test.step("request ids past 2^53", () => requestIdsPast53Bits(connection));
-      await test.step("expiry", () => expiry(connection));
-      await test.step("values up to 8 MiB", () => tooLarge(connection));
+      await test.step("put, get and delete work", () => putGetDelete(connection));
+      await test.step("pipelined requests are answered in order", () => pipelined(connection));
+      await test.step("unusual keys and values round-trip", () => unusualKeysAndValues(connection));
+      await test.step("request ids past 2^53 round-trip", () => requestIdsPast53Bits(connection));
+      await test.step("values expire", () => expiry(connection));
+      await test.step("values up to 8 MiB round-trip", () => tooLarge(connection));
       await test.step("one answer of several shards", () => widerThanOneShard(connection));
       await test.step("the connection still serves", () => connection.assertServes());
     },

@@ -1,6 +1,5 @@
-// The catalog read again while clients use it: subscribers of a removed stream get what was queued
-// and the reason, publishes are refused with `not_found`, everything else goes on; what a stream
-// keeps is changed in place.
+// Catalog reloads under load: subscribers of a removed stream get their queued events and the
+// reason, publishes get `not_found`, and other traffic continues. Retention changes apply in place.
 
 import { assertEquals } from "@std/assert";
 import { poll } from "../support/poll.ts";

@@ -6,7 +6,7 @@ import { testWithPermissions } from "../support/permissions.ts";
 import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 
-/** What Deno's client prefers. */
+/** The suite that Deno's client prefers. */
 const PREFERRED = "TLS_AES_256_GCM_SHA384";
 const OTHERS = "TLS_AES_128_GCM_SHA256,TLS_CHACHA20_POLY1305_SHA256";
 

@@ -1,5 +1,5 @@
-// This repository's client on caches that are kept: watches and mirrors that go on over a restart
-// and a kill of their broker, and counters (spec/client.md §9, §10).
+// This repository's client on durable caches: counters, and watches and mirrors that survive a
+// broker restart or kill (spec/client.md §9, §10).
 
 import { assertEquals } from "@std/assert";
 import type { WatchItem } from "@felix/client";
@@ -48,7 +48,7 @@ Deno.test({
       if (round === 2) break;
       if (round === 1) await broker.kill();
       await broker.restart();
-      // A read is asked again when its connection dies; a write would be in doubt.
+      // A read is retried when its connection dies; a write would have an unknown outcome.
       assertEquals(await cache.getText("k0"), `${round}`);
     }
     assertEquals(await counters.get("n"), 2n ** 60n + 3n);

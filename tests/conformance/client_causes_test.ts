@@ -1,5 +1,5 @@
-// This repository's client is told why something went: a record that became a dead letter, a value
-// that expired. Both outlive the broker's process.
+// This repository's client learns why a record was dead-lettered and that a value expired. Both
+// survive a broker restart.
 
 import { assertEquals } from "@std/assert";
 import type { CacheWatch, FelixClient } from "@felix/client";

@@ -1,5 +1,5 @@
-// This repository's worker on a real broker that is stopped and killed under it: everything is
-// worked on, and the worker goes on by itself each time (spec/client.md §11.2).
+// This repository's worker against a broker that is stopped and killed: it resumes by itself each
+// time and processes every record (spec/client.md §11.2).
 
 import { assertEquals } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
@@ -10,7 +10,7 @@ import { DevBroker } from "../support/servers.ts";
 const ROUNDS = 4;
 const RECORDS = 200;
 
-Deno.test("a killed broker remembers acks that it need not have synced", async () => {
+Deno.test("acks survive a broker kill even without an fsync", async () => {
   const env = { FELIX_GROUP_ACK_FSYNC: "periodic", FELIX_DURABLE_FSYNC_INTERVAL_MS: "3600000" };
   const settings = { ...env, FELIX_DURABLE_FSYNC_MODE: "on_commit" };
   await using broker = await DevBroker.start({ durable: true, env: settings });
@@ -58,7 +58,7 @@ Deno.test({
     await using worker = group.consume((claim) => void seen.add(claim.text()));
     for (let round = 1; round <= ROUNDS; round++) {
       const jobs = Array.from({ length: RECORDS }, (_, n) => `${round}/${n}`);
-      // A publish on a connection that has just died would be in doubt: each round has its own.
+      // A new client each round: a publish on a dead connection would have an unknown outcome.
       await using publisher = await connectTo(broker);
       await Promise.all(jobs.map((job) => publisher.stream("wide").publish(job, { key: job })));
       await publisher.close();
@@ -69,7 +69,7 @@ Deno.test({
       await broker.restart();
     }
     assertEquals(seen.size, RECORDS * ROUNDS);
-    // What was done but not settled when the broker was killed comes again, and is settled then.
+    // Records processed but not acknowledged before the kill are redelivered.
     await poll(async () => {
       const { shards } = await group.describe();
       return shards.every(({ lag, inFlight, owed }) => lag === 0n && inFlight + owed === 0);

@@ -283,7 +283,7 @@ Deno.test("timers, ids, schedules, limits, claims and results survive a kill", a
   assertEquals(await queue.counts(), { ...EMPTY, waiting: 1, active: 2 });
 });
 
-Deno.test("too many timers are refused, and metrics show what waits", async () => {
+Deno.test("excess timers are refused, and metrics show pending jobs", async () => {
   const env = { FELIX_JOB_MEMORY_BYTES: "65536" };
   await using broker = await DevBroker.start({ durable: true, env });
   await using client = await connectTo(broker);

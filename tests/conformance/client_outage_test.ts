@@ -7,11 +7,11 @@ import { connectTo } from "../support/dev_client.ts";
 import { poll, sleep } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 
-/** A minute is forgiven, so the broker accepts such a token for four more seconds. */
+/** With a minute of leeway, the broker accepts such a token for four more seconds. */
 const ALMOST_OVER_SECONDS = -56;
 const PERMISSIONS = ["stream.subscribe:stream:t1/*/*", "cache.read:cache:t1/*/*"];
 
-/** A client whose token is about to expire; `source.next` says what it gets afterwards. */
+/** A client whose token is about to expire; `source.next` is the token it gets afterwards. */
 async function expiring(broker: DevBroker, options = {}) {
   const first = await broker.mintToken(PERMISSIONS, "p", ALMOST_OVER_SECONDS);
   const source = { next: () => Promise.resolve(first) };
@@ -56,7 +56,7 @@ for (const trouble of ["fails", "has only an expired token"]) {
   });
 }
 
-Deno.test("a token source that throws an AuthError ends them", async () => {
+Deno.test("an AuthError from the token source ends readers and workers", async () => {
   await using broker = await DevBroker.start({ durable: true });
   const signedOut = new AuthError("unauthenticated", { message: "signed out", operation: "token" });
   const { client, source } = await expiring(broker);

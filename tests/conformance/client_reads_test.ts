@@ -1,5 +1,5 @@
-// This repository's client on what a durable stream or cache holds: pages, times, versions, and
-// writes that are made only where they are expected.
+// This repository's client on durable streams and caches: pages, times, versions and conditional
+// writes.
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { connect } from "@felix/client";

@@ -1,5 +1,5 @@
-// The command `felix` against one real broker whose development file lies in the directory it is
-// called from. What processes, pipes and the shell have a part in runs as `deno task felix`.
+// The `felix` command against a real broker, found through the development file in its directory.
+// Cases that involve processes, pipes or the shell run as `deno task felix`.
 
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import {
@@ -77,7 +77,7 @@ async function groups(felix: Felix): Promise<void> {
   await fails(felix, 5, "group ls nowhere");
 }
 
-/** A worker that waits is at work too. */
+/** A worker that is waiting in a poll counts as active. */
 async function waitingWorker(felix: Felix, broker: DevBroker): Promise<void> {
   await using client = await connectTo(broker);
   const group = client.group("events", "idle");
@@ -89,7 +89,7 @@ async function waitingWorker(felix: Felix, broker: DevBroker): Promise<void> {
   });
   assertStringIncludes(await fails(felix, 2, "group rm events idle"), "polls wait for records");
   await done(felix, "group rm events idle --yes");
-  // A poll goes on with the group that begins anew; a worker would end.
+  // A pending poll continues on the reset group; a worker would exit.
   assertEquals((await waiting)[0]?.offset, 0n);
 }
 
@@ -114,7 +114,7 @@ async function caches(felix: Felix): Promise<void> {
 }
 
 async function elsewhere(felix: Felix, task: Felix, broker: DevBroker): Promise<void> {
-  // It takes as long as the command has patience.
+  // This takes the command's full timeout.
   const unreachable = fails(felix, 3, "group ls events --brokers 127.0.0.1:1");
   assertStringIncludes(await done(felix, "topology events"), broker.broker);
   assertEquals(JSON.parse(await done(felix, "topology wide --cache --json")).shards.length, 8);
@@ -148,7 +148,7 @@ async function contexts(directory: string, broker: DevBroker): Promise<void> {
   await fails(felix, 5, "context use nowhere");
 }
 
-/** What bash would offer behind `felix group dead-letters r`. */
+/** The bash completions for `felix group dead-letters r`. */
 async function completed(felix: Felix): Promise<string> {
   const words = "COMP_WORDS=(felix group dead-letters r); COMP_CWORD=3; _felix";
   const script = `${await done(felix, "completions bash")}${words}; echo "\${COMPREPLY[@]}"`;
@@ -156,7 +156,7 @@ async function completed(felix: Felix): Promise<string> {
   return new TextDecoder().decode(stdout);
 }
 
-/** What `sub` prints before whoever reads it goes away; its exit code. */
+/** Closes the pipe that `sub` writes to; returns its output and exit code. */
 async function cutShort(directory: string): Promise<string> {
   const line = `deno task --quiet --config '${MANIFEST}' felix sub events --from earliest`;
   const script = `set -o pipefail; ${line.replace("deno", `'${Deno.execPath()}'`)} | head -1`;
@@ -178,18 +178,18 @@ async function cutShort(directory: string): Promise<string> {
   return `${code} ${new TextDecoder().decode(stdout)}${new TextDecoder().decode(stderr)}`;
 }
 
-Deno.test("felix: every sub-command against a broker", async (test) => {
+Deno.test("felix: every subcommand works against a broker", async (test) => {
   await using broker = await DevBroker.start({ durable: true });
   await using folder = await temporaryFolder();
   await Deno.symlink(broker.state, `${folder.path}/.felix`);
   const felix = felixIn(folder.path);
   const task = felixTaskIn(folder.path);
   await test.step("pub and sub", () => streams(felix, task));
-  await test.step("group", () => groups(felix));
+  await test.step("group commands", () => groups(felix));
   await test.step("a group whose worker waits", () => waitingWorker(felix, broker));
-  await test.step("cache and counter", () => caches(felix));
+  await test.step("cache and counter commands", () => caches(felix));
   await test.step("topology, help, log, raft and refusals", () => elsewhere(felix, task, broker));
-  await test.step("output may be cut short", async () => {
+  await test.step("sub exits cleanly when its output pipe closes", async () => {
     assertEquals(await cutShort(folder.path), "0 hello\n");
   });
   await test.step("contexts and completions", async () => {
@@ -197,7 +197,7 @@ Deno.test("felix: every sub-command against a broker", async (test) => {
     await contexts(away.path, broker);
     assertEquals(await completed(felix), "redrive\n");
   });
-  await test.step("the environment says where to connect", async () => {
+  await test.step("environment variables select the broker", async () => {
     const felix = felixTaskIn(broker.state, {
       FELIX_BROKERS: broker.broker,
       FELIX_AUTH_TENANT: broker.tenant,

@@ -4,7 +4,7 @@ import { assert, assertEquals } from "@std/assert";
 import { DevBroker } from "../support/servers.ts";
 import { BaselineClient, seen } from "./baseline_client.ts";
 
-Deno.test("a commit is an event and changes of state, also after a restart", async () => {
+Deno.test("a commit writes an event and state, and survives a restart", async () => {
   await using broker = await DevBroker.start({ durable: true });
   await using client = await BaselineClient.connect(broker);
   assertEquals(await client.state("a"), [null, undefined, undefined]);
@@ -50,7 +50,7 @@ Deno.test("ID12 no event is seen without its state, and no state without its eve
   await writing;
 });
 
-Deno.test("state is on the shard of its entity, for those who may read the stream", async () => {
+Deno.test("state lives on its entity's shard and needs read permission", async () => {
   await using broker = await DevBroker.start({ durable: true });
   await using client = await BaselineClient.connect(broker, "wide");
   const entities = ["a", "b", "c", "d", "e"].map((key) => ({
@@ -79,7 +79,7 @@ Deno.test("state is on the shard of its entity, for those who may read the strea
   }
 });
 
-Deno.test("ID14 a broker in memory lets a 0.8 client in and refuses what needs a log", async () => {
+Deno.test("ID14 an in-memory broker accepts 0.8 clients but refuses log requests", async () => {
   await using broker = await DevBroker.start();
   await using client = await BaselineClient.connect(broker);
   const members = { event: "", payloads: [""], expected_offset: 0, from: 0, at_micros: 0, key: "" };

@@ -1,6 +1,5 @@
-// A disk that is full, for real: storage on a file system of two megabytes. Publishes are refused
-// by name, reads go on, and with room again so do publishes, without a restart (spec/storage.md
-// §16).
+// A really full disk, on a 2 MB file system. Publishes are refused with a specific error, reads
+// continue, and publishes resume without a restart once space is freed (spec/storage.md §16).
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import type { FelixClient } from "@felix/client";
@@ -71,7 +70,7 @@ async function fillAndFree(broker: DevBroker, data: string): Promise<void> {
 
 Deno.test({
   name: "a full disk refuses publishes by name, reads go on, and room is enough",
-  // Mounting needs rights that not every machine gives.
+  // Mounting needs privileges that not every machine grants.
   ignore: !await mayMount(),
   fn: async () => {
     await using broker = await DevBroker.start({

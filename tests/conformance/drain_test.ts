@@ -1,5 +1,6 @@
-// Shutdown (spec/wire.md §1.6, spec/operations.md §13): readiness goes off first, what was accepted
-// is answered and delivered, then every connection is closed with code 0 and the process ends well.
+// Shutdown (spec/wire.md §1.6, spec/operations.md §13): readiness fails first, accepted requests
+// are answered and delivered, then every connection is closed with code 0 and the process exits
+// cleanly.
 
 import { assert, assertEquals } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
@@ -77,7 +78,7 @@ async function readUntilTheEnd(
   return { seen, done: reading.catch((error: unknown) => error) };
 }
 
-/** A stream opened while the broker drains is told so, if it can read codes. */
+/** Checks that a stream opened during the drain gets a shutdown error code. */
 async function assertToldToGo(connection: RawConnection): Promise<void> {
   const stream = await connection.open();
   await stream.send(json(connection.auth(FULL_OFFER)));
@@ -174,7 +175,7 @@ Deno.test("a second SIGTERM ends a broker that would wait for an hour [SD5]", as
   await using broker = await DevBroker.start({ env: { FELIX_SHUTDOWN_PREDRAIN_MS: "3600000" } });
   broker.signal("SIGTERM");
   await poll(async () => (await broker.page("/ready")).status === 503, { what: "not ready" });
-  // Within a second it would be the same request.
+  // A second signal within one second would count as the same request.
   await sleep(1100);
   assert(broker.alive);
   assertEquals(await broker.stop(60_000), 0);

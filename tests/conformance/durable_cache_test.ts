@@ -15,7 +15,7 @@ type Message = Record<string, unknown>;
 const scope = { tenant_id: "t1", namespace: "default", cache: "sessions" };
 const wide = { ...scope, cache: "wide" };
 
-/** A test in a namespace of its own: `scope` means that one while it runs. */
+/** Wraps a test so that `scope` refers to its own namespace while it runs. */
 function own(body: (broker: DevBroker) => Promise<void>): SharedTest {
   return async (broker, namespace) => {
     scope.namespace = namespace;
@@ -78,7 +78,7 @@ async function changes(events: FrameStream, count: number): Promise<string[]> {
   while (seen.length < count) {
     const { type, key, value, offset, expires_at_millis } = await events.message();
     assertEquals([type, typeof expires_at_millis], ["cache_event", "number"]);
-    // Only a watch that asks is told when a removed value expired.
+    // Only a watch that opted in gets the expiry time of a removed value.
     if (value === undefined) assertEquals(expires_at_millis, 0);
     const held = value === undefined ? " gone" : `=${atob(value as string)}`;
     seen.push(`${offset} ${key}${held}`);
@@ -86,7 +86,7 @@ async function changes(events: FrameStream, count: number): Promise<string[]> {
   return seen;
 }
 
-test("values, lives and deletes outlive a restart and a kill [CA4, CA5, CA9]", async (broker) => {
+test("values, TTLs and deletes survive a restart and a kill [CA4, CA5, CA9]", async (broker) => {
   for (let round = 0; round < 3; round++) {
     await using connection = await RawConnection.connect(broker);
     const stream = await connection.stream();
@@ -202,14 +202,14 @@ const expiry = own(async (broker) => {
   assertEquals(await changes(events, 2), ["0 k=v", "1 k gone"]);
 });
 
-Deno.test("a watch that is not read lags out loud and can go on [CA23]", async () => {
+Deno.test("an unread watch reports that it lagged, and can resume [CA23]", async () => {
   const env = { FELIX_SUBSCRIBER_QUEUE_BYTES: "262144" };
   await using broker = await DevBroker.start({ durable: true, env });
   await using connection = await RawConnection.connect(broker);
   const stream = await connection.stream();
   const value = "x".repeat(64 * 1024);
   const slow = await watch(connection, { prefix: "" });
-  // More than a connection takes in for a stream that nobody reads, and the queue on top.
+  // More than the transport buffers for an unread stream, plus the broker's queue.
   const stored = 150;
   for (let at = 0; at < stored; at++) await store(stream, `k${at}`, value);
   let next = 0;
@@ -250,7 +250,7 @@ const amiss = own(async (broker) => {
   await connection.assertServes();
 });
 
-test("counters add, answer and survive [CA29, CA31]", async (broker) => {
+test("counters return their sum and survive a restart [CA29, CA31]", async (broker) => {
   const add = (key: string, delta: string) =>
     json(
       `{"type":"counter_add","tenant_id":"t1","namespace":"default","cache":"sessions",` +

@@ -56,7 +56,7 @@ async function readFrom(
   return seen;
 }
 
-test("acks and events tell offsets; history is read from the log [ST10, ST13]", async (broker) => {
+test("acks and events carry offsets; history comes from the log [ST10, ST13]", async (broker) => {
   await using felix = await connectTo(broker);
   await publishAll(felix, 0, 1000);
   assertEquals(await readFrom(felix, "earliest", 0, 1000), texts(0, 1000));
@@ -108,7 +108,7 @@ test("records and offsets survive a restart and a kill [ST35]", async (broker) =
   }
 });
 
-Deno.test("a subscription goes on by offset after a kill and a restart", async () => {
+Deno.test("a subscription resumes by offset after a kill and a restart", async () => {
   // The same port again, so that the client finds the broker where it was.
   const port = await freeUdpPort();
   await using broker = await DevBroker.start({ durable: true, env: SMALL, port });

@@ -1,5 +1,5 @@
-// A token whose time is over ends what was opened with it; a client that has a newer one goes on
-// without a failed call (spec/wire.md §3.3).
+// Token expiry ends everything opened with the token; a client with a newer token continues without
+// a failed call (spec/wire.md §3.3).
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { connect } from "@felix/client";
@@ -10,7 +10,7 @@ import { DevBroker } from "../support/servers.ts";
 import { json, publish, readEvents, readJson, textOf } from "./frames.ts";
 import { FULL_OFFER, RawConnection } from "./raw_client.ts";
 
-/** A minute is forgiven, so these tokens hold for some seconds yet. */
+/** With a minute of leeway, these tokens stay valid for a few more seconds. */
 const ALMOST_OVER_SECONDS = -56;
 
 const RIGHTS = [
@@ -33,7 +33,7 @@ function connectWith(broker: DevBroker, token: ConnectOptions["token"]): Promise
   });
 }
 
-Deno.test("a token whose time is over ends publishes, reads, polls and watches", async () => {
+Deno.test("an expired token ends publishes, reads, polls and watches", async () => {
   await using broker = await DevBroker.start({ durable: true });
   const token = await broker.mintToken(RIGHTS, "p", ALMOST_OVER_SECONDS);
   await using felix = await connectWith(broker, token);
@@ -56,7 +56,7 @@ Deno.test("a token whose time is over ends publishes, reads, polls and watches",
   assertEquals(new Set(await Promise.all(refused)), new Set(["unauthenticated"]));
 });
 
-Deno.test("a client with a newer token sees nothing of it", async () => {
+Deno.test("a client with a renewed token is unaffected by the expiry", async () => {
   await using broker = await DevBroker.start({ durable: true });
   const tokens = [
     await broker.mintToken(RIGHTS, "p", ALMOST_OVER_SECONDS),
@@ -91,7 +91,7 @@ Deno.test("a client with a newer token sees nothing of it", async () => {
   await worker.stop();
 });
 
-Deno.test("neither silence nor slow reading makes a token last", async (test) => {
+Deno.test("idling or reading slowly does not extend a token", async (test) => {
   await using broker = await DevBroker.start();
   await using connection = await RawConnection.connect(broker);
   await using slow = await RawConnection.connect(broker);
@@ -107,7 +107,7 @@ Deno.test("neither silence nor slow reading makes a token last", async (test) =>
     await writer.send(publish({ payloads: [payload], requestId: 1 }));
     await writer.frame();
   };
-  // More than the transport takes from a reader who does not read, less than its queue holds.
+  // More than the transport buffers for a stalled reader, but less than its queue holds.
   for (let count = 0; count < 24; count++) await write(new Uint8Array(512 * 1024));
   assertEquals((await witness.message())["code"], "revoked");
   await write("late");
@@ -118,7 +118,7 @@ Deno.test("neither silence nor slow reading makes a token last", async (test) =>
     const payloads = frames.slice(1, -1).flatMap((frame) => readEvents(frame).payloads);
     assertEquals(payloads.filter(({ length }) => length < 10).map(textOf), []);
   });
-  await test.step("a stream that only publishes has nothing more written", async () => {
+  await test.step("a publish-only stream writes nothing after the expiry", async () => {
     const { events } = await connection.subscribe();
     const isStopped = () =>
       silent.write(publish({ payloads: ["late"] })).then(() => false, () => true);

@@ -1,5 +1,5 @@
-// A missing permission is reported as `forbidden`, names the permission, and costs other calls
-// nothing, although it ends the stream that they share (spec/wire.md §7.3, spec/client.md §12.5).
+// A missing permission is reported as `forbidden` and named. It does not affect other calls,
+// although it ends the stream that they share (spec/wire.md §7.3, spec/client.md §12.5).
 
 import { AuthError } from "@felix/client/errors";
 import { assertEquals, assertRejects } from "@std/assert";

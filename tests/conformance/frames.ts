@@ -1,5 +1,5 @@
-// Frames built and read from the layouts of spec/wire.md §2 and §5, without the wire room: the
-// conformance tests must not share a mistake with the code they test. Small, slow and strict.
+// Builds and parses frames from the layouts of spec/wire.md §2 and §5, without `@felix/wire`, so
+// that the conformance tests share no bug with the code they test. Small, slow and strict.
 
 const MAGIC = 0x464c5831;
 const encoder = new TextEncoder();
@@ -18,7 +18,7 @@ export interface HeaderFault {
   readonly length?: number;
 }
 
-/** Bytes one after the other. */
+/** Concatenates byte arrays. */
 export function concat(...parts: readonly Uint8Array[]): Uint8Array {
   const out = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
   let at = 0;
@@ -47,12 +47,12 @@ export function frame(flags: number, payload: Uint8Array, fault: HeaderFault = {
   return concat(uint(magic, 4), uint(version, 2), uint(flags, 2), uint(length, 4), payload);
 }
 
-/** JSON frame: an object as `JSON.stringify` writes it, or text as it stands. */
+/** A JSON frame from an object, or from text used verbatim. */
 export function json(message: Record<string, unknown> | string): Uint8Array {
   return frame(0, utf8(typeof message === "string" ? message : JSON.stringify(message)));
 }
 
-/** What a publish frame says (§5.1 to §5.4). */
+/** The fields of a publish frame (§5.1 to §5.4). */
 export interface Publish {
   readonly tenant?: string;
   readonly namespace?: string;
@@ -158,7 +158,7 @@ export function readAck({ flags, payload }: RawFrame): Ack {
   return { ...ack, ...code, ...detail, ...owner, ...offset };
 }
 
-/** What a shared event batch says (§5.6). */
+/** The fields of a shared event batch (§5.6). */
 export interface Events {
   readonly base?: number;
   readonly skipped?: number;

@@ -1,5 +1,5 @@
-// The builder and reader that the conformance tests stand on, held to the examples of
-// spec/wire.md §2 and §5, byte for byte.
+// Checks the conformance tests' frame builder and parser against the examples of spec/wire.md §2
+// and §5, byte for byte.
 
 import { assertEquals, assertThrows } from "@std/assert";
 import { FrameCutter, json, publish, readAck, readEvents, readJson, textOf } from "./frames.ts";
@@ -87,7 +87,7 @@ Deno.test("events and JSON are read as the specification prints them", () => {
   assertEquals(readJson(ok), { type: "ok" });
 });
 
-Deno.test("the cutter waits for whole frames and refuses other headers", () => {
+Deno.test("FrameCutter waits for whole frames and rejects invalid headers", () => {
   const whole = json({ type: "ok" });
   const cutter = new FrameCutter();
   for (const byte of whole.subarray(0, -1)) {

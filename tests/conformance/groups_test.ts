@@ -1,5 +1,5 @@
-// Consumer groups over the wire: what each request answers and refuses, who may ask, what a restart
-// and a kill leave (spec/wire.md §4.7, spec/semantics.md §8, §12).
+// Consumer groups over the wire: responses, errors, permissions, and what survives a restart or
+// kill (spec/wire.md §4.7, spec/semantics.md §8, §12).
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { poll } from "../support/poll.ts";
@@ -24,7 +24,7 @@ function test(name: string, body: (broker: DevBroker) => Promise<void>, durable 
   });
 }
 
-/** A test in a namespace of its own: `scope` means that one while it runs. */
+/** Wraps a test so that `scope` refers to its own namespace while it runs. */
 function own(body: (broker: DevBroker) => Promise<void>): SharedTest {
   return async (broker, namespace) => {
     scope.namespace = namespace;
@@ -46,7 +46,7 @@ async function publish(stream: RawStream, ...payloads: string[]): Promise<void> 
   assertEquals(answer["type"], "publish_ok", JSON.stringify(answer));
 }
 
-/** What a request answers, without its id and type where that is `cache_ok`. */
+/** Sends a request; returns the response without its id, and without its type if `cache_ok`. */
 async function ask(stream: RawStream, type: string, more: Message = {}): Promise<unknown> {
   const request: Message = { type: `group_${type}`, ...scope, request_id: 7, ...more };
   if (type === "poll") Object.assign(request, { max_records: 10, wait_ms: 0, ...more });
@@ -61,7 +61,7 @@ async function ask(stream: RawStream, type: string, more: Message = {}): Promise
   }).join(" ");
 }
 
-test("every request of a group, and what a restart leaves", async (broker) => {
+test("every group request works, and its state survives a restart", async (broker) => {
   {
     await using connection = await RawConnection.connect(broker);
     const stream = await connection.stream();
@@ -107,7 +107,7 @@ test("every request of a group, and what a restart leaves", async (broker) => {
   assertEquals(await ask(stream, "delete"), { ...deleted, existed: false });
 });
 
-test("acks are kept through a kill [QU6]", async (broker) => {
+test("acks survive a kill [QU6]", async (broker) => {
   const acked = new Set<number>();
   {
     await using connection = await RawConnection.connect(broker);
@@ -163,7 +163,7 @@ const pollsWait = own(async (broker) => {
   assertEquals(await metric(broker, "felix_group_in_flight"), 2);
 });
 
-test("a broker that stops answers polls that wait", async (broker) => {
+test("a stopping broker answers pending polls", async (broker) => {
   await using connection = await RawConnection.connect(broker);
   const stream = await connection.stream();
   const waiting = ask(stream, "poll", { wait_ms: 30_000 });

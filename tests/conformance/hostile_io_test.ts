@@ -1,5 +1,5 @@
-// Thousands of random, mutated and cut frames thrown at an open port, with and without a token:
-// the broker does not crash, does not hang, does not grow, and still serves everybody else.
+// Sends thousands of random, mutated and truncated frames, with and without a token. The broker
+// must not crash, hang or leak memory, and must keep serving other clients.
 
 import { assert, assertEquals } from "@std/assert";
 import { poll } from "../support/poll.ts";
@@ -25,7 +25,7 @@ function numbersFrom(seed: number): () => number {
 
 const names = { tenant_id: "t1", namespace: "default" };
 
-/** Good frames to start from; the bad ones are made of them. */
+/** Valid frames from which the invalid ones are derived. */
 const models: readonly Uint8Array[] = [
   publish({ payloads: ["one", "two"], requestId: 1 }),
   publish({ payloads: ["one"], key: "k" }),
@@ -69,7 +69,7 @@ function hostile(next: () => number): Uint8Array {
   }
 }
 
-/** Throws one piece at a stream of its own; whatever comes back has to be whole frames. */
+/** Sends one input on its own stream; any response must consist of whole frames. */
 async function throwOne(connection: RawConnection, next: () => number): Promise<void> {
   const authenticated = next() % 2 === 0;
   const bytes = hostile(next);
@@ -167,7 +167,7 @@ Deno.test({
   fn: async (test) => {
     await using broker = await DevBroker.start();
     await test.step(
-      "datagrams that are no QUIC are nobody's business",
+      "datagrams that are not QUIC are ignored",
       () => strangeDatagrams(broker),
     );
     await test.step(

@@ -1,6 +1,6 @@
-// Idempotent producers over the wire (spec/wire.md §4.4, §5.4, §8.3; spec/semantics.md §12 ID1
-// to ID7): both forms, answers in JSON and in order, refusals as far as the client knows them, and
-// what a restart and a kill keep.
+// Idempotent producers over the wire (spec/wire.md §4.4, §5.4, §8.3; spec/semantics.md §12 ID1 to
+// ID7): both frame forms, ordered JSON responses, negotiated errors, and what survives a restart or
+// kill.
 
 import { assert, assertEquals } from "@std/assert";
 import { connect } from "@felix/client";
@@ -244,7 +244,7 @@ testsOnOneBroker("idempotent producers in memory", {}, {
   "ids are random and below 2^53": randomIds,
 });
 
-Deno.test("acknowledged is written, also where acks do not follow the write", async () => {
+Deno.test("a producer's ack follows the write, even where plain acks do not", async () => {
   await using broker = await DevBroker.start({
     durable: true,
     env: { FELIX_ACK_ON_COMMIT: "false" },
@@ -257,7 +257,7 @@ Deno.test("acknowledged is written, also where acks do not follow the write", as
   assertEquals(await world.send(7, 2, ["c"]), refused({ sequence_gap: { expected: 1 } }));
 });
 
-Deno.test("a restart and a kill keep what is known of a producer [ID7 IP1]", async () => {
+Deno.test("producer state survives a restart and a kill [ID7 IP1]", async () => {
   await using broker = await DevBroker.start({
     durable: true,
     env: { FELIX_DURABLE_SEGMENT_BYTES: "65536" },
@@ -279,7 +279,7 @@ Deno.test("a restart and a kill keep what is known of a producer [ID7 IP1]", asy
   }
 });
 
-Deno.test("a producer goes on through restarts and kills: every record once", async () => {
+Deno.test("a producer writes each record once across restarts and kills", async () => {
   // The same port again, so that the client finds the broker where it was.
   const port = await freeUdpPort();
   const env = { FELIX_DURABLE_SEGMENT_BYTES: "65536" };

@@ -1,5 +1,5 @@
-// An operator's questions to a broker that stands alone (spec/wire.md §4.11), in frames of the
-// test's own, then through the client and the command.
+// Inspection of a standalone broker (spec/wire.md §4.11), with raw frames, the client and the
+// command.
 
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";

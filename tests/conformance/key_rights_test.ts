@@ -1,4 +1,4 @@
-// Rights over one key of a cache, or over the keys with a prefix (spec/auth.md §9.2).
+// Permissions on one cache key or on a key prefix (spec/auth.md §9.2).
 
 import { assertEquals } from "@std/assert";
 import { testsOnOneBroker } from "../support/one_broker.ts";
@@ -10,7 +10,7 @@ import { FULL_OFFER, RawConnection } from "./raw_client.ts";
 const GET = { request_id: 1 };
 const PUT = { value: btoa("v"), request_id: 1, ttl_ms: null };
 
-/** Asks on a stream of its own, behind a request that makes the broker read the next in place. */
+/** Sends on a new stream, after a request that makes the broker parse the next one in place. */
 async function holder(connection: RawConnection, namespace: string) {
   const cache = `cache:t1/${namespace}/sessions`;
   const token = await connection.broker.mintToken([

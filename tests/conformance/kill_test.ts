@@ -1,6 +1,6 @@
-// A broker under acknowledged load, killed at random moments and started again on its storage, over
-// and over: nothing acknowledged is lost, and no offset ever names two records (storage/README.md
-// S1, S3). FELIX_TEST_KILLS says how often, FELIX_TEST_SEED repeats a run.
+// Repeatedly kills and restarts a broker under load. No acknowledged record is lost, and no offset
+// is ever reused (storage/README.md S1, S3). FELIX_TEST_KILLS sets the number of kills;
+// FELIX_TEST_SEED repeats a run.
 
 import { assert, assertEquals } from "@std/assert";
 import type { FelixClient } from "@felix/client";
@@ -13,7 +13,7 @@ const SEED = Number(testVariable("FELIX_TEST_SEED") ?? Date.now() % 1_000_000);
 const WRITERS = 16;
 const SMALL = { FELIX_DURABLE_SEGMENT_BYTES: "65536" };
 
-/** Chance from a seed, 0 to 1. */
+/** A seeded generator of numbers from 0 to 1. */
 function chance(seed: number): () => number {
   let state = seed >>> 0;
   return () => {
@@ -71,7 +71,7 @@ Deno.test("killed at random moments: nothing acknowledged is lost", async () => 
     await broker.restart();
     const again = await connectTo(broker);
     const tail = Number((await again.stream("events").publish("tail")).offset);
-    // What was there before is there unchanged: a sample of it, and everything that is new.
+    // Verify all new records each round, and the whole log every tenth round.
     const from = round % 10 === 9 ? 0 : known.length;
     const records = await readAll(again, from, tail + 1);
     assertEquals(records.slice(0, known.length - from), known.slice(from));

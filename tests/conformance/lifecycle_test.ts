@@ -1,5 +1,5 @@
-// spec/wire.md §1.5 and §1.6: how streams begin and end, the limits before authentication, and
-// the timer that closes a connection on which nobody authenticates.
+// spec/wire.md §1.5 and §1.6: how streams begin and end, the limits before authentication, and the
+// timeout for unauthenticated connections.
 
 import { assertEquals } from "@std/assert";
 import { sleep } from "../support/poll.ts";
@@ -9,7 +9,7 @@ import { NO_OFFER, RawConnection, type RawStream } from "./raw_client.ts";
 
 const names = { tenant_id: "t1", namespace: "default" };
 
-/** A connection whose only stream says too little; how the broker ends it. */
+/** Checks how the broker closes a connection that never completes `auth`. */
 async function closesWithoutAuth(broker: DevBroker): Promise<void> {
   await using connection = await RawConnection.connect(broker);
   const stream = await connection.open();
@@ -28,14 +28,14 @@ Deno.test({
     const announcement = await announced.oneWay();
     await announcement.write(json(announced.auth(NO_OFFER)));
     await announcement.finish();
-    // When the time of a later connection is up, that of the earlier ones is as well.
+    // Once a later connection has timed out, the earlier ones' timeouts have passed too.
     await closesWithoutAuth(broker);
     await authenticated.assertServes();
     await announced.assertServes();
   },
 });
 
-/** `auth` of exactly `bytes` payload bytes, filled up with a member nobody knows. */
+/** An `auth` of exactly `bytes` payload bytes, padded with an unknown member. */
 function paddedAuth(connection: RawConnection, bytes: number): Uint8Array {
   const bare = JSON.stringify({ ...connection.auth(), pad: "" });
   const padded = JSON.stringify({ ...connection.auth(), pad: "x".repeat(bytes - bare.length) });
@@ -106,9 +106,11 @@ Deno.test({
   fn: async (test) => {
     await using broker = await DevBroker.start();
     await using connection = await RawConnection.connect(broker);
-    await test.step("frames of 64 KiB before auth", () => largestFrameBeforeAuth(connection));
-    await test.step("a frame in pieces", () => frameInPieces(connection));
-    await test.step("answers owed, then the end", () => answersBeforeTheEnd(connection));
+    await test.step("frames before auth are limited to 64 KiB", () =>
+      largestFrameBeforeAuth(connection));
+    await test.step("a frame sent in pieces is reassembled", () => frameInPieces(connection));
+    await test.step("pending responses are sent before the stream ends", () =>
+      answersBeforeTheEnd(connection));
     await test.step("a cache request without id", () => cacheRequestWithoutId(connection));
     await test.step("nothing is read after subscribe", () => nothingAfterSubscribe(connection));
     await test.step("forty streams at once", () => fortyStreams(connection));

@@ -1,5 +1,5 @@
-// Limits of a connection seen from outside (spec/wire.md §1.2, §1.6 and the last row of §10): who
-// is let in, and that a client which does not read its answers is not read either.
+// Connection limits (spec/wire.md §1.2, §1.6 and the last row of §10): admission, and backpressure
+// on a client that does not read its responses.
 
 import { nativeTransport, TransportError } from "@felix/transport";
 import { assert, assertEquals, assertRejects } from "@std/assert";
@@ -28,7 +28,8 @@ Deno.test({
   fn: async (test) => {
     await using broker = await DevBroker.start();
     await test.step("a client without ALPN", () => dial(broker, []));
-    await test.step("a client that does not read is not read either", () => unreadAnswers(broker));
+    await test.step("the broker stops reading from a client that reads no responses", () =>
+      unreadAnswers(broker));
   },
 });
 

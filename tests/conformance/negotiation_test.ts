@@ -1,5 +1,5 @@
-// spec/wire.md §3: what a client is sent follows from what its own stream offered. A client that
-// offers nothing gets the plain forms, byte for byte.
+// spec/wire.md §3: responses depend on what the client's own stream offered. A client that offers
+// nothing gets the plain forms, byte for byte.
 
 import { assert, assertEquals } from "@std/assert";
 import { DevBroker } from "../support/servers.ts";
@@ -132,12 +132,12 @@ Deno.test({
   fn: async (test) => {
     await using broker = await DevBroker.start();
     await using connection = await RawConnection.connect(broker);
-    await test.step("nothing: auth", () => plainAuth(connection));
-    await test.step("nothing: binary acks", () => plainAcks(connection));
-    await test.step("nothing: JSON answers", () => plainJson(connection));
-    await test.step("nothing: events", () => plainEvents(connection));
-    await test.step("the published client's offer", () => fullOffer(connection));
-    await test.step("parts of it", () => partialOffers(connection));
-    await test.step("no offsets without a log", () => noOffsetsInMemory(connection));
+    await test.step("an empty offer gets a plain auth response", () => plainAuth(connection));
+    await test.step("an empty offer gets plain binary acks", () => plainAcks(connection));
+    await test.step("an empty offer gets plain JSON responses", () => plainJson(connection));
+    await test.step("an empty offer gets plain events", () => plainEvents(connection));
+    await test.step("the published client's offer is negotiated", () => fullOffer(connection));
+    await test.step("partial offers are negotiated", () => partialOffers(connection));
+    await test.step("an in-memory stream sends no offsets", () => noOffsetsInMemory(connection));
   },
 });

@@ -1,5 +1,5 @@
-// Streams that only the client writes (spec/wire.md §1.4, §9.5 and the right column of §10): they
-// publish, nobody answers, and anything that does not belong there ends them and nothing else.
+// Unidirectional client streams (spec/wire.md §1.4, §9.5 and the right column of §10): they carry
+// unacknowledged publishes, and any other frame ends only that stream.
 
 import type { SendStream } from "@felix/transport";
 import { assertEquals } from "@std/assert";

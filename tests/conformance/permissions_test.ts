@@ -1,5 +1,5 @@
-// What a token does not grant is refused (spec/wire.md §4.2, §8.2 and §10): a JSON request ends its
-// stream, an acked binary publish is answered and the stream goes on, an unacked one ends it.
+// Requests without permission are refused (spec/wire.md §4.2, §8.2 and §10). A JSON request or an
+// unacked binary publish ends its stream; an acked one gets an error and the stream continues.
 
 import { assertEquals } from "@std/assert";
 import { DevBroker } from "../support/servers.ts";
@@ -47,7 +47,7 @@ async function writerMayNotRead(connection: RawConnection, token: string): Promi
   }
 }
 
-/** Streams of one connection may carry different tokens; what one may, another may not. */
+/** Streams of one connection may carry different tokens, whose permissions stay separate. */
 async function tokensDoNotMix(
   connection: RawConnection,
   reader: string,
@@ -85,8 +85,10 @@ Deno.test({
     const writer = await broker.mintToken(["stream.publish:stream:t1/default/events"]);
     await test.step("a reader may not write", () => readerMayNotWrite(connection, reader));
     await test.step("a writer may not read", () => writerMayNotRead(connection, writer));
-    await test.step("tokens do not mix", () => tokensDoNotMix(connection, reader, writer));
-    await test.step("one stream of a namespace", () => partOfAScope(connection, writer));
+    await test.step("tokens on one connection do not share permissions", () =>
+      tokensDoNotMix(connection, reader, writer));
+    await test.step("a permission can be limited to one stream of a namespace", () =>
+      partOfAScope(connection, writer));
     await test.step("the connection still serves", () => connection.assertServes());
   },
 });

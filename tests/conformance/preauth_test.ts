@@ -1,5 +1,5 @@
-// What a connection may cost before anybody authenticates on it (spec/wire.md §1.6): few streams,
-// few refused tokens, and one line in the log however many there are.
+// Limits on an unauthenticated connection (spec/wire.md §1.6): few streams, few refused tokens, and
+// a single log line.
 
 import { assert, assertEquals } from "@std/assert";
 import { testsOnOneBroker } from "../support/one_broker.ts";
@@ -7,7 +7,7 @@ import type { DevBroker } from "../support/servers.ts";
 import { json, utf8 } from "./frames.ts";
 import { FULL_OFFER, RawConnection } from "./raw_client.ts";
 
-/** Opens streams that say one byte and wait. */
+/** Opens streams that send one byte and wait. */
 async function openSilent(connection: RawConnection, count: number): Promise<void> {
   for (let index = 0; index < count; index++) {
     await (await connection.open()).offer(utf8("F"));

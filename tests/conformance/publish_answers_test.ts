@@ -1,5 +1,5 @@
-// When publishes are answered and what their acks are worth (spec/wire.md §4.3, §8.3), for
-// clients that ask for it and for those that do not.
+// When publishes are acknowledged and what the acks guarantee (spec/wire.md §4.3, §8.3), with and
+// without negotiation.
 
 import { assertEquals } from "@std/assert";
 import type { DevBroker } from "../support/servers.ts";
@@ -18,7 +18,7 @@ const AS_THEY_COME: Offer = { ...FULL_OFFER, client_features_hi: 0x0f | ON_COMPL
 const idOf = (frame: RawFrame) =>
   frame.flags === 0 ? readJson(frame)["request_id"] : readAck(frame).requestId;
 
-/** Request ids in the order of the answers to `publishes`, which arrive together, from 1 on. */
+/** Sends `publishes` together, numbered from 1; returns the ids in response order. */
 async function answered(
   broker: DevBroker,
   offer: Offer,
@@ -35,7 +35,7 @@ async function answered(
   return ids;
 }
 
-/** What is kept is answered after a flush, what is not at once. */
+/** Durable publishes are acknowledged after a flush, in-memory ones immediately. */
 const plain: SharedTest = async (broker, namespace) => {
   const kept = { namespace, stream: "events" };
   const passing = { namespace, stream: "passing" };

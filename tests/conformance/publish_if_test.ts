@@ -1,5 +1,5 @@
-// Conditional publishes over the wire (spec/wire.md §4.4): all of a batch at the expected offset,
-// or a refusal that says where the shard ends.
+// Conditional publishes over the wire (spec/wire.md §4.4): the whole batch lands at the expected
+// offset, or is refused with the shard's tail.
 
 import { assert, assertEquals } from "@std/assert";
 import { testsOnOneBroker } from "../support/one_broker.ts";
@@ -12,7 +12,7 @@ const PUBLISH_CONDITIONAL = 0x1000_0000;
 interface World {
   readonly connection: RawConnection;
   readonly stream: RawStream;
-  /** Publishes to `events` if it ends at `expected`; the answer without its prose. */
+  /** Publishes to `events` if its tail is `expected`; returns the response without its message. */
   publish(
     expected: number,
     payloads: readonly string[],

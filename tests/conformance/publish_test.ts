@@ -142,10 +142,12 @@ Deno.test({
   fn: async (test) => {
     await using broker = await DevBroker.start();
     await using connection = await RawConnection.connect(broker);
-    await test.step("answers in order under a window", () => answersInOrder(connection));
-    await test.step("one answer each without a window", () => oneAnswerEach(connection));
+    await test.step("with a window, publishes are answered in order", () =>
+      answersInOrder(connection));
+    await test.step("without a window, each publish gets one answer", () =>
+      oneAnswerEach(connection));
     await test.step("delivered once and in order", () => deliveredInOrder(connection));
-    await test.step("forms without an answer", () => unansweredForms(connection));
+    await test.step("unacked publishes get no response", () => unansweredForms(connection));
     await test.step("an empty batch", () => emptyBatch(connection));
     await test.step("records up to 8 MiB", () => largeRecords(connection));
     await test.step("request ids past 2^53", () => largeRequestIds(connection));

@@ -1,5 +1,5 @@
-// Widths that clients declare for their keyed batches (spec/wire.md §4.4),
-// on a broker among others: here a worker among workers.
+// The shard count that clients declare for keyed batches (spec/wire.md §4.4), tested on one of
+// several workers.
 
 import { assert, assertEquals } from "@std/assert";
 import { testWithPermissions } from "../support/permissions.ts";
@@ -20,7 +20,7 @@ async function widthOf(stream: RawStream): Promise<number> {
   return Number(view["shards"]);
 }
 
-/** What an answer says of the width. */
+/** Whether the response reports a stale shard count. */
 function isStale(frame: RawFrame): boolean {
   if (frame.flags === 0) return readJson(frame)["code"] === "stale_width";
   const { code, retry } = readAck(frame);
@@ -56,7 +56,7 @@ testWithPermissions("a keyed batch that was routed by another width is not writt
   assertEquals(await sent({ routing: "modulo" }, keyed()), false);
 });
 
-Deno.test("a broker that stands alone takes every batch", async () => {
+Deno.test("a standalone broker accepts any declared shard count", async () => {
   await using broker = await DevBroker.start();
   await using connection = await RawConnection.connect(broker);
   const stream = await connection.stream();

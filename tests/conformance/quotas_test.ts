@@ -227,7 +227,7 @@ testWithPermissions("quotas: the development command takes them", async () => {
   await assertRefused(() => client.stream("events").subscribe(), setting);
 });
 
-Deno.test("quotas: a busy client makes do with the connections that it has", async () => {
+Deno.test("quotas: a busy client reuses its connections at the limit", async () => {
   await using broker = await start({ FELIX_PRINCIPAL_MAX_CONNECTIONS: "3" });
   await using client = await connectTo(broker, { pools: { publish: { sharding: "roundRobin" } } });
   const [events, cache] = [client.stream("events"), client.cache("sessions")];

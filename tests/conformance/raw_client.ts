@@ -1,6 +1,5 @@
-// A client that sends exactly the bytes a test wants and reads exactly the frames that come back:
-// QUIC from the transport room, frames from `frames.ts`, nothing in between. Every wait has a
-// deadline, so a broker that hangs fails a test instead of hanging it.
+// A client that sends and reads raw frames, using only `@felix/transport` and `frames.ts`. Every
+// wait has a deadline, so a hung broker fails a test instead of hanging it.
 
 import {
   type ByteStream,
@@ -112,7 +111,7 @@ export class FrameStream {
   }
 }
 
-/** A stream in both directions. */
+/** A bidirectional stream. */
 export class RawStream extends FrameStream {
   readonly #send: SendStream;
 
@@ -121,7 +120,7 @@ export class RawStream extends FrameStream {
     this.#send = stream;
   }
 
-  /** Sends bytes as they stand. */
+  /** Sends bytes verbatim. */
   send(bytes: Uint8Array): Promise<void> {
     return within(this.#send.write(bytes), "a write", WAIT_MS);
   }
@@ -131,7 +130,7 @@ export class RawStream extends FrameStream {
     await this.send(bytes).catch(() => {});
   }
 
-  /** Sends a message and answers the next message. */
+  /** Sends a message and returns the next one received. */
   async ask(message: Record<string, unknown>): Promise<Record<string, unknown>> {
     await this.send(json(message));
     return await this.message();
@@ -143,12 +142,12 @@ export class RawStream extends FrameStream {
   }
 }
 
-/** What a client has to know of a broker. */
+/** A broker's connection details. */
 export type RawTarget =
   & Pick<DevBroker, "port" | "ca" | "token" | "tenant" | "namespace">
   & Partial<Pick<DevBroker, "transport">>;
 
-/** One connection to a broker; to a development broker, unless it is said. */
+/** One connection to a broker, by default a development broker. */
 export class RawConnection<Broker extends RawTarget = DevBroker> implements AsyncDisposable {
   private constructor(readonly broker: Broker, readonly connection: Connection) {}
 
@@ -222,7 +221,7 @@ export class RawConnection<Broker extends RawTarget = DevBroker> implements Asyn
     return new FrameStream(stream);
   }
 
-  /** Subscribes as the published client does; the event stream comes back after its hello. */
+  /** Subscribes as the published client does; returns the event stream after its hello. */
   async subscribe(
     request: Record<string, unknown> = {},
     offer: Offer = FULL_OFFER,

@@ -1,5 +1,5 @@
-// Pages of a stream and positions by time over the wire (spec/wire.md §4.9): what is answered, what
-// is refused, and that the stream goes on.
+// Paged reads and offset lookup by time over the wire (spec/wire.md §4.9): responses, errors, and
+// that the stream stays open.
 
 import { assert, assertEquals } from "@std/assert";
 import { testsOnOneBroker } from "../support/one_broker.ts";
@@ -13,7 +13,7 @@ const STREAM_READ = 0x2000_0000;
 interface World {
   readonly connection: RawConnection;
   readonly stream: RawStream;
-  /** Asks for something of `events` in the test's namespace; the answer. */
+  /** Sends a request about `events` in the test's namespace; returns the response. */
   ask(type: string, request?: Record<string, unknown>): Promise<Record<string, unknown>>;
   /** Publishes records in one batch. */
   publish(...payloads: string[]): Promise<void>;

@@ -1,5 +1,5 @@
-// Readers of quiet event streams that stopped reading (spec/wire.md §1.5): the broker finds them
-// without an event, and those that only wait notice nothing.
+// The broker detects departed readers of idle event streams without waiting for an event, and live
+// readers are unaffected (spec/wire.md §1.5).
 
 import { assertEquals } from "@std/assert";
 import { poll } from "../support/poll.ts";

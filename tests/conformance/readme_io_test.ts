@@ -55,10 +55,10 @@ Deno.test({
       await Deno.writeTextFile(`${folder.path}/${file}`, program);
       return await shell.type(`${command} ${file}`);
     };
-    await test.step("TypeScript", async () => {
+    await test.step("the TypeScript examples run", async () => {
       assertEquals(await run(`${deno} run -A`, "tour.ts", await code("README.md", "ts")), PROMISED);
     });
-    await test.step("Python", async () => {
+    await test.step("the Python examples run", async () => {
       const program = (await code("docs/getting-started.md", "python"))
         .replaceAll(".felix/dev.json", `${broker.state}/dev.json`);
       assertEquals(await run(`'${await ensurePython()}'`, "tour.py", program), PROMISED);
@@ -71,7 +71,7 @@ Deno.test({
         assertEquals(await run(`${deno} run -A`, `${guide}.ts`, program), expected);
       });
     }
-    await test.step("the fragments about jobs", async () => {
+    await test.step("the job examples run", async () => {
       const blocks = await blocksOf("docs/queues.md", "ts");
       const program = `import { connect } from "@felix/client";
         await using client = await connect();
@@ -85,7 +85,7 @@ Deno.test({
         "sent to ada 2 50\n",
       );
     });
-    await test.step("the client's README", async () => {
+    await test.step("the examples of the client's README run", async () => {
       await using plane = await LocalControlPlane.start();
       await done(felixIn(plane.directory), "namespace create default");
       const program = (await code("client/README.md", "ts"))
@@ -95,13 +95,13 @@ Deno.test({
       const shown = `console.log(\`\${(await admin.streams.get("orders")).shards} shards\`);`;
       assertEquals(await run(`${deno} run -A`, "client.ts", program + shown), "4 shards\n");
     });
-    await test.step("permissions", async () => {
+    await test.step("the permission examples run", async () => {
       const dev = `${deno} task --quiet --config '${REPOSITORY_ROOT.pathname}deno.json' dev token`;
       const script = (await code("docs/permissions.md", "sh"))
         .replace("deno task dev token", `${dev} --state '${broker.state}'`);
       assertMatch(await shell.type(`exec 2>&1\n${script}`), /^\d+\n.*forbidden[^]*\nrefused\n$/);
     });
-    await test.step("metrics", async () => {
+    await test.step("the metrics examples run", async () => {
       const script = (await code("docs/metrics.md", "sh"))
         .replace("http://127.0.0.1:8080", broker.metrics);
       assertEquals(await shell.type(script), "felix_ready_state 1\n");

@@ -1,5 +1,5 @@
-// Keys, headers and publishers of records (spec/wire.md §5.7, §5.6): the same for every reader
-// who asks, absent for who does not, and refused where they cannot be kept.
+// Record keys, headers and publishers (spec/wire.md §5.7, §5.6): identical for all readers that
+// negotiate them, omitted for others, and refused where they cannot be stored.
 
 import { assertEquals } from "@std/assert";
 import { DevBroker } from "../support/servers.ts";
@@ -39,7 +39,7 @@ for (const durable of [false, true]) {
   });
 }
 
-Deno.test("a batch sent again is known by its payloads, and keeps its headers", async () => {
+Deno.test("a resent batch is deduplicated by payload and keeps its headers", async () => {
   await using broker = await DevBroker.start({ durable: true });
   for (const block of [H, K]) {
     if (block === K) await broker.restart();
@@ -51,7 +51,7 @@ Deno.test("a batch sent again is known by its payloads, and keeps its headers", 
   }
 });
 
-Deno.test("headers that cannot be kept refuse their batch, and the stream goes on", async () => {
+Deno.test("unstorable headers fail their batch but not the stream", async () => {
   await using broker = await DevBroker.start({ durable: true });
   await using client = await BaselineClient.connect(broker);
   const reserved = `00000000010007${utf8("felix.x").toHex()}00000000`;
@@ -71,14 +71,14 @@ Deno.test("headers that cannot be kept refuse their batch, and the stream goes o
   assertEquals((await client.publish(["a", H])).offset, 0);
 });
 
-Deno.test("a broker that is to keep no headers says so", async () => {
+Deno.test("a broker with headers disabled reports that", async () => {
   await using broker = await DevBroker.start({ env: { FELIX_RECORD_HEADERS: "false" } });
   await using client = await BaselineClient.connect(broker);
   const { code, reason } = await client.publish(["a", H]);
   assertEquals([code, reason, (await client.publish(["a", ""])).ok], [18, "record_headers", true]);
 });
 
-Deno.test("publishers are stored when asked for and told to events, pages and groups", async () => {
+Deno.test("publishers are stored on request and shown in events, pages, groups", async () => {
   const env = { FELIX_RECORD_PUBLISHERS: "true" };
   await using broker = await DevBroker.start({ durable: true, env });
   await using client = await BaselineClient.connect(broker);

@@ -20,7 +20,7 @@ interface Owner {
   readonly addr: string;
 }
 
-Deno.test("who asks another broker is told who leads the shard", async () => {
+Deno.test("a request to a non-leader is redirected to the shard's leader", async () => {
   const env = { FELIX_BROKER_WORKERS: "2" };
   await using broker = await DevBroker.start({ durable: true, env });
   await using connection = await RawConnection.connect(broker);

@@ -1,7 +1,6 @@
-// What answers tell those who have no right to know it (spec/auth.md §9.2): every request of the
-// protocol, as the reference vectors have it, is asked for something that is there and for
-// something that is not. Rules: who may do nothing there cannot tell the two apart; no answer holds
-// what is stored without the right to read it.
+// Responses leak nothing to unauthorized callers (spec/auth.md §9.2). Every request in the
+// reference vectors is sent for an existing and a missing resource. A caller without permissions
+// cannot tell the two apart, and no response holds stored data without read permission.
 
 import { assert, assertEquals } from "@std/assert";
 import { testsOnOneBroker } from "../support/one_broker.ts";
@@ -21,7 +20,7 @@ interface Vector {
 const SECRET = btoa("what is stored");
 const SUM = 7_654_321;
 
-/** One request of each type, with numbers that fit JSON; `kind`s apart. */
+/** One request per type and `kind`, with numbers that JSON can represent. */
 function requests(): Message[] {
   const found = new Map<string, Message>();
   for (const { direction, flags, message } of vectors<Vector>("wire_v1.json")) {
@@ -37,7 +36,7 @@ function requests(): Message[] {
   return [...list, { ...owners, kind: owners["kind"] === "cache" ? "stream" : "cache" }];
 }
 
-/** The same request about `stream` and `cache` of the test's namespace. */
+/** Retargets a request at `stream` and `cache` in the test's namespace. */
 function about(request: Message, namespace: string, stream: string, cache: string): Message {
   const names: Message = { tenant_id: "t1", namespace, stream, cache };
   names["name"] = request["kind"] === "cache" ? cache : stream;

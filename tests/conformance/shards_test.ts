@@ -1,5 +1,5 @@
-// Questions about topology and shards (spec/wire.md §4.3), as a broker that stands alone answers
-// them: it owns everything it knows, and knows nothing of the rest.
+// Topology and shard requests (spec/wire.md §4.3) on a standalone broker, which owns every shard
+// that it knows.
 
 import { assertEquals } from "@std/assert";
 import { DevBroker } from "../support/servers.ts";
@@ -61,9 +61,9 @@ Deno.test({
     await using broker = await DevBroker.start();
     await using connection = await RawConnection.connect(broker);
     const stream = await connection.stream();
-    await test.step("topology", () => topology(stream));
-    await test.step("shards", () => shards(stream));
-    await test.step("owners", () => owners(stream));
+    await test.step("a standalone broker answers the topology request", () => topology(stream));
+    await test.step("a standalone broker reports shard counts", () => shards(stream));
+    await test.step("a standalone broker reports shard owners", () => owners(stream));
     await stream.finish();
   },
 });

@@ -1,6 +1,5 @@
-// Records of a log that are for no reader, such as the begin of a leadership: a client is told that
-// the offset holds nothing, and takes it for no loss (spec/replication.md §8.5, spec/client.md
-// §7.2).
+// Internal log records, such as leadership markers: clients learn that the offset is skipped and do
+// not treat it as a loss (spec/replication.md §8.5, spec/client.md §7.2).
 
 import { createBrokerMetrics, ListedCatalog, startBroker } from "@felix/broker";
 import { connect } from "@felix/client";
@@ -15,7 +14,7 @@ import { temporaryFolder } from "../support/temporary_folder.ts";
 const NAME = { tenant: "t1", namespace: "default", stream: "events" };
 const STREAM = { ...NAME, shards: 1, routing: "modulo", durable: true } as const;
 
-Deno.test("an offset without an event is said to be one, live and in history", async () => {
+Deno.test("a skipped offset is reported, live and in history", async () => {
   await using folder = await temporaryFolder();
   const nowMicros = () => Date.now() * 1000;
   const disk = new RealDisk();

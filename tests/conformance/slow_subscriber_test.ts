@@ -1,5 +1,5 @@
-// A subscriber that reads nothing beside one that reads: the slow one costs a bounded amount of
-// memory and its own events, each of them counted, and the other one misses nothing.
+// A stalled subscriber beside a healthy one: the stalled one costs bounded memory and its dropped
+// events are counted, while the other misses nothing.
 
 import { assert, assertEquals } from "@std/assert";
 import { IN_MEMORY, testVariable } from "../support/permissions.ts";
@@ -13,12 +13,12 @@ const SECONDS = Number(testVariable("FELIX_TEST_SLOW_SUBSCRIBER_SECONDS") ?? "4"
 const RECORD_BYTES = 4096;
 const RECORDS_PER_BATCH = 64;
 const MEBIBYTE = 1024 * 1024;
-/** Queue of 16 MiB, engine's send buffer of 10 MiB, replay ring of 8 MiB, and room to collect. */
+/** A 16 MiB queue, a 10 MiB send buffer, an 8 MiB replay ring, and headroom for the GC. */
 const ALLOWANCE = 160 * MEBIBYTE;
 /** Bytes that must have been offered before a queue of 16 MiB behind a full window is full. */
 const LEAST_BYTES = 64 * MEBIBYTE;
 
-/** Reads until a record of `sentinel` bytes; answers how many came before it. */
+/** Reads until a record of `sentinel` bytes; returns how many came before it. */
 async function countUntil(
   events: FrameStream,
   sentinel: number,
@@ -66,8 +66,7 @@ Deno.test({
     const until = performance.now() + SECONDS * 1000;
     while (performance.now() < until || published * RECORD_BYTES < LEAST_BYTES) {
       await publishBatch(payloads);
-      // The one that reads is never pushed past its queue: what it misses would be the slow one's
-      // doing.
+      // Never overflow the healthy reader's queue, so that any loss is due to the slow one.
       await poll(() => published - read < 64 * RECORDS_PER_BATCH, { everyMs: 1 });
       peak = Math.max(peak, await broker.residentBytes());
     }
@@ -78,7 +77,7 @@ Deno.test({
       peak - before < ALLOWANCE,
       `${Math.round((peak - before) / MEBIBYTE)} MiB more with a slow subscriber`,
     );
-    // Now the slow one reads what was kept for it; the sentinel comes once there is room again.
+    // The slow reader now drains its queue; the sentinel arrives once there is space.
     const slowReading = countUntil(slowEvents, 2);
     await poll(async () => await broker.metric("felix_sub_queue_len") === 0, {
       what: "empty queues",
@@ -122,7 +121,7 @@ function numberOf(record: Uint8Array): number {
   return new DataView(record.buffer, record.byteOffset).getUint32(0);
 }
 
-/** Publishes with up to 32 unanswered until an answer is no success; answers all acks. */
+/** Publishes with up to 32 in flight until one fails; returns all acks. */
 async function publishUntilRefused(publisher: RawStream): Promise<Ack[]> {
   const acks: Ack[] = [];
   let sent = 0;
@@ -196,7 +195,7 @@ Deno.test({
       }, { everyMs: 50, what: "a shard that is held up" });
       const waiting = await broker.metric("felix_broker_ingress_queue_depth");
       assert(waiting <= 18, `${waiting} records of 64 KiB wait for the shard`);
-      // The engine takes 10 MiB for a stream that nobody reads, and 1.25 MiB are on their way.
+      // The transport buffers 10 MiB for an unread stream, and 1.25 MiB are in flight.
       assert(before < 16 * 16, `${before} records of 64 KiB are stored for the subscriber`);
       for (let next = 1; next <= total;) {
         for (const record of readEvents(await events.frame()).payloads) {
@@ -236,7 +235,7 @@ Deno.test({
       for (let sent = 1; answer?.ok ?? true; sent++) {
         await publisher.send(publish({ payloads: [numbered(sent)], requestId: sent }));
         answer = readAck(await publisher.frame());
-        // The queue takes 256 of them: a reader that pauses costs its publishers none before.
+        // The queue holds 256 records, so no publish is refused before that.
         assert(answer.ok || sent > 256, `${sent} was refused`);
       }
       assertEquals(answer?.code, 9);

@@ -1,5 +1,5 @@
-// Subscriptions with an end (spec/wire.md §4.5): everything before it, then a last frame that
-// says so, whether the end lies in history, inside a batch or in the future.
+// Subscriptions with an end offset (spec/wire.md §4.5) get every record before it and then a final
+// frame, whether the end is in history, inside a batch or in the future.
 
 import { assert, assertEquals } from "@std/assert";
 import { testsOnOneBroker } from "../support/one_broker.ts";
@@ -40,7 +40,7 @@ function connected(body: (world: World, namespace: string) => Promise<void>): Sh
   };
 }
 
-/** `offset:text` of everything up to the clean end, and the last frame as it stands. */
+/** `offset:text` of every event up to the clean end, then the last frame verbatim. */
 async function rest(events: FrameStream): Promise<string[]> {
   const seen: string[] = [];
   for (const frame of await events.rest()) {
@@ -84,7 +84,7 @@ const fromDisk = connected(async ({ subscribe, publish }) => {
   assertEquals([seen.length, seen[3332], seen[3333]], [3334, `3332:${record}`, ended(3333)]);
 });
 
-/** A client that knows no `subscription_lagged` gets it: it waits for an end. */
+/** A client awaiting an end gets `subscription_lagged` even without negotiating it. */
 const tooSlow = connected(async ({ subscribe, publish }) => {
   const { client_features = 0, ...rest } = FULL_OFFER;
   const offer = { ...rest, client_features: (client_features & ~SUBSCRIPTION_LAGGED) >>> 0 };

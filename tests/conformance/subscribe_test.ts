@@ -133,13 +133,15 @@ Deno.test({
   fn: async (test) => {
     await using broker = await DevBroker.start();
     await using connection = await RawConnection.connect(broker);
-    await test.step("history joins live", () => historyJoinsLive(connection));
-    await test.step("positions", () => positions(connection));
-    await test.step("positions that cannot be served", () => cursorErrors(connection));
-    await test.step("identifiers", () => identifiers(connection));
+    await test.step("history continues into live events without a gap", () =>
+      historyJoinsLive(connection));
+    await test.step("a subscription starts at the requested position", () => positions(connection));
+    await test.step("an unavailable start position is refused", () => cursorErrors(connection));
+    await test.step("subscription ids", () => identifiers(connection));
     await test.step("queue capacity", () => queueCapacity(connection));
-    await test.step("a shard outside the width", () => shardOutOfRange(connection));
-    await test.step("cancelled by the client", () => cancelledSubscriptions(connection));
+    await test.step("a shard number beyond the shard count", () => shardOutOfRange(connection));
+    await test.step("a subscription cancelled by the client is released", () =>
+      cancelledSubscriptions(connection));
     await test.step(
       "a key goes to the shard that the routing vectors name, and nowhere else",
       () => keysByVectors(connection),
@@ -170,7 +172,7 @@ Deno.test({
 interface RoutingVector {
   /** Hex; `null`: a publish without a key. */
   readonly key_hex: string | null;
-  /** Shard by width. */
+  /** The expected shard, by shard count. */
   readonly modulo: Readonly<Record<string, number>>;
 }
 

@@ -56,7 +56,7 @@ Deno.test("a blocked event loop costs no TCP connection", async () => {
   assertEquals(disconnects, 0);
 });
 
-Deno.test("a dial waits for a broker that is starting, and says why if none does", async () => {
+Deno.test("a dial waits for a starting broker, and reports why it gave up", async () => {
   await using broker = await DevBroker.start({ port: await freeUdpPort() });
   await broker.stop();
   const dial = (dialTimeoutMs: number) =>

@@ -1,5 +1,5 @@
-// When records were appended (spec/wire.md §5.6, §4.7): told to who asks, and the same live, from
-// history, to groups, in pages and after a restart.
+// Record append times (spec/wire.md §5.6, §4.7): sent if negotiated, and identical live, from
+// history, in groups, in pages and after a restart.
 
 import { assert, assertEquals } from "@std/assert";
 import { DevBroker } from "../support/servers.ts";
@@ -19,7 +19,7 @@ const TIMED: Offer = {
 
 type Timed = [text: string, time: number | undefined];
 
-/** The next `count` events; every frame has to tell times. */
+/** The next `count` events; every frame must carry times. */
 async function timed(events: FrameStream, count: number): Promise<Timed[]> {
   const seen: Timed[] = [];
   while (seen.length < count) {
@@ -41,7 +41,7 @@ const told = (answer: Record<string, unknown>) =>
     record.timestamp_micros,
   ]);
 
-Deno.test("every reader is told the same time of a record, if it asks", async () => {
+Deno.test("all readers that negotiate times see the same record time", async () => {
   await using broker = await DevBroker.start({ durable: true });
   const before = Date.now() * 1000;
   let all: Timed[] = [];

@@ -35,7 +35,7 @@ Deno.test("a trim hides records from every reader, at once and after a restart",
   }
 });
 
-Deno.test("a shard of which everything is hidden goes on behind its trims", async () => {
+Deno.test("a fully trimmed shard continues at the offset after its trims", async () => {
   await using broker = await DevBroker.start({ durable: true });
   await using client = await BaselineClient.connect(broker);
   await client.publish(["a", ""]);

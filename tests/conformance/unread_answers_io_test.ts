@@ -1,5 +1,5 @@
-// A client that asks for much on many streams and reads none of the answers: it costs a bounded
-// amount of memory, and other clients are served meanwhile.
+// A client that sends large requests on many streams and reads no responses costs bounded memory,
+// and other clients are still served.
 
 import { assert } from "@std/assert";
 import { DevBroker } from "../support/servers.ts";
@@ -9,7 +9,7 @@ import { RawConnection } from "./raw_client.ts";
 const MEBIBYTE = 1024 * 1024;
 const STREAMS = 64;
 const REQUESTS = 20;
-/** 32 MiB of answers, 10 MiB in the engine, the value itself, and room to collect. */
+/** 32 MiB of responses, 10 MiB in the transport, the value itself, and headroom for the GC. */
 const ALLOWANCE = 200 * MEBIBYTE;
 
 Deno.test({

@@ -1,6 +1,6 @@
-// Hostile bytes never crash, hang or balloon: the vectors' frames are damaged at random and read.
-// Whatever comes of it is a WireError or a message that is written and read again unchanged.
-// FELIX_FUZZ_SEED repeats a run; the seed of every run is in the name of the test.
+// Fuzzes the decoder with randomly damaged vector frames. It must not crash, hang or balloon: each
+// input gives a WireError or a message that round-trips. FELIX_FUZZ_SEED repeats a run; the seed is
+// in the test's name.
 
 import { assert, assertEquals } from "@std/assert";
 import {
@@ -63,7 +63,7 @@ function corpus(): Uint8Array[] {
 }
 
 const texts = new TextEncoder();
-/** Pieces of JSON that are near the borders of what is allowed. */
+/** JSON fragments near the limits of what is allowed. */
 const PIECES = [
   ...'{}[]",:\\nul-0.e+ ',
   "null",
@@ -136,7 +136,7 @@ function damage(bytes: Uint8Array, frames: readonly Uint8Array[], chance: Chance
   }
 }
 
-/** A damaged frame; most get a header that is sound, so that the payload is looked at. */
+/** A damaged frame; most get a valid header, so that the payload is parsed. */
 function damagedFrame(frames: readonly Uint8Array[], chance: Chance): Uint8Array {
   const original = chance.one(frames);
   if (chance.below(8) === 0) return damage(original, frames, chance);
@@ -153,7 +153,7 @@ function damagedFrame(frames: readonly Uint8Array[], chance: Chance): Uint8Array
   return bytes;
 }
 
-/** Reads a frame by its flags; answers what writes it again. */
+/** Decodes a frame by its flags; returns a function that encodes it again. */
 function decode({ flags, payload }: Frame): (out: ByteWriter) => void {
   if (flags === 0) {
     const message = decodeMessage(payload);
@@ -175,7 +175,7 @@ function decode({ flags, payload }: Frame): (out: ByteWriter) => void {
   return (out) => encodeEventBatch(out, batch);
 }
 
-/** What `read` answers; `null` = it refused its input in the one way that is allowed. */
+/** The result of `read`, or `null` if it threw a WireError. */
 function unlessRefused<T>(read: () => T): T | null {
   try {
     return read();
@@ -194,7 +194,7 @@ function readWhole(bytes: Uint8Array): Frame {
   return frame;
 }
 
-/** Takes what was read once through the codec and back: it stays as it is, and small. */
+/** Checks that a decoded frame round-trips unchanged and stays small. */
 function checkAgain(frame: Frame, encode: (out: ByteWriter) => void): void {
   const first = new ByteWriter(256);
   encode(first);
@@ -205,7 +205,7 @@ function checkAgain(frame: Frame, encode: (out: ByteWriter) => void): void {
   assertEquals(second.written().toHex(), first.written().toHex());
 }
 
-/** Feeds bytes to a reader and reads what comes out; answers how many frames could be read. */
+/** Feeds bytes to a reader and decodes the frames; returns how many were valid. */
 function feed(bytes: Uint8Array, chance: Chance): number {
   const reader = new FrameReader({ initialBufferBytes: chance.one([12, 64, 2048]) });
   let read = 0;

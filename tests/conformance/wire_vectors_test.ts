@@ -1,6 +1,6 @@
-// The public test vectors: every frame reads as its message and is written back byte for byte,
-// every malformed input gets its verdict, keys fall into their shards, and what the published
-// client was recorded to exchange is read and, where its form is canonical, reproduced.
+// The public test vectors: every frame decodes to its message and re-encodes byte for byte, every
+// malformed input gets its expected error, and keys route to their shards. Recorded exchanges of
+// the published client decode, and re-encode where canonical.
 
 import { assert, assertEquals, assertInstanceOf } from "@std/assert";
 import {
@@ -66,7 +66,7 @@ function written(append: (out: ByteWriter) => void): Uint8Array {
   return out.written();
 }
 
-/** The one frame in `bytes`, out of a reader that gets it in two parts. */
+/** Reads the one frame in `bytes`, feeding the reader in two parts. */
 function readFrame(bytes: Uint8Array): Frame {
   const reader = new FrameReader({ initialBufferBytes: 16 });
   reader.push(bytes.subarray(0, bytes.length >> 1));
@@ -92,7 +92,7 @@ const isDefault = (value: unknown): boolean =>
   value === null || value === 0 || value === false || JSON.stringify(value) === "[]" ||
   JSON.stringify(value) === '{"dropping":false}';
 
-/** `decoded` says what `expected` says; members it has on top are at their defaults. */
+/** Asserts that `decoded` matches `expected`, with any extra members at their defaults. */
 function assertSays(decoded: unknown, expected: unknown, path: string): void {
   if (Array.isArray(expected)) {
     assert(Array.isArray(decoded) && decoded.length === expected.length, path);
@@ -110,7 +110,7 @@ function assertSays(decoded: unknown, expected: unknown, path: string): void {
   } else assertEquals(decoded, expected, path);
 }
 
-/** What these decode-only frames read as; the vectors show the text that is not kept. */
+/** Expected values of decode-only frames, whose vectors show text that decoding discards. */
 const READS_AS: Readonly<Record<string, Record<string, unknown>>> = {
   error_unknown_code_and_detail_member: {
     type: "error",
@@ -218,7 +218,7 @@ function describeEvents(batch: EventBatch): Record<string, unknown> {
   };
 }
 
-/** Reads a frame of any kind; answers its description and what writes it again. */
+/** Decodes a frame of any kind; returns its description and a function that re-encodes it. */
 function readBinary({ flags, payload }: Frame): [unknown, (out: ByteWriter) => void] {
   if ((flags & FLAG_BINARY_PUBLISH_BATCH) !== 0) {
     const frame = decodePublish(flags, payload);
@@ -233,14 +233,14 @@ function readBinary({ flags, payload }: Frame): [unknown, (out: ByteWriter) => v
   return [describeEvents(batch), (out) => encodeEventBatch(out, batch)];
 }
 
-/** What writes a frame again after it was read. */
+/** Returns a function that re-encodes a decoded frame. */
 function againOf(frame: Frame): (out: ByteWriter) => void {
   if (frame.flags !== 0) return readBinary(frame)[1];
   const message = decodeMessage(frame.payload);
   return (out) => encodeMessage(message, out);
 }
 
-Deno.test("the vectors are all there", () => {
+Deno.test("no test vector is missing", () => {
   assertEquals(vectors("wire_v1.json").length, 268);
   assertEquals(vectors("wire_v1_malformed.json").length, 102);
 });
@@ -276,12 +276,12 @@ function verdict(read: () => unknown): unknown {
   return null;
 }
 
-/** The reader whose verdict a malformed vector states. */
+/** Decodes with the decoder that a malformed vector names. */
 function decodeWith({ decoder, expect }: MalformedVector, bytes: Uint8Array): void {
   if (decoder === "frame") {
     if (expect !== "too_large") decodeFrame(bytes);
     else {
-      // A cap is the reader's; a bare decoder knows none.
+      // Only the frame reader enforces a size cap.
       const reader = new FrameReader();
       reader.push(bytes);
       reader.next();
@@ -291,8 +291,7 @@ function decodeWith({ decoder, expect }: MalformedVector, bytes: Uint8Array): vo
   const { flags, payload } = decodeFrame(bytes);
   switch (decoder) {
     case "publish":
-      // The vectors' decoder of the plain form reads nothing else; ours reads all forms, and who
-      // wants the plain one only looks at `ack`.
+      // The vectors' plain decoder rejects other forms; ours accepts all, so check `ack` instead.
       if (decodePublish(flags, payload).ack !== 0) throw new WireError("malformed", "acked");
       return;
     case "acked_publish":
@@ -325,7 +324,7 @@ for (const vector of vectors<MalformedVector>("wire_v1_malformed.json")) {
   });
 }
 
-Deno.test("routing vectors", () => {
+Deno.test("keys route to the shards in the routing vectors", () => {
   const all = vectors<RoutingVector>("routing_v1.json");
   assertEquals(all.length, 16);
   const hex = (value: bigint): string => value.toString(16).padStart(16, "0");
@@ -354,7 +353,7 @@ function sent({ frames }: Exchange, direction: "c2b" | "b2c"): Uint8Array {
 const sorted = (payload: Uint8Array): string =>
   new TextDecoder().decode(payload).split(/[{},]/).sort().join("\n");
 
-Deno.test("recorded exchanges of the published client", async (context) => {
+Deno.test("recorded exchanges of the published client decode and re-encode", async (context) => {
   const exchanges = vectors<Exchange>("captured_client_0_6_2.json");
   assertEquals(exchanges.length, 227);
   const frames = { c2b: 0, b2c: 0 };

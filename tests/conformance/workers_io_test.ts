@@ -1,5 +1,5 @@
-// A broker with several workers: to clients it is a small cluster, to its operator one process.
-// Everything is reached whichever worker a client meets first, and stays when their number changes.
+// A broker with several workers is a small cluster to clients and one process to its operator. All
+// data is reachable through any worker, and survives a change in the worker count.
 
 import type { FelixClient } from "@felix/client";
 import { assertEquals, assertRejects } from "@std/assert";
@@ -12,7 +12,7 @@ import { temporaryFolder } from "../support/temporary_folder.ts";
 
 const KEYS = Array.from({ length: 40 }, (_, at) => `key ${at}`);
 
-/** Everything that the broker keeps under `KEYS`, and what a new group has to do. */
+/** Reads everything stored under `KEYS`, and the records pending for a new group. */
 async function readAll(felix: FelixClient, group: string): Promise<string[][]> {
   await using subscription = await felix.stream("wide").subscribeSharded({ start: "earliest" });
   const records: string[] = [];
@@ -46,7 +46,7 @@ Deno.test({
         await felix.counters("wide").add(key, 2);
       }));
       assertEquals(await readAll(felix, "first"), everything);
-      // One page for all of them.
+      // One metrics page covers all workers.
       const label = 'result="ok"';
       assertEquals(await broker.metric("felix_publish_requests_total", label), KEYS.length);
       assertEquals(await broker.metric("felix_ready_state"), 1);
@@ -84,7 +84,7 @@ Deno.test("a changed catalog reaches every worker", async () => {
   }
 });
 
-Deno.test("every worker shows a new certificate, and cuts nobody off for it", async () => {
+Deno.test("every worker reloads its certificate without dropping clients", async () => {
   await using broker = await DevBroker.start({ env: { FELIX_BROKER_WORKERS: "3" } });
   await using before = await connectTo(broker);
   const publishTo = (felix: FelixClient) =>

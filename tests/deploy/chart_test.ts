@@ -1,4 +1,4 @@
-// The chart as Helm renders it: three of each server, and what they are told is what they know.
+// The chart as Helm renders it: three of each server, configured only with settings that they know.
 
 import { assertEquals, assertMatch, assertRejects, assertStringIncludes } from "@std/assert";
 import { parseAllDocuments } from "yaml";
@@ -23,7 +23,7 @@ interface Resource {
   };
 }
 
-/** What `helm template` makes of the chart. */
+/** The resources that `helm template` renders. */
 async function render(...flags: readonly string[]): Promise<Resource[]> {
   const text = await succeed("helm", ["template", "felix", CHART, ...flags]);
   return parseAllDocuments(text).map((document) => {

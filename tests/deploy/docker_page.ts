@@ -1,5 +1,5 @@
-// docs/deployment.md, "A single broker", as a user types it. `docker` is a script here, which runs
-// what `deploy/compose.yaml` says in the folder of the image.
+// Follows "A single broker" in docs/deployment.md. `docker` is replaced by a script that runs
+// `deploy/compose.yaml` in the image's folder.
 
 import { assertEquals, assertMatch } from "@std/assert";
 import { parse } from "yaml";

@@ -1,7 +1,7 @@
-// What an expression for Prometheus asks of a metrics page: names, and the labels that it selects
-// or sorts by. Rule: one that would find nothing on any page is a fault, told in a sentence.
+// Checks that the metric names and labels in a PromQL expression exist on real metrics pages. An
+// expression that would match nothing is reported.
 
-/** One number of a metrics page. */
+/** One sample of a metrics page. */
 interface Sample {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
@@ -14,12 +14,12 @@ interface Condition {
   readonly value: string;
 }
 
-/** What Prometheus or Grafana puts there, and no page. */
+/** Labels that Prometheus or Grafana adds. */
 const FROM_OUTSIDE = new Set(["instance", "job", "cluster", "namespace"]);
 const SELECTOR = /\b((?:felix|process)_\w+)(?:\{([^}]*)\})?/g;
 const CONDITION = /(\w+)\s*(=~|!~|!=|=)\s*"([^"]*)"/g;
 
-/** The numbers of a page. */
+/** Parses the samples of a page. */
 export function samplesOf(page: string): Sample[] {
   return [...page.matchAll(/^(\w+)(?:\{(.*)\})? \S+$/gm)].map(([, name, labels = ""]) => ({
     name: name!,
@@ -42,7 +42,7 @@ function holds({ label, operator, value }: Condition, { labels }: Sample): boole
   return operator.startsWith("!") ? label in labels && !isEqual : isEqual;
 }
 
-/** Labels by which an expression puts numbers together. */
+/** The labels that an expression aggregates by. */
 function groupedBy(expression: string): string[] {
   return [...expression.matchAll(/\bby\s*\(([^)]*)\)/g)].flatMap(([, labels]) =>
     labels!.split(",").map((label) => label.trim())

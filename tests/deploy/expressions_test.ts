@@ -1,4 +1,4 @@
-// The check of expressions finds what it is there to find.
+// Tests of the PromQL expression checker.
 
 import { assertEquals } from "@std/assert";
 import { faultsOf, samplesOf } from "./expressions.ts";
@@ -8,7 +8,7 @@ felix_phase{phase="opening",le="+Inf"} 0
 felix_up 1
 `);
 
-Deno.test("a number with the labels that an expression uses is found", () => {
+Deno.test("an expression with existing metrics and labels passes", () => {
   const good = [
     "felix_up > 0",
     'felix_phase{phase="opening"} > 0',
@@ -20,7 +20,7 @@ Deno.test("a number with the labels that an expression uses is found", () => {
   assertEquals(faultsOf("felix_phase", PAGE, ["phase", "instance"]), []);
 });
 
-Deno.test("a name, a label or a value that is on no page is told", () => {
+Deno.test("an unknown metric, label or label value is reported", () => {
   const bad = [
     "up > 0",
     "felix_down > 0",

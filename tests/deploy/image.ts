@@ -1,7 +1,7 @@
-// The images of `deploy/Dockerfile` as folders, for machines without Docker: its instructions are
-// carried out one by one, each absolute path below the folder of its stage. Rule: an instruction
-// that is not known here fails, so that nothing of an image goes untried unnoticed. What comes from
-// other images is Deno alone, and that is the one which runs the test.
+// Builds the images of `deploy/Dockerfile` as folders, for machines without Docker. Instructions
+// run in order, with absolute paths mapped into the stage's folder. An unknown instruction fails,
+// so none is skipped silently. The only file from other images is Deno, which is the one running
+// the test.
 
 import { fileURLToPath } from "node:url";
 import { ServerFailed } from "../support/server_process.ts";
@@ -12,7 +12,7 @@ const DOCKERFILE = `${ROOT}deploy/Dockerfile`;
 
 /** One stage of the file, and the image that it makes. */
 export interface Image {
-  /** The folder that is `/` to it. */
+  /** The folder that stands for `/`. */
   readonly root: string;
   readonly env: Readonly<Record<string, string>>;
   readonly user: { readonly uid: number; readonly gid: number } | null;
@@ -21,12 +21,12 @@ export interface Image {
   readonly health: readonly string[];
 }
 
-/** Absolute paths of a text as they are on this machine. */
+/** Rewrites the absolute paths in `text` to lie under `root`. */
 export function placed(text: string, root: string): string {
   return text.replace(/(?<=^|[\s='"])\/(?=\w)/g, `${root}/`);
 }
 
-/** A command in an image: its variables, its directory, and its user where this one may say so. */
+/** A command with the image's variables and directory, and its user if permitted. */
 export function commandIn(
   image: Image,
   words: readonly string[],
@@ -96,7 +96,7 @@ async function carryOut(line: string, image: Image, stages: Stages): Promise<Ima
       await copy(words, image, stages);
       return image;
     case "RUN": {
-      // In the environment of this machine, which knows where packages come from.
+      // Use this machine's environment, which configures the package registries.
       const args = ["-c", placed(rest, image.root)];
       const cwd = `${image.root}${image.directory}`;
       await succeed(new Deno.Command("sh", { args, cwd }), line);

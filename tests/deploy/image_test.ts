@@ -1,5 +1,5 @@
-// What `deploy/Dockerfile` makes serves as the user that it names, says that it lives, and ends in
-// order when it is told to. `deploy/compose.yaml` runs it as docs/deployment.md describes.
+// The images of `deploy/Dockerfile` run as their declared user, pass their health check and stop
+// cleanly. `deploy/compose.yaml` runs as docs/deployment.md describes.
 
 import { assertEquals } from "@std/assert";
 import { freePorts } from "../support/free_ports.ts";
@@ -38,7 +38,7 @@ async function owner(image: Image, path: string): Promise<number | null> {
 
 Deno.test({
   name: "both images serve, not as root, and docs/deployment.md leads to a first record",
-  // As with Docker, only root can give a folder to somebody else.
+  // As with Docker, only root can change a folder's owner.
   ignore: Deno.uid() !== 0,
   fn: async () => {
     await using folder = await temporaryFolder();

@@ -1,5 +1,5 @@
-// Alerts say what docs/operations.md explains, and neither they nor the dashboard ask for anything
-// that a cluster does not report.
+// The alerts match docs/operations.md, and alerts and dashboard query only metrics that a cluster
+// reports.
 
 import { assertEquals } from "@std/assert";
 import { parse, stringify } from "yaml";
@@ -72,7 +72,7 @@ Deno.test("every alert has a summary and an action, and keeps clusters apart", (
   }
 });
 
-Deno.test("every number that is asked for is one that a cluster reports", async () => {
+Deno.test("alerts and dashboard query only metrics that a cluster reports", async () => {
   await using folder = await temporaryFolder();
   const { launcher, dev } = await startDevCluster(folder.path);
   await using _launcher = launcher;

@@ -1,4 +1,4 @@
-// Whoever stops a server waits for as long as it may take to finish what runs.
+// Every supervisor's stop timeout exceeds the server's maximum drain time.
 
 import { assertEquals } from "@std/assert";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
@@ -10,9 +10,9 @@ const WAITS: readonly (readonly [path: string, seconds: RegExp])[] = [
   ["deploy/chart/values.yaml", /^terminationGracePeriodSeconds: (\d+)$/gm],
 ];
 
-Deno.test("servers have ten seconds more to stop than their settings say", async () => {
+Deno.test("stop timeouts exceed the servers' drain time by ten seconds", async () => {
   const read = (path: string) => Deno.readTextFile(new URL(path, REPOSITORY_ROOT));
-  // Its control plane takes the longest: it serves on for a while first.
+  // Its control plane takes the longest, because of the pre-drain delay.
   const page = await read("controlplane/README.md");
   const budget = ["PREDRAIN_MS", "DRAIN_TIMEOUT_MS"].map((name) =>
     Number(new RegExp(`FELIX_SHUTDOWN_${name}\`[^\\d]+(\\d+)\``).exec(page)![1])

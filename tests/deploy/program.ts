@@ -1,5 +1,5 @@
-// Programs of others that check a file of `deploy/` better than a test can. Rule: where one is not
-// installed, its test says so and is ignored.
+// Helpers for tests that check `deploy/` with third-party tools. If a tool is not installed, its
+// test is ignored and names it.
 
 import { assertEquals } from "@std/assert";
 
@@ -27,11 +27,11 @@ export function testWith(
   run: (test: Deno.TestContext) => Promise<void>,
 ): void {
   const ignore = !isInstalled(program);
-  // Not every machine has it, and the name of the test says what is missing.
+  // Skipped if the program is missing; the test's name gives the reason.
   Deno.test({ name: ignore ? `${name} (there is no ${program})` : name, ignore, fn: run });
 }
 
-/** Runs a program that has to succeed; all that it printed. */
+/** Runs a program that must succeed; returns all its output. */
 export async function succeed(program: string, args: readonly string[]): Promise<string> {
   const output = await new Deno.Command(program, { args: [...args], stdin: "null" }).output();
   const decoder = new TextDecoder();

@@ -1,4 +1,4 @@
-// The units for systemd start what docs/cluster-manual.md sets up, and systemd takes them.
+// The systemd units are valid and start what docs/cluster-manual.md sets up.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
@@ -29,7 +29,7 @@ testWith("systemd-analyze", "systemd takes the units", async () => {
   const paths = units.map((server) => `${folder.path}/felix-${server}.service`);
   for (const [at, server] of units.entries()) {
     const unit = await read(`deploy/felix-${server}.service`);
-    // It looks whether the command is installed.
+    // systemd's verifier checks that the command is installed.
     await Deno.writeTextFile(paths[at]!, unit.replace("=felix ", `=${Deno.execPath()} `));
   }
   assertEquals(await succeed("systemd-analyze", ["verify", ...paths]), "");

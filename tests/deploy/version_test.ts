@@ -1,4 +1,4 @@
-// What names a version names the one that package.json has: of Felix, and of Deno.
+// Every mention of the Felix or Deno version matches package.json.
 
 import { assertEquals } from "@std/assert";
 import { REPOSITORY_ROOT } from "../support/repository.ts";

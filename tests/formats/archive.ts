@@ -1,6 +1,6 @@
-// What an earlier release stored, and what it said of it: a broker's state, a cluster's, and a log
-// written by the library alone. `release-0.1.0.tar.gz` is never changed: what it holds opens whole
-// in every later release.
+// Data written by an earlier release, with its expected contents: a broker's state, a cluster's,
+// and a log written by the library alone. `release-0.1.0.tar.gz` never changes, and every later
+// release must open all of it.
 
 import { assertEquals } from "@std/assert";
 import { fileURLToPath } from "node:url";
@@ -15,7 +15,7 @@ export interface StoredRecord {
   readonly payload: string;
 }
 
-/** What the broker held, by the names of streams, caches, counters and groups. */
+/** The broker's expected contents, by stream, cache, counter and group name. */
 export interface SingleBroker {
   readonly streams: Readonly<Record<string, readonly StoredRecord[]>>;
   /** First offset that retention left. */
@@ -39,7 +39,7 @@ export interface SingleBroker {
   readonly next: Readonly<Record<string, readonly number[]>>;
 }
 
-/** What the cluster held, in the namespace `made-up`. */
+/** The cluster's expected contents, in the namespace `made-up`. */
 export interface StoredCluster {
   readonly records: readonly (StoredRecord & { readonly stream: string })[];
   readonly values: Readonly<Record<string, string>>;
@@ -55,7 +55,7 @@ async function tar(...args: readonly string[]): Promise<string> {
   return new TextDecoder().decode(stdout);
 }
 
-/** Puts what is in one folder of the archive into a directory. */
+/** Extracts one folder of the archive into `directory`. */
 export async function unpack(part: string, directory: string): Promise<void> {
   const into = ["-C", directory, "--strip-components=2"];
   await tar("-xzf", ARCHIVE, ...into, `format-a769997/${part}`);
@@ -66,12 +66,12 @@ export async function textOf(path: string): Promise<string> {
   return await tar("-xzOf", ARCHIVE, `format-a769997/${path}`);
 }
 
-/** What the release said that it had stored. */
+/** The expected contents, as recorded by the release. */
 export async function expected<What>(name: string): Promise<What> {
   return JSON.parse(await textOf(`expected/${name}.json`)) as What;
 }
 
-/** Has the control planes whose state is in `directory` listen on ports that are free here. */
+/** Rewrites the control planes' ports in `directory` to ones that are free here. */
 export async function moveMembers(directory: string): Promise<void> {
   const path = `${directory}/members.json`;
   const group = JSON.parse(await Deno.readTextFile(path));

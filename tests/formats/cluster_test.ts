@@ -1,5 +1,5 @@
-// The state of a whole cluster of an earlier release, three control planes and two brokers, opened
-// by today's: what the control planes know, and what the brokers hold.
+// The current release opens the stored state of an earlier release's cluster: three control planes
+// and two brokers.
 
 import { assertEquals } from "@std/assert";
 import type { FelixClient } from "@felix/client";
@@ -8,7 +8,7 @@ import { poll } from "../support/poll.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 import { expected, moveMembers, type StoredCluster, unpack } from "./archive.ts";
 
-/** Whether everything that was is there; what is new does no harm. */
+/** Whether `found` contains everything in `stored`; new members are allowed. */
 function holds(found: unknown, stored: unknown): boolean {
   if (Array.isArray(stored)) {
     const all: unknown[] = Array.isArray(found) ? found : [];
@@ -29,7 +29,7 @@ async function readAll(client: FelixClient, name: string, count: number): Promis
   return found.sort();
 }
 
-Deno.test("the state of a cluster of 0.1.0 opens whole", async () => {
+Deno.test("the state of a 0.1.0 cluster opens completely", async () => {
   const stored = await expected<StoredCluster>("cluster");
   await using folder = await temporaryFolder();
   await unpack("cluster", folder.path);
@@ -48,7 +48,7 @@ Deno.test("the state of a cluster of 0.1.0 opens whole", async () => {
   for (const name of ["orders", "hashed"]) {
     const written = stored.records.filter(({ stream }) => stream === name);
     const all = written.map(({ shard, offset, payload }) => `${shard} ${offset} ${payload}`);
-    // Until each broker has heard that the other one is back, some shards are not served.
+    // Some shards are unavailable until each broker learns that the other is back.
     const found = await poll(() => readAll(client, name, all.length), { what: `all of ${name}` });
     assertEquals(found, all.sort(), name);
   }

@@ -1,5 +1,5 @@
-// A log that the library of an earlier release wrote: records of every kind, and what a member of a
-// replicated shard had promised.
+// A log written by an earlier release's library: records of every kind, and a replica's election
+// promises.
 
 import { assertEquals } from "@std/assert";
 import { LogStore, RealDisk } from "@felix/storage";

@@ -1,5 +1,5 @@
-// The state of a broker of an earlier release, opened by today's with another number of workers:
-// streams, groups, caches and counters are what they were, and go on from there.
+// The current release opens an earlier broker's state with a different worker count: streams,
+// groups, caches and counters are unchanged and remain usable.
 
 import { assertEquals } from "@std/assert";
 import type { FelixClient } from "@felix/client";
@@ -30,7 +30,7 @@ const inOrder = (records: readonly StoredRecord[]) =>
 
 async function streams(client: FelixClient, { streams, earliest }: SingleBroker): Promise<void> {
   for (const [path, written] of Object.entries(streams)) {
-    // Of another tenant, which this client does not speak for.
+    // Skip other tenants, which this client cannot access.
     if (path.includes(":")) continue;
     const kept = written.filter(({ offset }) => offset >= (earliest[path] ?? 0));
     assertEquals(inOrder(await readAll(client, path, kept.length)), inOrder(kept), path);
@@ -77,7 +77,7 @@ async function groups(client: FelixClient, stored: SingleBroker): Promise<void> 
   }
 }
 
-/** The newest batch of each producer, sent again, and the one behind it. */
+/** Resends each producer's last batch, then sends the next one. */
 async function producers(broker: DevBroker, { producers, streams }: SingleBroker): Promise<void> {
   await using connection = await RawConnection.connect(broker);
   const stream = await connection.stream();
@@ -102,7 +102,7 @@ async function producers(broker: DevBroker, { producers, streams }: SingleBroker
   }
 }
 
-/** Today's broker on the state that was stored. */
+/** Runs the current broker on the stored state. */
 async function withStored(
   workers: string,
   use: (broker: DevBroker, stored: SingleBroker) => Promise<void>,
@@ -119,7 +119,7 @@ async function withStored(
   await use(broker, await expected("solo"));
 }
 
-Deno.test("the state of a broker of 0.1.0 opens whole, with more workers too", async () => {
+Deno.test("the state of a 0.1.0 broker opens completely, also with more workers", async () => {
   await withStored("2", async (broker, stored) => {
     await using client = await connectTo(broker);
     await streams(client, stored);
@@ -128,4 +128,4 @@ Deno.test("the state of a broker of 0.1.0 opens whole, with more workers too", a
   });
 });
 
-Deno.test("producers of 0.1.0 go on where they were", () => withStored("1", producers));
+Deno.test("producers from 0.1.0 continue their sequences", () => withStored("1", producers));

@@ -1,5 +1,5 @@
-// Checks saved histories again: `deno run -A tests/history/check.ts FILE...`. Ends with 1 if a
-// promise was broken, and with 2 if a file could not be read.
+// Rechecks saved histories: `deno run -A tests/history/check.ts FILE...`. Exits with 1 on a
+// violation, and with 2 if a file could not be read.
 
 import process from "node:process";
 import { print } from "../support/print.ts";
@@ -7,7 +7,7 @@ import { violationsOf } from "./checker.ts";
 import { describeHistory, describeViolations } from "./report.ts";
 import { HistoryFormatError, parseHistory } from "./text.ts";
 
-/** Checks one file; the exit code that it asks for. */
+/** Checks one file and returns its exit code. */
 async function check(path: string): Promise<number> {
   try {
     const history = parseHistory(await Deno.readTextFile(path));

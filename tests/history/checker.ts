@@ -1,6 +1,6 @@
-// Holds a history to all rules of spec/cluster-tests.md §4. Pure, and O(n log n) in what clients
-// did and saw. Rule: an empty answer means that no promise was seen broken, not that there was much
-// to see: `describeHistory` in `report.ts` says what there was.
+// Checks a history against all rules of spec/cluster-tests.md §4. Pure, and O(n log n) in the
+// history's size. An empty result means only that no violation was seen; `describeHistory` in
+// `report.ts` shows how much was tested.
 
 import { partialCommits } from "./commits.ts";
 import { brokenCounters } from "./counters.ts";
@@ -40,13 +40,13 @@ const GROUP_RULES = [
   claims.disorderedDeliveries,
 ];
 
-/** Most violations that one rule reports: the next thousand say nothing new. */
+/** Maximum violations reported per rule. */
 const MOST_OF_A_RULE = 20;
 
-/** Longer pieces are a counter's additions, every one of which counts. */
+/** Longer evidence is not minimized: it consists of a counter's additions, which all matter. */
 const MOST_TRIED = 20;
 
-/** Broken promises in `history`, up to 20 found by each check; none: it is as it should be. */
+/** The violations in `history`, up to 20 per check. */
 export function violationsOf(history: History): Violation[] {
   return find(history).map(smallest);
 }
@@ -63,7 +63,7 @@ function find(history: History): Violation[] {
   ].flatMap((found) => [...found.take(MOST_OF_A_RULE)]);
 }
 
-/** Leaves out of its piece whatever is not needed to find the same again. */
+/** Minimizes a violation's evidence by dropping entries that are not needed to reproduce it. */
 function smallest(violation: Violation): Violation {
   let { piece } = violation;
   if (piece.length > MOST_TRIED) return violation;
@@ -77,7 +77,7 @@ function smallest(violation: Violation): Violation {
 const isSame = (one: Violation, other: Violation): boolean =>
   one.rule === other.rule && one.what === other.what;
 
-/** What no client can have done: a mistake of whoever wrote it down. */
+/** Finds impossible entries, which indicate a bug in the recording. */
 function* malformed(history: History): Generator<Violation> {
   const written = { append: new Map<string, Entry>(), put: new Map<string, Entry>() };
   for (const entry of history) {

@@ -1,22 +1,21 @@
-// Atomic commits (R8): an event and the state that it wrote appear together. Rule: a state read
-// says which offset wrote it, so that it is compared with one record, and with the newest event
-// known.
+// Checks atomic commits (R8): an event and the state it wrote appear together. A state read reports
+// the offset that wrote it, which is compared with that record and with the newest known event.
 
 import type { Append, FinalRecord, StateRead } from "./entry.ts";
 import { groupBy } from "./real_time.ts";
 import type { Stream, Streams } from "./streams.ts";
 import { only, pieceOf, type Sight, type Violation } from "./violation.ts";
 
-/** Somebody knew of an event from a moment on. */
+/** The time from which some client knew of an event. */
 interface Known {
   readonly atMs: number;
   readonly offset: number;
   readonly commit: Append;
-  /** Who read it, or where it is, if its committer was told. */
+  /** The read that saw it, or its final record if the commit was acknowledged. */
   readonly shown: Sight | FinalRecord;
 }
 
-/** R8. */
+/** R8: a commit's event and state appear together or not at all. */
 export function* partialCommits(streams: Streams): Generator<Violation> {
   for (const stream of streams.all) {
     if (stream.states.length === 0) continue;
@@ -51,7 +50,7 @@ function* withoutEvent(
   yield { rule: "R8", what, piece: pieceOf(commit, state, log.facts, record) };
 }
 
-/** Every commit when it was acknowledged, and whenever it was read. */
+/** The times at which each commit was acknowledged or read. */
 function* eventsKnown(
   { appends, sights, places }: Stream,
   { writers }: Streams,

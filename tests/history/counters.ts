@@ -6,7 +6,7 @@ import type { Add, Count, History } from "./entry.ts";
 import { countBelow, countUpTo, groupBy, inversions } from "./real_time.ts";
 import type { Violation } from "./violation.ts";
 
-/** A sum that somebody was told. */
+/** A sum returned to a client. */
 interface Told {
   readonly sum: number;
   readonly call: Add | Count;
@@ -24,7 +24,7 @@ export function* brokenCounters(history: History): Generator<Violation> {
   }
   for (const ofKey of groupBy(calls, ({ object, key }) => `${object} ${key}`).values()) {
     if (weak.has(ofKey[0]!.object)) continue;
-    // Those of one sum in the order of their begins, so that they never contradict each other.
+    // Sort equal sums by start time, so that they never count as an inversion.
     const told = ofKey.flatMap(toldBy)
       .sort((a, b) => a.sum - b.sum || a.invokedMs - b.invokedMs);
     yield* outOfBounds(ofKey.filter((call) => call.kind === "add"), told);
@@ -58,7 +58,7 @@ function* outOfBounds(adds: readonly Add[], told: readonly Told[]): Generator<Vi
   }
 }
 
-/** `told` is in the order of its sums. */
+/** Finds sums that decrease over time. `told` is sorted by sum. */
 function* falling(told: readonly Told[]): Generator<Violation> {
   const report = (what: string, before: Told, after: Told): Violation => ({
     rule: "counter",

@@ -1,27 +1,27 @@
-// What a history consists of (spec/cluster-tests.md §4.2): what clients called and were told, what
-// the logs held in the end, and who led them. Rule: every value is written once, so that a value
-// names the call that it came from, and all times are those of one clock.
+// The entries of a history (spec/cluster-tests.md §4.2): client calls and their results, final
+// logs, and leaderships. Every value is written once, so it identifies its call. All times come
+// from one clock.
 
-/** What is known of a call: `fail` says that it did nothing, `unknown` that it may still do it. */
+/** A call's outcome: `fail` means it had no effect, `unknown` that it may still take effect. */
 export type Outcome = "ok" | "fail" | "unknown";
 
-/** What all calls have. */
+/** Fields common to all calls. */
 export interface Call {
-  /** Who called. An idempotent producer is a client of its own. */
+  /** The calling client. An idempotent producer counts as its own client. */
   readonly client: string;
   /** The stream or cache. */
   readonly object: string;
   readonly invokedMs: number;
-  /** When it was answered or given up. */
+  /** When the call returned or timed out. */
   readonly completedMs: number;
   readonly outcome: Outcome;
 }
 
-/** A record as somebody read it. */
+/** A record as a client read it. */
 export interface SeenRecord {
   readonly offset: number;
   readonly value: string;
-  /** Offsets right before it that are said to hold no record. */
+  /** Number of offsets just before it that the broker reported as empty. */
   readonly skippedBefore?: number;
 }
 
@@ -29,10 +29,10 @@ export interface SeenRecord {
 export interface Append extends Call {
   readonly kind: "append";
   readonly value: string;
-  /** Where it was said to be; absent: the client does not know. */
+  /** The acknowledged position; absent if the client does not know it. */
   readonly shard?: number;
   readonly offset?: number;
-  /** Its place among what an idempotent producer sent to this shard. */
+  /** Its sequence number from an idempotent producer on this shard. */
   readonly sequence?: number;
   /** The commit also made `value` the state of this key. */
   readonly stateKey?: string;
@@ -45,14 +45,14 @@ export interface Read extends Call {
   readonly records: readonly SeenRecord[];
 }
 
-/** What a subscriber was handed next. All of one client are one session, resumed or not. */
+/** Records delivered to a subscriber. One client's deliveries are one session, even if resumed. */
 export interface Handed extends Call {
   readonly kind: "handed";
   readonly shard: number;
   readonly records: readonly SeenRecord[];
-  /** Where the session has to go on; absent: behind the record before. */
+  /** Offset at which the session must continue; absent: after the previous record. */
   readonly from?: number;
-  /** The broker said that it dropped records before these. */
+  /** The broker reported dropping records before these. */
   readonly lagged?: boolean;
 }
 
@@ -81,11 +81,11 @@ export interface Get extends Call {
   readonly value: string | null;
 }
 
-/** One added to a counter. */
+/** An increment of a counter by one. */
 export interface Add extends Call {
   readonly kind: "add";
   readonly key: string;
-  /** The sum that was answered. */
+  /** The returned sum. */
   readonly sum?: number;
 }
 
@@ -96,31 +96,31 @@ export interface Count extends Call {
   readonly sum: number | null;
 }
 
-/** What all calls to a group of a queue have. */
+/** Fields common to all consumer group calls. */
 export interface GroupCall extends Call {
   readonly shard: number;
   readonly group: string;
-  /** Who answered for the group; absent: the client does not know. */
+  /** The broker that responded; absent if the client does not know. */
   readonly broker?: string;
 }
 
-/** A record that a consumer got hold of. */
+/** A record claimed by a consumer. */
 export interface Claim {
   readonly offset: number;
-  /** Which delivery of the record it is, from 1 on; absent: the client does not say. */
+  /** The delivery count, from 1; absent if the client does not report it. */
   readonly attempt?: number;
   readonly value?: string;
 }
 
-/** Records asked for. One that failed may have claimed some all the same. */
+/** A poll for records. A failed one may still have claimed some. */
 export interface Poll extends GroupCall {
   readonly kind: "poll";
   readonly claims: readonly Claim[];
 }
 
 /**
- * What a consumer did with a claim; `extend` changes when it lapses. A dead letter that somebody
- * discards is acknowledged.
+ * A consumer's action on a claim; `extend` changes its expiry. Discarding a dead letter counts as
+ * an ack.
  */
 export interface Settle extends GroupCall {
   readonly kind: "settle";
@@ -128,12 +128,12 @@ export interface Settle extends GroupCall {
   readonly offset: number;
 }
 
-/** An operator's change to what a group hands out: a seek, or dead letters tried again. */
+/** An operator's seek, or a retry of dead letters. */
 export interface Reposition extends GroupCall {
   readonly kind: "reposition";
 }
 
-/** How far a group was said to be: all below `cursor` is finished. */
+/** A group's reported position: all records below `cursor` are finished. */
 export interface Describe extends GroupCall {
   readonly kind: "describe";
   readonly cursor: number;
@@ -168,9 +168,9 @@ export interface Leadership {
   readonly shard: number;
   readonly broker: string;
   readonly generation: number;
-  /** It did not serve before. */
+  /** The broker did not serve before this time. */
   readonly assignedMs: number;
-  /** It served from here on at the latest, and the one before it no longer. */
+  /** By this time it was serving, and its predecessor no longer was. */
   readonly openedMs: number;
 }
 
@@ -180,16 +180,16 @@ export interface GroupSettings {
   readonly object: string;
   readonly shard: number;
   readonly group: string;
-  /** Offset of the first record that it hands out. */
+  /** Offset of the first record that it delivers. */
   readonly start: number;
   readonly visibilityMs: number;
   /** Deliveries after which a record is a dead letter; `null`: never. */
   readonly maxAttempts: number | null;
-  /** Consumers went on after the last fault until nothing came any more. */
+  /** After the last fault, consumers polled until the queue was empty. */
   readonly drained: boolean;
 }
 
-/** A stream or cache that acknowledges what its leader alone has, and may lose it. */
+/** A stream or cache with `Leader` consistency, which may lose acknowledged writes. */
 export interface LeaderOnly {
   readonly kind: "leader only";
   readonly object: string;
@@ -220,5 +220,5 @@ export type Entry =
   | GroupSettings
   | LeaderOnly;
 
-/** Everything that is known of a run; calls of one client in the order in which they ended. */
+/** All entries of a run; one client's calls are in order of completion. */
 export type History = readonly Entry[];

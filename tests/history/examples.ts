@@ -1,6 +1,6 @@
-// Entries for tests of the rules, short to write: a call takes one millisecond and is answered
-// unless the last argument says otherwise. The stream is `s`, the cache `c`, the group `g` of
-// stream `s`.
+// Builders of history entries for tests of the rules. By default a call takes one millisecond and
+// succeeds; the last argument overrides fields. The stream is `s`, the cache `c`, and the group `g`
+// of stream `s`.
 
 import { assertEquals } from "@std/assert";
 import { violationsOf } from "./checker.ts";
@@ -41,7 +41,7 @@ export const append = (value: string, atMs: number, more: Partial<Append> = {}):
   ...more,
 });
 
-/** `ab`: a at the first offset, b behind it. */
+/** One record per character of `values`, at consecutive offsets. */
 export const seen = (values: string, first = 0): SeenRecord[] =>
   [...values].map((value, at) => ({ offset: first + at, value }));
 
@@ -59,7 +59,7 @@ export const read = (
   ...more,
 });
 
-/** What a subscriber was handed. */
+/** A delivery to a subscriber. */
 export const handed = (
   values: string,
   first: number,
@@ -91,7 +91,7 @@ export const put = (value: string, atMs: number, more: Partial<Put> = {}): Put =
   ...more,
 });
 
-/** What the key `k` held. */
+/** A read of the key `k`. */
 export const get = (value: string | null, atMs: number, more: Partial<Get> = {}): Get => ({
   ...call("c", atMs),
   kind: "get",
@@ -100,7 +100,7 @@ export const get = (value: string | null, atMs: number, more: Partial<Get> = {})
   ...more,
 });
 
-/** One added to the counter `n`. */
+/** An increment of the counter `n`. */
 export const add = (atMs: number, more: Partial<Add> = {}): Add => ({
   ...call("c", atMs),
   kind: "add",
@@ -108,7 +108,7 @@ export const add = (atMs: number, more: Partial<Add> = {}): Add => ({
   ...more,
 });
 
-/** What the counter `n` held. */
+/** A read of the counter `n`. */
 export const count = (sum: number | null, atMs: number, more: Partial<Count> = {}): Count => ({
   ...call("c", atMs),
   kind: "count",
@@ -131,7 +131,7 @@ export const group = (more: Partial<GroupSettings> = {}): GroupSettings => ({
   ...more,
 });
 
-/** Records that a poll gave: `[offset, attempt]` of each. */
+/** A poll that returned these `[offset, attempt]` pairs. */
 export const poll = (
   claims: readonly (readonly [number, number])[],
   atMs: number,
@@ -144,7 +144,7 @@ export const poll = (
   ...more,
 });
 
-/** What became of a claim. */
+/** The settlement of a claim. */
 export const settle = (
   how: Settle["how"],
   offset: number,
@@ -163,14 +163,14 @@ export const leader = (broker: string, generation: number, atMs: number): Leader
   openedMs: atMs + 10,
 });
 
-/** Fails unless `history` keeps every promise. */
+/** Fails if `history` has any violation. */
 export function assertGood(...history: Entry[]): void {
   assertEquals(violationsOf(history), []);
 }
 
 /**
- * Fails unless `history` breaks `rule` and no other, and the piece that shows it is the smallest:
- * it shows the same by itself, and nothing once any part of it is left out.
+ * Fails unless `history` violates only `rule`, with minimal evidence: it reproduces the violation
+ * by itself, but not with any entry removed.
  */
 export function assertBreaks(rule: Rule, ...history: Entry[]): void {
   const violations = violationsOf(history);

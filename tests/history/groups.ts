@@ -1,5 +1,5 @@
-// The groups of a history, arranged for the rules of queues: who got which record when, what became
-// of it, and when everything may have changed: with a new leader, or at an operator's word.
+// Indexes a history's consumer groups for the queue rules: deliveries, settlements, and the leader
+// changes and repositions that reset claims.
 
 import type {
   Append,
@@ -18,7 +18,7 @@ import type {
 } from "./entry.ts";
 import { Epochs, groupBy, type Interval, whenInEffect } from "./real_time.ts";
 
-/** A record that was handed to a consumer. */
+/** A record delivered to a consumer. */
 export interface Delivery extends Interval {
   readonly offset: number;
   readonly attempt: number | undefined;
@@ -35,30 +35,30 @@ export interface Group {
   readonly describes: readonly Describe[];
   readonly deadLetters: readonly DeadLetters[];
   readonly repositions: readonly Reposition[];
-  /** By generation. */
+  /** Sorted by generation. */
   readonly leaderships: readonly Leadership[];
-  /** Deliveries by offset, each in the order of their begins. */
+  /** Deliveries by offset, sorted by start time. */
   readonly deliveries: ReadonlyMap<number, readonly Delivery[]>;
-  /** Between new leaders and repositions. */
+  /** The periods between leader changes and repositions. */
   readonly epochs: Epochs;
   /** The final log, by offset. */
   readonly records: readonly FinalRecord[];
-  /** Who published each value. */
+  /** The append of each value. */
   readonly writers: ReadonlyMap<string, Append>;
 }
 
-/** What the operations of a group are together. */
+/** Any consumer group operation. */
 type GroupOperation = Extract<Operation, GroupCall>;
 
 const isOfGroup = (entry: History[number]): entry is GroupOperation | GroupSettings =>
   "group" in entry;
 
-/** The poll of `first`, as if it had given nothing but these. */
+/** The poll of `first`, reduced to these deliveries. */
 export function pollOf(first: Delivery, ...others: Delivery[]): Poll {
   return { ...first.poll, claims: [first, ...others].map(({ claim }) => claim) };
 }
 
-/** Arranges what `history` says of groups; those without settings are not judged. */
+/** Indexes the groups of `history`; those without settings are not checked. */
 export function groupsOf(history: History, writers: Group["writers"]): Group[] {
   const shardOf = ({ object, shard }: { readonly object: string; readonly shard: number }) =>
     `${object}/${shard}`;

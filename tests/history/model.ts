@@ -1,6 +1,6 @@
-// A broker that keeps every promise, for properties of the checker: each call takes effect at one
-// moment between its begin and its end, or, when its outcome is unknown, at any later one or never.
-// Rule: the same seed gives the same history.
+// A model of a correct broker, for property tests of the checker. Each call takes effect atomically
+// between its start and end or, if its outcome is unknown, later or never. The same seed gives the
+// same history.
 
 import type { Random } from "../simulation/random.ts";
 import type { Entry, SeenRecord } from "./entry.ts";
@@ -16,7 +16,7 @@ const newLog = (object: string, shard: number): ModelLog => ({
   subscribedTo: 0,
 });
 
-/** What a reader is shown who begins at `from`. */
+/** The records that a read from `from` returns. */
 function recordsOf({ values }: ModelLog, from: number, to = values.length): SeenRecord[] {
   const records: SeenRecord[] = [];
   let skippedBefore = 0;

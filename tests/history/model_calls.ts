@@ -1,17 +1,16 @@
-// When the calls to a model broker run, what becomes of them, and the log that they work on. Rule:
-// all chance comes from one seed.
+// Seeded timing and outcomes for calls to the model broker, and the log they work on.
 
 import type { Random } from "../simulation/random.ts";
 import type { Call, Entry, Outcome } from "./entry.ts";
 
-/** Most time between a call's effect and either end of it, in milliseconds. */
+/** Maximum time between a call's effect and its start or end, in milliseconds. */
 export const SLOWEST_MS = 20;
 
-/** When the calls of a model run, and what becomes of them. */
+/** Generates the timing and outcomes of model calls. */
 export class ModelCalls {
   readonly entries: Entry[] = [];
   readonly random: Random;
-  /** The moment of the call that takes effect now. */
+  /** The time at which the current call takes effect. */
   nowMs = 1000;
 
   constructor(random: Random) {
@@ -23,14 +22,14 @@ export class ModelCalls {
     return this.random.chance(0.8) ? "ok" : this.random.pick(others);
   }
 
-  /** Whether a call with this outcome does anything. */
+  /** Whether a call with this outcome takes effect. */
   lands(outcome: Outcome): boolean {
     return outcome === "ok" || outcome === "unknown" && this.random.chance(0.5);
   }
 
   call(client: string, object: string, outcome: Outcome = "ok"): Call {
     const invokedMs = this.nowMs - this.random.between(0, SLOWEST_MS);
-    // Nobody waits for ever: what is unknown may take effect after its caller gave up.
+    // A call with an unknown outcome may take effect after its caller timed out.
     const from = outcome === "unknown" ? invokedMs : this.nowMs;
     return { client, object, invokedMs, completedMs: from + this.random.next(), outcome };
   }

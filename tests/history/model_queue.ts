@@ -1,5 +1,5 @@
-// The group of a model broker: claims that lapse, attempts that are counted, dead letters, and
-// leaders that forget claims and the last acknowledgements of the one before.
+// The model broker's consumer group: expiring claims, attempt counts and dead letters. A new leader
+// loses claims and its predecessor's latest acknowledgements.
 
 import type { GroupCall, Outcome } from "./entry.ts";
 import type { ModelCalls, ModelLog } from "./model_calls.ts";
@@ -8,7 +8,7 @@ const VISIBILITY_MS = 200;
 const MAX_ATTEMPTS = 3;
 const BATCH = 4;
 
-/** What a group knows of a record. */
+/** The group's state for one record. */
 interface Progress {
   attempt: number;
   /** When its claim lapses. */
@@ -21,7 +21,7 @@ export class ModelQueue {
   readonly #calls: ModelCalls;
   readonly #log: ModelLog;
   readonly #records = new Map<number, Progress>();
-  /** What consumers hold, or believe to hold. */
+  /** Claims that consumers hold, including expired ones. */
   #claims: { readonly offset: number; readonly attempt: number }[] = [];
   #generation = 0;
 
@@ -42,7 +42,7 @@ export class ModelQueue {
     this.#lead();
   }
 
-  /** One call, or a new leader. */
+  /** Performs one call or a leader change. */
   step(): void {
     const { random, entries } = this.#calls;
     const dice = random.next();
@@ -55,7 +55,7 @@ export class ModelQueue {
     else this.#lead();
   }
 
-  /** Works on everything until nothing comes any more. */
+  /** Consumes until the queue is empty. */
   drain(): void {
     while (this.#cursor() < this.#log.values.length) {
       this.#calls.nowMs += VISIBILITY_MS;
@@ -127,7 +127,7 @@ export class ModelQueue {
     this.#calls.entries.push({ ...this.#call(), kind: "reposition" });
   }
 
-  /** A new leader writes a record of its own, and knows what was shipped to it. */
+  /** Changes the leader. It writes its own record and has only the replicated state. */
   #lead(): void {
     const { random, nowMs, entries } = this.#calls;
     const { object, shard, values } = this.#log;

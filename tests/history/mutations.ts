@@ -1,12 +1,12 @@
-// Ways to spoil a good history, each of which breaks one rule at least. Rule: a mutation answers
-// `null` where the history has no place for it, never a history that is still good.
+// Mutations that each make a valid history violate at least one rule. A mutation that does not
+// apply returns `null`, never a history that is still valid.
 
 import type { Random } from "../simulation/random.ts";
 import type { Entry, FinalRecord, Operation, Poll, Settle } from "./entry.ts";
 import { Epochs, whenInEffect } from "./real_time.ts";
 import type { Rule } from "./violation.ts";
 
-/** Spoils a history. */
+/** Corrupts a history. */
 export interface Mutation {
   readonly rule: Rule;
   readonly plant: (history: readonly Entry[], random: Random) => Entry[] | null;
@@ -14,7 +14,7 @@ export interface Mutation {
 
 type OfKind<Kind extends Entry["kind"]> = Extract<Entry, { readonly kind: Kind }>;
 
-/** One entry of a kind that fits; `null`: there is none. */
+/** Picks a matching entry of a kind; `null` if there is none. */
 function pick<Kind extends Entry["kind"]>(
   history: readonly Entry[],
   random: Random,
@@ -28,7 +28,7 @@ function pick<Kind extends Entry["kind"]>(
 const replace = (history: readonly Entry[], old: Entry, ...by: Entry[]): Entry[] =>
   history.flatMap((entry) => entry === old ? by : [entry]);
 
-/** A mutation of one entry: what takes its place. */
+/** A mutation that replaces one entry. */
 function change<Kind extends Entry["kind"]>(
   rule: Rule,
   kind: Kind,
@@ -46,7 +46,7 @@ function change<Kind extends Entry["kind"]>(
 const appendOf = (history: readonly Entry[], { value }: { readonly value: string }) =>
   history.find((entry) => entry.kind === "append" && entry.value === value) as OfKind<"append">;
 
-/** Lets two records of a log change places, if `fits`. */
+/** A mutation that swaps two log records that satisfy `fits`. */
 const swap = (rule: Rule, fits: (first: OfKind<"append">, last: OfKind<"append">) => boolean) => (
   {
     rule,
@@ -73,7 +73,7 @@ const isCalm = (history: readonly Entry[], invokedMs: number, completedMs: numbe
     return { invokedMs: entry.assignedMs, completedMs: entry.openedMs };
   })).of({ invokedMs, completedMs }) !== null;
 
-/** A poll right after `call` that gives a record again. */
+/** A poll right after `call` that redelivers a record. */
 function again(
   history: readonly Entry[],
   call: Poll | Settle,
@@ -104,7 +104,7 @@ const after = <Call extends Operation>(history: readonly Entry[], call: Call): C
   completedMs: lastMs(history) + 2,
 });
 
-/** All mutations by what they do. */
+/** All mutations, by description. */
 export const MUTATIONS: Readonly<Record<string, Mutation>> = {
   "an acknowledged record that is gone": change("R1", "record", (record, history) => {
     const { outcome, offset } = appendOf(history, record);

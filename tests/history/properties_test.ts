@@ -1,5 +1,5 @@
-// What holds for every history: a broker that keeps its promises is never accused, and whatever one
-// does to its history is found, by the rule that it breaks.
+// Property tests of the checker: a correct broker's history passes, and every mutation is caught by
+// the rule that it violates.
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -12,7 +12,7 @@ import { lineOf, parseHistory } from "./text.ts";
 const seeds = fc.integer();
 const sizes = fc.integer({ min: 0, max: 600 });
 
-Deno.test("a broker that keeps its promises is never accused", () => {
+Deno.test("a correct broker's history has no violations", () => {
   fc.assert(fc.property(seeds, sizes, (seed, size) => {
     assertEquals(violationsOf(modelHistory(new Random(seed), size)), []);
   }));

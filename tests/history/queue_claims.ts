@@ -1,13 +1,13 @@
-// Who has a record of a group (spec/cluster-tests.md §4.8): one consumer at a time (Q1), with every
-// delivery counted (Q3), until it is acknowledged (Q4). New leaders and repositions forget claims,
-// so each rule looks at the time between two of them.
+// Checks claims (spec/cluster-tests.md §4.8): a record has one consumer at a time (Q1), every
+// delivery is counted (Q3), and none follows its ack (Q4). Leader changes and repositions reset
+// claims, so each rule applies within one epoch.
 
 import type { Settle } from "./entry.ts";
 import { type Delivery, type Group, pollOf } from "./groups.ts";
 import { Epochs, groupBy, inversions, whenInEffect } from "./real_time.ts";
 import { pieceOf, type Violation } from "./violation.ts";
 
-/** Q1. Calls that overlap are two holders only if both say that they are the same delivery. */
+/** Q1: one consumer at a time. Overlapping polls conflict only if their attempts are equal. */
 export function* sharedClaims(group: Group): Generator<Violation> {
   const { name, settings, epochs } = group;
   const releases = groupBy(
@@ -15,7 +15,7 @@ export function* sharedClaims(group: Group): Generator<Violation> {
     ({ offset }) => offset,
   );
   for (const [offset, deliveries] of group.deliveries) {
-    // Between these nobody gave it back, or tried to and was told nothing.
+    // Periods with no release of the claim, not even one with an unknown outcome.
     const held = new Epochs((releases.get(offset) ?? []).map(whenInEffect));
     for (let at = 1; at < deliveries.length; at++) {
       const [first, second] = [deliveries[at - 1]!, deliveries[at]!];
@@ -36,7 +36,7 @@ export function* sharedClaims(group: Group): Generator<Violation> {
   }
 }
 
-/** Pairs of deliveries with one number in one epoch. */
+/** Pairs of deliveries with the same attempt number in one epoch. */
 function* sameAttempts(
   deliveries: readonly Delivery[],
   { epochs }: Group,
@@ -53,7 +53,7 @@ function* sameAttempts(
   }
 }
 
-/** Q3. */
+/** Q3: every delivery is counted. */
 export function* miscountedDeliveries(group: Group): Generator<Violation> {
   const { name, settings, epochs } = group;
   const firstLostMs = group.polls.filter(({ outcome }) => outcome === "unknown")
@@ -62,7 +62,7 @@ export function* miscountedDeliveries(group: Group): Generator<Violation> {
     const [first] = deliveries;
     const isFirstEver = first?.attempt !== undefined && epochs.of(first) === 0 &&
       deliveries.every(({ attempt = 0 }) => attempt >= first.attempt!);
-    // A poll whose answer was lost may have been the deliveries that nobody saw.
+    // A poll whose response was lost may account for the unseen deliveries.
     if (isFirstEver && first.attempt! > 1 && firstLostMs > first.completedMs) {
       const what = `${offset} of ${name} came first as delivery ${first.attempt}`;
       yield { rule: "Q3", what, piece: [settings, pollOf(first)] };
@@ -86,7 +86,7 @@ export function* miscountedDeliveries(group: Group): Generator<Violation> {
   }
 }
 
-/** Q4. */
+/** Q4: an acknowledged record is not redelivered. */
 export function* returnedRecords(group: Group): Generator<Violation> {
   const { name, settings, deliveries, epochs } = group;
   /** The first acknowledgement of each record since the last change. */
@@ -109,7 +109,7 @@ export function* returnedRecords(group: Group): Generator<Violation> {
   }
 }
 
-/** Q8. Holds where nothing can have come back: one consumer, no release, no change, no loss. */
+/** Q8: delivery is in order. Applies only with one consumer and no release, change or loss. */
 export function* disorderedDeliveries(group: Group): Generator<Violation> {
   const { name, settings, polls, settles, epochs, deliveries } = group;
   const isCalm = new Set(polls.map(({ client }) => client)).size === 1 &&

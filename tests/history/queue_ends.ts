@@ -1,13 +1,13 @@
-// How records of a group end (spec/cluster-tests.md §4.8): delivered and acknowledged (Q5), or
-// among the dead letters after their last delivery (Q6); the cursor passes nothing else (Q7). Rule:
-// a poll whose answer was lost may have been any delivery.
+// Checks that records finish (spec/cluster-tests.md §4.8): delivered and acknowledged (Q5), or
+// dead-lettered after their last attempt (Q6). The cursor passes only finished records (Q7). A poll
+// whose response was lost may have been any delivery.
 
 import type { DeadLetters, Describe, FinalRecord, Settle } from "./entry.ts";
 import { type Delivery, type Group, pollOf } from "./groups.ts";
 import { countBelow, groupBy, inversions } from "./real_time.ts";
 import { pieceOf, type Violation } from "./violation.ts";
 
-/** The delivery of a record with the highest number. */
+/** The delivery with the highest attempt number. */
 function lastAttempt(deliveries: readonly Delivery[]): Delivery | null {
   let last: Delivery | null = null;
   for (const delivery of deliveries) {
@@ -19,7 +19,7 @@ function lastAttempt(deliveries: readonly Delivery[]): Delivery | null {
 const isExhausted = (delivery: Delivery | null, { settings }: Group): boolean =>
   settings.maxAttempts !== null && (delivery?.attempt ?? 0) >= settings.maxAttempts;
 
-/** The first acknowledgement of each record that may have been heard. */
+/** The first acknowledgement of each record that may have reached the broker. */
 function acknowledgements({ settles }: Group): Map<number, Settle> {
   const acks = new Map<number, Settle>();
   for (const settle of settles) {
@@ -32,7 +32,7 @@ function acknowledgements({ settles }: Group): Map<number, Settle> {
   return acks;
 }
 
-/** Q5, and the half of Q6 that misses dead letters: both look for records that are not finished. */
+/** Finds unfinished records: Q5, and the part of Q6 about missing dead letters. */
 export function* unfinishedRecords(group: Group): Generator<Violation> {
   const { name, settings, deliveries, records, writers } = group;
   if (!settings.drained) return;
@@ -43,7 +43,7 @@ export function* unfinishedRecords(group: Group): Generator<Violation> {
   for (const record of records) {
     const { offset, value } = record;
     const append = writers.get(value);
-    // What landed without an answer may have landed after the last poll.
+    // An append with an unknown outcome may have landed after the last poll.
     if (offset < settings.start || append?.outcome !== "ok" || listed.has(offset)) continue;
     const ofRecord = (deliveries.get(offset) ?? []).filter(({ claim }) =>
       (claim.value ?? value) === value
@@ -64,7 +64,7 @@ export function* unfinishedRecords(group: Group): Generator<Violation> {
   }
 }
 
-/** The other half of Q6: what is listed belongs there, is there once, and stays. */
+/** The rest of Q6: each listed dead letter is justified, unique and stays listed. */
 export function* wrongDeadLetters(group: Group): Generator<Violation> {
   const { name, settings, deadLetters, deliveries, epochs, polls } = group;
   const isAllSeen = polls.every(({ outcome }) => outcome !== "unknown");
@@ -101,7 +101,7 @@ export function* wrongDeadLetters(group: Group): Generator<Violation> {
   }
 }
 
-/** Q7. */
+/** Q7: the cursor never decreases or passes an unfinished record. */
 export function* wrongCursors(group: Group): Generator<Violation> {
   const { name, settings, describes, epochs, repositions } = group;
   const rising = describes.toSorted((a, b) => a.cursor - b.cursor || a.invokedMs - b.invokedMs);
@@ -116,7 +116,7 @@ export function* wrongCursors(group: Group): Generator<Violation> {
   yield* passedRecords(group, describes.filter(({ completedMs }) => completedMs < movedMs));
 }
 
-/** When a record may have been finished first. */
+/** The earliest time at which a record may have been finished. */
 interface End {
   readonly record: FinalRecord;
   readonly atMs: number;
@@ -126,7 +126,7 @@ function* passedRecords(group: Group, describes: readonly Describe[]): Generator
   if (describes.length === 0) return;
   const { name, settings, records } = group;
   const offsets = records.map(({ offset }) => offset);
-  /** Of the records up to each, the one that was finished last. */
+  /** Running maximum of the finish times, by offset. */
   const latest: End[] = [];
   for (const end of endsOf(group)) {
     const before = latest.at(-1);

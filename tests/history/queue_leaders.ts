@@ -1,12 +1,12 @@
-// Who answers for a group (Q2): the leader of its shard, from when it was assigned until its
-// successor served.
+// Checks Q2: only the shard's leader responds for a group, from its assignment until its successor
+// serves.
 
 import type { Poll, Settle } from "./entry.ts";
 import type { Group } from "./groups.ts";
 import { countBelow, countUpTo } from "./real_time.ts";
 import type { Violation } from "./violation.ts";
 
-/** Q2. */
+/** Q2: no response comes from a replaced leader. */
 export function* staleLeaders(group: Group): Generator<Violation> {
   const { name, settings, polls, settles, leaderships } = group;
   const opened = leaderships.map(({ openedMs }) => openedMs);
@@ -15,7 +15,7 @@ export function* staleLeaders(group: Group): Generator<Violation> {
   for (const answer of answers) {
     const { broker, outcome, invokedMs, completedMs, client } = answer;
     const first = countBelow(opened, invokedMs) - 1;
-    // Before the first leader that is known, it may have been anybody.
+    // Before the first known leadership, any broker may have been the leader.
     if (broker === undefined || outcome !== "ok" || first < 0) continue;
     const leaders = leaderships.slice(first, countUpTo(assigned, completedMs));
     if (leaders.some((leader) => leader.broker === broker)) continue;

@@ -1,5 +1,5 @@
-// Each rule of queues finds what only it can find, and lets pass what a lapse, a new leader or a
-// lost answer explains.
+// Each queue rule detects its own violations, and allows what an expired claim, a new leader or a
+// lost response explains.
 
 import { append, assertBreaks, assertGood, group, leader, log, poll, settle } from "./examples.ts";
 import type { DeadLetters, Describe, Entry, Reposition } from "./entry.ts";
@@ -18,13 +18,13 @@ const reposition = (invokedMs: number): Reposition => (
   { ...call, invokedMs, completedMs: invokedMs + 1, kind: "reposition" }
 );
 
-Deno.test("Q1: a record with two consumers", () => {
+Deno.test("Q1: detects a record claimed by two consumers", () => {
   assertBreaks("Q1", group(), poll([[0, 1]], 0), poll([[0, 2]], 50, other));
   const slow = { ...other, completedMs: 60 };
   assertBreaks("Q1", group(), poll([[0, 1]], 0, { completedMs: 50 }), poll([[0, 1]], 5, slow));
 });
 
-Deno.test("Q1 lets a record go on after a lapse, a release or a new leader", () => {
+Deno.test("Q1: allows redelivery after an expiry, a release or a new leader", () => {
   const [first, again] = [poll([[0, 1]], 0), poll([[0, 2]], 50, other)];
   assertGood(group(), first, poll([[0, 2]], 100, other));
   assertGood(group(), first, settle("nack", 0, 20), again);
@@ -34,7 +34,7 @@ Deno.test("Q1 lets a record go on after a lapse, a release or a new leader", () 
   assertBreaks("Q1", group(), first, settle("nack", 0, 20, { outcome: "fail" }), again);
 });
 
-Deno.test("Q2: an answer of a leader that had been replaced", () => {
+Deno.test("Q2: detects a response from a replaced leader", () => {
   const leaders = [leader("one", 1, 0), leader("two", 2, 100)];
   assertBreaks("Q2", group(), ...leaders, poll([[0, 1]], 150, { broker: "one" }));
   assertBreaks("Q2", group(), ...leaders, settle("ack", 0, 150, { broker: "one" }));
@@ -43,7 +43,7 @@ Deno.test("Q2: an answer of a leader that had been replaced", () => {
   assertGood(group(), ...leaders, poll([], 150, { broker: "one" }));
 });
 
-Deno.test("Q3: deliveries that are not counted", () => {
+Deno.test("Q3: detects uncounted deliveries", () => {
   assertBreaks("Q3", group(), poll([[0, 1]], 0), poll([[0, 1]], 200));
   assertBreaks("Q3", group(), poll([[0, 2]], 0));
   assertBreaks("Q3", group(), poll([[0, 1]], 0), poll([[0, 3]], 200), poll([[0, 2]], 400));
@@ -51,7 +51,7 @@ Deno.test("Q3: deliveries that are not counted", () => {
   assertGood(group(), poll([[0, 1]], 0), leader("two", 2, 20), poll([[0, 1]], 200));
 });
 
-Deno.test("Q4: an acknowledged record that comes back", () => {
+Deno.test("Q4: detects redelivery of an acknowledged record", () => {
   const first = [group(), poll([[0, 1]], 0)];
   assertBreaks("Q4", ...first, settle("ack", 0, 20), poll([[0, 2]], 200));
   assertGood(...first, settle("ack", 0, 20, unknown), poll([[0, 2]], 200));
@@ -59,7 +59,7 @@ Deno.test("Q4: an acknowledged record that comes back", () => {
   assertGood(...first, settle("ack", 0, 20), reposition(50), poll([[0, 1]], 200));
 });
 
-Deno.test("Q5: a record that is never delivered, or never finished", () => {
+Deno.test("Q5: detects a record that is never delivered or never finished", () => {
   const drained = [group({ drained: true }), deadLetters([], 900), append("a", 0), ...log("a")];
   assertBreaks("Q5", ...drained);
   assertBreaks("Q5", ...drained, poll([[0, 1]], 5));
@@ -71,7 +71,7 @@ Deno.test("Q5: a record that is never delivered, or never finished", () => {
   assertGood(group(), append("a", 0), ...log("a"));
 });
 
-Deno.test("Q6: a list of dead letters that misses one, or has others", () => {
+Deno.test("Q6: detects missing and unjustified dead letters", () => {
   const tries: Entry[] = [poll([[0, 1]], 0), poll([[0, 2]], 200), poll([[0, 3]], 400)];
   const all = [group({ drained: true }), append("a", 0), ...log("a"), ...tries];
   assertGood(...all, deadLetters([0], 900));
@@ -83,7 +83,7 @@ Deno.test("Q6: a list of dead letters that misses one, or has others", () => {
   assertGood(...all, deadLetters([0], 900), reposition(920), poll([[0, 1]], 950));
 });
 
-Deno.test("Q7: a cursor that falls, or passes what is not finished", () => {
+Deno.test("Q7: detects a cursor that decreases or passes unfinished records", () => {
   assertBreaks("Q7", group(), describe(3, 0), describe(2, 5));
   assertGood(group(), describe(3, 0), describe(2, 1), reposition(20), describe(0, 30));
   assertGood(group(), describe(3, 0), leader("two", 2, 20), describe(2, 50));
@@ -93,7 +93,7 @@ Deno.test("Q7: a cursor that falls, or passes what is not finished", () => {
   assertGood(group(), ...records, ...acked, describe(0, 9), describe(2, 30));
 });
 
-Deno.test("Q8: a lone consumer that gets records out of order", () => {
+Deno.test("Q8: detects out-of-order delivery to a sole consumer", () => {
   assertBreaks("Q8", group(), poll([[1, 1]], 0), poll([[0, 1]], 9));
   assertBreaks("Q8", group(), poll([[1, 1], [0, 1]], 0));
   assertGood(group(), poll([[1, 1]], 0), poll([[0, 1]], 9, other));

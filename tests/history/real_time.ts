@@ -1,5 +1,4 @@
-// Order in time of calls that overlap. Rule: one call is before another only if it ended before the
-// other began.
+// Real-time order of calls: one precedes another only if it ended before the other began.
 
 /** When a call ran. */
 export interface Interval {
@@ -8,8 +7,8 @@ export interface Interval {
 }
 
 /**
- * Pairs that time contradicts: the second one lies behind the first in `ordered`, and was over
- * before the first began. One pass: for each item, the one that began last among those before it.
+ * Pairs that violate real-time order: the second comes after the first in `ordered`, but ended
+ * before the first began. One pass, tracking the latest start so far.
  */
 export function* inversions<Item extends Interval>(
   ordered: Iterable<Item>,
@@ -24,7 +23,7 @@ export function* inversions<Item extends Interval>(
   }
 }
 
-/** When a call may have taken effect: one without an answer at any time after it began. */
+/** When a call may have taken effect; with an unknown outcome, any time after it began. */
 export function whenInEffect(
   { invokedMs, completedMs, outcome }: Interval & { readonly outcome: string },
 ): Interval {
@@ -53,7 +52,7 @@ export function countUpTo(sorted: readonly number[], limit: number): number {
   return low;
 }
 
-/** Times between changes, numbered: what holds within one of them may not hold across two. */
+/** Numbers the periods between changes, for rules that hold only within one period. */
 export class Epochs {
   readonly #begun: readonly number[];
   readonly #done: readonly number[];
@@ -64,13 +63,13 @@ export class Epochs {
     this.#done = changes.map(({ completedMs }) => completedMs).sort((a, b) => a - b);
   }
 
-  /** Number of the epoch in which all of it ran; `null`: a change may have come in between. */
+  /** The epoch that contains the whole interval; `null` if it may span a change. */
   of({ invokedMs, completedMs }: Interval): number | null {
     const before = countBelow(this.#done, invokedMs);
     return before === countUpTo(this.#begun, completedMs) ? before : null;
   }
 
-  /** True if no change came between the begin of one and the end of the other. */
+  /** Whether no change occurred between the start of `first` and the end of `second`. */
   joins(first: Interval, second: Interval): boolean {
     const { invokedMs } = first;
     return this.of({ invokedMs, completedMs: second.completedMs }) !== null;

@@ -1,6 +1,5 @@
-// Where the clients of a run write down what they do. Entries are kept as the text that a failed
-// run saves, compressed, so that hours fit into memory. Rule: a call that began is in the history,
-// with an unknown outcome as long as nobody says how it ended.
+// Records the clients' history as compressed text, so that hours of it fit in memory. Every started
+// call is included, with an unknown outcome until it ends.
 
 import { deflateRawSync, inflateRawSync } from "node:zlib";
 import type { Entry, Operation, Outcome } from "./entry.ts";
@@ -11,7 +10,7 @@ const BLOCK_CHARACTERS = 256 * 1024;
 
 type Kind = Operation["kind"];
 
-/** A call before its outcome is known; what it will answer is empty. */
+/** A call whose outcome is not yet known; its result fields are empty. */
 export type Begun<Name extends Kind = Kind> =
   & { readonly kind: Name }
   & Omit<
@@ -19,9 +18,9 @@ export type Begun<Name extends Kind = Kind> =
     "kind" | "invokedMs" | "completedMs" | "outcome"
   >;
 
-/** A call that runs. */
+/** A call in flight. */
 export interface RunningCall<Name extends Kind> {
-  /** Writes down how it ended, with what was answered. Only the first time counts. */
+  /** Records the outcome and result. Later calls are ignored. */
   end(outcome: Outcome, answer?: Partial<Begun<Name>>): void;
 }
 
@@ -33,7 +32,7 @@ export class Recorder {
   #lines: string[] = [];
   #characters = 0;
 
-  /** `now` is the one clock of all clients, in milliseconds; it never goes back. */
+  /** `now` is the monotonic clock shared by all clients, in milliseconds. */
   constructor(now: () => number) {
     this.#now = now;
   }
@@ -52,7 +51,7 @@ export class Recorder {
     return running;
   }
 
-  /** Adds what is known otherwise: final logs, leaders, groups, calls with times of their own. */
+  /** Adds a complete entry: a final log, leader, group, or call with its own times. */
   note(entry: Entry): void {
     const line = `${lineOf(entry)}\n`;
     this.#lines.push(line);
@@ -63,7 +62,7 @@ export class Recorder {
     this.#characters = 0;
   }
 
-  /** The text so far, in parts that end with a line; calls that still run are its last lines. */
+  /** The text so far, in chunks of whole lines; calls in flight come last. */
   *text(): Generator<string> {
     const decoder = new TextDecoder();
     for (const block of this.#blocks) yield decoder.decode(inflateRawSync(block));

@@ -1,4 +1,4 @@
-// What clients write down is there to be checked, at once and from a file.
+// Recorded histories can be checked directly and from a file.
 
 import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { fileURLToPath } from "node:url";
@@ -9,13 +9,13 @@ import { append, log, read } from "./examples.ts";
 import { Recorder } from "./recorder.ts";
 import { HistoryFormatError, lineOf, parseHistory } from "./text.ts";
 
-/** A recorder whose clock goes on by one millisecond whenever it is read. */
+/** A recorder whose clock advances by one millisecond on every read. */
 function newRecorder(): Recorder {
   let nowMs = 0;
   return new Recorder(() => nowMs++);
 }
 
-Deno.test("a call is in the history as it ended, and only once", () => {
+Deno.test("a call is recorded once, with its first outcome", () => {
   const recorder = newRecorder();
   const call = recorder.begin({ kind: "append", client: "a", object: "s", value: "v" });
   call.end("ok", { shard: 0, offset: 7 });
@@ -25,7 +25,7 @@ Deno.test("a call is in the history as it ended, and only once", () => {
   assertEquals(recorder.history(), [{ ...expected, ...times, shard: 0, offset: 7 }]);
 });
 
-Deno.test("a call that never ended may have done something", () => {
+Deno.test("a call that never ended has an unknown outcome", () => {
   const recorder = newRecorder();
   recorder.begin({ kind: "append", client: "a", object: "s", value: "a" });
   for (const entry of log("a")) recorder.note(entry);
@@ -37,7 +37,7 @@ Deno.test("a call that never ended may have done something", () => {
   assertEquals(violationsOf(recorder.history()), []);
 });
 
-Deno.test("a long history is kept whole, in a fraction of its text", () => {
+Deno.test("a long history is stored compressed and complete", () => {
   const recorder = newRecorder();
   const entries = Array.from({ length: 5000 }, (_, at) => append(`value ${at}`, at));
   for (const entry of entries) recorder.note(entry);
@@ -46,7 +46,7 @@ Deno.test("a long history is kept whole, in a fraction of its text", () => {
   assertEquals(recorder.storedBytes > 0 && recorder.storedBytes < characters / 5, true);
 });
 
-Deno.test("a line that is no entry is refused with its number", () => {
+Deno.test("an invalid line is rejected with its line number", () => {
   const good = lineOf(append("a", 0));
   for (const bad of ["{", "7", '{"kind":"toString"}', good.replace('"a"', "1")]) {
     const error = assertThrows(() => parseHistory(`${good}\n${bad}\n`), HistoryFormatError);

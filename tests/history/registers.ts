@@ -1,6 +1,6 @@
-// Keys of a cache as registers (spec/cluster-tests.md §4.6): whether their reads and writes could
-// have happened one after the other (R7). Every value is written once, so it is known which write a
-// read saw, and a key is decided in one sort (Gibbons and Korach, "Testing shared memories", §4).
+// Checks that cache keys are linearizable registers (R7, spec/cluster-tests.md §4.6). Every value
+// is written once, so each read identifies its write, and one sort decides a key (Gibbons and
+// Korach, "Testing shared memories", §4).
 
 import type { Get, History, Put } from "./entry.ts";
 import { countBelow, groupBy } from "./real_time.ts";
@@ -11,10 +11,10 @@ interface Cluster {
   readonly value: string | null;
   /** `null`: the key was absent from the start. */
   readonly put: Put | null;
-  /** The value was there when the first call of them ended ... */
+  /** The earliest end among these calls; the value was written by then. */
   firstEndMs: number;
   firstEnded: Put | Get | null;
-  /** ... and when the last one began. */
+  /** The latest start among these calls; the value was still current then. */
   lastBeginMs: number;
   lastBegun: Put | Get | null;
 }
@@ -39,7 +39,7 @@ export function* brokenRegisters(history: History): Generator<Violation> {
   }
 }
 
-/** Sorts the calls of a key into clusters; what cannot be sorted in is a violation. */
+/** Groups a key's calls into clusters; a read that fits none is a violation. */
 function* fill(
   clusters: Map<string | null, Cluster>,
   calls: readonly (Put | Get)[],

@@ -1,11 +1,11 @@
-// What people read of a check: how much there was to see, and each broken promise with the piece of
-// history that shows it, in the form in which histories are saved.
+// Formats check results: the history's size, and each violation with its evidence in the saved
+// history format.
 
 import type { History } from "./entry.ts";
 import { lineOf } from "./text.ts";
 import { RULES, type Violation } from "./violation.ts";
 
-/** Lines of a piece that are printed: more are a counter's additions. */
+/** Maximum lines of evidence printed; only a counter's additions exceed it. */
 const MOST_LINES = 20;
 
 /** How many entries of each kind had each outcome, one line a kind. */
@@ -22,7 +22,7 @@ export function describeHistory(history: History): string {
   ).join("\n");
 }
 
-/** Their number, and what shows each. */
+/** The number of violations, and the evidence for each. */
 export function describeViolations(violations: readonly Violation[]): string {
   return [
     violations.length === 1 ? "1 violation" : `${violations.length} violations`,

@@ -1,14 +1,14 @@
-// What the logs hold: every acknowledged record once (R1, R2), nothing that nobody wrote there (R5)
-// and nothing that was refused (R6). What retention may have removed is missed by nobody.
+// Checks log contents: every acknowledged record appears once (R1, R2), and no record is phantom
+// (R5) or refused (R6). Records that retention may have removed do not count as lost.
 
 import type { Append, Entry, FinalRecord, SeenRecord } from "./entry.ts";
 import type { ShardLog, Stream, Streams } from "./streams.ts";
 import { only, pieceOf, placeOf, type Sight, type Violation } from "./violation.ts";
 
-/** Tells what may lie below the base of a log. */
+/** Decides which appends retention may have removed. */
 export class Retention {
   readonly #stream: Stream;
-  /** Of what each log still holds, the append that was acknowledged first. */
+  /** For each log, the earliest acknowledged append that is still retained. */
   readonly #oldest = new Map<ShardLog, Append>();
 
   constructor(stream: Stream) {
@@ -24,7 +24,7 @@ export class Retention {
     }
   }
 
-  /** What began after a kept record was acknowledged lies behind that record, so it is kept too. */
+  /** An append that began after a retained one was acknowledged must be retained too. */
   mayHaveRemoved({ shard, offset, invokedMs }: Append): boolean {
     return [...this.#stream.logs.values()].some((log) => {
       const { base } = log.facts;
@@ -34,7 +34,7 @@ export class Retention {
     });
   }
 
-  /** The logs that an append may be in, and what shows that they reach back far enough. */
+  /** The logs that an append may be in, with evidence that they reach back far enough. */
   evidence({ shard }: Append): Entry[] {
     const { logs, places } = this.#stream;
     return [...logs.values()].filter(({ facts }) => facts.shard === (shard ?? facts.shard))
@@ -45,7 +45,7 @@ export class Retention {
   }
 }
 
-/** R1. */
+/** R1: no acknowledged record is lost. */
 export function* lostRecords({ all }: Streams): Generator<Violation> {
   for (const stream of all) {
     if (!stream.isQuorum || stream.logs.size === 0) continue;
@@ -62,7 +62,7 @@ export function* lostRecords({ all }: Streams): Generator<Violation> {
   }
 }
 
-/** R2. Reads of a stream whose leaders may lose records are compared with nothing. */
+/** R2: no record is duplicated. Reads of streams with `Leader` consistency are not compared. */
 export function* doubledRecords({ all }: Streams): Generator<Violation> {
   for (const stream of all) {
     const { object, isQuorum, logs, sights, places } = stream;
@@ -148,7 +148,7 @@ function* suspects({ all, writers }: Streams, isWrong: IsWrong): Generator<Suspe
   }
 }
 
-/** R5. */
+/** R5: every record was written to that stream by a client. */
 export function* phantomRecords(streams: Streams): Generator<Violation> {
   const isPhantom: IsWrong = (writer, object, seenMs) =>
     writer === undefined || writer.object !== object || writer.invokedMs > seenMs;
@@ -160,7 +160,7 @@ export function* phantomRecords(streams: Streams): Generator<Violation> {
   }
 }
 
-/** R6. */
+/** R6: no refused record appears. */
 export function* refusedRecords(streams: Streams): Generator<Violation> {
   for (const suspect of suspects(streams, (writer) => writer?.outcome === "fail")) {
     const { value, writer, place, piece } = suspect;

@@ -1,5 +1,5 @@
-// The order of a final log: that of time (R4) and that of each idempotent producer (R9), without
-// holes (R10). A plain client calls one after the other, so that R4 holds its order too.
+// Checks that a final log follows real-time order (R4) and each idempotent producer's order (R9),
+// without holes (R10). A plain client's calls are sequential, so R4 covers its order.
 
 import type { Append, FinalRecord } from "./entry.ts";
 import { groupBy, inversions } from "./real_time.ts";
@@ -15,7 +15,7 @@ interface Landed {
   readonly completedMs: number;
 }
 
-/** The appends of a log by offset; of a value that is there twice, the first record. */
+/** A log's appends by offset; for a duplicated value, its first record. */
 function landedIn(log: ShardLog, stream: Stream, { writers }: Streams): Landed[] {
   return log.records.flatMap((record) => {
     const append = writers.get(record.value);
@@ -25,7 +25,7 @@ function landedIn(log: ShardLog, stream: Stream, { writers }: Streams): Landed[]
   });
 }
 
-/** R4. Where leaders may lose records, only among those that one leader took. */
+/** R4: real-time order. With `Leader` consistency, only among one leader's records. */
 export function* disorderedRecords(streams: Streams): Generator<Violation> {
   for (const stream of streams.all) {
     for (const log of stream.logs.values()) {
@@ -48,7 +48,7 @@ export function* disorderedRecords(streams: Streams): Generator<Violation> {
   }
 }
 
-/** R9. */
+/** R9: an idempotent producer's records are in order, without gaps. */
 export function* disorderedProducers(streams: Streams): Generator<Violation> {
   for (const stream of streams.all) {
     for (const log of stream.logs.values()) {
@@ -71,7 +71,7 @@ export function* disorderedProducers(streams: Streams): Generator<Violation> {
   }
 }
 
-/** A producer goes on only when its last batch is there; what was acknowledged is R1's. */
+/** Finds gaps in a producer's sequence. R1 covers missing records that were acknowledged. */
 function* gaps(stream: Stream): Generator<Violation> {
   const retention = new Retention(stream);
   const sent = stream.appends.filter(({ sequence, shard }) =>
@@ -94,7 +94,7 @@ function* gaps(stream: Stream): Generator<Violation> {
   }
 }
 
-/** R10. */
+/** R10: the final log has no unreported holes. */
 export function* holes({ all }: Streams): Generator<Violation> {
   for (const { object, isQuorum, logs } of all) {
     if (!isQuorum) continue;
@@ -118,7 +118,7 @@ export function* holes({ all }: Streams): Generator<Violation> {
   }
 }
 
-/** The log as if it had no other records than these. */
+/** The log reduced to these records. */
 function cut(
   facts: ShardLog["facts"],
   first: FinalRecord | null,

@@ -1,12 +1,12 @@
-// What readers were shown: parts of one log, the one that is there in the end (R3), and a
-// subscriber every record of it once (R11). An acknowledged offset is a read of one record.
+// Checks that all reads agree with the final log (R3), and that a subscriber gets each record once
+// (R11). An acknowledged offset counts as a read of one record.
 
 import type { Handed, SeenRecord } from "./entry.ts";
 import type { ShardLog, Stream, Streams } from "./streams.ts";
 import { only, pieceOf, placeOf, type Sight, type Violation } from "./violation.ts";
 import { groupBy } from "./real_time.ts";
 
-/** R3. */
+/** R3: reads agree with the final log. */
 export function* disagreeingReads({ all }: Streams): Generator<Violation> {
   for (const stream of all) {
     for (const sight of stream.sights) {
@@ -47,7 +47,7 @@ function* misplacedAppends({ object, appends, places, logs }: Stream): Generator
   }
 }
 
-/** Compares with the final log, and where that begins later, with who read it first. */
+/** Compares reads with the final log or, below its base, with the first read of each offset. */
 function* differences(
   sights: readonly Sight[],
   log: ShardLog | undefined,
@@ -74,7 +74,7 @@ function* differences(
   }
 }
 
-/** R11. */
+/** R11: a subscriber gets every record exactly once. */
 export function* brokenSessions({ all }: Streams): Generator<Violation> {
   for (const { sights } of all) {
     const handed = sights.filter((sight): sight is Handed => sight.kind === "handed");
@@ -106,7 +106,7 @@ function* brokenSession(session: readonly Handed[]): Generator<Violation> {
   }
 }
 
-/** `record` alone, without the place where the session began, which is that of another one. */
+/** A delivery reduced to `record`, without `from`, which belongs to an earlier record. */
 function later({ from: _, ...delivery }: Handed, record: SeenRecord): Handed {
   return { ...delivery, records: [record] };
 }

@@ -1,5 +1,5 @@
-// The streams of a history, arranged for the rules: who wrote each value, what each log holds in
-// the end, who read what. Built once, in one pass.
+// Indexes a history's streams for the rules, in one pass: each value's writer, the final logs and
+// the reads.
 
 import type {
   Append,
@@ -13,13 +13,13 @@ import type {
 import { Epochs, groupBy } from "./real_time.ts";
 import type { Sight } from "./violation.ts";
 
-/** What one shard holds in the end. */
+/** A shard's final log. */
 export class ShardLog {
   readonly facts: FinalLog;
-  /** By offset. */
+  /** Sorted by offset. */
   readonly records: readonly FinalRecord[];
   readonly #at: ReadonlyMap<number, FinalRecord>;
-  /** Changes of its leader. */
+  /** The periods between its leader changes. */
   readonly epochs: Epochs;
 
   constructor(facts: FinalLog, records: FinalRecord[], leaderships: readonly Leadership[]) {
@@ -51,11 +51,11 @@ export interface Stream {
 /** All streams. */
 export interface Streams {
   readonly all: readonly Stream[];
-  /** Who wrote a value, to whichever stream. */
+  /** The append of each value, across all streams. */
   readonly writers: ReadonlyMap<string, Append>;
 }
 
-/** What the rules of streams look at. */
+/** The entries that the stream rules use. */
 interface Sorted {
   readonly appends: Append[];
   readonly sights: Sight[];
@@ -66,7 +66,7 @@ interface Sorted {
   readonly weak: LeaderOnly[];
 }
 
-/** Reads that failed have seen nothing. */
+/** Groups the entries by kind, dropping failed reads. */
 function sortOut(history: History): Sorted {
   const sorted: Sorted = {
     appends: [],
@@ -90,7 +90,7 @@ function sortOut(history: History): Sorted {
   return sorted;
 }
 
-/** Arranges what `history` says of streams. */
+/** Indexes the streams of `history`. */
 export function streamsOf(history: History): Streams {
   const sorted = sortOut(history);
   const nameOf = ({ object }: { readonly object: string }) => object;

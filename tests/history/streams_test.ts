@@ -1,4 +1,4 @@
-// Each rule of streams finds what only it can find, and lets pass what merely looks wrong.
+// Each stream rule detects its own violations, and allows what merely looks wrong.
 
 import { append, assertBreaks, assertGood, handed, leader, log, read, seen } from "./examples.ts";
 import type { Append, Entry, StateRead } from "./entry.ts";
@@ -8,12 +8,12 @@ const refused = { outcome: "fail" } as const;
 const appends = (values: string): Append[] =>
   [...values].map((value, at) => append(value, at * 10));
 
-Deno.test("R1: an acknowledged record that is gone", () => {
+Deno.test("R1: detects a lost acknowledged record", () => {
   assertBreaks("R1", ...appends("abc"), ...log("ab"));
   assertBreaks("R1", append("a", 0, { shard: 0, offset: 0 }), append("b", 5, unknown), ...log("b"));
 });
 
-Deno.test("R1 misses neither unknown records, nor those that retention removed", () => {
+Deno.test("R1: ignores unknown outcomes and records removed by retention", () => {
   assertGood(append("a", 0), append("b", 5, unknown), append("c", 10, refused), ...log("a"));
   assertGood(
     append("a", 0, { shard: 0, offset: 6 }),
@@ -21,19 +21,19 @@ Deno.test("R1 misses neither unknown records, nor those that retention removed",
     append("c", 5),
     ...log("c", 7),
   );
-  // This one began when a record that is still there had been acknowledged.
+  // This append began after a retained record was acknowledged.
   assertBreaks("R1", append("a", 0), append("b", 5), ...log("a", 7));
   assertGood(...appends("ab"), ...log("b"), { kind: "leader only", object: "s" });
 });
 
-Deno.test("R2: a record that is there twice", () => {
+Deno.test("R2: detects a duplicated record", () => {
   assertBreaks("R2", append("a", 0, unknown), append("b", 0), ...log("aba"));
   assertBreaks("R2", append("a", 0), append("b", 0), read("a", 3, 9), ...log("ab", 4));
   const twice = [...seen("a", 1), ...seen("a", 2)];
   assertBreaks("R2", append("a", 0), read("", 0, 9, { records: twice }));
 });
 
-Deno.test("R2 lets many read one record", () => {
+Deno.test("R2: allows many reads of one record", () => {
   assertGood(
     ...appends("ab"),
     read("ab", 0, 40),
@@ -43,7 +43,7 @@ Deno.test("R2 lets many read one record", () => {
   );
 });
 
-Deno.test("R3: reads that show another log than there is", () => {
+Deno.test("R3: detects reads that disagree with the final log", () => {
   const written = [append("a", 0), append("b", 0, unknown), append("c", 0, unknown)];
   assertBreaks("R3", ...written, read("ab", 0, 9), ...log("ac"));
   assertBreaks("R3", ...written, read("ab", 0, 9), ...log("a"));
@@ -53,17 +53,17 @@ Deno.test("R3: reads that show another log than there is", () => {
   assertBreaks("R3", ...written, read("", 0, 9, { records: descending }), ...log("ab"));
 });
 
-Deno.test("R3 lets a stream of one leader lose what was read", () => {
+Deno.test("R3: allows a Leader-consistency stream to lose records that were read", () => {
   const written = [append("a", 0), append("b", 0), append("c", 9)];
   assertGood(...written, read("ab", 0, 3), ...log("ac"), { kind: "leader only", object: "s" });
 });
 
-Deno.test("R4: a record behind one that began after it was acknowledged", () => {
+Deno.test("R4: detects records out of real-time order", () => {
   assertBreaks("R4", append("a", 0), append("b", 5), ...log("ba"));
   assertBreaks("R4", append("a", 0), append("b", 5, unknown), ...log("ba"));
 });
 
-Deno.test("R4 lets calls that overlap land either way, and late ones at any time", () => {
+Deno.test("R4: allows overlapping and unknown appends in any order", () => {
   assertGood(append("a", 0), append("b", 1), ...log("ba"));
   assertGood(append("a", 0, unknown), append("b", 5), ...log("ba"));
   const weak: Entry = { kind: "leader only", object: "s" };
@@ -71,22 +71,22 @@ Deno.test("R4 lets calls that overlap land either way, and late ones at any time
   assertGood(append("a", 0), append("b", 50), ...log("ba"), weak, leader("two", 2, 20));
 });
 
-Deno.test("R5: a record that nobody wrote there", () => {
+Deno.test("R5: detects a record that no client wrote to the stream", () => {
   assertBreaks("R5", append("a", 0), ...log("az"));
   assertBreaks("R5", append("a", 0), append("b", 0, { ...unknown, object: "other" }), ...log("ab"));
   assertBreaks("R5", append("a", 5), read("a", 0, 0), ...log("a"));
 });
 
-Deno.test("R5 lets a record be read before its writer knows of it", () => {
+Deno.test("R5: allows reading a record before its append is acknowledged", () => {
   assertGood(append("a", 0, { completedMs: 90 }), read("a", 0, 1), ...log("a"));
 });
 
-Deno.test("R6: a record that was refused and is there", () => {
+Deno.test("R6: detects a refused record in the log", () => {
   assertBreaks("R6", append("a", 0, refused), ...log("a"));
   assertGood(append("a", 0, refused), append("b", 5, unknown), ...log("b"));
 });
 
-Deno.test("R8: a state and its event, one without the other", () => {
+Deno.test("R8: detects a state without its event, and the reverse", () => {
   const state = (value: string | null, version: number | null, invokedMs: number): StateRead => ({
     ...append("", invokedMs),
     kind: "state",
@@ -111,7 +111,7 @@ Deno.test("R8: a state and its event, one without the other", () => {
   assertBreaks("R8", commits[0]!, late, read("b", 1, 60), state("a", 0, 70), ...log("ab"));
 });
 
-Deno.test("R9: records of a producer out of its order, or without the one before", () => {
+Deno.test("R9: detects reordering and gaps in a producer's records", () => {
   const sent = (value: string, sequence: number, more: Partial<Append> = {}) =>
     append(value, 0, { sequence, shard: 0, ...more });
   assertBreaks("R9", sent("a", 0), sent("b", 1), ...log("ba"));
@@ -120,7 +120,7 @@ Deno.test("R9: records of a producer out of its order, or without the one before
   assertGood(sent("a", 0), sent("b", 0, { client: "b" }), sent("c", 1), ...log("bac"));
 });
 
-Deno.test("R10: offsets of the final log that are missing without a word", () => {
+Deno.test("R10: detects unreported holes in the final log", () => {
   const [facts, first, , third] = log("abc");
   const written = [append("a", 0), append("c", 0)];
   assertBreaks("R10", ...written, facts!, first!, third!);
@@ -128,7 +128,7 @@ Deno.test("R10: offsets of the final log that are missing without a word", () =>
   assertBreaks("R10", ...written, { ...facts!, end: 4 } as Entry, ...log("ac").slice(1));
 });
 
-Deno.test("R11: a subscriber that misses a record, or gets one again", () => {
+Deno.test("R11: detects a subscriber that misses or repeats a record", () => {
   const written = [...appends("abc"), ...log("abc")];
   assertBreaks("R11", ...written, handed("a", 0, 40), handed("c", 2, 50));
   assertBreaks("R11", ...written, handed("ab", 0, 40), handed("bc", 1, 50));
@@ -137,7 +137,7 @@ Deno.test("R11: a subscriber that misses a record, or gets one again", () => {
   assertGood(...written, handed("bc", 1, 40), handed("bc", 1, 40, { client: "b" }));
 });
 
-Deno.test("what no client can have done is a mistake of the recorder", () => {
+Deno.test("impossible entries are reported as recorder errors", () => {
   assertBreaks("malformed", append("a", 5, { completedMs: 4 }), ...log("a"));
   assertBreaks("malformed", append("a", 0), append("a", 5), ...log("a"));
 });

@@ -1,10 +1,9 @@
-// A history as text: one JSON object a line, members always in the same order, so that two
-// histories can be compared line by line. Rule: what is read back has the members its kind needs,
-// or is refused with the number of its line.
+// The text format of histories: one JSON object per line, with a fixed member order so that
+// histories can be diffed. Parsing rejects an incomplete entry with its line number.
 
 import type { Entry } from "./entry.ts";
 
-/** A line that is no entry of a history. */
+/** A line is not a valid history entry. */
 export class HistoryFormatError extends Error {
   override readonly name = "HistoryFormatError";
 
@@ -90,7 +89,7 @@ const KINDS: Readonly<Record<Entry["kind"], Members>> = {
   "leader only": { object: text },
 };
 
-/** One line, without its end. */
+/** Formats an entry as one line, without the newline. */
 export function lineOf(entry: Entry): string {
   const ordered: Record<string, unknown> = { kind: entry.kind };
   for (const name in KINDS[entry.kind]) ordered[name] = entry[name as keyof Entry];

@@ -1,5 +1,4 @@
-// A broken promise, and the piece of history that shows it. Rule: who checks the piece alone finds
-// the same rule broken again.
+// A violated guarantee and its evidence. Checking the evidence alone reproduces the violation.
 
 import type { Entry, FinalRecord, Handed, Read, SeenRecord } from "./entry.ts";
 
@@ -28,10 +27,10 @@ export const RULES = {
   malformed: "a value is written once, and no call ends before it begins",
 } as const;
 
-/** Names a rule. */
+/** The name of a rule. */
 export type Rule = keyof typeof RULES;
 
-/** A broken promise. */
+/** A violated guarantee. */
 export interface Violation {
   readonly rule: Rule;
   /** What went wrong with which record, key or offset. */
@@ -43,14 +42,14 @@ export interface Violation {
 /** A read or a delivery. */
 export type Sight = Read | Handed;
 
-/** Where a record was found. */
+/** Formats a record's shard and offset. */
 export const placeOf = ({ shard, offset }: Pick<FinalRecord, "shard" | "offset">): string =>
   `${shard}/${offset}`;
 
-/** `sight` as if it had shown nothing but `records`. */
+/** `sight` reduced to `records`. */
 export const only = (sight: Sight, ...records: SeenRecord[]): Sight => ({ ...sight, records });
 
-/** The entries that are there, each once. */
+/** The given entries, without nulls or duplicates. */
 export function pieceOf(...entries: (Entry | null | undefined)[]): Entry[] {
   return [...new Set(entries.filter((entry) => entry !== null && entry !== undefined))];
 }

@@ -69,7 +69,7 @@ async function manyThreads(world: World): Promise<void> {
   assertEquals(await world.python.call("cache_many", args), { failures: [] });
 }
 
-/** Without storage counters and groups are not advertised, and the client says so itself. */
+/** Without storage, counters and groups are not advertised, so the client refuses locally. */
 async function refusesWhatNeedsStorage(world: World): Promise<void> {
   const client = await world.connectPython();
   const cache = cacheOf(world, client);
@@ -98,7 +98,7 @@ async function unknownCache(world: World): Promise<void> {
     });
     assertEquals([error.type, error.felixCode], ["NotFoundError", "not_found"]);
   }
-  // The refusals were coded, so the same connection goes on.
+  // The refusals had error codes, so the connection stays usable.
   await cacheOf(world, client).put("after", "refusals");
 }
 

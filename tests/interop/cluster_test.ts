@@ -39,7 +39,7 @@ Deno.test("the published client uses three brokers through the one that it reach
   const scope = [tenant, namespace, "wide"];
   for (const text of Array.from({ length: 12 }, (_, at) => `key ${at}`)) {
     const at = { client, scope, key: text };
-    // The cache is new, and the brokers hear of it one after the other.
+    // The cache is new, and the brokers learn of it one by one.
     const put = async () => {
       await python.call("cache_put", { ...at, value: base64(text) });
       return true;
@@ -61,7 +61,7 @@ Deno.test("the published client uses three brokers through the one that it reach
   }
 });
 
-/** What `connect` of the driver takes. */
+/** Arguments for the driver's `connect`. */
 interface Connection {
   readonly address: string;
   readonly tenant: string;

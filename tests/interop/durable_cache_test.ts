@@ -94,7 +94,7 @@ async function keepsAllOfIt(world: World): Promise<void> {
   assertEquals((await watch.next(5))[4], "5 u:2 gone");
 }
 
-/** The same client goes on when its broker comes back where it was. */
+/** The same client continues after its broker restarts at the same address. */
 async function publishesAtLeastOnce(world: World): Promise<void> {
   const client = await world.connectPython();
   const publish = (text: string) =>

@@ -1,5 +1,5 @@
-// The published client when things go wrong: who is let in, what is unknown, what is too large, and
-// a broker that goes away and comes back.
+// The published client under failures: authentication, unknown resources, oversized input and a
+// broker restart.
 
 import { assert, assertEquals } from "@std/assert";
 import { createCertificateAuthority } from "@felix/transport";

@@ -1,5 +1,5 @@
-// The published client's consumer groups against this broker: every call, members that come back,
-// and workers that go on over a broker that was killed and started again.
+// The published client's consumer groups against this broker: every call, returning members, and
+// workers that survive a broker kill and restart.
 
 import { assert, assertEquals } from "@std/assert";
 import { PublishedClientError, textOf } from "./python_driver.ts";

@@ -22,7 +22,7 @@ export class PublishedClientError extends Error {
   }
 }
 
-/** An event as the driver tells it. */
+/** An event as the driver reports it. */
 export interface DriverEvent {
   readonly payload: string;
   readonly offset: number | null;
@@ -108,12 +108,12 @@ export class PythonDriver implements AsyncDisposable {
   }
 }
 
-/** Bytes or text as the driver takes them. */
+/** Encodes bytes or text for the driver. */
 export function base64(data: string | Uint8Array): string {
   return (typeof data === "string" ? new TextEncoder().encode(data) : data).toBase64();
 }
 
-/** The text that a driver's bytes are. */
+/** Decodes the driver's base64 as text. */
 export function textOf(data: string | null): string | null {
   return data === null ? null : new TextDecoder().decode(Uint8Array.fromBase64(data));
 }

@@ -7,13 +7,13 @@
 /** The published client that the specification was measured with. */
 const CLIENT_VERSION = "0.6.2";
 
-/** The environment could not be made; `message` carries what the tool said. */
+/** The environment could not be created; `message` has the tool's output. */
 export class VirtualEnvironmentError extends Error {
   override readonly name = "VirtualEnvironmentError";
   readonly code = "virtual_environment";
 }
 
-/** The environment's folder, made or not. */
+/** The environment's folder, which may not exist yet. */
 function environmentFolder(): string {
   const overridden = Deno.env.get("FELIX_INTEROP_VENV");
   return overridden ?? new URL("../../.venv", import.meta.url).pathname;
@@ -32,7 +32,7 @@ export async function findPython(): Promise<string | null> {
  */
 export async function ensurePython(): Promise<string> {
   const folder = environmentFolder();
-  // Test files run side by side, and one of them has to make it for all.
+  // Test files run in parallel, and only one may create the environment.
   using lock = await Deno.open(`${folder}.lock`, { create: true, write: true });
   await lock.lock(true);
   const found = await findPython();

@@ -1,6 +1,5 @@
-// What every interoperation test stands on: a development broker in a process of its own, the
-// published Python client in another, and this repository's client. Closed together, also on
-// failure.
+// Fixture for interoperability tests: a development broker, the published Python client and this
+// repository's client. All are closed together, also on failure.
 
 import type { FelixClient } from "@felix/client";
 import { connectTo } from "../support/dev_client.ts";
@@ -8,7 +7,7 @@ import { DevBroker, type DevBrokerOptions } from "../support/servers.ts";
 import { base64, PythonDriver } from "./python_driver.ts";
 import { ensurePython } from "./venv.ts";
 
-/** Names that the development broker has: `wide` ones have several shards. */
+/** The development broker's built-in resources; `wide` ones have several shards. */
 export const STREAM = "events";
 export const WIDE_STREAM = "wide";
 export const CACHE = "sessions";
@@ -45,14 +44,14 @@ export class World implements AsyncDisposable {
     return `n${++this.#names}`;
   }
 
-  /** Connects a published client with what the broker's development files say. */
+  /** Connects a published client using the broker's development files. */
   async connectPython(overrides: Readonly<Record<string, unknown>> = {}): Promise<string> {
     const client = this.newName();
     await this.python.call("connect", { ...this.connectArguments(), ...overrides, client });
     return client;
   }
 
-  /** What `connect` of the driver takes. */
+  /** Arguments for the driver's `connect`. */
   connectArguments(): Record<string, unknown> {
     const { broker, tenant, token, caFile } = this.broker;
     return { address: broker, tenant, token, ca_file: caFile };

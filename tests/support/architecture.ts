@@ -1,17 +1,17 @@
-// Which room may know which (docs/architecture.md, "Packages"), as data, and the check that holds
-// every file to it. A pure function of the files: it answers sentences, empty when all is well.
+// The allowed dependencies between packages (docs/architecture.md, "Packages"), and a pure check of
+// every file against them. The code calls a package a "room" and its entry point a "door".
 
 import { importCircles, resolveRelative } from "./import_circles.ts";
 import { isForTests, type RepositoryFile } from "./repository.ts";
 import { moduleReferences } from "./source_text.ts";
 
-/** What one room may import besides its own files. */
+/** What one package may import besides its own files. */
 export interface RoomRule {
-  /** Rooms whose doors it may use. */
+  /** Workspace packages whose entry points it may import. */
   readonly rooms: readonly string[];
-  /** Packages it may use, by the name in the import map; node built-ins as `node:`. */
+  /** Allowed external packages, by import map name; Node built-ins as `node:`. */
   readonly packages: readonly string[];
-  /** Rooms beside it in the same room whose doors it may use. */
+  /** Sibling subpackages whose entry points it may import. */
   readonly beside?: readonly string[];
 }
 
@@ -27,7 +27,7 @@ const EVERY_ROOM = [
   "console",
 ];
 
-/** The arrows between rooms, and the packages each room may use. */
+/** The allowed dependencies of each package. */
 export const ROOM_RULES: Readonly<Record<string, RoomRule>> = {
   wire: { rooms: [], packages: [] },
   transport: {
@@ -63,20 +63,20 @@ export const ROOM_RULES: Readonly<Record<string, RoomRule>> = {
   console: { rooms: ["client"], packages: ["node:", "@std/", "preact", "uplot"] },
 };
 
-/** Rooms within a room: it knows them, they know nothing of it. */
+/** Subpackages: their parent may import them, but they may not import it. */
 const PARTS = Object.keys(ROOM_RULES).filter((room) => room.includes("/"));
 
-/** What a test beside a file may use on top of its room. */
+/** Extra packages that a test may import. */
 const TEST_PACKAGES = ["@std/assert", "@std/path", "node:", "fast-check", "@moq/qmux"];
 
-/** What test support may use behind doors, to do in its own process what entries do in theirs. */
+/** Internals that test support may import, to run commands in its own process. */
 const ENTRY_PARTS = ["broker/dev/", "client/cli/", "raft/command/"];
 
 /** These assemble servers in one process, as their entry points do. */
 const SIMULATED_SERVERS =
   /^tests\/(simulation\/cluster\/(broker|control_plane)|support\/memory_broker)\.ts$/;
 
-/** Doors by name, as `@felix/wire` or `@felix/broker/config`, from the rooms' `deno.json`. */
+/** Entry points by name, as `@felix/wire` or `@felix/broker/config`, from each `deno.json`. */
 export function declaredDoors(files: readonly RepositoryFile[]): Set<string> {
   const doors = new Set<string>();
   for (const { path, text } of files) {
@@ -88,7 +88,7 @@ export function declaredDoors(files: readonly RepositoryFile[]): Set<string> {
   return doors;
 }
 
-/** Room of a path; `null` for what belongs to none (tests, examples, docs). */
+/** The package of a path; `null` for tests, examples and docs. */
 function roomOf(path: string): string | null {
   const part = PARTS.find((part) => path.startsWith(`${part}/`));
   if (part !== undefined) return part;
@@ -156,7 +156,7 @@ export function judgeReference(
   return judgePackage(from, specifier);
 }
 
-/** Checks every arrow between rooms and files; answers one sentence per fault. */
+/** Checks every import; returns one message per violation. */
 export function checkArchitecture(files: readonly RepositoryFile[]): string[] {
   const doors = declaredDoors(files);
   const faults: string[] = [];

@@ -1,4 +1,5 @@
-// The arrows between rooms: the check refuses each kind of bad arrow, and this repository has none.
+// Package dependencies: the check rejects each kind of forbidden import, and this repository has
+// none.
 
 import { assertEquals } from "@std/assert";
 import { checkArchitecture, declaredDoors, judgeReference } from "./architecture.ts";
@@ -106,7 +107,7 @@ for (const [from, specifier, fault] of refused) {
   });
 }
 
-Deno.test("a whole file is judged line by line, workers and dynamic imports included", () => {
+Deno.test("all imports of a file are checked, also dynamic ones and workers", () => {
   const text = [
     "// A wire file.",
     'import { a } from "./a.ts";',
@@ -119,7 +120,7 @@ Deno.test("a whole file is judged line by line, workers and dynamic imports incl
   ]);
 });
 
-Deno.test("files that import each other in a circle are named, types included", () => {
+Deno.test("import cycles are reported, including type-only ones", () => {
   const file = (name: string, ...imports: string[]) => ({
     path: `wire/${name}.ts`,
     text: imports.map((other) => `import type { T } from "./${other}.ts";`).join("\n"),
@@ -130,6 +131,6 @@ Deno.test("files that import each other in a circle are named, types included", 
   ]);
 });
 
-Deno.test("every arrow of this repository is in the plan", async () => {
+Deno.test("every import in this repository follows the package rules", async () => {
   assertEquals(checkArchitecture(await repositoryFiles()), []);
 });

@@ -1,5 +1,5 @@
-// Certificates for this machine that all test files share: making them, and loading what makes
-// them, would take longer than many a test. They are made anew every day.
+// Local certificates shared by all test files, since generating them takes longer than many tests.
+// They are regenerated daily.
 
 import { ensureDevelopmentCertificates } from "@felix/transport";
 import type { DevelopmentCertificates } from "@felix/transport";
@@ -7,7 +7,7 @@ import { createCertificateAuthority, issueCertificate } from "@felix/transport/c
 import { REPOSITORY_ROOT } from "./repository.ts";
 import { temporaryFolder } from "./temporary_folder.ts";
 
-/** An authority, and what it issued to `localhost` and this machine's addresses, as PEM. */
+/** A CA and its certificate for `localhost` and this machine's addresses, as PEM. */
 export type TestCertificates = Pick<DevelopmentCertificates, "ca" | "cert" | "key">;
 
 const STATE = new URL(".felix/", REPOSITORY_ROOT);
@@ -27,7 +27,7 @@ async function kept(): Promise<TestCertificates> {
   return JSON.parse(await Deno.readTextFile(FILE)) as TestCertificates;
 }
 
-/** Certificates of another authority. */
+/** Certificates from a different CA. */
 export async function otherCertificates(): Promise<TestCertificates> {
   await using folder = await temporaryFolder();
   const { ca, cert, key } = await ensureDevelopmentCertificates(folder.path);
@@ -37,7 +37,7 @@ export async function otherCertificates(): Promise<TestCertificates> {
 async function make(): Promise<TestCertificates> {
   const { ca, cert, key } = await otherCertificates();
   await Deno.mkdir(STATE, { recursive: true });
-  // In one step: other test files may be reading, or making their own.
+  // Write atomically: other test files may be reading or generating them too.
   const unfinished = new URL(`test_certificates.${crypto.randomUUID()}`, STATE);
   await Deno.writeTextFile(unfinished, JSON.stringify({ ca, cert, key }), { mode: 0o600 });
   await Deno.rename(unfinished, FILE);

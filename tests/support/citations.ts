@@ -6,7 +6,7 @@
 import type { RepositoryFile } from "./repository.ts";
 import { lineOf } from "./source_text.ts";
 
-/** A numbered heading of a page and what stands under it, up to the next one. */
+/** A numbered heading and its text, up to the next heading. */
 interface Section {
   /** As `4.1`. */
   readonly number: string;
@@ -25,7 +25,7 @@ export interface Citation {
   readonly section: string | undefined;
   /** Number of a rule or scenario in it, as `I19`. */
   readonly rule: string | undefined;
-  /** Line where it stands. */
+  /** Line number of the citation. */
   readonly line: number;
 }
 
@@ -41,7 +41,7 @@ export function specificationOf(files: readonly RepositoryFile[]): Specification
   ]));
 }
 
-/** Where a comment or a paragraph ends, so that what was named before it no longer counts. */
+/** Matches the end of a comment or paragraph, which resets the current page. */
 const END = {
   source: /\*\/|\n(?![ \t]*(?:\/\/|\*|#))/.source,
   markdown: /\n(?=[ \t]*(?:\n|\||#|[-*] |\d+\. ))/.source,
@@ -51,9 +51,9 @@ const PAGE = { outside: /\bspec\/([\w-]+\.md)/.source, inside: /(?<![\w/])([\w-]
 const SECTION = /(?:§+|(?<=§[\d.]+[–-]))(\d+(?:\.\d+)*)/.source;
 const RULE = /\b([A-Z]{1,2}\d+)\b/.source;
 
-/** What stands between the members of one citation; line breaks bring the marks of a comment. */
+/** Separators within one citation, including comment markers after a line break. */
 const JOINT = /^[\s`,;/*#(]*(?:and|to|or|[-–])?[\s`/*#(]*$/;
-/** What stands before a section of somebody else's text. */
+/** Marks a section number as belonging to an external document. */
 const FOREIGN = /(?:Raft|dissertation|RFC \d+),?\s$/;
 
 /** Every citation of `file`, in order. */
@@ -84,7 +84,7 @@ function citationsIn({ path, text }: RepositoryFile): Citation[] {
   return found;
 }
 
-/** Citations of `file` that name what the specification does not have, a sentence each. */
+/** One message for each citation in `file` whose target does not exist. */
 export function checkCitations(file: RepositoryFile, specification: Specification): string[] {
   const faults = citationsIn(file).flatMap(({ page, section, rule, line }) => {
     const at = `${file.path}:${line}: `;

@@ -1,5 +1,5 @@
-// Whoever follows a citation of the specification finds what it names, in comments, test names and
-// documents, and from one page of it to another.
+// Every citation of the specification, in comments, test names, documents and the specification
+// itself, has an existing target.
 
 import { assertEquals } from "@std/assert";
 import { checkCitations, specificationOf } from "./citations.ts";
@@ -20,7 +20,7 @@ function check(text: string, path = "wire/a.ts"): string[] {
   return checkCitations({ path, text }, SPECIFICATION);
 }
 
-Deno.test("what exists may be cited, alone, in lists and in ranges", () => {
+Deno.test("valid citations pass, alone, in lists and in ranges", () => {
   assertEquals(check("// As agreed (spec/log.md, spec/wire.md §1 and §10).\n"), []);
   assertEquals(check("/** Marks (spec/log.md §1.1 to §2, §2 I1; `spec/wire.md §10`). */"), []);
   assertEquals(check("[frames](../spec/wire.md), §10", "docs/a.md"), []);
@@ -44,7 +44,7 @@ Deno.test("a missing section is refused, wherever it stands in a list", () => {
   ]);
 });
 
-Deno.test("a citation goes on over the line breaks of a comment and ends with it", () => {
+Deno.test("a citation spans a comment's line breaks and ends with the comment", () => {
   const faults = ["wire/a.ts:2: spec/log.md has no §4"];
   assertEquals(check("// A rule (spec/log.md §1,\n// §4).\n"), faults);
   assertEquals(check("/** A rule (spec/log.md\n * §4). */\n"), faults);
@@ -52,13 +52,13 @@ Deno.test("a citation goes on over the line breaks of a comment and ends with it
   assertEquals(check("// A rule (spec/log.md §1; Raft §5.3; dissertation §4.2.2).\n"), []);
 });
 
-Deno.test("a missing rule is refused in the section that is to have it", () => {
+Deno.test("a rule that is missing from the cited section is refused", () => {
   assertEquals(check("// spec/log.md §2 I1, I2"), ["wire/a.ts:1: spec/log.md §2 has no I2"]);
   assertEquals(check("// spec/log.md §1 I1"), ["wire/a.ts:1: spec/log.md §1 has no I1"]);
   assertEquals(check("// spec/log.md §1 says what an I9 is"), []);
 });
 
-Deno.test("in a page a section is one of that page, unless it follows the name of another", () => {
+Deno.test("in a spec page, a bare section number refers to that page", () => {
   const page = "spec/wire.md";
   assertEquals(check("As §10 says, and `log.md` §1, §2; see §1.", page), []);
   assertEquals(check("As `log.md` §1, §10 says.", page), [

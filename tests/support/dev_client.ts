@@ -1,4 +1,4 @@
-// This repository's client on a development broker, as its development files say.
+// Connects this repository's client to a development broker.
 
 import { connect, type ConnectOptions, type FelixClient } from "@felix/client";
 import type { DevBroker } from "./servers.ts";

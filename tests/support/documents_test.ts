@@ -1,5 +1,5 @@
-// What the documents say about this repository is true of it: links lead somewhere, tasks and
-// settings exist, every dependency is told with the version that is used.
+// The documents match the repository: links resolve, tasks and settings exist, and every dependency
+// is listed with its version.
 
 import { assertEquals } from "@std/assert";
 import { REPOSITORY_ROOT, repositoryFiles } from "./repository.ts";
@@ -43,7 +43,7 @@ Deno.test("links and paths are found in Markdown", () => {
   assertEquals(pathsIn(text), ["wire/x.ts", "wire/y/"]);
 });
 
-Deno.test("every link of the documents leads somewhere", async () => {
+Deno.test("every link in the documents resolves", async () => {
   const broken: string[] = [];
   for (const { path, text } of await documents()) {
     for (const target of linksIn(text)) {

@@ -1,5 +1,5 @@
-// What a program brings that embeds a broker: settings, tokens that may do everything, and a log
-// that nobody reads. They have the members that there were before brokers kept anything on disk.
+// Fixtures for embedding a broker: settings, an allow-all token verifier and a silent log. They use
+// only the members that existed before durable storage.
 
 import type { BrokerLog, BrokerSettings, Grants, TokenVerifier } from "@felix/broker";
 
@@ -70,11 +70,11 @@ const ALL: Grants = {
   expiresAtSeconds: 2 ** 40,
   allows: () => true,
 };
-/** Lets everybody do everything. */
+/** Grants every permission to any token. */
 export const TOKENS: TokenVerifier = { verify: () => Promise.resolve(ALL) };
 
 const nothing = () => {};
-/** Says nothing. */
+/** Discards all messages. */
 export const LOG: BrokerLog = {
   trace: nothing,
   debug: nothing,

@@ -1,6 +1,6 @@
-// The command `felix` in two forms with one shape: in the process of the test, for what commands
-// do, and as people and scripts run it, a process for each call, for what only that shows: pipes,
-// signals of the shell, the directory. Exit codes are part of the answer.
+// Runs the `felix` command through one interface, either in the test's process or as a subprocess
+// per call. The latter is for pipes, signals and the working directory. Results include the exit
+// code.
 
 import { assertEquals } from "@std/assert";
 import { dirname, resolve } from "@std/path";
@@ -8,7 +8,7 @@ import type { CommandHost } from "../../client/cli/host.ts";
 import { runCommand } from "../../client/cli/run_command.ts";
 import { REPOSITORY_ROOT } from "./repository.ts";
 
-/** What came of a call. */
+/** The result of a command. */
 export interface Outcome {
   readonly code: number;
   readonly out: string;
@@ -21,7 +21,7 @@ export type Felix = (line: string, input?: string) => Promise<Outcome>;
 /** The manifest that has the task. */
 export const MANIFEST = new URL("deno.json", REPOSITORY_ROOT).pathname;
 
-/** The environment of a shell: without the directory that the task of this test was called in. */
+/** A shell's environment, without the directory that this test's task was run from. */
 export function shellEnvironment(): Record<string, string> {
   const inherited = Object.entries(Deno.env.toObject());
   return Object.fromEntries(
@@ -30,8 +30,8 @@ export function shellEnvironment(): Record<string, string> {
 }
 
 /**
- * The command in this process, as if it were called from `directory`. What the client opens by
- * itself, a token or a certificate that a flag names, needs its whole path.
+ * Runs the command in this process, as if from `directory`. Files that the client opens itself,
+ * such as a token or certificate, need absolute paths.
  */
 export function felixIn(directory: string, env: Readonly<Record<string, string>> = {}): Felix {
   return async (line, input = "") => {
@@ -69,14 +69,14 @@ export function felixTaskIn(directory: string, env: Readonly<Record<string, stri
       args: ["task", "--quiet", "--config", MANIFEST, "felix", ...line.split(" ")],
       cwd: directory,
       clearEnv: true,
-      // No file of the person who runs the test counts.
+      // Ignore the configuration of the user who runs the test.
       env: { ...shellEnvironment(), NO_COLOR: "1", FELIX_CLI_CONFIG: `${directory}/none`, ...env },
       stdin: "piped",
       stdout: "piped",
       stderr: "piped",
     }).spawn();
     const writer = child.stdin.getWriter();
-    // A command that reads nothing may be gone before the input is.
+    // A command that reads nothing may exit before its input is written.
     await writer.write(new TextEncoder().encode(input)).catch(() => undefined);
     await writer.close().catch(() => undefined);
     const { code, stdout, stderr } = await child.output();
@@ -85,14 +85,14 @@ export function felixTaskIn(directory: string, env: Readonly<Record<string, stri
   };
 }
 
-/** Runs a command that has to succeed; what it printed. */
+/** Runs a command that must succeed; returns its output. */
 export async function done(felix: Felix, line: string, input?: string): Promise<string> {
   const { code, out, err } = await felix(line, input);
   assertEquals([code, err], [0, ""], line);
   return out;
 }
 
-/** Runs a command that has to fail with `code`; what it said. */
+/** Runs a command that must fail with `code`; returns its error output. */
 export async function fails(felix: Felix, code: number, line: string): Promise<string> {
   const outcome = await felix(line);
   assertEquals([outcome.code, outcome.out], [code, ""], `${line}: ${outcome.err}`);

@@ -1,6 +1,5 @@
-// Ports on loopback for servers that a test is about to start, or restarts. They lie below those
-// that systems give to outgoing connections, and each is reserved in a file: until its server
-// listens, nothing else would keep a test in another process from choosing it too.
+// Allocates loopback ports for test servers, below the ephemeral range. Each is reserved in a file,
+// so that another test process cannot choose it before its server listens.
 
 import { createSocket } from "node:dgram";
 import { createServer } from "node:net";
@@ -34,7 +33,7 @@ export async function freePortRange(count: number): Promise<number> {
   }
 }
 
-/** A port for a broker that is to come back where it was. */
+/** A UDP port for a broker that must restart at the same address. */
 export async function freeUdpPort(): Promise<number> {
   // Each in-memory broker has a network of its own.
   return IN_MEMORY ? randomPort() : (await freePorts(1))[0]!;

@@ -1,10 +1,10 @@
-// An identity provider on this machine, with a certificate of the tests' authority: its settings
-// and keys over HTTPS, and tokens for whom a test wants.
+// A local identity provider with a certificate from the test CA. It serves discovery and keys over
+// HTTPS, and issues tokens for any subject.
 
 import { exportJWK, generateKeyPair, SignJWT } from "jose";
 import { testCertificates } from "./certificates.ts";
 
-/** A provider that answers. */
+/** A running identity provider. */
 export class IdentityProvider implements AsyncDisposable {
   readonly #server: Deno.HttpServer<Deno.NetAddr>;
   readonly #key: CryptoKey;
@@ -44,7 +44,7 @@ export class IdentityProvider implements AsyncDisposable {
       .setIssuedAt().setExpirationTime("1h").sign(this.#key);
   }
 
-  /** Ends it. */
+  /** Stops it. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#server.shutdown();
   }

@@ -1,7 +1,7 @@
-// Finds files that import each other in a circle, types included: none of them can be read, tested
-// or moved without all the others. Relative imports only; rooms have no circles by their plan.
+// Finds import cycles, including type-only imports. Checks relative imports only, since the package
+// rules already exclude cycles between packages.
 
-/** Path of `specifier` as `from` means it. */
+/** Resolves `specifier` relative to the file `from`. */
 export function resolveRelative(from: string, specifier: string): string {
   const parts = from.split("/").slice(0, -1);
   for (const part of specifier.split("/")) {
@@ -11,12 +11,12 @@ export function resolveRelative(from: string, specifier: string): string {
   return parts.join("/");
 }
 
-/** One sentence for each group of files that reach each other; `imports` maps paths to paths. */
+/** One message per import cycle; `imports` maps each path to the paths it imports. */
 export function importCircles(imports: ReadonlyMap<string, readonly string[]>): string[] {
   return groupsOf(imports).map((group) => `import each other in a circle: ${group.join(", ")}`);
 }
 
-/** Groups of two or more nodes that reach each other (Tarjan's algorithm). */
+/** Strongly connected components of two or more nodes (Tarjan's algorithm). */
 function groupsOf(edges: ReadonlyMap<string, readonly string[]>): string[][] {
   const order = new Map<string, number>();
   const lowest = new Map<string, number>();

@@ -70,7 +70,7 @@ export class Machines implements AsyncDisposable {
       try {
         Deno.kill(Number(pid), "SIGKILL");
       } catch {
-        // It has ended.
+        // The process has already exited.
       }
     }
     return await this.ended(id);

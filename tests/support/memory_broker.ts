@@ -54,7 +54,7 @@ class Host implements MemoryHost {
   }
 }
 
-/** What outlives a broker's restarts: its disk, and the network with its clients. */
+/** The disk and network, which outlive a broker's restarts. */
 export class MemoryMachine {
   readonly network = new MemoryNetwork();
   disk = new SimulatedDisk();
@@ -96,7 +96,7 @@ export class MemoryBroker {
     const write = (line: string): void => void (this.stdout += line);
     const log = createLog({ component: "broker", filter: settings.log, format: "json", write });
     this.#running = runBroker(settings, prepared, log, this.#brokerHost()).then(async (code) => {
-      // Its last packets arrive.
+      // Let its last packets arrive.
       await new Promise((resolve) => setTimeout(resolve, 5));
       this.#disconnect();
       this.status = { code, success: code === 0, signal: null };

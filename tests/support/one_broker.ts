@@ -1,6 +1,6 @@
-// Tests that share a broker: starting one costs more than most of them. Rule: each has a namespace
-// of its own, with streams `events` and `passing`, which is never durable, and a cache `sessions`,
-// so that none sees what another left.
+// Runs several tests on one broker, since starting one costs more than most tests. Each test gets
+// its own namespace, with the streams `events` and `passing` (never durable) and the cache
+// `sessions`.
 
 import { TENANT } from "../../broker/dev/state.ts";
 import { IN_MEMORY } from "./permissions.ts";

@@ -1,5 +1,5 @@
-// Which packages a program fetches by importing a door: none for a client, and those of the quiche
-// engine and of certificates only by the doors that are named after them.
+// The npm packages that each entry point pulls in: none for the client, and those of quiche and of
+// certificates only through their own entry points.
 
 import { assertEquals } from "@std/assert";
 import { REPOSITORY_ROOT } from "./repository.ts";
@@ -43,7 +43,7 @@ for (const [module, packages] of expected) {
   });
 }
 
-Deno.test("all rooms have one version, and the package brings the runtime of .ci/run", async () => {
+Deno.test("all packages share one version, and ship the Deno of .ci/run", async () => {
   const read = async (path: string) =>
     JSON.parse(await Deno.readTextFile(new URL(path, REPOSITORY_ROOT)));
   const { workspace } = await read("deno.json");

@@ -1,5 +1,5 @@
-// Waiting in tests: ask again until it holds, with a generous deadline, and say what was seen last.
-// Nothing here measures speed; a deadline only turns a hang into a failure.
+// Polling for tests, with a generous deadline and the last observation in the failure message.
+// Deadlines do not measure speed; they only turn a hang into a failure.
 
 /** What `poll` throws when the deadline passes. */
 export class PollTimeout extends Error {
@@ -7,13 +7,13 @@ export class PollTimeout extends Error {
   readonly code = "poll_timeout";
 }
 
-/** How long to ask and how often. */
+/** Deadline and interval of `poll`. */
 export interface PollOptions {
   /** Milliseconds until it fails; default 30 000. */
   readonly deadlineMs?: number;
-  /** Milliseconds between questions; default 20. */
+  /** Milliseconds between attempts; default 20. */
   readonly everyMs?: number;
-  /** What is waited for, for the failure's message. */
+  /** Describes the condition, for the failure message. */
   readonly what?: string;
 }
 
@@ -23,8 +23,8 @@ export function sleep(ms: number): Promise<void> {
 }
 
 /**
- * Calls `ask` until it answers anything but `undefined`, `null` or `false`, and answers that.
- * An error that `ask` throws counts as "not yet" and is told when time is up.
+ * Calls `ask` until it returns anything but `undefined`, `null` or `false`, and returns that. An
+ * error from `ask` counts as "not yet" and is reported on timeout.
  *
  * @throws {PollTimeout} when the deadline passed
  */

@@ -1,4 +1,4 @@
-// Waiting with a deadline: answers what it was asked for, and says what it saw when time is up.
+// `poll` returns the awaited value, and reports its last observation on a timeout.
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { poll, PollTimeout, within } from "./poll.ts";

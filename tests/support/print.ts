@@ -1,6 +1,6 @@
-// What tests and benchmarks say on standard output. Rule: all of it is written before they go on.
+// Synchronous, complete writes to standard output for tests and benchmarks.
 
-/** Writes `text` and the end of a line. */
+/** Writes `text` and a newline. */
 export function print(text: string): void {
   let rest = new TextEncoder().encode(`${text}\n`);
   while (rest.length > 0) rest = rest.subarray(Deno.stdout.writeSync(rest));

@@ -3,13 +3,13 @@
 import { RealDisk } from "@felix/storage";
 import { runRaftCommand } from "../../raft/command/run_command.ts";
 
-/** What came of a call: what it printed, or what it said when it failed. */
+/** The result of a call: its output, or its error message. */
 export interface RaftOutcome {
   readonly code: number;
   readonly text: string;
 }
 
-/** Runs `felix raft ARGS` as somebody with these variables. */
+/** Runs `felix raft ARGS` with these environment variables. */
 export async function raftCommand(
   environment: Readonly<Record<string, string>>,
   args: readonly string[],

@@ -1,5 +1,4 @@
-// What a door re-exports: follows `export … from` through a room's files and answers, per file,
-// which of its names are public. A pure function of the files.
+// Follows `export … from` from an entry point and returns each file's public names. Pure.
 
 import { resolveRelative } from "./import_circles.ts";
 
@@ -20,7 +19,7 @@ function namesIn(list: string): Set<string> {
   return new Set(names.filter((name) => name !== ""));
 }
 
-/** Files that `door` makes public, with the names; `files` maps paths to texts. */
+/** Files and names that the entry point `door` exports; `files` maps paths to texts. */
 export function resolveReexports(door: string, files: ReadonlyMap<string, string>): PublicNames[] {
   const found: PublicNames[] = [];
   const visit = (path: string, wanted: ReadonlySet<string> | "all", depth: number): void => {

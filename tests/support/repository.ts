@@ -1,5 +1,5 @@
-// The files of this repository as the checks see them: path and text of everything a person wrote.
-// Generated, vendored and version-control folders are left out. Paths are relative, with `/`.
+// Lists the repository's hand-written files for the checks, without generated, vendored and
+// version-control folders. Paths are relative, with `/`.
 
 export interface RepositoryFile {
   /** Path from the root of the repository, with `/`. */
@@ -25,7 +25,7 @@ const TEXT_FILE =
 /** Root folder of the repository. */
 export const REPOSITORY_ROOT: URL = new URL("../../", import.meta.url);
 
-/** Whether a file is there for tests only: a test, or what tests beside it build on. */
+/** Whether a file is a test or a test helper. */
 export function isForTests(path: string): boolean {
   return /(?:_test|_fixture)\.ts$|\/(?:test_support|testing)\//.test(path);
 }

@@ -54,8 +54,8 @@ export function testedScenarios(files: readonly RepositoryFile[]): Set<string> {
 }
 
 /**
- * What is wrong with the register, a sentence each. `notBuilt`: a reason for each number, or for a
- * part of a scenario that is tested otherwise, as `ST18 page read`.
+ * One message per problem in the scenario register. `notBuilt` gives the reason for each unbuilt
+ * scenario, or part of one, as `ST18 page read`.
  */
 export function checkScenarios(
   tested: ReadonlySet<string>,

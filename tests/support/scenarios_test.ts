@@ -8,7 +8,7 @@ import notBuilt from "./scenarios_not_built.json" with { type: "json" };
 
 const OWN = "tests/support/scenarios_test.ts";
 
-Deno.test("numbers are read from names, ranges included", () => {
+Deno.test("scenario numbers are parsed from test names, including ranges", () => {
   assertEquals(scenariosIn("a restart [ST10, ST15]"), ["ST10", "ST15"]);
   assertEquals(scenariosIn("CA1-CA3: a put"), ["CA1", "CA2", "CA3"]);
   assertEquals(scenariosIn("one producer [ID1 to ID2]"), ["ID1", "ID2"]);
@@ -22,7 +22,7 @@ Deno.test("a number counts in a test's name, not in a comment or elsewhere", () 
   ]);
 });
 
-Deno.test("the register says what is missing, twice there, unknown, or without a reason", () => {
+Deno.test("missing, duplicate, unknown and unexplained scenarios are reported", () => {
   const tested = new Set(allScenarios().filter((id) => id !== "ST7" && id !== "CA32"));
   assertEquals(checkScenarios(tested, { CA32: "", ST1: "why", XX1: "why" }), [
     "ST7: neither tested by number nor listed as not built",

@@ -11,7 +11,7 @@ export class ServerFailed extends Error {
   readonly code = "server_failed";
 }
 
-/** What to run. */
+/** Options of `ServerProcess`. */
 export interface ServerProcessOptions {
   /** Module to run, a path from the root of the repository. */
   readonly module: string;
@@ -19,11 +19,11 @@ export interface ServerProcessOptions {
   readonly root?: string | undefined;
   /** Arguments of the module. */
   readonly args?: readonly string[];
-  /** Variables on top of a clean environment: no `FELIX_*` of the caller gets in. */
+  /** Extra variables; the caller's `FELIX_*` variables are not inherited. */
   readonly env?: Readonly<Record<string, string>>;
 }
 
-/** A process that is planned to the last argument. */
+/** The exact arguments and environment of a process. */
 export interface ServerPlan {
   /** Arguments of the `deno` executable. */
   readonly args: readonly string[];
@@ -35,10 +35,10 @@ export interface ServerPlan {
 export const BROKER_V8_FLAGS: readonly string[] = manifest.tasks.broker.command.split(" ")
   .filter((word) => word.startsWith("--v8-flags"));
 
-/** Most characters of output kept per pipe; the oldest go first. */
+/** Maximum characters of output retained per pipe; the oldest are dropped. */
 const MAX_OUTPUT = 256 * 1024;
 
-/** What a server process is allowed to do. */
+/** Deno permissions of a server process. */
 const SERVER_PERMISSIONS: readonly string[] = [
   "--unstable-net",
   "--allow-net",
@@ -72,7 +72,7 @@ export class ServerProcess implements AsyncDisposable {
   /** What it wrote to standard error so far (the last 256 Ki characters). */
   stderr = "";
 
-  /** Starts it; `plan`: exactly as planned, instead of as the options say. */
+  /** Starts it; `plan`, if given, overrides the options. */
   constructor({ module, root, args = [], env = {} }: ServerProcessOptions, plan?: ServerPlan) {
     this.#name = module;
     const flags = ["--quiet", ...SERVER_PERMISSIONS];
@@ -84,7 +84,7 @@ export class ServerProcess implements AsyncDisposable {
       cwd: root ?? REPOSITORY_ROOT,
       clearEnv: true,
       env: { ...(plan?.env ?? cleanEnvironment(env)) },
-      // Held open for as long as the test lives: a broker can be told to stop when it closes.
+      // Stays open for the test's lifetime, since a broker can be set to stop when it closes.
       stdin: "piped",
       stdout: "piped",
       stderr: "piped",
@@ -117,7 +117,7 @@ export class ServerProcess implements AsyncDisposable {
     this.#status = status;
   }
 
-  /** Sends a signal; a process that has ended takes none. */
+  /** Sends a signal, unless the process has exited. */
   signal(signal: Deno.Signal): void {
     if (this.#status !== null) return;
     try {
@@ -133,13 +133,13 @@ export class ServerProcess implements AsyncDisposable {
     return this.#status!;
   }
 
-  /** Asks it to stop (SIGTERM), waits for its end and answers its exit code. */
+  /** Sends SIGTERM, waits for it to exit and returns its exit code. */
   async stop(deadlineMs = 60_000): Promise<number> {
     this.signal("SIGTERM");
     return (await this.ended(deadlineMs)).code;
   }
 
-  /** Closes its standard input, as the end of whoever started it does. */
+  /** Closes its standard input, as its parent's exit would. */
   async endInput(): Promise<void> {
     await this.#child.stdin.close();
   }

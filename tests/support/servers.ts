@@ -1,6 +1,6 @@
-// Development brokers for tests that cross rooms: a real process on free ports, with certificates,
-// keys and state in a folder of its own. Use it with `await using`; a failing test leaves nothing.
-// A run without permissions gets the same broker in its own process (memory_broker.ts).
+// Development brokers for cross-package tests: a real process on free ports, with certificates,
+// keys and state in its own folder. Use it with `await using`, so that a failing test leaves
+// nothing. A run without permissions gets an in-process broker (memory_broker.ts).
 
 import type { Transport } from "@felix/transport";
 import { planChild } from "../../broker/dev/child.ts";
@@ -24,7 +24,7 @@ export { ServerFailed };
 
 /** How to start a development broker. */
 export interface DevBrokerOptions {
-  /** Its built-in streams are durable; in memory without. */
+  /** Whether its built-in streams are durable; default: in memory. */
   readonly durable?: boolean;
   /** Settings on top of the development ones, as environment variables. */
   readonly env?: Readonly<Record<string, string>>;
@@ -34,7 +34,7 @@ export interface DevBrokerOptions {
   readonly catalog?: string | object;
   /** UDP port; default: any free one, another one after each restart. */
   readonly port?: number;
-  /** Through the development command, a process of its own, for tests that are about it. */
+  /** Start it through the `dev` launcher process, for tests of the launcher. */
   readonly launcher?: boolean;
   /** Milliseconds until it has to serve; default 60 000. */
   readonly deadlineMs?: number;
@@ -59,7 +59,7 @@ const FREE_PORTS = { FELIX_QUIC_BIND: "127.0.0.1:0", FELIX_BROKER_METRICS_BIND: 
 export class DevBroker implements AsyncDisposable {
   readonly #options: DevBrokerOptions;
   readonly #folder: TemporaryFolder | null;
-  /** Instead of the folder, in a run without permissions. */
+  /** Replaces the folder in a run without permissions. */
   #machine: MemoryMachine | null = null;
   #running: ServerProcess | MemoryBroker | null = null;
   #file: DevFile | null = null;
@@ -183,12 +183,12 @@ export class DevBroker implements AsyncDisposable {
     return this.#dev.metrics;
   }
 
-  /** File with the certificate authority, in PEM. */
+  /** File with the CA certificate, in PEM. */
   get caFile(): string {
     return this.#dev.caFile;
   }
 
-  /** The certificate authority, in PEM. */
+  /** The CA certificate, in PEM. */
   get ca(): string {
     return this.#ca;
   }
@@ -243,12 +243,12 @@ export class DevBroker implements AsyncDisposable {
     return this.#process.ended(deadlineMs);
   }
 
-  /** Asks it to stop, waits for its end and answers its exit code. */
+  /** Stops it gracefully and returns its exit code. */
   stop(deadlineMs?: number): Promise<number> {
     return this.#process.stop(deadlineMs);
   }
 
-  /** Has it read its catalog again, with what the file of further streams says now. */
+  /** Makes it reload its catalog, with the current contents of the extra catalog file. */
   async reloadCatalog(): Promise<void> {
     // The launcher writes the catalog by itself before it passes the signal on.
     const { launcher, durable } = this.#options;
@@ -258,7 +258,7 @@ export class DevBroker implements AsyncDisposable {
 
   /** Ends it at once, as a crash would. */
   async kill(): Promise<void> {
-    // A launcher first: it must not report the broker's end as its own.
+    // Kill the launcher first, so that it does not react to the broker's exit.
     this.#process.signal("SIGKILL");
     if (this.#options.launcher && this.alive && this.#file !== null) killProcess(this.#file.pid);
     await this.ended();

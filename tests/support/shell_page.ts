@@ -1,14 +1,13 @@
-// A page of the documentation as somebody follows it: its shell blocks in order, each run by bash
-// as it stands. Rule: a page says where something is typed in the line before the block; only names
-// and ports are replaced, by whoever runs the page, in one place.
+// Runs a documentation page's shell blocks in order, verbatim, with bash. The line before a block
+// tells where it runs. The calling test replaces only names and ports, in one place.
 
 import { REPOSITORY_ROOT } from "./repository.ts";
 import { cleanEnvironment, ServerFailed } from "./server_process.ts";
 
-/** No command of a page takes this long, on a busy machine neither. */
+/** Timeout of one command, generous enough for a busy machine. */
 const PATIENCE_MS = 180_000;
 
-/** What a page has somebody type. */
+/** A shell block of a page. */
 export interface Block {
   readonly code: string;
   /** The last words before it, as `On each machine:`. */
@@ -45,7 +44,7 @@ export async function installFelix(folder: string): Promise<void> {
   await Deno.writeTextFile(`${folder}/felix`, script, { mode: 0o755 });
 }
 
-/** Ends the servers of the `felix` in `folder`, by their ids, and waits for who `started` them. */
+/** Stops the servers of the `felix` in `folder` by their ids, and waits for `started`. */
 export async function stopServers(
   folder: string,
   started: readonly Deno.ChildProcess[],
@@ -55,13 +54,13 @@ export async function stopServers(
     try {
       Deno.kill(Number(pid), "SIGKILL");
     } catch {
-      // It has ended.
+      // The process has already exited.
     }
   }
   await Promise.all(started.map(({ status }) => status));
 }
 
-/** Somebody who types in one folder; what he exports stays. */
+/** A shell session in one folder; exported variables persist between commands. */
 export class Shell {
   readonly #folder: string;
   readonly #env: Readonly<Record<string, string>>;
@@ -74,7 +73,7 @@ export class Shell {
     this.#env = { ...clean, PATH: `${commands}:${clean["PATH"]}`, FELIX_CLI_CONFIG: "none" };
   }
 
-  /** Types something; what it printed. @throws {ServerFailed} a command failed */
+  /** Runs shell code and returns its output. @throws {ServerFailed} a command failed */
   async type(code: string): Promise<string> {
     const { success, stdout, stderr } = await this.#bash(code).output();
     const decoder = new TextDecoder();
@@ -83,7 +82,7 @@ export class Shell {
     return decoder.decode(stdout);
   }
 
-  /** Types what goes on until it is ended; its output goes to `log`. */
+  /** Starts a long-running command, with its output sent to `log`. */
   leave(code: string, log: string): Deno.ChildProcess {
     return this.#bash(`exec > '${log}' 2>&1\n${code}`, "null").spawn();
   }

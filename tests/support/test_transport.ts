@@ -3,6 +3,6 @@
 
 import { testVariable } from "./permissions.ts";
 
-/** QUIC unless the environment says otherwise. */
+/** The selected transport; QUIC by default. */
 export const TEST_TRANSPORT: "quic" | "tcp" | "websocket" =
   (["tcp", "websocket"] as const).find((name) => name === testVariable("TEST_TRANSPORT")) ?? "quic";

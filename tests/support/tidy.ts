@@ -4,10 +4,10 @@
 import type { RepositoryFile } from "./repository.ts";
 import { lineOf } from "./source_text.ts";
 
-/** Most columns of a line. */
+/** Maximum line width. */
 const MAX_COLUMNS = 100;
 
-/** Most lines of a file's opening comment. */
+/** Maximum lines of a file's opening comment. */
 const MAX_OPENING_LINES = 6;
 
 export type TidyRule = (file: RepositoryFile) => string[];
@@ -64,7 +64,7 @@ const REGISTRY_HOST = new RegExp(
   "g",
 );
 
-/** Nothing that holds on one machine only: no absolute paths of a person, no registry hosts. */
+/** Rejects machine-specific text: home directory paths and registry hosts. */
 export function checkMachineText(file: RepositoryFile): string[] {
   return [
     ...matches(file, MACHINE_PATH, "machine path $0"),

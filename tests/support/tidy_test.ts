@@ -47,7 +47,7 @@ Deno.test("leftover markers are found in comments, not in strings or code", () =
   ]);
 });
 
-Deno.test("a test is never singled out, and skipped only with a reason", () => {
+Deno.test("no test uses `only`, and a skipped one gives a reason", () => {
   assertEquals(check(lint, "a_test.ts", 'Deno.test.only("a", () => {});\n'), [
     "a_test.ts:1: a test is singled out with `only`",
   ]);
@@ -59,7 +59,7 @@ Deno.test("a test is never singled out, and skipped only with a reason", () => {
   assertEquals(check(lint, "a_test.ts", reasoned), []);
 });
 
-Deno.test("console belongs to entry points", () => {
+Deno.test("only entry points may use console", () => {
   const text = "console.log(1);\n";
   assertEquals(check(lint, "broker/server/a.ts", text), [
     "broker/server/a.ts:1: console.log outside an entry point",
@@ -70,7 +70,7 @@ Deno.test("console belongs to entry points", () => {
   }
 });
 
-Deno.test("text that holds on one machine only is refused", () => {
+Deno.test("machine-specific text is refused", () => {
   const path = ["", "home", "someone", "felix"].join("/");
   const host = ["registry", "npmjs", "org"].join(".");
   assertEquals(check(checkMachineText, "docs/a.md", `See ${path}.\nFrom ${host}.\n`), [

@@ -1,6 +1,5 @@
-// What clients do with the cache of a campaign: values, each written once, and counters. Rule: a
-// write that may have been applied is not sent again, so that a cache with one copy, which waits
-// for its broker, is used like one with several.
+// Cache workload of a campaign: unique values, and counters. A write with an unknown outcome is
+// never retried, so a single-replica cache that waits for its broker is used like a replicated one.
 
 import { CACHE, CALL_MS, type Caller, recorded } from "./ground.ts";
 
@@ -32,7 +31,7 @@ export async function useCounter(caller: Caller): Promise<void> {
   await recorded(recorder, call, add, (sum) => ({ sum: Number(sum) }));
 }
 
-/** Reads every key and counter; whether all of them were answered. */
+/** Reads every key and counter; returns whether all reads succeeded. */
 export async function readAll(caller: Caller): Promise<boolean> {
   const answers = await Promise.all([
     ...KEYS.map((key) => get(caller, key)),

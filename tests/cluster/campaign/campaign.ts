@@ -1,6 +1,6 @@
-// One campaign (spec/cluster-tests.md §4.9): a cluster of processes, clients that write down what
-// they do, a nemesis, and the checker at the end. Rule: a cluster that does not serve everything
-// again after a fault has failed as well as one that breaks a promise.
+// Runs one fault-injection campaign (spec/cluster-tests.md §4.9): a cluster of processes, clients
+// that record a history, a nemesis, and the checker. It fails on a violated guarantee, or if the
+// cluster does not fully recover from a fault.
 
 import type { History } from "../../history/entry.ts";
 import { violationsOf } from "../../history/checker.ts";
@@ -12,24 +12,24 @@ import { NEMESES, Nemesis, type NemesisName, type Strike } from "./nemesis.ts";
 import { MAX_ATTEMPTS } from "./queue_calls.ts";
 import { Workload } from "./workload.ts";
 
-/** What to do. */
+/** Options of `runCampaign`. */
 export interface CampaignOptions {
   readonly nemesis: NemesisName;
-  /** Repeats the choices, though not the moments. */
+  /** Reproduces the random choices, but not their timing. */
   readonly seed: number;
-  /** How long faults go on; `null`: until each has happened once. */
+  /** How long to inject faults; `null`: until each has happened once. */
   readonly seconds: number | null;
-  /** Told of every fault when it is over. */
+  /** Called after each fault. */
   readonly onStrike?: (strike: Strike) => void;
 }
 
-/** What came of it. */
+/** The result of a campaign. */
 export interface Campaign {
   readonly options: CampaignOptions;
   readonly strikes: readonly Strike[];
   readonly history: History;
   readonly violations: readonly Violation[];
-  /** What did not come back, with the state of the cluster; `null`: everything did. */
+  /** What failed to recover, with the cluster's state; `null` if everything did. */
   readonly failure: string | null;
 }
 
@@ -54,7 +54,7 @@ export async function runCampaign(options: CampaignOptions): Promise<Campaign> {
   let failure: string | null = null;
   let isWhole = false;
   try {
-    // A client that cannot go on has seen something: the history may say what.
+    // Stop early if a client has failed: the history may show why.
     while (!isOver() && workload.failure === null) {
       const strike = await nemesis.strike();
       strikes.push(strike);

@@ -1,5 +1,5 @@
-// Every promise is kept while brokers fail: the campaign of spec/cluster-tests.md §4.9 that runs
-// with every change, with a seed that is always the same.
+// All guarantees hold while brokers fail: the campaign of spec/cluster-tests.md §4.9 that runs on
+// every change, with a fixed seed.
 
 import { print } from "../../support/print.ts";
 import { ServerFailed } from "../../support/server_process.ts";
@@ -9,7 +9,7 @@ import { saveHistory } from "./saved.ts";
 
 const SEED = 1;
 
-Deno.test("promises are kept in every fault of a process, its links and its disk", async () => {
+Deno.test("guarantees hold under process, network and disk faults", async () => {
   const campaign = await runCampaign({ nemesis: "all", seconds: null, seed: SEED });
   const report = describeCampaign(campaign);
   if (isGood(campaign)) print(report);

@@ -1,7 +1,6 @@
-// Who led the queue of a campaign and since when: claims and deliveries are counted anew by each
-// leader, by one that was started again, and after its disk had failed. Rule: the time in which a
-// change may have happened is never too short: from the last look that did not show it to the first
-// record that the new leader acknowledged.
+// Tracks leader changes of a campaign's queue. Claims and delivery counts reset with each new
+// leader, restart or disk failure. Each change gets a conservative interval: from the last poll
+// that did not show it to the new leader's first acknowledgement.
 
 import type { Recorder } from "../../history/recorder.ts";
 import { sleep } from "../../support/poll.ts";
@@ -9,9 +8,9 @@ import type { ReplicatedCluster } from "../replication/replicated_cluster.ts";
 import { QUEUE } from "./ground.ts";
 
 const LOOK_MS = 100;
-/** Longer than a broker needs that stands still for no test. */
+/** Longer than a broker needs to respond unless a test has frozen it. */
 const ANSWER_MS = 300;
-/** Grows whenever a broker begins to serve a shard, if only again. */
+/** Increases whenever a broker opens a shard as leader, even the same one again. */
 const OPENED = "felix_broker_promotions_opened_total";
 
 interface Change {
@@ -19,15 +18,15 @@ interface Change {
   readonly address: string;
   readonly generation: number;
   readonly assignedMs: number;
-  /** When it was seen. */
+  /** When the change was first observed. */
   readonly seenMs: number;
 }
 
-/** Looks at the leader of the queue until it is told to stop. */
+/** Polls the queue's leader and records changes. */
 export class Elections {
   readonly #cluster: ReplicatedCluster;
   readonly #recorder: Recorder;
-  /** Those of which nobody knows yet that they are over. */
+  /** Changes not yet known to have completed. */
   #changes: Change[] = [];
   #seen: string | null = null;
   /** The last value of the metric, by process. */
@@ -39,22 +38,22 @@ export class Elections {
     this.#recorder = recorder;
   }
 
-  /** Runs until `signal` says so. */
+  /** Runs until `signal` aborts. */
   async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      // While the control plane is away nobody knows, and the next look says what has changed.
+      // Polls fail while the control plane is down; the next one picks up any change.
       await this.#look().catch(() => {});
       await sleep(LOOK_MS);
     }
   }
 
-  /** The broker at `address` took a record that was sent at `invokedMs`. */
+  /** Notes that the broker at `address` acknowledged a record sent at `invokedMs`. */
   acknowledged(address: string | null, invokedMs: number): void {
     const last = this.#changes.at(-1);
     if (last?.address === address && last.seenMs <= invokedMs) this.end();
   }
 
-  /** All changes are over. */
+  /** Completes all pending changes. */
   end(): void {
     const openedMs = performance.now();
     for (const { broker, generation, assignedMs } of this.#changes) {
@@ -76,7 +75,7 @@ export class Elections {
     const seen = `${leader} ${generation} ${isRunning ? `${pid} ${opened}` : "ended"}`;
     if (seen !== this.#seen) {
       const change = { broker: leader, address, generation, assignedMs: this.#lastLookMs };
-      // Who led when the campaign began is no change.
+      // The initial leader is not a change.
       if (this.#seen !== null) this.#changes.push({ ...change, seenMs: performance.now() });
       this.#seen = seen;
     }

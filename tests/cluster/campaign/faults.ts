@@ -1,5 +1,5 @@
-// What a nemesis does to a cluster (spec/cluster-tests.md §4.9). Rule: a fault resolves once it is
-// in effect and throws if it is not; healing the cluster ends it.
+// The faults that a nemesis injects (spec/cluster-tests.md §4.9). A fault resolves once it has
+// taken effect and throws if it does not. Healing the cluster ends it.
 
 import { poll, sleep } from "../../support/poll.ts";
 import type { Random } from "../../simulation/random.ts";
@@ -7,33 +7,33 @@ import type { ClusterBroker } from "../replication/cluster_broker.ts";
 import type { ReplicatedCluster } from "../replication/replicated_cluster.ts";
 import { LISTS, OBJECTS } from "./ground.ts";
 
-/** What a fault happens to. */
+/** The cluster and broker that a fault targets. */
 export interface Scene {
   readonly cluster: ReplicatedCluster;
   readonly target: ClusterBroker;
   readonly random: Random;
 }
 
-/** Something bad. */
+/** An injectable fault. */
 export interface Fault {
   begin(scene: Scene): Promise<void>;
-  /** What healing a cluster does not undo by itself. */
+  /** Cleanup beyond what healing the cluster does. */
   end?(scene: Scene): Promise<void>;
-  /** The target has to lead a list. */
+  /** The target must lead one of the `LISTS` streams. */
   readonly needsLeader?: boolean;
-  /** It happens to no broker, whatever the target is. */
+  /** The fault affects no broker and ignores the target. */
   readonly sparesBrokers?: boolean;
 }
 
-/** What a slow link takes longer. */
+/** Added latency of a slow link. */
 const SLOW_MS = 250;
 const SLOW_SYNC_MS = 200;
 /** How long a broker that is cut off may stay a leader. */
 const FAIL_OVER_MS = 20_000;
-/** Within this a fault is felt, or it is none. */
+/** A fault must be observable within this time. */
 const FELT_MS = 5000;
 
-/** After so long a silent broker is replaced. */
+/** A broker that is silent for this long is replaced. */
 const EXPIRY_MS = 2000;
 
 const PEER_CONNECTIONS = "felix_broker_peer_connections";
@@ -43,7 +43,7 @@ const othersOf = ({ cluster, target }: Scene): ClusterBroker[] =>
 
 const another = (scene: Scene): ClusterBroker => scene.random.pick(othersOf(scene));
 
-/** What it serves goes to others, one after the other, until it is to stay. */
+/** Drains the target, so that its shards move away one by one until the drain is cancelled. */
 async function drain({ cluster, target }: Scene): Promise<void> {
   await cluster.ask("POST", `/v1/nodes/${target.id}/drain`);
   const isLess = async () => {
@@ -57,7 +57,7 @@ async function activate({ cluster, target }: Scene): Promise<void> {
   await cluster.ask("PATCH", `/v1/nodes/${target.id}`, { lifecycle: "live" });
 }
 
-/** Whoever sends or receives a shard dies on the way. */
+/** Kills the source or destination of a shard move in progress. */
 async function interruptMove(scene: Scene): Promise<void> {
   const { cluster, target, random } = scene;
   const leaders = await Promise.all(LISTS.map((list) => cluster.leaderOf(list)));
@@ -67,13 +67,13 @@ async function interruptMove(scene: Scene): Promise<void> {
   await random.pick([target, destination]).kill();
 }
 
-/** Both ways: it calls nobody, and turns away who calls. */
+/** Partitions the target from its peers in both directions. */
 async function partition(scene: Scene): Promise<void> {
   const { target } = scene;
   const others = othersOf(scene);
   const before = await target.metric(PEER_CONNECTIONS);
   await target.cutOffFrom(...others.map(({ id }) => id));
-  // Who asks it is turned away. Connections that it dialled stay open, and it does not use them.
+  // The target rejects incoming requests. Its outgoing connections stay open but unused.
   const isFelt = async () => {
     const connections = await target.metric(PEER_CONNECTIONS);
     return connections < before || connections <= others.length;
@@ -81,7 +81,7 @@ async function partition(scene: Scene): Promise<void> {
   await poll(isFelt, { deadlineMs: FELT_MS, what: `${target.id} turns others away` });
 }
 
-/** What it sends to the others takes longer, or is lost. */
+/** Delays or drops the target's traffic to its peers. */
 async function delayOutbound(scene: Scene, delayMs: number): Promise<void> {
   const others = othersOf(scene);
   const disturbed = () =>
@@ -98,7 +98,7 @@ async function dropControlPlaneReplies({ target }: Scene): Promise<void> {
   await poll(isFelt, { deadlineMs: FELT_MS, what: `a lost answer to ${target.id}` });
 }
 
-/** Takes a list that the target leads, and waits until `strike` has given it another leader. */
+/** Picks a stream that the target leads, runs `strike` and waits for a failover. */
 async function loseList(
   { cluster, target }: Scene,
   strike: (list: string) => Promise<void>,
@@ -110,7 +110,7 @@ async function loseList(
   await poll(isOther, { deadlineMs: FAIL_OVER_MS, what: `another leader of ${list}` });
 }
 
-/** Cut off from everything but clients, until another broker leads what it led. */
+/** Isolates the target from everything but clients, until its shard fails over. */
 function isolate(scene: Scene): Promise<void> {
   return loseList(scene, async () => {
     scene.target.cutOffFromControlPlane();
@@ -149,13 +149,13 @@ async function overlap(scene: Scene): Promise<void> {
   await SINGLE[second]!({ ...scene, target: other });
 }
 
-/** Makes each fault of a disk that happens once another one than the last. */
+/** Makes each one-shot disk fault distinct from the previous one. */
 let diskFaults = 0;
 
-/** A broker goes on without what its disk refused only after a restart. */
+/** A broker recovers from a disk error only by restarting. */
 const restart = ({ target }: Scene): Promise<void> => target.kill();
 
-/** Silence for so long that every lease would have lapsed that hangs on the control plane. */
+/** Freezes the control plane until every lease that depends on it would have expired. */
 async function stopControlPlane({ cluster }: Scene): Promise<void> {
   cluster.controlPlane.suspend();
   await sleep(2 * EXPIRY_MS);
@@ -203,5 +203,5 @@ export const FAULTS = {
   },
 } as const satisfies Readonly<Record<string, Fault>>;
 
-/** Names one. */
+/** The name of a fault. */
 export type FaultName = keyof typeof FAULTS;

@@ -1,6 +1,5 @@
-// What all clients of a campaign share: the names of what they use (spec/cluster-tests.md §4.1),
-// and how a call gets into the history. Rule: a call that fails is written down as one that may
-// have happened, unless its caller knows better.
+// Resource names (spec/cluster-tests.md §4.1) and call recording shared by a campaign's clients. A
+// failed call is recorded with an unknown outcome unless its caller can tell otherwise.
 
 import type { FelixClient } from "@felix/client";
 import { FelixError } from "@felix/client/errors";
@@ -9,36 +8,36 @@ import type { Begun, Recorder } from "../../history/recorder.ts";
 import type { Random } from "../../simulation/random.ts";
 import { sleep } from "../../support/poll.ts";
 
-/** Streams that are written and read. */
+/** Streams used as append-only lists. */
 export const LISTS = ["history-0", "history-1", "history-2"] as const;
-/** The stream that is worked on as a queue. */
+/** The stream that is consumed as a queue. */
 export const QUEUE = "history-q";
-/** The group that does it. */
+/** The queue's consumer group. */
 export const GROUP = "g";
 /** The cache with all keys and counters. */
 export const CACHE = "history-cache";
-/** Everything that has a leader. */
+/** All streams and the cache. */
 export const OBJECTS: readonly string[] = [...LISTS, QUEUE, CACHE];
 
-/** Longer than most fail-overs, short enough that calls of a long fault stay without an answer. */
+/** Call timeout: longer than most failovers, but short enough to expire in a long fault. */
 export const CALL_MS = 4000;
 
-/** Who calls: a task with connections of its own. */
+/** A workload client with its own connections. */
 export interface Caller {
   readonly name: string;
   readonly client: FelixClient;
   readonly recorder: Recorder;
   readonly random: Random;
-  /** Polls of the client that failed and were sent again unasked. */
+  /** Polls that failed and that the client library retried automatically. */
   readonly lostPolls: { count: number };
 }
 
-/** Between two calls of a client. */
+/** A random pause between two calls. */
 export function think(random: Random): Promise<void> {
   return sleep(random.between(40, 80));
 }
 
-/** What is known after a failed call. */
+/** Classifies a failed call as `fail` or `unknown`. */
 export type Judge = (error: unknown) => Exclude<Outcome, "ok">;
 
 const mayHaveHappened: Judge = (error) => {
@@ -46,7 +45,7 @@ const mayHaveHappened: Judge = (error) => {
   return "unknown";
 };
 
-/** Makes a call and writes it down with what `seenIn` finds in the answer; `null`: it failed. */
+/** Makes a call and records it with the fields from `seenIn`; returns `null` if it failed. */
 export async function recorded<Name extends Operation["kind"], Answer>(
   recorder: Recorder,
   call: Begun<Name>,

@@ -1,5 +1,5 @@
-// What clients do with the lists of a campaign: append with and without a producer, read a part,
-// and follow one from its first record on. Every value is written once.
+// Stream workload of a campaign: append with and without an idempotent producer, read a range, and
+// subscribe from the start. Every value is written once.
 
 import type { FelixClient, IdempotentProducer } from "@felix/client";
 import { FelixError, TimeoutError } from "@felix/client/errors";
@@ -8,11 +8,11 @@ import type { Recorder } from "../../history/recorder.ts";
 import { judge, seenIn } from "../replication/noted_calls.ts";
 import { CALL_MS, type Caller, recorded } from "./ground.ts";
 
-/** Longer than any fault: a producer that gives up is replaced by one that proves nothing of it. */
+/** Longer than any fault: replacing a producer that gave up would leave idempotence untested. */
 const PRODUCER_MS = 20_000;
-/** How long a record that was said to be there may take to come. */
+/** How long a record that is known to exist may take to arrive. */
 const RECORD_MS = 2000;
-/** Records of one read at most, so that a history grows no faster than its logs. */
+/** Maximum records per read, so that the history grows no faster than the logs. */
 const MOST_READ = 256;
 /** Longer than any fault of a campaign with its healing. */
 const PATIENCE_MS = 180_000;
@@ -20,7 +20,7 @@ const PATIENCE_MS = 180_000;
 const offsetOf = ({ offset }: { readonly offset: bigint | null }) =>
   offset === null ? {} : { offset: Number(offset) };
 
-/** Publishes one record; where and when that was acknowledged, if it was. */
+/** Publishes one record; returns where and when it was acknowledged, if it was. */
 export async function append(
   { name, client, recorder }: Caller,
   list: string,
@@ -99,17 +99,17 @@ function none(error: unknown): never[] {
   throw error;
 }
 
-/** Follows a list from its first record on, in one session whatever fails. */
+/** Subscribes to a list from its start, as one session across all failures. */
 export class Follower {
   readonly list: string;
-  /** Offset behind the last record that it was handed. */
+  /** Offset after the last delivered record. */
   next = 0;
 
   constructor(list: string) {
     this.list = list;
   }
 
-  /** Goes on until `signal` says so. */
+  /** Runs until `signal` aborts. */
   async run(client: FelixClient, recorder: Recorder, signal: AbortSignal): Promise<void> {
     const start = { start: "earliest", shard: 0, resumeDeadlineMs: PATIENCE_MS } as const;
     await using subscription = await client.stream(this.list).subscribe(start);

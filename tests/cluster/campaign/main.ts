@@ -1,7 +1,7 @@
-// `deno task history --nemesis NAME --seconds N --seed S`: a campaign from the command line.
-// Without `--seconds` each fault happens once. Exit code 1: a promise was broken, the cluster did
-// not recover, or there was too little to see; the history is then in `history-NAME-SEED.jsonl`,
-// for `tests/history/check.ts`.
+// `deno task history --nemesis NAME --seconds N --seed S` runs a campaign. Without `--seconds` each
+// fault happens once. Exit code 1: a guarantee was violated, the cluster did not recover, or too
+// few calls succeeded. The history is then saved to `history-NAME-SEED.jsonl`, for
+// `tests/history/check.ts`.
 
 import process from "node:process";
 import { parseArgs } from "node:util";
@@ -11,7 +11,7 @@ import { NEMESES, type NemesisName } from "./nemesis.ts";
 import { describeCampaign, describeStrike, isGood } from "./report.ts";
 import { saveHistory } from "./saved.ts";
 
-/** Reads the command line, and the variables behind it; `null`: it is wrong. */
+/** Parses the arguments, with defaults from the environment; `null` if they are invalid. */
 function readOptions(): CampaignOptions | null {
   const variable = (name: string) => Deno.env.get(`FELIX_HISTORY_${name}`);
   const { values } = parseArgs({

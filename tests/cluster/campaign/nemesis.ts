@@ -1,6 +1,5 @@
-// Which faults a campaign has, and when (spec/cluster-tests.md §4.9). The seed gives the schedule:
-// every fault of a nemesis once, in an order of its own in each round. Rule: one fault at a time,
-// and the next one only when the cluster has got over it.
+// Schedules a campaign's faults (spec/cluster-tests.md §4.9). Each round has every fault once, in
+// an order given by the seed. The next fault starts only after the cluster has recovered.
 
 import type { Random } from "../../simulation/random.ts";
 import { sleep } from "../../support/poll.ts";
@@ -9,17 +8,17 @@ import type { ReplicatedCluster } from "../replication/replicated_cluster.ts";
 import { type Fault, type FaultName, FAULTS } from "./faults.ts";
 import { LISTS, OBJECTS } from "./ground.ts";
 
-/** What a nemesis does, and what it needs. */
+/** A nemesis's faults and cluster requirements. */
 export interface Plan {
-  /** A fault that is new in `FAULTS` is one more name here. */
+  /** Add new entries of `FAULTS` here. */
   readonly faults: readonly FaultName[];
-  /** Copies stay on three of them. */
+  /** Broker ids; each shard has replicas on three of them. */
   readonly brokers: readonly string[];
-  /** Whether links between brokers have to be slow at times. */
+  /** Whether links between brokers must support added latency. */
   readonly canBeSlow: boolean;
-  /** Whether the control plane has to be a group. */
+  /** Whether the control plane must have three members. */
   readonly hasControlGroup: boolean;
-  /** Without these a campaign proves nothing; the others may happen or not. */
+  /** Faults that must take effect for the campaign to count; the others are optional. */
   readonly needed: readonly FaultName[];
 }
 
@@ -75,25 +74,25 @@ export const NEMESES = {
   },
 } as const satisfies Readonly<Record<string, Plan>>;
 
-/** Names a nemesis. */
+/** The name of a nemesis. */
 export type NemesisName = keyof typeof NEMESES;
 
-/** One fault as it happened; times count from the begin of the campaign. */
+/** An injected fault; times are relative to the start of the campaign. */
 export interface Strike {
   readonly fault: FaultName;
-  /** A broker; `null`: none was struck. */
+  /** The affected broker, if any. */
   readonly target: string | null;
   /** What the target led at that time. */
   readonly led: readonly string[];
   readonly beganMs: number;
   readonly healedMs: number;
-  /** Until everything was served again, with all copies. */
+  /** Time until everything was served again and fully replicated. */
   readonly recoveryMs: number;
-  /** Why it was none; `null`: it took effect. */
+  /** Why the fault had no effect; `null` if it had one. */
   readonly unfelt: string | null;
 }
 
-/** What happens to whom. */
+/** Chooses faults and their targets, and injects them. */
 export class Nemesis {
   readonly #cluster: ReplicatedCluster;
   readonly #random: Random;
@@ -115,12 +114,12 @@ export class Nemesis {
     this.#served = served;
   }
 
-  /** How many faults there are, each of which a round has once. */
+  /** Number of faults in one round. */
   get roundLength(): number {
     return this.#names.length;
   }
 
-  /** Waits a little, lets a fault happen, ends it, and waits until all is well again. */
+  /** Pauses, injects one fault, heals it and waits for recovery. */
   async strike(): Promise<Strike> {
     const random = this.#random;
     if (this.#round.length === 0) this.#round = shuffled(this.#names, random);
@@ -147,7 +146,7 @@ export class Nemesis {
     return Math.round(performance.now() - this.#startMs);
   }
 
-  /** Mostly a broker that leads something. */
+  /** Prefers a broker that leads a shard. */
   async #pickTarget({ needsLeader = false }: Fault): Promise<ClusterBroker> {
     const object = this.#random.pick(needsLeader ? LISTS : OBJECTS);
     const other = this.#random.pick(this.#cluster.brokers);

@@ -1,11 +1,10 @@
-// What consumers do with the queue of a campaign (spec/cluster-tests.md §4.8): most records they
-// finish, some they give back, and some they forget until the claim lapses. At the end they finish
-// everything.
+// Queue workload of a campaign (spec/cluster-tests.md §4.8). Consumers acknowledge most records,
+// release some and let some claims expire. At the end they acknowledge everything.
 
 import type { Claim } from "@felix/client";
 import { CALL_MS, type Caller, GROUP, QUEUE, recorded } from "./ground.ts";
 
-/** How long a claim holds. */
+/** Visibility timeout of a claim. */
 export const VISIBILITY_MS = 1500;
 /** Deliveries after which a record is a dead letter. */
 export const MAX_ATTEMPTS = 4;
@@ -14,7 +13,7 @@ const WAIT_MS = 300;
 const BATCH = 4;
 const OF_GROUP = { object: QUEUE, shard: 0, group: GROUP } as const;
 
-/** Asks for records and settles them; how many came, `null`: nobody knows. */
+/** Polls and settles records; returns how many arrived, or `null` if the poll failed. */
 export async function work(caller: Caller, isDraining: boolean): Promise<number | null> {
   const claims = await claimJobs(caller, BATCH);
   if (claims === null) return null;
@@ -41,7 +40,7 @@ export async function claimJobs(caller: Caller, maxRecords: number): Promise<Cla
       ...claim.attempts > 0 ? { attempt: claim.attempts } : {},
     })),
   }));
-  // Each may have claimed records that nobody saw.
+  // Each lost poll may have claimed records that were never delivered.
   for (let lost = 0; lost < lostPolls.count; lost++) {
     recorder.note({ ...call, invokedMs, completedMs: performance.now(), outcome: "unknown" });
   }
@@ -54,7 +53,7 @@ async function settle(caller: Caller, claim: Claim, how: "ack" | "nack"): Promis
   await recorded(caller.recorder, call, () => claim[how]({ timeoutMs: CALL_MS }), () => ({}));
 }
 
-/** Asks how far the group is; whether it was told. */
+/** Records the group's cursor; returns whether the call succeeded. */
 export async function describe({ name, client, recorder }: Caller): Promise<boolean> {
   const group = client.stream(QUEUE).group(GROUP);
   const call = { kind: "describe", client: name, ...OF_GROUP, cursor: 0 } as const;
@@ -64,7 +63,7 @@ export async function describe({ name, client, recorder }: Caller): Promise<bool
   return done !== null;
 }
 
-/** Asks which records are dead letters; whether it was told. */
+/** Records the group's dead letters; returns whether the call succeeded. */
 export async function listDeadLetters({ name, client, recorder }: Caller): Promise<boolean> {
   const group = client.stream(QUEUE).group(GROUP);
   const call = { kind: "dead letters", client: name, ...OF_GROUP, offsets: [] } as const;

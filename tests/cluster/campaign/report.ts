@@ -1,4 +1,4 @@
-// What people read of a campaign, and whether there was enough of it to prove anything
+// Formats a campaign's report, and checks that enough happened for it to count
 // (spec/cluster-tests.md §4.9, §4.10).
 
 import type { Append, History, Operation } from "../../history/entry.ts";
@@ -9,12 +9,12 @@ import { LISTS } from "./ground.ts";
 import type { FaultName } from "./faults.ts";
 import { NEMESES, type Strike } from "./nemesis.ts";
 
-/** The least of each kind of call that has to be acknowledged. */
+/** Minimum number of acknowledged calls, by kind. */
 const LEAST = { append: 50, put: 10, get: 10, settle: 10 } as const;
-/** Acknowledgements that have to say where the record is. */
+/** Minimum number of acknowledgements that carry an offset. */
 const LEAST_OFFSETS = 5;
 
-/** What a campaign has too little of; nothing: it proves something. */
+/** The minimums that the campaign missed; empty if it counts. */
 export function lackingIn(
   history: History,
   strikes: readonly Strike[],
@@ -67,7 +67,7 @@ export function describeStrike(strike: Strike): string {
 
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 
-/** Whether it proves that promises are kept. */
+/** Whether the campaign passed. */
 export function isGood(campaign: Campaign): boolean {
   const { violations, failure } = campaign;
   return failure === null && violations.length === 0 && lackingOf(campaign).length === 0;
@@ -76,7 +76,7 @@ export function isGood(campaign: Campaign): boolean {
 const lackingOf = ({ options, history, strikes }: Campaign): string[] =>
   lackingIn(history, strikes, NEMESES[options.nemesis].needed);
 
-/** The report for people; without faults, which are told as they happen, unless it went wrong. */
+/** The human-readable report. Faults are printed live, so it repeats them only on failure. */
 export function describeCampaign(campaign: Campaign): string {
   const { options, strikes, history, violations, failure } = campaign;
   const calls = history.filter((entry) => "outcome" in entry).length;

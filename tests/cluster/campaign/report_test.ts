@@ -1,4 +1,4 @@
-// A campaign in which too little happened proves nothing, and says so.
+// A campaign with too few calls or faults is reported as inconclusive.
 
 import { assertEquals } from "@std/assert";
 import type { Entry, Outcome } from "../../history/entry.ts";
@@ -37,12 +37,12 @@ Deno.test("a campaign needs calls of every kind and a fault", () => {
   assertEquals(lackingIn(enough, [strike], ["Kill", "Isolate"]), ["no Isolate took effect"]);
 });
 
-Deno.test("the longest outage is that of one list, whatever was not acknowledged", () => {
+Deno.test("the longest outage is per list and ignores unacknowledged appends", () => {
   const history = [append(0), append(100), append(2500, "unknown"), append(4100), append(4200)];
   assertEquals(longestOutage(history), { list: "history-0", ms: 4000 });
 });
 
-Deno.test("the time line says who was struck and how long it took", () => {
+Deno.test("the timeline shows each fault's target and duration", () => {
   const line = "1.0 s Kill of b1, which leads history-0; healed after 2.5 s, all well 1.2 s later";
   assertEquals(describeStrike(strike), line);
 });

@@ -1,9 +1,9 @@
-// Where the history of a campaign that went wrong is kept.
+// Saves the history of a failed campaign.
 
 import { lineOf } from "../../history/text.ts";
 import type { Campaign } from "./campaign.ts";
 
-/** Writes it where the command was started; the file's name. */
+/** Writes the history to the directory the command was run from; returns the file name. */
 export async function saveHistory({ options, history }: Campaign): Promise<string> {
   const path = `history-${options.nemesis}-${options.seed}.jsonl`;
   const lines = history.values().map((entry) => `${lineOf(entry)}\n`);

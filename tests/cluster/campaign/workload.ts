@@ -1,6 +1,6 @@
-// The clients of a campaign (spec/cluster-tests.md §4.1), each with connections of its own: six
-// that use lists and the cache, a follower of each list, and those of the queue. Rule: a client
-// that fails in any other way than a call may fail ends the campaign.
+// The clients of a campaign (spec/cluster-tests.md §4.1), each with its own connections: six for
+// lists and the cache, one subscriber per list, and those of the queue. An unexpected client error
+// ends the campaign.
 
 import type { Recorder } from "../../history/recorder.ts";
 import { Random } from "../../simulation/random.ts";
@@ -15,9 +15,9 @@ import * as queue from "./queue_calls.ts";
 
 const WRITERS = 3;
 const CONSUMERS = 2;
-/** Between two looks at the group; every fifth one is at its dead letters. */
+/** Interval between checks of the group; every fifth lists its dead letters. */
 const LOOK_MS = 400;
-/** What the specification gives a healed cluster to serve everything again. */
+/** The specified time for a healed cluster to serve everything again. */
 const LIVENESS_MS = 60_000;
 
 /** Running clients. */
@@ -27,17 +27,17 @@ export class Workload implements AsyncDisposable {
   readonly #elections: Elections;
   readonly #random: Random;
   readonly #clients = new AsyncDisposableStack();
-  /** Those that may still send a record of which nobody knows whether it is there. */
+  /** Clients that may still send a record with an unknown outcome. */
   readonly #writers = new AsyncDisposableStack();
   readonly #followers = LISTS.map((list) => new Follower(list));
   readonly #writing: Promise<void>[] = [];
   readonly #working: Promise<void>[] = [];
   readonly #watching: Promise<void>[] = [];
   readonly #stop = new AbortController();
-  /** By stream, the offset behind the last record that was acknowledged. */
+  /** By stream, the offset after the last acknowledged record. */
   readonly #ends = new Map<string, number>();
   #isWriting = true;
-  /** When a consumer got something last, or nobody knows whether it did. */
+  /** When a poll last returned records or had an unknown outcome. */
   #workedMs = 0;
   #failure: { readonly error: unknown } | null = null;
 
@@ -48,7 +48,7 @@ export class Workload implements AsyncDisposable {
     this.#random = new Random(seed);
   }
 
-  /** Makes what the clients use, and starts them. */
+  /** Creates the streams and the cache, and starts the clients. */
   static async start(cluster: ReplicatedCluster, recorder: Recorder, seed: number) {
     for (const stream of [...LISTS, QUEUE]) await cluster.createStream(stream, 1, 3);
     await cluster.createCache(CACHE, 3);
@@ -62,12 +62,12 @@ export class Workload implements AsyncDisposable {
     }
   }
 
-  /** What went wrong with a client, if anything did. */
+  /** The first client failure, if any. */
   get failure(): { readonly error: unknown } | null {
     return this.#failure;
   }
 
-  /** Waits until every stream, the group and the cache answer a client that comes anew. */
+  /** Waits until every stream, the group and the cache respond to a new client. */
   async probe(): Promise<void> {
     const caller = await this.#connect("probe");
     const options = { deadlineMs: LIVENESS_MS, everyMs: 100 };
@@ -82,7 +82,7 @@ export class Workload implements AsyncDisposable {
     await caller.client.close({ drainMs: 0 });
   }
 
-  /** Ends all clients once the queue is empty, and writes down what is there in the end. */
+  /** Stops all clients once the queue is empty, and records the final state. */
   async finish(): Promise<void> {
     this.#isWriting = false;
     await within(Promise.all(this.#writing), "the last calls", LIVENESS_MS);
@@ -154,7 +154,7 @@ export class Workload implements AsyncDisposable {
     return { name, client, recorder: this.#recorder, random, lostPolls };
   }
 
-  /** Keeps the first failure for whoever asks; what is cut short at the end is none. */
+  /** Stores the first failure; cancellation at shutdown is not one. */
   async #noted(running: Promise<void>): Promise<void> {
     try {
       await running;
@@ -195,7 +195,7 @@ export class Workload implements AsyncDisposable {
 
   async #consume(caller: Caller): Promise<void> {
     const isEmpty = () => performance.now() - this.#workedMs > 2 * queue.VISIBILITY_MS;
-    // `#workedMs` means nothing before the last record is there.
+    // `#workedMs` is meaningful only after the last record was published.
     const isOver = () => !this.#isWriting && this.#workedMs > 0 && isEmpty();
     while (!isOver() && !this.#stop.signal.aborted) {
       const count = await queue.work(caller, !this.#isWriting);

@@ -1,4 +1,4 @@
-// A data directory goes to a broker with another id, as docs/operations.md says it.
+// A broker with another id adopts a data directory, as docs/operations.md describes.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { done, fails, felixIn } from "../../support/felix_command.ts";
@@ -15,7 +15,7 @@ Deno.test("a broker with another id adopts a data directory, and all that it hol
     cluster.ask("PATCH", `/v1/nodes/${id}`, { capacity: { max_shards: null, weight } });
   await cluster.ask("POST", "/v1/placement/pause");
   await weigh("new", 0);
-  // Of two copies each is needed for a majority.
+  // With two replicas, a majority needs both.
   await cluster.createStream("copied", 1, 2);
   await weigh("other", 0);
   await cluster.createStream("single", 1, 1);

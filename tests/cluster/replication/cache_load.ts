@@ -4,7 +4,7 @@ import { FelixError } from "@felix/client/errors";
 import { poll } from "../../support/poll.ts";
 import type { Connector } from "./load.ts";
 
-/** Writes to a cache and reads it, and counts, one call after the other. */
+/** Sequentially writes, reads and counts on one cache. */
 export class CacheLoad {
   readonly failed: string[] = [];
   calls = 0;

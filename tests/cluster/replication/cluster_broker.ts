@@ -1,5 +1,5 @@
-// One broker of a cluster whose brokers are killed, frozen, cut off and wiped. Rule: it comes back
-// under its name, on its ports, with its data directory and its certificate.
+// A test broker that can be killed, frozen, partitioned and wiped. It restarts with the same id,
+// ports, data directory and certificate.
 
 import { poll } from "../../support/poll.ts";
 import { metricIn } from "../../support/servers.ts";
@@ -7,10 +7,10 @@ import { ServerProcess } from "../../support/server_process.ts";
 import { type Cut, CuttableLink } from "./cuttable_link.ts";
 import { SlowLink } from "./slow_link.ts";
 
-/** Long for a process that runs on a busy machine, short for a test. */
+/** A running process responds within this time, even on a busy machine. */
 const SILENCE_MS = 400;
 
-/** Where a broker is and what it is told. */
+/** A broker's addresses and settings. */
 export interface BrokerPlan {
   /** Its node id, and the DNS name on its certificate. */
   readonly id: string;
@@ -18,17 +18,17 @@ export interface BrokerPlan {
   readonly ports: readonly [clients: number, peers: number, metrics: number];
   /** Its data directory. */
   readonly directory: string;
-  /** File that names those whom it neither calls nor answers. */
+  /** File listing the peers that it is partitioned from. */
   readonly partitionFile: string;
   /** Ports of the control plane's members. */
   readonly controlPlanePorts: readonly number[];
   /** Variables that all brokers have. */
   readonly env: Readonly<Record<string, string>>;
-  /** What it shows other brokers. */
+  /** Variables for its peer certificate. */
   readonly certificate: Readonly<Record<string, string>>;
   /** Whether the link from the others to it can be slow. */
   readonly canBeSlow: boolean;
-  /** Address that it dials the others from: by that a slow link knows it. */
+  /** Source address of its peer connections, by which a slow link identifies it. */
   readonly dialsFrom: string;
 }
 
@@ -37,13 +37,13 @@ export interface StartOptions {
   readonly isCertified?: boolean;
   /** Checkout of the release to run; default this one. */
   readonly root?: string | undefined;
-  /** Additional variables. */
+  /** Additional environment variables. */
   readonly env?: Readonly<Record<string, string>>;
 }
 
 export class ClusterBroker implements AsyncDisposable {
   readonly #plan: BrokerPlan;
-  /** To each member of the control plane. */
+  /** Links to each member of the control plane. */
   readonly #links: readonly CuttableLink[];
   /** `null`: the others reach it directly. */
   readonly #slowLink: SlowLink | null;
@@ -66,7 +66,7 @@ export class ClusterBroker implements AsyncDisposable {
     return this.#plan.directory;
   }
 
-  /** What clients connect to. */
+  /** Its client address. */
   get address(): string {
     return `127.0.0.1:${this.#plan.ports[0]}`;
   }
@@ -81,14 +81,14 @@ export class ClusterBroker implements AsyncDisposable {
     return this.#process !== null && this.#process.status === null;
   }
 
-  /** The end of what its process said. */
+  /** The end of its process's output. */
   get output(): string {
     return `${this.#process?.stdout ?? ""}${this.#process?.stderr ?? ""}`.slice(-4000);
   }
 
   /**
-   * Starts it, for the first time or with what it had. Without its certificate it is a member as
-   * those of releases that kept no copies.
+   * Starts or restarts it. Without a certificate it joins like a broker of a release that had no
+   * replication.
    */
   start(
     { isCertified = true, root, env }: StartOptions = {},
@@ -98,7 +98,7 @@ export class ClusterBroker implements AsyncDisposable {
       module: "broker/main.ts",
       root,
       env: {
-        // They are read for every request, write and sync: who measures does without.
+        // These files are read on every request, write and fsync, so benchmarks omit them.
         FELIX_PEER_PARTITION_FILE: partitionFile,
         FELIX_STORAGE_FAULT_FILE: this.#storageFaultFile,
         FELIX_CLIENT_ADVERTISE_ADDR: `127.0.0.1:${clients}`,
@@ -117,45 +117,45 @@ export class ClusterBroker implements AsyncDisposable {
     });
   }
 
-  /** Ends it at once. */
+  /** Kills it immediately. */
   async kill(): Promise<void> {
     await this.#process?.kill();
     this.#isSuspended = false;
   }
 
-  /** Asks it to stop, and answers its exit code. */
+  /** Stops it gracefully and returns its exit code. */
   async terminate(): Promise<number> {
     this.resume();
     return await this.#process!.stop();
   }
 
-  /** Freezes it, and waits until it answers nobody. */
+  /** Freezes it, and waits until it stops responding. */
   async suspend(): Promise<void> {
     this.#isSuspended = true;
     this.#process!.signal("SIGSTOP");
     await poll(async () => !await this.isAnswering(), { what: `silence of ${this.id}` });
   }
 
-  /** Lets it go on. */
+  /** Unfreezes it. */
   resume(): void {
     if (this.#isSuspended) this.#process?.signal("SIGCONT");
     this.#isSuspended = false;
   }
 
-  /** Removes everything that it keeps, after it has ended. */
+  /** Deletes its data; it must be stopped. */
   async wipe(): Promise<void> {
     if (this.isRunning) throw new TypeError(`${this.id} still uses its data directory`);
     await Deno.remove(this.#plan.directory, { recursive: true });
   }
 
-  /** Cuts it off from these brokers, on its side; from nobody: mends that. */
+  /** Partitions it from these brokers, on its side; no ids heals the partition. */
   async cutOffFrom(...ids: string[]): Promise<void> {
     await Deno.writeTextFile(this.#plan.partitionFile, ids.join("\n"));
   }
 
   /**
-   * Lets everything that other brokers send to it take `delayMs` longer, or only what `sender`
-   * does; `Infinity`: it is lost; 0 for all: no more.
+   * Delays traffic to it from all brokers, or from `sender`, by `delayMs`. `Infinity` drops the
+   * traffic; 0 without a sender removes all delays.
    */
   slowDown(delayMs: number, sender: ClusterBroker | null = null): void {
     if (this.#slowLink === null) {
@@ -167,32 +167,32 @@ export class ClusterBroker implements AsyncDisposable {
     if (delayMs === 0) this.#slowLink.delaysMs.clear();
   }
 
-  /** Lets this share of the datagrams get lost that are sent to it, and of its answers. */
+  /** Drops this fraction of the peer datagrams to and from it. */
   lose(share: number): void {
     this.#slowLink!.lostShare = share;
   }
 
-  /** Datagrams of other brokers that came late or not at all. */
+  /** Number of peer datagrams that were delayed or dropped. */
   get disturbedDatagrams(): number {
     return this.#slowLink?.disturbed ?? 0;
   }
 
-  /** Lets its disk fail as these lines of spec/cluster-tests.md §2.2 say; without any: no more. */
+  /** Injects disk faults (spec/cluster-tests.md §2.2); no lines clears them. */
   async failOnDisk(...lines: string[]): Promise<void> {
     await Deno.writeTextFile(this.#storageFaultFile, lines.join("\n"));
   }
 
-  /** Cuts it off from the control plane, and from nothing else; or only from its answers. */
+  /** Partitions it from the control plane only, or drops just the responses. */
   cutOffFromControlPlane(what?: Cut): void {
     for (const link of this.#links) link.cut(what);
   }
 
-  /** Whether something is lost between it and the control plane. */
+  /** Whether its links to the control plane have dropped data. */
   get missesControlPlane(): boolean {
     return this.#links.some(({ hasLost }) => hasLost);
   }
 
-  /** Mends that. */
+  /** Restores its links to the control plane. */
   reachControlPlane(): void {
     for (const link of this.#links) link.mend();
   }
@@ -202,18 +202,18 @@ export class ClusterBroker implements AsyncDisposable {
     return await this.#get("/live", SILENCE_MS).then(() => true, () => false);
   }
 
-  /** Whether it says that clients may come. */
+  /** Whether its readiness probe succeeds. */
   async isReady(): Promise<boolean> {
     return await this.#get("/ready").then((answer) => answer === "ok", () => false);
   }
 
-  /** A number that it tells, within `timeoutMs`. */
+  /** Reads one of its metrics, within `timeoutMs`. */
   async metric(name: string, label = "", timeoutMs?: number): Promise<number> {
     return metricIn(await this.#get("/metrics", timeoutMs), name, label);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    // A frozen process takes this signal as well.
+    // SIGKILL also ends a frozen process.
     await this.kill();
     await Promise.all(this.#links.map((link) => link[Symbol.asyncDispose]()));
     this.#slowLink?.[Symbol.dispose]();

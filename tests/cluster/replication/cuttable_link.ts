@@ -1,8 +1,7 @@
-// A TCP link that a test can cut: a listener on loopback that passes everything on to one address.
-// Rule: while it is cut nothing gets through and nobody is told; a connection that lost bytes ends
-// when the link is mended.
+// A TCP proxy on loopback that a test can cut. While cut, it drops data silently. A connection that
+// lost bytes is closed when the link is restored.
 
-/** What a cut link loses: everything, or only what the target answers. */
+/** What a cut link drops: everything, or only the target's responses. */
 export type Cut = "all" | "answers";
 
 /** Both ends of one connection. */
@@ -25,22 +24,22 @@ export class CuttableLink implements AsyncDisposable {
     this.#accepting = this.#accept();
   }
 
-  /** Port that stands for the target. */
+  /** The proxy's listening port. */
   get port(): number {
     return this.#listener.addr.port;
   }
 
-  /** Whether an open connection has lost something. */
+  /** Whether an open connection has dropped data. */
   get hasLost(): boolean {
     return this.#pairs.values().some(({ hasLost }) => hasLost);
   }
 
-  /** Lets nothing through any more, or no answers. */
+  /** Starts dropping all traffic, or only responses. */
   cut(what: Cut = "all"): void {
     this.#cut = what;
   }
 
-  /** Lets everything through again. */
+  /** Restores the link. */
   mend(): void {
     this.#cut = null;
     for (const pair of this.#pairs) if (pair.hasLost) this.#end(pair);

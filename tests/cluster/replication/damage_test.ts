@@ -1,10 +1,10 @@
-// A flipped byte in the only copy of a shard: who asks the cluster is told, until it is mended.
+// A flipped byte in a shard's only replica is reported by the cluster until it is repaired.
 
 import { assertEquals } from "@std/assert";
 import { poll } from "../../support/poll.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
 
-Deno.test("an only copy that is damaged is listed as stopped, and stays where it is", async () => {
+Deno.test("a damaged sole replica is listed as halted and is not moved", async () => {
   await using cluster = await ReplicatedCluster.start();
   await cluster.createStream("ledger", 1, 1);
   await using client = await cluster.connect();

@@ -1,8 +1,8 @@
-// Timing for those who do not want failures noticed as soon as the clusters of tests do.
+// Alternatives to the short failure-detection timeouts of test clusters.
 
 import type { ClusterSettings } from "./replicated_cluster.ts";
 
-/** What users have, for programs that measure. */
+/** The production defaults, for benchmarks. */
 export const DEFAULT_TIMING: ClusterSettings = {
   controlPlane: {
     FELIX_NODE_HEARTBEAT_INTERVAL_MS: "5000",
@@ -25,7 +25,7 @@ export const DEFAULT_TIMING: ClusterSettings = {
   },
 };
 
-/** For tests in which no call may fail: a busy machine is not taken for a fault. */
+/** For tests in which no call may fail: a busy machine must not look like a fault. */
 export const PATIENT: ClusterSettings = {
   controlPlane: {
     FELIX_NODE_EXPIRY_TIMEOUT_MS: "8000",

@@ -1,5 +1,5 @@
-// A client cannot tell one broker from three, nor the owner of a shard from another broker; and
-// what it was told holds when the owner stops (spec/cluster-tests.md §5).
+// A client sees the same behaviour with one broker or three, and through the leader or another
+// broker. Acknowledgements hold when the leader stops (spec/cluster-tests.md §5).
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { shardForKey } from "@felix/wire";
@@ -21,7 +21,7 @@ const SETTINGS = {
 };
 const NUMBERS = Array.from({ length: 300 }, (_, at) => `${at}`);
 
-/** The way of a client to the stream: through this broker, and no other. */
+/** A client's route to the stream, through one specific broker. */
 interface Way {
   readonly cluster: ReplicatedCluster;
   readonly broker: ClusterBroker;
@@ -35,7 +35,7 @@ async function connectBy({ cluster, broker }: Way, token?: string) {
   return await RawConnection.connect({ ...access, port, ca, token });
 }
 
-/** The way through the owner of a shard, once that serves it. */
+/** The route through a shard's leader, once it is serving. */
 function ownerIn(cluster: ReplicatedCluster, shard = 0): Promise<Way> {
   return poll(async () => {
     const way = { cluster, broker: await cluster.leaderOf("orders", shard) };
@@ -49,7 +49,7 @@ async function ask(way: Way, request: Record<string, unknown>, token?: string) {
   return await (await client.stream()).ask({ ...NAMES, ...request });
 }
 
-/** Publishes all at once; the acks. */
+/** Sends all publishes at once; returns the acks. */
 async function send(way: Way, publishes: readonly Publish[]) {
   await using client = await connectBy(way);
   const stream = await client.stream();
@@ -59,7 +59,7 @@ async function send(way: Way, publishes: readonly Publish[]) {
   return await Array.fromAsync(publishes, async () => readAck(await stream.frame()));
 }
 
-/** The payloads of a shard from `offset` to a last one that is published now, without that. */
+/** Publishes a sentinel and returns the shard's payloads from `offset` up to it. */
 async function read(cluster: ReplicatedCluster, offset: number, key?: string) {
   const shard = key === undefined ? 0 : shardForKey(utf8(key), SHARDS);
   const owner = await ownerIn(cluster, shard);
@@ -71,7 +71,7 @@ async function read(cluster: ReplicatedCluster, offset: number, key?: string) {
   return seen.slice(0, -1);
 }
 
-/** Publishes each payload by itself, and finds just these in the stream after `meanwhile`. */
+/** Publishes each payload, runs `meanwhile`, and expects exactly these in the stream. */
 async function arrives(way: Way, payloads: Uint8Array[], meanwhile = async () => {}) {
   const acks = await send(way, payloads.map((payload) => ({ payloads: [payload] })));
   assertEquals(acks.filter(({ ok }) => !ok), []);
@@ -153,14 +153,14 @@ Deno.test("a cluster of one broker", async (test) => {
   await cluster.createStream("orders", SHARDS);
   const owner = await ownerIn(cluster);
   await behavesAlike(test, "alone", owner);
-  await test.step("it has nobody to hand over to, and keeps all [SD3]", async () => {
+  await test.step("a lone broker stops without a handover and loses nothing [SD3]", async () => {
     await arrives(owner, NUMBERS.map(utf8), () => restart(owner));
   });
 });
 
 Deno.test("a cluster of three brokers", async (test) => {
   await using cluster = await ReplicatedCluster.start({ settings: SETTINGS });
-  // No move but the test's own.
+  // Pause automatic moves.
   await cluster.ask("POST", "/v1/placement/pause");
   await cluster.createStream("orders", SHARDS);
   const other = (await cluster.followersOf("orders"))[0]!;
@@ -175,7 +175,7 @@ Deno.test("a cluster of three brokers", async (test) => {
     assertEquals(await ask(await ownerIn(cluster), batch), answer);
     assertEquals(await read(cluster, answer["offset"] as number), [utf8("x")]);
   });
-  await test.step("a client goes on without the one broker that it was given [RO11]", async () => {
+  await test.step("a client survives the loss of its only bootstrap broker [RO11]", async () => {
     const seed = (await cluster.followersOf("orders"))[0]!;
     await using client = await cluster.connect({ addresses: [seed.address] });
     const knowsAll = () => cluster.access.addresses.every((at) => client.endpoints().includes(at));
@@ -185,7 +185,7 @@ Deno.test("a cluster of three brokers", async (test) => {
     await cluster.heal();
     await cluster.settled();
   });
-  await test.step("a hand-over whose time runs out loses nothing [SD2]", async () => {
+  await test.step("a handover that times out loses nothing [SD2]", async () => {
     const owner = await ownerIn(cluster);
     await arrives(owner, NUMBERS.map(utf8), async () => {
       owner.broker.cutOffFromControlPlane();

@@ -1,5 +1,5 @@
-// A client that reaches one broker of three: it publishes through that one while the broker that
-// leads its stream ends, and another one leads.
+// A client that can reach only one of three brokers keeps publishing through it while the stream's
+// leader fails over.
 
 import { assert, assertEquals } from "@std/assert";
 import { connect } from "@felix/client";
@@ -26,7 +26,7 @@ async function readAll(client: FelixClient, stream: string, last: string): Promi
 /** Publishes one number after the other. */
 class Publisher {
   readonly acked: string[] = [];
-  /** Nobody can say whether these are there. */
+  /** Records with an unknown outcome. */
   readonly unknown = new Set<string>();
   isOver = false;
   readonly done: Promise<void>;
@@ -54,7 +54,7 @@ class Publisher {
   }
 }
 
-/** Publishes while `end` happens to the leader; answers how many records nobody knows of. */
+/** Publishes while `end` stops the leader; returns the number of unknown outcomes. */
 async function publishThrough(end: (leader: ClusterBroker) => Promise<unknown>): Promise<number> {
   await using cluster = await ReplicatedCluster.start({
     hasOneEntry: true,
@@ -85,7 +85,7 @@ async function publishThrough(end: (leader: ClusterBroker) => Promise<unknown>):
   return unknown.size;
 }
 
-Deno.test("a client of one broker publishes on when the leader is killed", async () => {
+Deno.test("a client of one broker keeps publishing when the leader is killed", async () => {
   await publishThrough((leader) => leader.kill());
 });
 

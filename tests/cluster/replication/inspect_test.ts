@@ -1,11 +1,11 @@
-// What brokers tell an operator of a shard with copies (spec/wire.md §4.11).
+// Inspection of a replicated shard (spec/wire.md §4.11).
 
 import { assertEquals } from "@std/assert";
 import { poll } from "../../support/poll.ts";
 import { PATIENT } from "./default_timing.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
 
-Deno.test("inspection shows who leads, who follows, and a copy that stays behind", async () => {
+Deno.test("inspection shows the leader, followers and a lagging replica", async () => {
   await using cluster = await ReplicatedCluster.start({ settings: PATIENT });
   await cluster.createStream("ledger");
   await using client = await cluster.connect();

@@ -1,7 +1,6 @@
-// Many random kills of brokers under load, from the command line:
-// `deno run -A tests/cluster/replication/kills.ts --kills 100 --seed 7`. The published Python
-// client takes part where it can be had. Exit code 1: a promise was broken; the history is then in
-// `history-SEED.jsonl`, for `tests/history/check.ts`.
+// Kills brokers at random under load: `deno run -A tests/cluster/replication/kills.ts --kills 100
+// --seed 7`. The published Python client takes part if available. Exit code 1: a guarantee was
+// violated; the history is then in `history-SEED.jsonl`, for `tests/history/check.ts`.
 
 import process from "node:process";
 import { parseArgs } from "node:util";
@@ -9,7 +8,7 @@ import { print } from "../../support/print.ts";
 import { ensurePython, VirtualEnvironmentError } from "../../interop/venv.ts";
 import { describeKills, killAtRandom } from "./random_kills.ts";
 
-/** The Python with the published client, or `null` and a word about it. */
+/** The Python with the published client; otherwise prints a notice and returns `null`. */
 async function findPython(): Promise<string | null> {
   try {
     return await ensurePython();

@@ -1,6 +1,6 @@
-// Clients that use one stream while its brokers fail, and write down what they did and saw: for
-// each shard one that publishes record by record, an idempotent producer of batches, a subscriber
-// from the earliest record on, and a group worker.
+// Clients that use one stream while its brokers fail, and record a history: a single-record
+// publisher per shard, an idempotent batch producer, a subscriber from the earliest record, and a
+// group worker.
 
 import type { Claim, FelixClient, GroupWorker, PublishResult } from "@felix/client";
 import { violationsOf } from "../../history/checker.ts";
@@ -12,7 +12,7 @@ import { poll, sleep } from "../../support/poll.ts";
 import { judge, noteFinalLog, seenIn } from "./noted_calls.ts";
 import type { ReplicatedCluster } from "./replicated_cluster.ts";
 
-/** Pause between a client's publishes, for each shard: much meets a fault, a machine has air. */
+/** Pause between publishes per shard: short enough to hit faults, without saturating the CPU. */
 const THINK_MS = 10;
 /** Longer than a fail-over: a plain publish that takes longer has failed. */
 const CALL_MS = 8000;
@@ -20,7 +20,7 @@ const CALL_MS = 8000;
 const PATIENCE_MS = 180_000;
 const BATCH = 3;
 const GROUP = "load";
-/** The worker handles everything, so that no record may ever be given up. */
+/** The worker must handle every record, so none may be dead-lettered. */
 const WORKED = {
   group: GROUP,
   start: 0,
@@ -41,33 +41,33 @@ export interface Place {
 /** A record that was acknowledged. */
 export interface Ack {
   readonly client: string;
-  /** `null`: the client does not say. */
+  /** `null`: the client does not report it. */
   readonly shard: number | null;
   readonly invokedMs: number;
   readonly atMs: number;
 }
 
-/** Publishes once; where the first record is. */
+/** Publishes once; resolves to the position of the first record. */
 export type Publish = (values: readonly string[], key: string) => Promise<Place | null>;
 
-/** What is known after a failed publish. */
+/** Classifies a failed publish as `fail` or `unknown`. */
 export type Judge = (error: unknown) => Exclude<Outcome, "ok">;
 
 const placeOf = ({ shard, offset }: PublishResult): Place | null =>
   offset === null ? null : { shard: shard ?? 0, offset: Number(offset) };
 
-/** What clients find in the stream when they begin, and take for written by others. */
+/** Records already in the stream when the load starts. */
 export type Stored = readonly (Place & { readonly value: string })[];
 
 /** Running clients. */
 export class Load implements AsyncDisposable {
   readonly acks: Ack[] = [];
-  /** What all clients did and saw. */
+  /** The history of all clients. */
   readonly recorder = new Recorder(() => performance.now());
   readonly #cluster: Connector;
   readonly #stream: string;
   readonly #client: FelixClient;
-  /** For each shard a key that leads to it. */
+  /** A key that routes to each shard. */
   readonly #keys = new Map<number, string>();
   readonly #plain: Publish;
   /** Publishes that were not acknowledged. */
@@ -144,12 +144,12 @@ export class Load implements AsyncDisposable {
     return this.acks.filter(({ invokedMs }) => invokedMs >= sinceMs).length;
   }
 
-  /** Why records that were published from `sinceMs` on were not acknowledged, for each. */
+  /** The error of each unacknowledged publish since `sinceMs`. */
   failedSince(sinceMs: number): string[] {
     return this.#failed.filter(({ invokedMs }) => invokedMs >= sinceMs).map(({ why }) => why);
   }
 
-  /** When the first record was acknowledged that was published from `sinceMs` on to `shard`. */
+  /** Time of the first acknowledgement of a record published to `shard` since `sinceMs`. */
   firstAckSince(sinceMs: number, shard: number): number | null {
     const ack = this.acks.find((each) => each.invokedMs >= sinceMs && each.shard === shard);
     return ack?.atMs ?? null;
@@ -166,14 +166,14 @@ export class Load implements AsyncDisposable {
     return longest;
   }
 
-  /** Ends all clients once the subscriber and the worker have everything; the broken promises. */
+  /** Stops all clients once the subscriber and the worker have caught up; returns violations. */
   async finish(): Promise<Violation[]> {
     this.#isOver = true;
     await Promise.all(this.#publishing);
     const records = await this.#readFinally();
     const isRead = () => this.#failure !== null || this.#seen >= records;
     const isWorked = () => this.#acked.every((value) => this.#worked.has(value));
-    // What never comes is for the history to tell.
+    // On a timeout, the history check reports what is missing.
     await poll(() => isRead() && isWorked(), { deadlineMs: 20_000 }).catch(() => {});
     if (this.#failure !== null) throw this.#failure;
     return violationsOf(this.recorder.history());
@@ -187,7 +187,7 @@ export class Load implements AsyncDisposable {
     await Promise.all([...this.#publishing, this.#reading]);
   }
 
-  /** Keeps the first failure for whoever waits. */
+  /** Stores the first failure for waiters to rethrow. */
   async #noted(running: Promise<void>): Promise<void> {
     try {
       await running;
@@ -209,7 +209,7 @@ export class Load implements AsyncDisposable {
     const producer = await this.#client.stream(this.#stream).producer();
     const publish: Publish = async (values, key) =>
       placeOf(await producer.publishBatch(values, { key, timeoutMs: PATIENCE_MS }));
-    // It sends again until it is told; a failure ends it, and is one of the test.
+    // The producer retries until it gets a response, so any failure fails the test.
     const fail: Judge = (error) => {
       throw error;
     };
@@ -230,7 +230,7 @@ export class Load implements AsyncDisposable {
     }
   }
 
-  /** Publishes, and notes what became of it; where the first record is, if that was said. */
+  /** Publishes and records the outcome; returns the first record's position, if reported. */
   async #publishOnce(
     client: string,
     values: readonly string[],
@@ -263,7 +263,7 @@ export class Load implements AsyncDisposable {
     return first;
   }
 
-  /** Its poll began at some time since the load did; the worker acknowledges when this is over. */
+  /** Records a delivery. Its poll began after the load started; the ack follows on return. */
   #work(claim: Claim): void {
     const value = claim.text();
     const call = { client: "worker", object: this.#stream, shard: claim.shard, group: GROUP };
@@ -278,7 +278,7 @@ export class Load implements AsyncDisposable {
     const start = { start: "earliest", resumeDeadlineMs: PATIENCE_MS } as const;
     await using subscription = await this.#client.stream(this.#stream).subscribe(start);
     const { signal } = this.#stopReading;
-    /** Shards of which it has the first record. */
+    /** Shards whose first record the subscriber has received. */
     const begun = new Set<number>();
     while (!signal.aborted) {
       const invokedMs = performance.now();
@@ -301,8 +301,8 @@ export class Load implements AsyncDisposable {
   }
 
   /**
-   * Publishes a last record to every shard, and reads each up to there with a new client; how many
-   * records there are in all.
+   * Publishes a final record to every shard and reads up to it with a new client; returns the total
+   * number of records.
    */
   async #readFinally(): Promise<number> {
     await using client = await this.#cluster.connect();

@@ -1,11 +1,11 @@
-// A client of the 0.8 line at one broker of a cluster.
+// A 0.8 client connected to one broker of a cluster.
 
 import { BaselineClient } from "../../conformance/baseline_client.ts";
 import { poll } from "../../support/poll.ts";
 import type { ClusterBroker } from "./cluster_broker.ts";
 import type { ReplicatedCluster } from "./replicated_cluster.ts";
 
-/** Connects; fails where the broker lacks a bit of the baseline. */
+/** Connects; fails if the broker lacks a baseline capability. */
 export async function connectNewest(
   cluster: ReplicatedCluster,
   { address }: ClusterBroker,
@@ -17,7 +17,7 @@ export async function connectNewest(
   return await BaselineClient.connect({ ...access, port, ca, token }, stream);
 }
 
-/** Waits until a broker has heard that records may have headers. */
+/** Waits until a broker has learned that record headers are enabled. */
 export async function takesHeaders(cluster: ReplicatedCluster, broker: ClusterBroker) {
   await poll(async () => {
     await using client = await connectNewest(cluster, broker);

@@ -1,22 +1,21 @@
-// What clients of a failing cluster write down alike: what a refusal means, what an event shows,
-// and what a log holds in the end.
+// Helpers for recording a history: failed calls, received events and final logs.
 
 import type { FelixClient } from "@felix/client";
 import { FelixError, TimeoutError } from "@felix/client/errors";
 import type { SeenRecord } from "../../history/entry.ts";
 import type { Recorder } from "../../history/recorder.ts";
 
-/** After this nothing more is in a log, whatever was acknowledged. */
+/** Timeout after which a log is assumed to hold no more records, even acknowledged ones. */
 const SILENCE_MS = 20_000;
 
-/** Only a broker that says so has written nothing (spec/cluster-tests.md §4.2). */
+/** A write definitely failed only if the broker reports that (spec/cluster-tests.md §4.2). */
 export function judge(error: unknown): "fail" | "unknown" {
   if (!(error instanceof FelixError)) throw error;
   const saysNothingWritten = ["retry", "retry_after", "redirect"].includes(error.retry ?? "");
   return saysNothingWritten ? "fail" : "unknown";
 }
 
-/** A record as a subscriber was handed it. */
+/** Converts a received event to a history record. */
 export function seenIn(event: {
   readonly offset: bigint | null;
   readonly skippedBefore: bigint;
@@ -26,7 +25,7 @@ export function seenIn(event: {
   return { offset: Number(offset), value: event.text(), skippedBefore: Number(skippedBefore) };
 }
 
-/** Writes down a whole log, whose last record is at `end`; how many records it has. */
+/** Records a whole log, whose last record is at `end`; returns its number of records. */
 export async function noteFinalLog(
   client: FelixClient,
   recorder: Recorder,

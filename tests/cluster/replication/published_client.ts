@@ -1,5 +1,5 @@
-// The published Python client as one more publisher beside a load. Rule: it is built anew after
-// several failures, with a fresh token, as an application would.
+// The published Python client as an extra publisher beside a load. After several failures it is
+// recreated with a fresh token, as an application would do.
 
 import { base64, PublishedClientError, PythonDriver } from "../../interop/python_driver.ts";
 import { within } from "../../support/poll.ts";
@@ -24,7 +24,7 @@ export class PublishedClient implements AsyncDisposable {
     this.#stream = stream;
   }
 
-  /** Publishes one record; the client does not say to which shard. */
+  /** Publishes one record; the client does not report the shard. */
   readonly publish: Publish = async ([value], key) => {
     try {
       const client = await this.#connected();
@@ -40,7 +40,7 @@ export class PublishedClient implements AsyncDisposable {
     }
   };
 
-  /** As the client's own errors say. */
+  /** Classifies a failure by the client's own error. */
   readonly judge: Judge = (error) => {
     const retry = error instanceof PublishedClientError ? error.retry : null;
     return ["retry", "retry_after", "redirect"].includes(retry ?? "") ? "fail" : "unknown";
@@ -50,7 +50,7 @@ export class PublishedClient implements AsyncDisposable {
     await this.#driver[Symbol.asyncDispose]();
   }
 
-  /** Name of a connected client: the same until it has failed too often. */
+  /** Name of a connected client, which is replaced after repeated failures. */
   async #connected(): Promise<string> {
     if (this.#failures < FAILURES) return `c${this.#connections}`;
     const { addresses, tenant, caFile } = this.#cluster.access;

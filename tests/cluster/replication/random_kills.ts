@@ -1,5 +1,5 @@
-// Leaders and followers of a replicated stream killed at random moments, under load. Every broker
-// is back and has caught up before the next one goes, so that a majority is always there.
+// Kills leaders and followers of a replicated stream at random, under load. Each broker restarts
+// and catches up before the next kill, so a majority is always available.
 
 import { Random } from "../../simulation/random.ts";
 import type { Recorder } from "../../history/recorder.ts";
@@ -14,32 +14,32 @@ const STREAM = "killed";
 const SHARDS = 3;
 const PUBLISHED = "published client";
 
-/** What to do. */
+/** Options of `killAtRandom`. */
 export interface KillOptions {
   readonly kills: number;
-  /** Repeats the choices, though not the moments. */
+  /** Reproduces the random choices, but not their timing. */
   readonly seed: number;
   /** A Python that has the published client; `null`: without it. */
   readonly python: string | null;
-  /** Told after each kill. */
+  /** Called after each kill. */
   readonly onKill?: (line: string) => void;
 }
 
-/** What came of it. */
+/** The result of a run. */
 export interface KillReport {
   readonly kills: number;
   /** Records acknowledged. */
   readonly acknowledged: number;
-  /** Those among them that the published client sent. */
+  /** Acknowledged records that the published client sent. */
   readonly toPublished: number;
   /** Longest time in which a shard acknowledged nothing, in milliseconds. */
   readonly longestPauseMs: number;
-  /** The same of the published client, which has its own idea of when a broker is gone. */
+  /** The longest pause of the published client, which has its own failure detection. */
   readonly publishedPauseMs: number;
   /** From each kill to the next acknowledgement of every shard that was led there, ascending. */
   readonly failoversMs: readonly number[];
   readonly violations: readonly Violation[];
-  /** What the clients wrote down. */
+  /** The recorded history. */
   readonly recorder: Recorder;
 }
 
@@ -89,7 +89,7 @@ export async function killAtRandom(options: KillOptions): Promise<KillReport> {
   };
 }
 
-/** The report for people. */
+/** The human-readable report. */
 export function describeKills({ seed }: KillOptions, report: KillReport): string {
   const { kills, acknowledged, toPublished, failoversMs, violations } = report;
   const rounded = (ms: number | undefined) => ms === undefined ? "none" : `${Math.round(ms)} ms`;

@@ -1,5 +1,5 @@
-// A client of the 0.8 line in a cluster: keys, headers, publishers, commits and trims are handed on
-// or sent to their leader, and are the same on the broker that leads next.
+// A 0.8 client in a cluster: keys, headers, publishers, commits and trims are forwarded or
+// redirected to the leader, and survive a failover.
 
 import { assertEquals } from "@std/assert";
 import { H, K, seen } from "../../conformance/baseline_client.ts";
@@ -25,7 +25,7 @@ async function atLeader(cluster: ReplicatedCluster, stream: string) {
   return client;
 }
 
-Deno.test("every form of record outlives its leader", async () => {
+Deno.test("every kind of record survives a failover", async () => {
   await using cluster = await ReplicatedCluster.start({ settings: PATIENT });
   await done(felixIn(cluster.directory), "feature finalize publisher_principal --yes");
   await cluster.createStream("orders");

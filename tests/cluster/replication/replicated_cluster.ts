@@ -1,6 +1,6 @@
-// A control plane and three brokers as processes of their own, for streams with a copy on each
-// broker. Timing is that of spec/cluster-tests.md §2.1: failures are noticed within seconds. Use it
-// with `await using`: its end kills every process by its id, frozen ones too.
+// A control plane and three broker processes, for replicated streams. With the timing of
+// spec/cluster-tests.md §2.1, failures are detected within seconds. Use it with `await using`:
+// disposal kills every process by its id, even frozen ones.
 
 import { connect } from "@felix/client";
 import type { ConnectOptions, FelixClient } from "@felix/client";
@@ -17,7 +17,7 @@ import type { BrokerPlan } from "./cluster_broker.ts";
 
 const TENANT = "t1";
 const FRESH: ClusterOrigin = { namespace: "ns", ids: ["b0", "b1", "b2"] };
-/** Records that may be on their way to a follower while clients publish. */
+/** Lag, in records, that a follower may have while clients publish. */
 const FEW_RECORDS = 50;
 
 const TIMING_OF_CONTROL_PLANE = {
@@ -42,37 +42,37 @@ const TIMING_OF_BROKERS = {
   FELIX_KEEPALIVE_MS: "800",
   FELIX_GROUP_VISIBILITY_TIMEOUT_MS: "1500",
   FELIX_SHUTDOWN_DRAIN_TIMEOUT_MS: "5000",
-  // However often a worker's broker fails, no record is set aside for that.
+  // Broker failures must never dead-letter a record.
   FELIX_GROUP_MAX_ATTEMPTS: "1000",
 };
 
 /** Timing with which failures are noticed within seconds. */
 export const TEST_TIMING = { controlPlane: TIMING_OF_CONTROL_PLANE, brokers: TIMING_OF_BROKERS };
 
-/** Variables by which a cluster differs from others. */
+/** Extra environment variables of a cluster. */
 export interface ClusterSettings {
   readonly controlPlane?: Readonly<Record<string, string>>;
   readonly brokers?: Readonly<Record<string, string>>;
 }
 
-/** What a cluster begins with. */
+/** Options of `ReplicatedCluster.start`. */
 export interface ClusterOrigin {
-  /** Of the streams of the test. */
+  /** Namespace of the test's streams. */
   readonly namespace: string;
-  /** Its brokers. */
+  /** Broker ids. */
   readonly ids: readonly string[];
   /** Variables of the control plane and of brokers on top of the timing above. */
   readonly settings?: ClusterSettings;
   /** Whether links between its brokers can be slow, which costs a proxy for each. */
   readonly canBeSlow?: boolean;
-  /** Whether the control plane is a group of three, of which one can be away. */
+  /** Whether the control plane has three members, so that one may be down. */
   readonly hasControlGroup?: boolean;
-  /** A checkout of the release that it starts with; what is restarted runs this one. */
+  /** A checkout of the release to start with; restarted processes run this checkout. */
   readonly root?: string;
-  /** Clients hear of no broker but the first, as where only that one can be reached. */
+  /** Clients learn of only the first broker, as if no other were reachable. */
   readonly hasOneEntry?: boolean;
   /**
-   * Puts there what a cluster of a release without copies has stored; its brokers begin without
+   * Installs the stored state of a release without replication. Its brokers start without
    * certificates, as they had none.
    */
   readonly stored?: {
@@ -82,7 +82,7 @@ export interface ClusterOrigin {
   };
 }
 
-/** Who serves a shard, as the control plane lists it. */
+/** A shard assignment as the control plane lists it. */
 export interface Assignment {
   readonly tenant_id: string;
   readonly namespace: string;
@@ -98,7 +98,7 @@ export interface Assignment {
   readonly copies?: readonly { readonly node_id: string; readonly durable_offset: number }[];
 }
 
-/** How many copies a shard has, as the control plane lists it. */
+/** A shard's replica counts as the control plane lists them. */
 export interface Copies {
   readonly stream: string;
   readonly shard: number;
@@ -189,13 +189,13 @@ export class ReplicatedCluster implements AsyncDisposable {
       transport: TEST_TRANSPORT,
       idleTimeoutMs: 3000,
       keepAliveMs: 800,
-      // Until the call's own time is over.
+      // Keep reconnecting until the call times out.
       reconnect: { attempts: 1000, maxBackoffMs: 200 },
       ...options,
     });
   }
 
-  /** Where clients find what is in this cluster. */
+  /** Connection details for clients. */
   get access() {
     const addresses = this.brokers.map(({ address }) => address);
     return { addresses, tenant: TENANT, namespace: this.#namespace, caFile: this.#caFile };
@@ -211,7 +211,7 @@ export class ReplicatedCluster implements AsyncDisposable {
     return this.#plane.clientToken();
   }
 
-  /** Makes a durable stream with as many copies, and waits until it is served. */
+  /** Creates a durable stream with `copies` replicas, and waits until it is served. */
   async createStream(stream: string, shards = 1, copies = this.brokers.length): Promise<void> {
     await this.requestStream(stream, shards, copies);
     const isPlaced = async () => (await this.assignments(stream)).length === shards;
@@ -219,7 +219,7 @@ export class ReplicatedCluster implements AsyncDisposable {
     await this.settled();
   }
 
-  /** The same without waiting. */
+  /** Creates the stream without waiting for it to be served. */
   async requestStream(stream: string, shards: number, copies = this.brokers.length): Promise<void> {
     await this.ask("POST", `/v1/tenants/${TENANT}/namespaces/${this.#namespace}/streams`, {
       stream,
@@ -232,7 +232,7 @@ export class ReplicatedCluster implements AsyncDisposable {
     });
   }
 
-  /** Makes a cache of one shard with as many copies, and waits until it is served. */
+  /** Creates a one-shard cache with `copies` replicas, and waits until it is served. */
   async createCache(cache: string, copies = this.brokers.length): Promise<void> {
     await this.ask("POST", `/v1/tenants/${TENANT}/namespaces/${this.#namespace}/caches`, {
       cache,
@@ -245,7 +245,7 @@ export class ReplicatedCluster implements AsyncDisposable {
     await this.settled();
   }
 
-  /** Has another broker lead shard 0 of a stream or cache, once nothing else moves. */
+  /** Moves shard 0 of a stream or cache to `destination`, once no other move is running. */
   async move(name: string, destination: string): Promise<void> {
     await this.settled();
     const [assignment] = await this.assignments(name);
@@ -255,13 +255,13 @@ export class ReplicatedCluster implements AsyncDisposable {
     await poll(() => this.ask("POST", "/v1/shard-moves", { ...key, destination }));
   }
 
-  /** Who serves the shards of a stream, by shard. */
+  /** The assignments of a stream, by shard. */
   async assignments(stream: string): Promise<Assignment[]> {
     const { items } = await this.ask("GET", "/v1/shard-assignments?limit=1000");
     return items.filter((item: Assignment) => item.stream === stream);
   }
 
-  /** How many copies each shard of all streams has. */
+  /** The replica counts of every shard. */
   async copies(): Promise<Copies[]> {
     return (await this.ask("GET", "/v1/placement/replication")).items;
   }
@@ -272,24 +272,24 @@ export class ReplicatedCluster implements AsyncDisposable {
     return this.brokers.find(({ id }) => id === assignment.leader)!;
   }
 
-  /** The other two. */
+  /** The brokers that follow a shard. */
   async followersOf(stream: string, shard = 0): Promise<ClusterBroker[]> {
     const leader = await this.leaderOf(stream, shard);
     return this.brokers.filter((broker) => broker !== leader);
   }
 
-  /** Ids of the brokers that the control plane takes for alive. */
+  /** Ids of the brokers that the control plane considers live. */
   async members(): Promise<string[]> {
     const { items } = await this.ask("GET", "/v1/nodes?lifecycle=live");
     return items.map(({ node }: { readonly node: { readonly node_id: string } }) => node.node_id);
   }
 
-  /** What its brokers report to. */
+  /** The cluster's control plane. */
   get controlPlane(): LocalControlPlane {
     return this.#plane;
   }
 
-  /** Ends every fault: what was killed runs, what stood still goes on, what was cut is mended. */
+  /** Ends every fault: restarts killed brokers, unfreezes frozen ones and restores links. */
   async heal(): Promise<void> {
     this.#plane.resume();
     for (const broker of this.brokers) {
@@ -302,7 +302,7 @@ export class ReplicatedCluster implements AsyncDisposable {
     }
   }
 
-  /** Waits until every broker is back and every shard has its leader and its copies. */
+  /** Waits until every broker is back and every shard has a leader and all its replicas. */
   async settled(): Promise<void> {
     const ended = this.brokers.find(({ isRunning }) => !isRunning);
     if (ended !== undefined) throw new ServerFailed(`${ended.id} has ended: ${ended.output}`);
@@ -315,7 +315,7 @@ export class ReplicatedCluster implements AsyncDisposable {
     }
   }
 
-  /** Where everything is and what brokers said last, for a failure's message. */
+  /** The assignments and the brokers' last output, for failure messages. */
   async describe(): Promise<string> {
     this.#plane.resume();
     const copies = (await this.copies()).map((shard) => JSON.stringify(shard));
@@ -323,7 +323,7 @@ export class ReplicatedCluster implements AsyncDisposable {
     return [...copies, ...outputs].join("\n");
   }
 
-  /** What a settled cluster would have and this one has not; `null`: nothing. */
+  /** Why the cluster has not settled; `null` if it has. */
   async #lacking(): Promise<string | null> {
     const members = await this.members();
     const away = this.brokers.find(({ id }) => !members.includes(id));
@@ -368,7 +368,7 @@ export class ReplicatedCluster implements AsyncDisposable {
   }
 }
 
-/** Where each broker is, and what it shows the others. */
+/** Allocates each broker's ports, directory and certificate. */
 async function planBrokers(
   ids: readonly string[],
   { path }: TemporaryFolder,

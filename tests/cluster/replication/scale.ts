@@ -1,7 +1,6 @@
-// `deno run -A tests/cluster/replication/scale.ts [--shards N]`: what many replicated shards cost
-// three brokers that have nothing to do, what a record costs among them, and how long it takes
-// until the shards of a broker that is killed have other leaders. Settings are the defaults.
-// With `--keys N` the same of one cache with many keys.
+// `deno run -A tests/cluster/replication/scale.ts [--shards N]` measures three brokers with many
+// replicated shards and default settings: idle cost, cost per record, and failover time after a
+// kill. `--keys N` measures one cache with many keys instead.
 
 import { parseArgs } from "node:util";
 import { print } from "../../support/print.ts";
@@ -12,7 +11,7 @@ import { ReplicatedCluster } from "./replicated_cluster.ts";
 /** Shards of one stream. */
 const WIDTH = 250;
 const RECORDS = 64_000;
-/** A page of metrics looks at every shard: asked for more often, it is what is measured. */
+/** A scrape visits every shard, so polling more often would distort the measurement. */
 const LOOK_MS = 1000;
 const IDLE_MS = 10_000;
 
@@ -27,7 +26,7 @@ function residentMiB(pid: number): number {
   return Math.round(Number(pages) * 4 / 1024);
 }
 
-/** What the brokers cost while nothing is asked of them. */
+/** Measures the brokers' resource use while idle. */
 async function idle(cluster: ReplicatedCluster): Promise<string> {
   const before = cluster.brokers.map(({ pid }) => cpuSeconds(pid));
   await sleep(IDLE_MS);
@@ -37,7 +36,7 @@ async function idle(cluster: ReplicatedCluster): Promise<string> {
   }).join("; ");
 }
 
-/** What all brokers together take for an acknowledged record of 256 bytes, 64 in flight. */
+/** Measures the brokers' total cost per acknowledged 256-byte record, with 64 in flight. */
 async function costOfRecord(cluster: ReplicatedCluster, stream: string): Promise<string> {
   await using client = await cluster.connect();
   const payload = new Uint8Array(256);

@@ -1,15 +1,15 @@
-// A UDP proxy in front of the port where a broker listens for the others (spec/cluster-tests.md
-// §2.2). Rule: what goes to the broker takes as long as a test says, for all or for one sender, and
-// keeps its order until that changes; answers take no longer than before.
+// A UDP proxy in front of a broker's peer port (spec/cluster-tests.md §2.2). It delays inbound
+// datagrams from all senders or from one, in order as long as the delay is unchanged. Replies are
+// not delayed.
 
-/** Most bytes of a datagram. */
+/** Maximum datagram size. */
 const MAX_BYTES = 65_507;
 
 /** The link of one broker. */
 export class SlowLink implements Disposable {
-  /** Milliseconds that what is sent to the broker takes. */
+  /** Delay of inbound datagrams in milliseconds. */
   delayMs = 0;
-  /** The same for what comes from these addresses; `Infinity`: it is lost. */
+  /** Delay by sender address; `Infinity` drops the datagrams. */
   readonly delaysMs = new Map<string, number>();
   /** Share of the datagrams that are lost, in both directions. */
   lostShare = 0;
@@ -17,9 +17,9 @@ export class SlowLink implements Disposable {
   disturbed = 0;
   readonly #target: Deno.NetAddr;
   readonly #front = listen();
-  /** By the address of a sender, what the broker takes for that: so its answers find back. */
+  /** One upstream socket per sender, so that replies can be routed back. */
   readonly #ways = new Map<string, Deno.DatagramConn>();
-  /** Datagrams on their way. */
+  /** Timers of delayed datagrams. */
   readonly #timers = new Set<ReturnType<typeof setTimeout>>();
 
   /** `port`: where the broker listens. */
@@ -76,7 +76,7 @@ function portOf(socket: Deno.DatagramConn): number {
   return (socket.addr as Deno.NetAddr).port;
 }
 
-/** Hands over every datagram until the socket is closed. */
+/** Passes each datagram to the callback until the socket is closed. */
 async function receive(
   socket: Deno.DatagramConn,
   take: (bytes: Uint8Array, sender: Deno.NetAddr) => void,
@@ -94,7 +94,7 @@ async function receive(
   }
 }
 
-/** What cannot be sent is lost, as datagrams are. */
+/** Send errors are ignored, like datagram loss. */
 function send(socket: Deno.DatagramConn, bytes: Uint8Array, to: Deno.NetAddr): void {
   socket.send(bytes, to).catch(() => {});
 }

@@ -1,5 +1,5 @@
-// Faults one after the other on a running cluster, each under the load of a stream of its own. What
-// clients did and saw is checked after each; FELIX_TEST_FAULTS="F1 F18" runs only these.
+// Runs faults in sequence on a cluster, each under load on its own stream, and checks the history
+// after each. FELIX_TEST_FAULTS="F1 F18" selects faults.
 
 import { assertEquals } from "@std/assert";
 import { poll } from "../../support/poll.ts";
@@ -10,14 +10,14 @@ import type { ClusterOrigin } from "./replicated_cluster.ts";
 
 const ONLY = Deno.env.get("FELIX_TEST_FAULTS");
 
-/** What a fault happens to. */
+/** The cluster, stream and load that a fault acts on. */
 export interface Scene {
   readonly cluster: ReplicatedCluster;
   readonly stream: string;
   readonly load: Load;
 }
 
-/** Something bad; what is still broken when it resolves is started again or let go on. */
+/** Injects a fault. Whatever is still broken when it resolves is healed afterwards. */
 export type Fault = (scene: Scene) => Promise<void>;
 
 /** The fault's id in the specification. */
@@ -33,7 +33,7 @@ export async function isLedByAnother(
   await load.flows();
 }
 
-/** Runs one fault on `cluster`; afterwards everything is as before, and all promises were kept. */
+/** Runs one fault on `cluster`, waits for recovery and checks the history. */
 async function strike(cluster: ReplicatedCluster, name: string, fault: Fault): Promise<void> {
   const stream = idOf(name).toLowerCase();
   await cluster.createStream(stream, 1, 3);
@@ -50,7 +50,7 @@ async function strike(cluster: ReplicatedCluster, name: string, fault: Fault): P
   }
 }
 
-/** Runs each as a step, on one cluster for as long as they go well. */
+/** Runs each fault as a step, reusing the cluster until one fails. */
 export async function strikeAll(
   context: Deno.TestContext,
   faults: Readonly<Record<string, Fault>>,
@@ -63,13 +63,13 @@ export async function strikeAll(
       const struck = cluster ??= await ReplicatedCluster.start(origin);
       const isGood = await context.step({
         name,
-        // The cluster's processes are read from all the time.
+        // Reads of the processes' output stay pending throughout.
         sanitizeOps: false,
         sanitizeResources: false,
         fn: () => strike(struck, name, fault),
       });
       if (isGood) continue;
-      // What one fault has broken is no test of the next.
+      // Do not reuse a cluster that a fault has left broken.
       cluster = null;
       await struck[Symbol.asyncDispose]();
     }

@@ -1,6 +1,6 @@
-// A cluster that an earlier release has stored gets copies of its streams, step by step as an
-// operator does it (controlplane/README.md, "Add replicas") and while clients use it. Its
-// brokers begin without certificates: so they are members as those of that release were.
+// Adds replicas to a cluster stored by an earlier release, under load, as an operator would
+// (controlplane/README.md, "Add replicas"). Its brokers start without certificates, like those of
+// that release.
 
 import { assertEquals, assertMatch } from "@std/assert";
 import { H } from "../../conformance/baseline_client.ts";
@@ -20,7 +20,7 @@ const FEATURE = "replicated_streams";
  */
 const STREAMS = { hashed: "leader", orders: "quorum" };
 
-/** The cluster of 0.1.0 and a broker that is new. */
+/** Starts the stored 0.1.0 cluster plus one new broker. */
 function startStored(): Promise<ReplicatedCluster> {
   return ReplicatedCluster.start({
     namespace: "made-up",
@@ -47,13 +47,13 @@ async function unpackBrokers(directory: string): Promise<void> {
   }
 }
 
-/** How many copies each shard of both streams has. */
+/** The replica count of each shard of both streams. */
 async function replicasOf(cluster: ReplicatedCluster): Promise<number[]> {
   const shards = (await cluster.copies()).filter(({ stream }) => stream in STREAMS);
   return [...new Set(shards.map(({ current_replicas }) => current_replicas))];
 }
 
-/** Changes both streams, and waits until they are so; no write fails for that. */
+/** Sets both streams' replica count and waits for it; no write may fail meanwhile. */
 async function setCopies(
   cluster: ReplicatedCluster,
   loads: readonly Load[],
@@ -74,7 +74,7 @@ async function setCopies(
   }
 }
 
-/** Another broker takes over, with the group that the earlier release has left half way. */
+/** Fails over to another broker, which resumes the group left by the earlier release. */
 async function loseLeader(cluster: ReplicatedCluster, loads: readonly Load[]): Promise<void> {
   const { groups: [group] } = await expected<StoredCluster>("cluster");
   const leader = await cluster.leaderOf("orders");
@@ -115,7 +115,7 @@ async function upgrade(cluster: ReplicatedCluster, loads: readonly Load[]): Prom
   await setCopies(cluster, loads, 1);
 }
 
-Deno.test("a cluster of 0.1.0 gets copies while it is written to, and gives them up", async () => {
+Deno.test("a 0.1.0 cluster adds and removes replicas under load", async () => {
   const { records } = await expected<StoredCluster>("cluster");
   await using cluster = await startStored();
   await using resources = new AsyncDisposableStack();
@@ -136,7 +136,7 @@ Deno.test("a cluster of 0.1.0 gets copies while it is written to, and gives them
   }
 });
 
-Deno.test("a cluster of 0.1.0 writes no newer form of record before it is enabled", async () => {
+Deno.test("a 0.1.0 cluster writes newer record formats only once enabled", async () => {
   await using cluster = await startStored();
   const leader = await cluster.leaderOf("orders");
   const reasons = async () => {
