@@ -1,5 +1,5 @@
 # One broker. Its folder ./broker has the keys, the catalog and, once it runs, the data;
-# docs/deployment.md says how to fill it. FELIX_USER is who owns that folder.
+# docs/deployment.md explains how to fill it. FELIX_USER is the owner of that folder.
 
 services:
   broker:

@@ -1,5 +1,5 @@
-// The client where it is not at home, run by `installed_check.ts` under Node and Bun: each part of
-// it against a development broker, whose file lies in `.felix/`. It has to end by itself.
+// Run by `installed_check.ts` under Node and Bun: exercises each part of the client against the
+// development broker described in `.felix/`. The process must exit by itself.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";

@@ -342,7 +342,7 @@ testWith("chromium", "the console of a development broker", async (test) => {
     "a page of another origin cannot use a link, the API or the broker": anotherOrigin,
     "felix console serves it with the command's own access": consoleCommand,
     "a certificate that expires soon needs attention": certificateExpires,
-    "when the broker dies, the page says so and keeps its data": brokerDies,
+    "when the broker dies, the page reports it and keeps its data": brokerDies,
   };
   for (const [name, step] of Object.entries(steps)) {
     await test.step(name, () => step({ broker, client, browser, tab, address }));

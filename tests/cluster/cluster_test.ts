@@ -86,7 +86,7 @@ async function shardsAreSpread(cluster: Cluster): Promise<void> {
 /** Faults for one control plane, which is back or restarting when one resolves. */
 const STRIKES: Readonly<Record<string, (cluster: Cluster, id: number) => Promise<void>>> = {
   killed: (cluster, id) => Promise.resolve(Deno.kill(cluster.member(id).pid, "SIGKILL")),
-  "restarted in order": (cluster, id) =>
+  "restarted gracefully": (cluster, id) =>
     Promise.resolve(Deno.kill(cluster.member(id).pid, "SIGTERM")),
   "frozen over several elections": async (cluster, id) => {
     const { pid } = cluster.member(id);

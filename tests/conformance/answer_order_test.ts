@@ -87,7 +87,7 @@ async function behindPublishes(broker: DevBroker, namespace: string): Promise<vo
   }
 }
 
-testsOnOneBroker("answers keep their place", { durable: true }, {
-  "behind cache writes that wait for the device": behindWrites,
-  "refusals behind publishes": behindPublishes,
+testsOnOneBroker("responses stay in request order", { durable: true }, {
+  "no response overtakes a cache write that awaits fsync": behindWrites,
+  "no refusal overtakes an earlier publish": behindPublishes,
 });

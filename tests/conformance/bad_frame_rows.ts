@@ -16,7 +16,7 @@ const headers: BadInputRow[] = [
     send: frame(0, new Uint8Array(0), { length: 16 * 1024 * 1024 + 1 }),
   },
   {
-    name: "largest length there is",
+    name: "maximum encodable length",
     offer: FULL_OFFER,
     send: frame(0, new Uint8Array(0), { length: 0xffff_ffff }),
   },
@@ -102,7 +102,7 @@ const authentication: BadInputRow[] = [
     then: "ends",
   },
   {
-    name: "auth for a tenant that cannot be one",
+    name: "auth for an invalid tenant name",
     offer: null,
     send: json({ type: "auth", tenant_id: "..", token: "x", ...FULL_OFFER }),
     answers: [error("auth failed", "unauthenticated")],

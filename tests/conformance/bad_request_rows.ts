@@ -255,7 +255,7 @@ const publishes: BadInputRow[] = [
     then: "goes on",
   },
   {
-    name: "JSON publish to a shard outside the width",
+    name: "JSON publish to a shard beyond the shard count",
     offer: FULL_OFFER,
     send: json({
       type: "publish",
@@ -271,7 +271,7 @@ const publishes: BadInputRow[] = [
     then: "goes on",
   },
   {
-    name: "unacked JSON publish to a shard outside the width",
+    name: "unacked JSON publish to a shard beyond the shard count",
     offer: FULL_OFFER,
     send: json({
       type: "publish",

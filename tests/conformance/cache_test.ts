@@ -140,7 +140,10 @@ async function widerThanOneShard(connection: RawConnection): Promise<void> {
   await stream.finish();
 }
 
-const KINDS = [{ name: "in memory", durable: false }, { name: "on logs", durable: true }];
+const KINDS = [{ name: "in-memory caches", durable: false }, {
+  name: "durable caches",
+  durable: true,
+}];
 
 KINDS.forEach(({ name, durable }) =>
   Deno.test({

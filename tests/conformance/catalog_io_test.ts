@@ -11,7 +11,7 @@ import { NO_OFFER, RawConnection } from "./raw_client.ts";
 const CATALOG = "tenants:\n  - id: t1\n    namespaces:\n      - name: default\n        streams:\n";
 
 Deno.test({
-  name: "a removed stream ends its subscriptions with the reason, the others go on",
+  name: "removing a stream ends only its subscriptions, with the reason",
   fn: async () => {
     await using folder = await temporaryFolder();
     const file = `${folder.path}/catalog.yaml`;

@@ -17,7 +17,7 @@ function shown(item: WatchItem | null): string {
 }
 
 Deno.test({
-  name: "watches, mirrors and counters over restarts of their broker",
+  name: "watches, mirrors and counters survive broker restarts",
   fn: async () => {
     await using broker = await DevBroker.start({ durable: true, port: await freeUdpPort() });
     await using felix = await connectTo(broker);

@@ -24,7 +24,7 @@ async function untilExpiry(watch: CacheWatch): Promise<(string | null)[]> {
   return texts;
 }
 
-testsOnOneBroker("why something went", { durable: true }, {
+testsOnOneBroker("the client reports why a record or value was removed", { durable: true }, {
   "dead letters have payload, attempts and reason": async (broker, namespace) => {
     await using client = await connectTo(broker, { namespace });
     const jobs = client.group("events", "jobs");
@@ -82,7 +82,10 @@ testsOnOneBroker("why something went", { durable: true }, {
     assertEquals(await lettersOf(client), texts.map((text) => `${text} 1 set aside by a consumer`));
   },
 
-  "a watch tells expiry from deletion, live and from the log": async (broker, namespace) => {
+  "a watch distinguishes expiry from deletion, live and from the log": async (
+    broker,
+    namespace,
+  ) => {
     await using client = await connectTo(broker, { namespace });
     const sessions = client.cache("sessions");
     await using live = await sessions.watch({ key: "k" });

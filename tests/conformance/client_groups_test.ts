@@ -49,7 +49,7 @@ Deno.test("acks after a delayed job reduce the lag and survive a kill", async ()
 });
 
 Deno.test({
-  name: "a worker goes on over restarts and kills of its broker",
+  name: "a worker continues across restarts and kills of its broker",
   fn: async () => {
     await using broker = await DevBroker.start({ durable: true, port: await freeUdpPort() });
     await using felix = await connectTo(broker);

@@ -19,8 +19,8 @@ function clientOf(broker: DevBroker, namespace: string, times = false): Promise<
   return connect({ addresses, tenant, namespace, token, ...routeTo(broker), times });
 }
 
-testsOnOneBroker("what a durable stream holds", { durable: true }, {
-  "is read in pages": async (broker, namespace) => {
+testsOnOneBroker("a durable stream", { durable: true }, {
+  "can be read in pages": async (broker, namespace) => {
     await using client = await clientOf(broker, namespace);
     const events = client.stream("events");
     assertEquals(await events.read(), { records: [], next: 0n });
@@ -38,7 +38,7 @@ testsOnOneBroker("what a durable stream holds", { durable: true }, {
     await assertRejects(() => client.stream("passing").read(), FelixError);
   },
 
-  "is subscribed to up to an end": async (broker, namespace) => {
+  "can be subscribed to up to an end offset": async (broker, namespace) => {
     await using client = await clientOf(broker, namespace);
     const events = client.stream("events");
     await events.publishBatch(["a", "b", "c"]);
@@ -50,14 +50,14 @@ testsOnOneBroker("what a durable stream holds", { durable: true }, {
     await assertRejects(() => client.stream("passing").subscribe({ end: 1n }), FelixError);
   },
 
-  "is as safe as the broker says": async (broker, namespace) => {
+  "reports its acknowledgement guarantee": async (broker, namespace) => {
     await using client = await clientOf(broker, namespace);
     const { copies, fsync } = await client.stream("events").ackDurability();
     assertEquals([copies, fsync], ["leader", "onCommit"]);
     assertEquals((await client.stream("passing").ackDurability()).fsync, null);
   },
 
-  "is found by time, and tells it": async (broker, namespace) => {
+  "can be searched by time and reports record times": async (broker, namespace) => {
     await using client = await clientOf(broker, namespace, true);
     const events = client.stream("events");
     const before = new Date();
@@ -72,7 +72,7 @@ testsOnOneBroker("what a durable stream holds", { durable: true }, {
     assertEquals(await events.offsetAt(new Date(Date.now() + 60_000)), null);
   },
 
-  "grows only at the offset that a publish expects": async (broker, namespace) => {
+  "accepts a conditional publish only at the expected offset": async (broker, namespace) => {
     await using client = await clientOf(broker, namespace);
     const events = client.stream("events");
     const { offset } = await events.publish("a", { expectedOffset: 0n });
@@ -85,8 +85,8 @@ testsOnOneBroker("what a durable stream holds", { durable: true }, {
   },
 });
 
-testsOnOneBroker("values with versions", { durable: true }, {
-  "are replaced and removed by whoever has seen the last one": async (broker, namespace) => {
+testsOnOneBroker("versioned cache values", { durable: true }, {
+  "are replaced or removed only with the current version": async (broker, namespace) => {
     await using client = await clientOf(broker, namespace);
     const cache = client.cache("sessions");
     assertEquals(await cache.entry("k"), null);

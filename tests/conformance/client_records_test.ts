@@ -23,7 +23,7 @@ function felixOn({ state, broker, tenant, token, caFile }: DevBroker, namespace:
 }
 
 testsOnOneBroker("records", { durable: true, env: { FELIX_RECORD_PUBLISHERS: "true" } }, {
-  "have keys, headers and a publisher, live and later": async (broker, namespace) => {
+  "records have keys, headers and a publisher, live and in history": async (broker, namespace) => {
     await using client = await connectTo(broker, { namespace, publishers: true, times: true });
     const events = client.stream("events");
     await using live = await events.subscribe({ end: 3n });
@@ -44,7 +44,7 @@ testsOnOneBroker("records", { durable: true, env: { FELIX_RECORD_PUBLISHERS: "tr
     }
   },
 
-  "go to the shard that is named": needingPermissions(async (broker) => {
+  "records go to the requested shard": needingPermissions(async (broker) => {
     await using client = await connectTo(broker);
     const wide = client.stream("wide");
     await using subscription = await wide.subscribe({ shard: 1, end: 4n });
@@ -56,7 +56,7 @@ testsOnOneBroker("records", { durable: true, env: { FELIX_RECORD_PUBLISHERS: "tr
     assertEquals(await codeOf(wide.publish("e", { shard: 999 })), "invalid_request");
   }),
 
-  "are committed with state": async (broker, namespace) => {
+  "records are committed with state": async (broker, namespace) => {
     await using client = await connectTo(broker, { namespace });
     const events = client.stream("events");
     await events.commit("made", { key: "e", changes: { a: "1", b: "2" } });
@@ -72,7 +72,7 @@ testsOnOneBroker("records", { durable: true, env: { FELIX_RECORD_PUBLISHERS: "tr
     assertEquals(await codeOf(client.stream("passing").commit("e")), "invalid_request");
   },
 
-  "are trimmed, and late readers are told": async (broker, namespace) => {
+  "records are trimmed, and late readers are notified": async (broker, namespace) => {
     await using client = await connectTo(broker, { namespace });
     const events = client.stream("events");
     await events.publishBatch(["a", "b", "c"]);

@@ -168,7 +168,7 @@ async function cutShort(directory: string): Promise<string> {
     clearEnv: true,
     env: shellEnvironment(),
   }).output();
-  // It notices when it prints the next record.
+  // `sub` notices the closed pipe only when it prints the next record.
   const over = shell.finally(() => feeding.abort());
   await poll(async () => {
     if (!feeding.signal.aborted) await done(felix, "pub events more");

@@ -69,7 +69,7 @@ async function fillAndFree(broker: DevBroker, data: string): Promise<void> {
 }
 
 Deno.test({
-  name: "a full disk refuses publishes by name, reads go on, and room is enough",
+  name: "a full disk refuses publishes, serves reads and recovers when freed",
   // Mounting needs privileges that not every machine grants.
   ignore: !await mayMount(),
   fn: async () => {
@@ -99,7 +99,7 @@ Deno.test({
 });
 
 Deno.test({
-  name: "a reserve is measured on the real file system, and refuses publishes by name",
+  name: "the disk reserve is measured on the real file system and enforced",
   // The largest reserve has to exceed the free space.
   ignore: statfsSync(tmpdir()).bavail * statfsSync(tmpdir()).bsize > 2 ** 40,
   fn: async () => {

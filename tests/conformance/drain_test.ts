@@ -98,7 +98,7 @@ async function assertToldToGo(connection: RawConnection): Promise<void> {
 }
 
 Deno.test({
-  name: "SIGTERM under load: what is accepted is delivered, what comes later refused",
+  name: "SIGTERM under load delivers accepted records and refuses later ones",
   fn: async () => {
     const budgetMs = 6000;
     await using broker = await DevBroker.start({

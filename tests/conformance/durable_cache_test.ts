@@ -315,12 +315,12 @@ const conditions = own(async (broker) => {
 testsOnOneBroker("watches and conditions", { durable: true }, {
   "watches of a key, a prefix and of retained values [CA16, CA17, CA20]": watches,
   "an expiry reaches a watch as a delete [CA25]": expiry,
-  "watches that ask amiss are refused [CA21, CA22, CA24]": amiss,
+  "invalid watches are refused [CA21, CA22, CA24]": amiss,
   "conditional writes and versions [CA27, CA28]": conditions,
 });
 
 Deno.test({
-  name: "without storage watches, counters and conditions are not offered and refused [CA26]",
+  name: "without storage, watches, counters and conditions are refused [CA26]",
   fn: async () => {
     await using broker = await DevBroker.start();
     await using connection = await RawConnection.connect(broker);

@@ -157,7 +157,7 @@ Deno.test("retention moves the base: `too_old` names it [ST11, ST12]", async () 
 });
 
 testWithPermissions(
-  "a damaged log costs its shard alone, and a repair the damaged record",
+  "a damaged log affects one shard; repair loses only the bad record",
   async () => {
     await using broker = await DevBroker.start({ durable: true });
     {

@@ -250,8 +250,8 @@ const listed = own(async (broker) => {
 
 testsOnOneBroker("groups: waiting, permissions and lists", { durable: true }, {
   "a poll waits, and one whose client is gone claims nothing [QU39, QU42]": pollsWait,
-  "who may ask what, and of which stream [QU36, QU52, QU66]": permissions,
-  "the groups of a stream are listed, to those who may use them": listed,
+  "group requests check permissions and the stream [QU36, QU52, QU66]": permissions,
+  "a stream's groups are listed to callers who may use them": listed,
 });
 
 test("without storage there are no groups [QU52]", async (broker) => {

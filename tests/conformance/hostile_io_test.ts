@@ -163,7 +163,7 @@ async function declaredLengths(broker: DevBroker): Promise<void> {
 }
 
 Deno.test({
-  name: "what only looks like much, or like a client, costs nothing",
+  name: "huge declared lengths and non-QUIC datagrams cost nothing",
   fn: async (test) => {
     await using broker = await DevBroker.start();
     await test.step(
@@ -178,7 +178,7 @@ Deno.test({
 });
 
 Deno.test({
-  name: "a million empty records in one frame are taken, delivered and forgotten",
+  name: "a million empty records in one frame are delivered without a leak",
   fn: async () => {
     await using broker = await DevBroker.start();
     await using connection = await RawConnection.connect(broker);

@@ -231,17 +231,17 @@ const keepsOrder = connected(async (world) => {
 
 testsOnOneBroker("idempotent producers on durable streams", { durable: true }, {
   "the scenarios of one producer [ID1 to ID6]": scenarios(true),
-  "every stream of a broker is offered it": offered,
-  "a client is told what it knows: reused sequences": reusedSequences,
-  "a client is told what it knows: refusals": refusals,
-  "what is not written is answered in JSON, and the stream goes on": notWritten,
+  "the broker offers idempotent producers": offered,
+  "reused sequences are reported as the client negotiated": reusedSequences,
+  "refusals are reported as the client negotiated": refusals,
+  "an unwritten batch gets a JSON response, and the stream continues": notWritten,
   "answers keep the order of the stream's other publishes": keepsOrder,
 });
 
 testsOnOneBroker("idempotent producers in memory", {}, {
   "the scenarios of one producer [ID1 to ID6]": scenarios(false),
-  "every stream of a broker is offered it": offered,
-  "ids are random and below 2^53": randomIds,
+  "the broker offers idempotent producers": offered,
+  "producer ids are random and below 2^53": randomIds,
 });
 
 Deno.test("a producer's ack follows the write, even where plain acks do not", async () => {

@@ -108,10 +108,10 @@ async function clients(broker: DevBroker, namespace: string): Promise<void> {
 for (const durable of [false, true]) {
   testsOnOneBroker(`inspection ${durable ? "with logs" : "in memory"}`, { durable }, {
     "a shard is led and active, and refusals leave the stream open": shards,
-    "no other right will do": strangers,
-    "the broker's figures count its traffic": figures,
+    "inspection is refused with any other permission": strangers,
+    "the broker's statistics count its traffic": figures,
     "subscriptions come in order, filtered and in pages": pages,
-    "the client and the command ask": needingPermissions(clients),
+    "inspection works from the client and the command": needingPermissions(clients),
   });
 }
 

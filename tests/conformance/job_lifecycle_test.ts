@@ -27,7 +27,7 @@ const untilState = (job: ReturnType<QueueHandle["job"]>, state: string) =>
 const env = { FELIX_DURABLE_RETENTION_INTERVAL_SECONDS: "1" };
 
 testsOnOneBroker("the life of a job", { durable: true, env }, {
-  "a worker that turns slow gives its reserve to an idle one": onQueue(async (queue) => {
+  "a slow worker releases its prefetched jobs to an idle one": onQueue(async (queue) => {
     const jobs = await queue.addMany(numbers(1000));
     const gate = Promise.withResolvers<void>();
     let isStuck = false;
@@ -115,7 +115,7 @@ testsOnOneBroker("the life of a job", { durable: true, env }, {
     }
   }),
 
-  "handles and listed jobs name one job although its id is used again": onQueue(async (queue) => {
+  "a handle keeps naming one job after its id is reused": onQueue(async (queue) => {
     const later = { id: "a", delayMs: DAY_MS };
     const first = await queue.add("first", later);
     const [listed] = await Array.fromAsync(queue.jobs("delayed"));

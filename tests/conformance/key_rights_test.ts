@@ -63,13 +63,13 @@ async function onLogs(broker: DevBroker, namespace: string): Promise<void> {
   }
 }
 
-testsOnOneBroker("rights over keys in memory", {}, { values });
-testsOnOneBroker("rights over keys on logs", { durable: true }, {
+testsOnOneBroker("key permissions on in-memory caches", {}, { values });
+testsOnOneBroker("key permissions on durable caches", { durable: true }, {
   values,
   "counters and watches": onLogs,
 });
 
-testWithPermissions("a right over a cache `a/b` is none over a key of `a`", async () => {
+testWithPermissions("a permission on cache `a/b` does not cover a key of cache `a`", async () => {
   await using folder = await temporaryFolder();
   const catalog = `${folder.path}/catalog.yml`;
   const namespaces = [{ name: "ns", caches: [{ name: "a" }, { name: "a/b" }] }];

@@ -102,7 +102,7 @@ async function fortyStreams(connection: RawConnection): Promise<void> {
 }
 
 Deno.test({
-  name: "streams begin and end as agreed",
+  name: "streams begin and end as specified",
   fn: async (test) => {
     await using broker = await DevBroker.start();
     await using connection = await RawConnection.connect(broker);

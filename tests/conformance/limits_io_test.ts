@@ -64,7 +64,7 @@ Deno.test("clients with ALPN are sent to ports of their own", async () => {
 });
 
 Deno.test({
-  name: "connections beyond the limit are refused, and let in when others have gone",
+  name: "connections beyond the limit are refused until others close",
   fn: async () => {
     await using broker = await DevBroker.start({ env: { FELIX_MAX_CLIENT_CONNECTIONS: "2" } });
     await using first = await RawConnection.connect(broker);

@@ -128,7 +128,7 @@ async function noOffsetsInMemory(connection: RawConnection): Promise<void> {
 }
 
 Deno.test({
-  name: "what a client is sent follows its offer",
+  name: "responses follow the client's offer",
   fn: async (test) => {
     await using broker = await DevBroker.start();
     await using connection = await RawConnection.connect(broker);

@@ -40,20 +40,20 @@ async function refusedTokens(broker: DevBroker): Promise<void> {
   await good.assertServes();
 }
 
-testsOnOneBroker("a connection costs little before somebody authenticates", {}, {
-  "few streams may be open": async (broker) => {
+testsOnOneBroker("an unauthenticated connection is limited", {}, {
+  "only a few streams may be open before auth": async (broker) => {
     await using connection = await RawConnection.connect(broker);
     await openSilent(connection, 70).catch(() => {});
     const reason = "too many streams before authentication";
     assertEquals(await connection.closed(), { by: "peer", applicationCode: 1, reason });
     assertEquals(await broker.metric("felix_quic_preauth_closed_total", "streams"), 1);
   },
-  "and many once somebody did": async (broker) => {
+  "many streams may be open after auth": async (broker) => {
     await using connection = await RawConnection.connect(broker);
     const stream = await connection.stream();
     await openSilent(connection, 200);
     assertEquals((await stream.ask({ type: "topology" }))["type"], "topology_view");
     assert(broker.alive);
   },
-  "eight refused tokens close it, and are one line in the log": refusedTokens,
+  "eight refused tokens close the connection and log one line": refusedTokens,
 });

@@ -91,9 +91,9 @@ const durability: SharedTest = async (broker, namespace) => {
   assertEquals(await asked("events", FULL_OFFER), { shards: 1 });
 };
 
-testsOnOneBroker("answers to publishes", { durable: true }, {
-  "a client may take them as they come": plain,
+testsOnOneBroker("publish responses", { durable: true }, {
+  "a client may opt in to out-of-order responses": plain,
   "a producer's batches keep their order": numbered,
-  "it is offered with a window": offered,
-  "what an ack is worth is told to who asks": durability,
+  "out-of-order responses are offered with a window": offered,
+  "the ack guarantee is reported to clients that ask": durability,
 });

@@ -86,15 +86,15 @@ const refusals = connected(async ({ stream, publish }) => {
 testsOnOneBroker("conditional publishes to a durable stream", { durable: true }, {
   "a batch is written as a whole, or not at all": allOrNothing,
   "of several writers one gets the offset [ID11]": racing,
-  "what is refused, and when the stream ends": refusals,
-  "they are offered": connected(async ({ connection }) => {
+  "invalid conditional publishes are refused or end the stream": refusals,
+  "conditional publishes are offered": connected(async ({ connection }) => {
     const { answer, stream } = await connection.authenticated(FULL_OFFER);
     assert((Number(answer["server_features"]) & PUBLISH_CONDITIONAL) !== 0);
     await stream.finish();
   }),
 });
 
-testsOnOneBroker("conditional publishes where nothing is kept", {}, {
+testsOnOneBroker("conditional publishes without storage", {}, {
   "are not offered, and refused as not served": connected(async ({ connection, publish }) => {
     const { answer, stream } = await connection.authenticated(FULL_OFFER);
     assertEquals(Number(answer["server_features"]) & PUBLISH_CONDITIONAL, 0);

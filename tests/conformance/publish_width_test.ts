@@ -28,7 +28,7 @@ function isStale(frame: RawFrame): boolean {
   return code === STALE_WIDTH;
 }
 
-testWithPermissions("a keyed batch that was routed by another width is not written", async () => {
+testWithPermissions("a keyed batch routed with a stale shard count is not written", async () => {
   const env = { FELIX_BROKER_WORKERS: "2" };
   await using broker = await DevBroker.start({ durable: true, env });
   await using connection = await RawConnection.connect(broker);

@@ -218,7 +218,7 @@ Deno.test("quotas: a client sends no publish during the retry time", async () =>
   assert(await broker.metric("felix_quota_refusals_total") < 10);
 });
 
-testWithPermissions("quotas: the development command takes them", async () => {
+testWithPermissions("quotas: the development command accepts quota settings", async () => {
   const setting = "FELIX_TENANT_MAX_SUBSCRIPTIONS";
   const env = { FELIX_QUOTA_OVERRIDES: "t1:tenant_max_subscriptions=1" };
   await using broker = await DevBroker.start({ launcher: true, env });

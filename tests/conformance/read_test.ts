@@ -125,16 +125,16 @@ testsOnOneBroker("reads of a durable stream", { durable: true }, {
   "pages end at their bounds": pages,
   "a page holds 4 MiB, or one record that is larger": large,
   "a time finds an offset": times,
-  "what is refused, and when the stream ends": refusals,
+  "invalid reads are refused or end the stream": refusals,
   "answers keep the order of the requests": order,
-  "it is offered": connected(async ({ connection }) => {
+  "reads are offered": connected(async ({ connection }) => {
     const { answer, stream } = await connection.authenticated(FULL_OFFER);
     assert((Number(answer["server_features"]) & STREAM_READ) !== 0);
     await stream.finish();
   }),
 });
 
-testsOnOneBroker("reads where nothing is kept", {}, {
+testsOnOneBroker("reads without storage", {}, {
   "are not offered, and refused as not served": connected(async ({ connection, ask }) => {
     const { answer, stream } = await connection.authenticated(FULL_OFFER);
     assertEquals(Number(answer["server_features"]) & STREAM_READ, 0);

@@ -42,7 +42,7 @@ function broker(env: Record<string, string> = {}): Promise<DevBroker> {
 }
 
 Deno.test({
-  name: "readers that stopped are found on a quiet stream, those that wait are not disturbed",
+  name: "departed readers of an idle stream are detected; live ones stay",
   fn: async () => {
     await using dev = await broker();
     await using connection = await RawConnection.connect(dev);
@@ -74,7 +74,7 @@ Deno.test({
 });
 
 Deno.test({
-  name: "a connection without room for a subscription gives up those that nobody reads",
+  name: "at the subscription limit, a connection drops abandoned ones",
   fn: async () => {
     await using dev = await broker({ FELIX_MAX_SUBSCRIPTIONS_PER_CONN: "2" });
     await using connection = await RawConnection.connect(dev);

@@ -15,7 +15,7 @@ const records = async (events: FrameStream, count: number) =>
   (await seen(events, count)).map(({ record }) => record);
 
 for (const durable of [false, true]) {
-  Deno.test(`headers reach who reads them, ${durable ? "durable" : "in memory"}`, async () => {
+  Deno.test(`headers reach readers that ask, ${durable ? "durable" : "in memory"}`, async () => {
     await using broker = await DevBroker.start({ durable });
     await using client = await BaselineClient.connect(broker);
     assertEquals([client.welcome["server_flags"], client.welcome["server_flags_ext"]], [65535, 1]);

@@ -117,14 +117,14 @@ async function partners(broker: DevBroker, namespace: string): Promise<void> {
   assertEquals(await width(`cache.write:cache:t1/${namespace}/*`, stream), 0);
 }
 
-testsOnOneBroker("what answers tell", { durable: true }, {
-  "who may do nothing there does not learn what there is": strangers,
-  "who may write and not read is told nothing that is stored": writers,
-  "who may do anything there learns the width": partners,
+testsOnOneBroker("responses leak nothing", { durable: true }, {
+  "a caller without permissions cannot learn what exists": strangers,
+  "a write-only caller learns no stored data": writers,
+  "a caller with any permission on a stream learns its shard count": partners,
 });
 
-testsOnOneBroker("what answers tell of caches in memory", {}, {
-  "a delete tells no value to who may not read it": async (broker, namespace) => {
+testsOnOneBroker("responses of in-memory caches leak nothing", {}, {
+  "a delete returns no value without read permission": async (broker, namespace) => {
     await using connection = await RawConnection.connect(broker);
     const token = await broker.mintToken([`cache.write:cache:t1/${namespace}/sessions`]);
     const stream = await connection.stream(FULL_OFFER, token);

@@ -56,7 +56,7 @@ async function owners(stream: RawStream): Promise<void> {
 }
 
 Deno.test({
-  name: "topology and shards of a broker that stands alone",
+  name: "topology and shards of a standalone broker",
   fn: async (test) => {
     await using broker = await DevBroker.start();
     await using connection = await RawConnection.connect(broker);

@@ -35,7 +35,7 @@ async function countUntil(
 }
 
 Deno.test({
-  name: "a subscriber that reads nothing costs only itself",
+  name: "a stalled subscriber affects only itself",
   // Measures the memory of a broker process.
   ignore: IN_MEMORY,
   fn: async () => {
@@ -137,7 +137,7 @@ async function publishUntilRefused(publisher: RawStream): Promise<Ack[]> {
 }
 
 Deno.test({
-  name: "under `block` a subscriber that reads nothing holds publishers up and loses nothing",
+  name: "under `block` a stalled subscriber blocks publishers, losslessly",
   // Measures the memory of a broker process.
   ignore: IN_MEMORY,
   fn: () =>
@@ -175,7 +175,7 @@ Deno.test({
 });
 
 Deno.test({
-  name: "under `block` what a held up shard stores is small: publishers feel it soon",
+  name: "under `block` a blocked shard buffers little before backpressure",
   fn: () =>
     besideSlowReader({ FELIX_PUB_INGRESS_WAIT: "true" }, async (broker, publisher, events) => {
       const total = 640; // 40 MiB
@@ -243,7 +243,7 @@ Deno.test({
 });
 
 Deno.test({
-  name: "under `block` unacked publishes to a held up shard are shed, and others go on",
+  name: "under `block` a blocked shard sheds unacked publishes; others work",
   fn: () =>
     besideSlowReader({}, async (broker, publisher) => {
       for (let sent = 1; sent <= 640; sent++) {

@@ -118,15 +118,15 @@ testsOnOneBroker("subscriptions with an end", {
   durable: true,
   env: { FELIX_STREAM_RING_RECORDS: "64", FELIX_SUB_QUEUE_POLICY: "drop_new" },
 }, {
-  "in history": history,
-  "in the future: the batch that crosses it is cut": live,
-  "far back on the disk": fromDisk,
-  "end early when something is dropped": tooSlow,
-  "need offsets": refusals,
-  "are offered": offered,
+  "an end offset in history": history,
+  "an end offset in the future cuts the batch that crosses it": live,
+  "an end offset far back on disk": fromDisk,
+  "a bounded subscription ends early when records are dropped": tooSlow,
+  "a bounded subscription needs offsets": refusals,
+  "bounded subscriptions are offered": offered,
 });
 
-testsOnOneBroker("subscriptions with an end, where nothing is kept", {}, {
+testsOnOneBroker("subscriptions with an end, without storage", {}, {
   "are not offered": connected(async ({ connection }) => {
     const { answer } = await connection.authenticated();
     assertEquals(Number(answer["server_features_hi"]) & SUBSCRIBE_END, 0);

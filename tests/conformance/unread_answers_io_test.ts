@@ -13,7 +13,7 @@ const REQUESTS = 20;
 const ALLOWANCE = 200 * MEBIBYTE;
 
 Deno.test({
-  name: "answers that nobody reads stay within the connection's bound",
+  name: "unread responses stay within the connection's memory limit",
   fn: async () => {
     await using broker = await DevBroker.start();
     const names = { tenant_id: "t1", namespace: "default", cache: "sessions", key: "large" };

@@ -31,7 +31,7 @@ async function readAll(felix: FelixClient, group: string): Promise<string[][]> {
 }
 
 Deno.test({
-  name: "workers share the shards, and another number of them finds everything again",
+  name: "workers share the shards, and data survives a new worker count",
   fn: async () => {
     const env: Record<string, string> = { FELIX_BROKER_WORKERS: "3" };
     await using broker = await DevBroker.start({ durable: true, env });

@@ -37,7 +37,7 @@ async function owner(image: Image, path: string): Promise<number | null> {
 }
 
 Deno.test({
-  name: "both images serve, not as root, and docs/deployment.md leads to a first record",
+  name: "both images run as non-root, and docs/deployment.md works",
   // As with Docker, only root can change a folder's owner.
   ignore: Deno.uid() !== 0,
   fn: async () => {

@@ -108,7 +108,7 @@ const STEPS: readonly Step[] = [
   ["shares a cache with our client", sharesACacheWithOurs],
   ["serves many threads", manyThreads],
   ["names an unknown cache", unknownCache],
-  ["refuses what needs storage, and goes on", refusesWhatNeedsStorage],
+  ["refuses operations that need storage, and continues", refusesWhatNeedsStorage],
 ];
 
 testInWorld("published client: caches", {}, STEPS);

@@ -122,14 +122,14 @@ async function publishesAtLeastOnce(world: World): Promise<void> {
 const STEPS: readonly Step[] = [
   ["watches a key, a prefix, retained values and the past", watches],
   ["counts", counts],
-  ["finds all of it after a kill", keepsAllOfIt],
+  ["finds all data after a kill", keepsAllOfIt],
   ["publishes at least once", publishesAtLeastOnce],
 ];
 
 const PORT = await freeUdpPort();
 
 testInWorld(
-  "the published client on caches that are kept",
+  "the published client on durable caches",
   { durable: true, port: PORT },
   STEPS,
 );

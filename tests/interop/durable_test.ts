@@ -66,8 +66,8 @@ async function readsShardsFromTheBeginning(world: World): Promise<void> {
 }
 
 const STEPS: readonly Step[] = [
-  ["acks and events tell offsets; history is replayed", tellsOffsetsAndReplays],
-  ["what it wrote is there after a kill, and goes on", readsOnAfterAKill],
+  ["acks and events carry offsets; history is replayed", tellsOffsetsAndReplays],
+  ["records survive a kill, and publishing continues", readsOnAfterAKill],
   ["every shard is read from its beginning", readsShardsFromTheBeginning],
 ];
 

@@ -68,7 +68,7 @@ async function tooLargeHurtsNobodyElse(world: World): Promise<void> {
 const STEPS: readonly Step[] = [
   ["a wrong token is an AuthError", wrongToken],
   ["another tenant is refused", wrongTenant],
-  ["a certificate of another authority or name is a ConnectionError", wrongCertificate],
+  ["a certificate of another CA or name is a ConnectionError", wrongCertificate],
   ["an unknown stream is a NotFoundError", unknownStream],
   ["a payload over 16 MiB is refused and hurts no other connection", tooLargeHurtsNobodyElse],
 ];

@@ -112,11 +112,11 @@ async function worksOnJobs(world: World): Promise<void> {
 }
 
 const STEPS: readonly Step[] = [
-  ["every call", everyCall],
-  ["a member that comes back takes back what it held", membersComeBack],
+  ["every group call works", everyCall],
+  ["a returning member regains its claims", membersComeBack],
   ["a poll waits for a record", waits],
   ["delayed and keyed jobs come in order", worksOnJobs],
-  ["workers go on over a kill", worksOnAfterAKill],
+  ["workers continue after a broker kill", worksOnAfterAKill],
 ];
 
 const [port] = await freePorts(1);

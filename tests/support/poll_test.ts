@@ -4,7 +4,7 @@ import { assertEquals, assertRejects } from "@std/assert";
 import { poll, PollTimeout, within } from "./poll.ts";
 
 Deno.test({
-  name: "poll answers the first value that counts",
+  name: "poll returns the first result that is not null or false",
   fn: async () => {
     const values = [undefined, null, false, 0];
     assertEquals(await poll(() => values.shift(), { everyMs: 1 }), 0);
@@ -12,7 +12,7 @@ Deno.test({
 });
 
 Deno.test({
-  name: "poll takes a throw for not yet and tells it when time is up",
+  name: "poll retries after a throw and reports it on timeout",
   fn: async () => {
     let asked = 0;
     const ask = (): never => {
@@ -29,7 +29,7 @@ Deno.test({
 });
 
 Deno.test({
-  name: "within passes results and failures on and leaves no timer behind",
+  name: "within passes on results and errors, and leaves no timer",
   fn: async () => {
     assertEquals(await within(Promise.resolve(7), "it"), 7);
     await assertRejects(() => within(Promise.reject(new TypeError("no")), "it"), TypeError, "no");

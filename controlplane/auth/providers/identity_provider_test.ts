@@ -168,7 +168,7 @@ const ANSWERS: [string, () => unknown][] = [
 ];
 
 for (const [name, answer] of ANSWERS) {
-  Deno.test(`a provider's description ${name} is refused`, async () => {
+  Deno.test(`a discovery document ${name} is refused`, async () => {
     const lab = new ProviderLab([key]);
     lab.served.set(`${ISSUER}/.well-known/openid-configuration`, answer());
     const token = await providerToken(key);

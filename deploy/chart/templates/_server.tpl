@@ -1,4 +1,4 @@
-{{/* What all kinds of server have in common. Each takes a dict: `root`, and `kind`, which is the
+{{/* Templates shared by all kinds of server. Each takes a dict: `root`, and `kind`, which is the
      name of its part of the values. */}}
 
 {{- define "felix.labels" -}}
@@ -7,7 +7,7 @@ app.kubernetes.io/instance: {{ .root.Release.Name }}
 app.kubernetes.io/component: {{ .kind }}
 {{- end }}
 
-{{/* A name for each server that outlives its pods, and the number that may be away at a time. */}}
+{{/* A headless Service for stable pod names, and a PodDisruptionBudget. */}}
 {{- define "felix.surroundings" -}}
 apiVersion: v1
 kind: Service
@@ -16,7 +16,7 @@ metadata:
   labels: {{- include "felix.labels" . | nindent 4 }}
 spec:
   clusterIP: None
-  # They have to find each other before they are ready.
+  # Servers must find each other before they are ready.
   publishNotReadyAddresses: true
   selector: {{- include "felix.labels" . | nindent 4 }}
   ports: {{- .ports | toYaml | nindent 4 }}
@@ -75,7 +75,7 @@ ports:
   {{- range .ports }}
   - { name: {{ .name }}, containerPort: {{ .port }}, protocol: {{ .protocol | default "TCP" }} }
   {{- end }}
-# A start reads what was not closed in order; it may take a while.
+# Recovery after an unclean shutdown may take a while.
 startupProbe:
   httpGet: { path: /live, port: probes }
   periodSeconds: 5
@@ -93,7 +93,7 @@ readinessProbe:
   periodSeconds: 5
 {{- end }}
 
-{{/* Further settings of the values, which win over those of the chart. Not with `merge`, which
+{{/* Extra settings from the values, which override the chart's. Not with `merge`, which
      treats false and 0 as unset. */}}
 {{- define "felix.env" -}}
 {{- $env := deepCopy .env }}

@@ -31,7 +31,7 @@
 {{ include "felix.surroundings" $server }}
 {{- range $at := until (int .Values.broker.replicas) }}
 ---
-# An address that outlives the pod: brokers are known by it, to each other and to clients.
+# A stable address that outlives the pod; peers and clients know the broker by it.
 apiVersion: v1
 kind: Service
 metadata:
@@ -64,7 +64,7 @@ spec:
     spec:
       {{- include "felix.pod" $server | nindent 6 }}
       initContainers:
-        # A broker renews its token by itself and keeps the newest. One that is new in the secret
+        # A broker renews its own token and stores the newest. A changed token in the Secret
         # replaces it.
         - name: token
           {{- include "felix.container" $server | nindent 10 }}

@@ -90,7 +90,7 @@ async function readersToken({ controlPlane }: ReplicatedCluster): Promise<string
 }
 
 const ALIKE: Readonly<Record<string, (way: Way) => Promise<void>>> = {
-  async "a record without a key is on shard 0; no owner forwards it [EQ1 RO2 RO8]"(way) {
+  async "a keyless record goes to shard 0; only non-leaders forward [EQ1 RO2 RO8]"(way) {
     const { cluster, cluster: { brokers } } = way;
     const counts = () => Promise.all(brokers.map((at) => at.metric("felix_broker_forwards_total")));
     const wanted = await counts();
@@ -98,7 +98,7 @@ const ALIKE: Readonly<Record<string, (way: Way) => Promise<void>>> = {
     await arrives(way, [utf8("hello")]);
     assertEquals(await counts(), wanted);
   },
-  "numbered records arrive in order, all, once [EQ2]": (way) => arrives(way, NUMBERS.map(utf8)),
+  "numbered records all arrive once and in order [EQ2]": (way) => arrives(way, NUMBERS.map(utf8)),
   "every byte survives [EQ3]": (way) =>
     arrives(way, [Uint8Array.from({ length: 256 }, (_, byte) => byte)]),
   async "an unknown stream is refused, and has no shards [EQ4 RO12]"(way) {
@@ -110,7 +110,7 @@ const ALIKE: Readonly<Record<string, (way: Way) => Promise<void>>> = {
       assertEquals((await ask(way, { type: "stream_shards", stream }))["shards"], shards);
     }
   },
-  async "who may only subscribe does so, and cannot publish [EQ5]"(way) {
+  async "a subscribe-only token can subscribe but not publish [EQ5]"(way) {
     const token = await readersToken(way.cluster);
     const addresses = [way.broker.address];
     await using reader = await way.cluster.connect({ addresses, token, idleTimeoutMs: 30_000 });
