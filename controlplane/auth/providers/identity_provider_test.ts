@@ -137,7 +137,7 @@ Deno.test("a flood of unknown keys costs one request each 30 seconds", async () 
   assertEquals(lab.keyRequests, 2);
 });
 
-Deno.test("cached keys survive an hour's outage; unknown keys fail until it ends", async () => {
+Deno.test("in an outage, cached keys work for an hour and unknown ones fail", async () => {
   const lab = new ProviderLab([key]);
   const identify = async (by = key) =>
     await lab.providers.identify(await providerToken(by, { exp: NOW + 9999 }), [labIssuer()]);
