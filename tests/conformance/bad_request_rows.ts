@@ -255,7 +255,7 @@ const publishes: BadInputRow[] = [
     then: "goes on",
   },
   {
-    name: "JSON publish to a shard outside the width",
+    name: "JSON publish to a shard beyond the shard count",
     offer: FULL_OFFER,
     send: json({
       type: "publish",
@@ -271,7 +271,7 @@ const publishes: BadInputRow[] = [
     then: "goes on",
   },
   {
-    name: "unacked JSON publish to a shard outside the width",
+    name: "unacked JSON publish to a shard beyond the shard count",
     offer: FULL_OFFER,
     send: json({
       type: "publish",
@@ -314,7 +314,7 @@ const lookups: BadInputRow[] = [
   },
 ];
 
-/** Rows about what must be refused, in the order of the table. */
+/** Rows about refused requests, in the order of the table. */
 export const BAD_REQUEST_ROWS: readonly BadInputRow[] = [
   ...unknown,
   ...tenancy,

@@ -1,6 +1,5 @@
-// The catalog read again while clients use it: subscribers of a removed stream get what was queued
-// and the reason, publishes are refused with `not_found`, everything else goes on; what a stream
-// keeps is changed in place.
+// Catalog reloads under load: subscribers of a removed stream get their queued events and the
+// reason, publishes get `not_found`, and other traffic continues. Retention changes apply in place.
 
 import { assertEquals } from "@std/assert";
 import { poll } from "../support/poll.ts";
@@ -12,7 +11,7 @@ import { NO_OFFER, RawConnection } from "./raw_client.ts";
 const CATALOG = "tenants:\n  - id: t1\n    namespaces:\n      - name: default\n        streams:\n";
 
 Deno.test({
-  name: "a removed stream ends its subscriptions with the reason, the others go on",
+  name: "removing a stream ends only its subscriptions, with the reason",
   fn: async () => {
     await using folder = await temporaryFolder();
     const file = `${folder.path}/catalog.yaml`;

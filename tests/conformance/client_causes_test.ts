@@ -1,5 +1,5 @@
-// This repository's client is told why something went: a record that became a dead letter, a value
-// that expired. Both outlive the broker's process.
+// This repository's client learns why a record was dead-lettered and that a value expired. Both
+// survive a broker restart.
 
 import { assertEquals } from "@std/assert";
 import type { CacheWatch, FelixClient } from "@felix/client";
@@ -24,7 +24,7 @@ async function untilExpiry(watch: CacheWatch): Promise<(string | null)[]> {
   return texts;
 }
 
-testsOnOneBroker("why something went", { durable: true }, {
+testsOnOneBroker("the client reports why a record or value was removed", { durable: true }, {
   "dead letters have payload, attempts and reason": async (broker, namespace) => {
     await using client = await connectTo(broker, { namespace });
     const jobs = client.group("events", "jobs");
@@ -82,7 +82,10 @@ testsOnOneBroker("why something went", { durable: true }, {
     assertEquals(await lettersOf(client), texts.map((text) => `${text} 1 set aside by a consumer`));
   },
 
-  "a watch tells expiry from deletion, live and from the log": async (broker, namespace) => {
+  "a watch distinguishes expiry from deletion, live and from the log": async (
+    broker,
+    namespace,
+  ) => {
     await using client = await connectTo(broker, { namespace });
     const sessions = client.cache("sessions");
     await using live = await sessions.watch({ key: "k" });

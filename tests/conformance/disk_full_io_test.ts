@@ -1,6 +1,5 @@
-// A disk that is full, for real: storage on a file system of two megabytes. Publishes are refused
-// by name, reads go on, and with room again so do publishes, without a restart (spec/storage.md
-// §16).
+// A really full disk, on a 2 MB file system. Publishes are refused with a specific error, reads
+// continue, and publishes resume without a restart once space is freed (spec/storage.md §16).
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import type { FelixClient } from "@felix/client";
@@ -70,8 +69,8 @@ async function fillAndFree(broker: DevBroker, data: string): Promise<void> {
 }
 
 Deno.test({
-  name: "a full disk refuses publishes by name, reads go on, and room is enough",
-  // Mounting needs rights that not every machine gives.
+  name: "a full disk refuses publishes, serves reads and recovers when freed",
+  // Mounting needs privileges that not every machine grants.
   ignore: !await mayMount(),
   fn: async () => {
     await using broker = await DevBroker.start({
@@ -100,7 +99,7 @@ Deno.test({
 });
 
 Deno.test({
-  name: "a reserve is measured on the real file system, and refuses publishes by name",
+  name: "the disk reserve is measured on the real file system and enforced",
   // The largest reserve has to exceed the free space.
   ignore: statfsSync(tmpdir()).bavail * statfsSync(tmpdir()).bsize > 2 ** 40,
   fn: async () => {

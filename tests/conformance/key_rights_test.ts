@@ -1,4 +1,4 @@
-// Rights over one key of a cache, or over the keys with a prefix (spec/auth.md §9.2).
+// Permissions on one cache key or on a key prefix (spec/auth.md §9.2).
 
 import { assertEquals } from "@std/assert";
 import { testsOnOneBroker } from "../support/one_broker.ts";
@@ -10,7 +10,7 @@ import { FULL_OFFER, RawConnection } from "./raw_client.ts";
 const GET = { request_id: 1 };
 const PUT = { value: btoa("v"), request_id: 1, ttl_ms: null };
 
-/** Asks on a stream of its own, behind a request that makes the broker read the next in place. */
+/** Sends on a new stream, after a request that makes the broker parse the next one in place. */
 async function holder(connection: RawConnection, namespace: string) {
   const cache = `cache:t1/${namespace}/sessions`;
   const token = await connection.broker.mintToken([
@@ -63,13 +63,13 @@ async function onLogs(broker: DevBroker, namespace: string): Promise<void> {
   }
 }
 
-testsOnOneBroker("rights over keys in memory", {}, { values });
-testsOnOneBroker("rights over keys on logs", { durable: true }, {
+testsOnOneBroker("key permissions on in-memory caches", {}, { values });
+testsOnOneBroker("key permissions on durable caches", { durable: true }, {
   values,
   "counters and watches": onLogs,
 });
 
-testWithPermissions("a right over a cache `a/b` is none over a key of `a`", async () => {
+testWithPermissions("a permission on cache `a/b` does not cover a key of cache `a`", async () => {
   await using folder = await temporaryFolder();
   const catalog = `${folder.path}/catalog.yml`;
   const namespaces = [{ name: "ns", caches: [{ name: "a" }, { name: "a/b" }] }];

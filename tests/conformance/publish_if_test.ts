@@ -1,5 +1,5 @@
-// Conditional publishes over the wire (spec/wire.md §4.4): all of a batch at the expected offset,
-// or a refusal that says where the shard ends.
+// Conditional publishes over the wire (spec/wire.md §4.4): the whole batch lands at the expected
+// offset, or is refused with the shard's tail.
 
 import { assert, assertEquals } from "@std/assert";
 import { testsOnOneBroker } from "../support/one_broker.ts";
@@ -12,7 +12,7 @@ const PUBLISH_CONDITIONAL = 0x1000_0000;
 interface World {
   readonly connection: RawConnection;
   readonly stream: RawStream;
-  /** Publishes to `events` if it ends at `expected`; the answer without its prose. */
+  /** Publishes to `events` if its tail is `expected`; returns the response without its message. */
   publish(
     expected: number,
     payloads: readonly string[],
@@ -86,15 +86,15 @@ const refusals = connected(async ({ stream, publish }) => {
 testsOnOneBroker("conditional publishes to a durable stream", { durable: true }, {
   "a batch is written as a whole, or not at all": allOrNothing,
   "of several writers one gets the offset [ID11]": racing,
-  "what is refused, and when the stream ends": refusals,
-  "they are offered": connected(async ({ connection }) => {
+  "invalid conditional publishes are refused or end the stream": refusals,
+  "conditional publishes are offered": connected(async ({ connection }) => {
     const { answer, stream } = await connection.authenticated(FULL_OFFER);
     assert((Number(answer["server_features"]) & PUBLISH_CONDITIONAL) !== 0);
     await stream.finish();
   }),
 });
 
-testsOnOneBroker("conditional publishes where nothing is kept", {}, {
+testsOnOneBroker("conditional publishes without storage", {}, {
   "are not offered, and refused as not served": connected(async ({ connection, publish }) => {
     const { answer, stream } = await connection.authenticated(FULL_OFFER);
     assertEquals(Number(answer["server_features"]) & PUBLISH_CONDITIONAL, 0);

@@ -218,7 +218,7 @@ Deno.test("quotas: a client sends no publish during the retry time", async () =>
   assert(await broker.metric("felix_quota_refusals_total") < 10);
 });
 
-testWithPermissions("quotas: the development command takes them", async () => {
+testWithPermissions("quotas: the development command accepts quota settings", async () => {
   const setting = "FELIX_TENANT_MAX_SUBSCRIPTIONS";
   const env = { FELIX_QUOTA_OVERRIDES: "t1:tenant_max_subscriptions=1" };
   await using broker = await DevBroker.start({ launcher: true, env });
@@ -227,7 +227,7 @@ testWithPermissions("quotas: the development command takes them", async () => {
   await assertRefused(() => client.stream("events").subscribe(), setting);
 });
 
-Deno.test("quotas: a busy client makes do with the connections that it has", async () => {
+Deno.test("quotas: a busy client reuses its connections at the limit", async () => {
   await using broker = await start({ FELIX_PRINCIPAL_MAX_CONNECTIONS: "3" });
   await using client = await connectTo(broker, { pools: { publish: { sharding: "roundRobin" } } });
   const [events, cache] = [client.stream("events"), client.cache("sessions")];

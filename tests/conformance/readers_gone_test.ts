@@ -1,5 +1,5 @@
-// Readers of quiet event streams that stopped reading (spec/wire.md §1.5): the broker finds them
-// without an event, and those that only wait notice nothing.
+// The broker detects departed readers of idle event streams without waiting for an event, and live
+// readers are unaffected (spec/wire.md §1.5).
 
 import { assertEquals } from "@std/assert";
 import { poll } from "../support/poll.ts";
@@ -42,7 +42,7 @@ function broker(env: Record<string, string> = {}): Promise<DevBroker> {
 }
 
 Deno.test({
-  name: "readers that stopped are found on a quiet stream, those that wait are not disturbed",
+  name: "departed readers of an idle stream are detected; live ones stay",
   fn: async () => {
     await using dev = await broker();
     await using connection = await RawConnection.connect(dev);
@@ -74,7 +74,7 @@ Deno.test({
 });
 
 Deno.test({
-  name: "a connection without room for a subscription gives up those that nobody reads",
+  name: "at the subscription limit, a connection drops abandoned ones",
   fn: async () => {
     await using dev = await broker({ FELIX_MAX_SUBSCRIPTIONS_PER_CONN: "2" });
     await using connection = await RawConnection.connect(dev);

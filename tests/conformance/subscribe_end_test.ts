@@ -1,5 +1,5 @@
-// Subscriptions with an end (spec/wire.md §4.5): everything before it, then a last frame that
-// says so, whether the end lies in history, inside a batch or in the future.
+// Subscriptions with an end offset (spec/wire.md §4.5) get every record before it and then a final
+// frame, whether the end is in history, inside a batch or in the future.
 
 import { assert, assertEquals } from "@std/assert";
 import { testsOnOneBroker } from "../support/one_broker.ts";
@@ -40,7 +40,7 @@ function connected(body: (world: World, namespace: string) => Promise<void>): Sh
   };
 }
 
-/** `offset:text` of everything up to the clean end, and the last frame as it stands. */
+/** `offset:text` of every event up to the clean end, then the last frame verbatim. */
 async function rest(events: FrameStream): Promise<string[]> {
   const seen: string[] = [];
   for (const frame of await events.rest()) {
@@ -84,7 +84,7 @@ const fromDisk = connected(async ({ subscribe, publish }) => {
   assertEquals([seen.length, seen[3332], seen[3333]], [3334, `3332:${record}`, ended(3333)]);
 });
 
-/** A client that knows no `subscription_lagged` gets it: it waits for an end. */
+/** A client awaiting an end gets `subscription_lagged` even without negotiating it. */
 const tooSlow = connected(async ({ subscribe, publish }) => {
   const { client_features = 0, ...rest } = FULL_OFFER;
   const offer = { ...rest, client_features: (client_features & ~SUBSCRIPTION_LAGGED) >>> 0 };
@@ -118,15 +118,15 @@ testsOnOneBroker("subscriptions with an end", {
   durable: true,
   env: { FELIX_STREAM_RING_RECORDS: "64", FELIX_SUB_QUEUE_POLICY: "drop_new" },
 }, {
-  "in history": history,
-  "in the future: the batch that crosses it is cut": live,
-  "far back on the disk": fromDisk,
-  "end early when something is dropped": tooSlow,
-  "need offsets": refusals,
-  "are offered": offered,
+  "an end offset in history": history,
+  "an end offset in the future cuts the batch that crosses it": live,
+  "an end offset far back on disk": fromDisk,
+  "a bounded subscription ends early when records are dropped": tooSlow,
+  "a bounded subscription needs offsets": refusals,
+  "bounded subscriptions are offered": offered,
 });
 
-testsOnOneBroker("subscriptions with an end, where nothing is kept", {}, {
+testsOnOneBroker("subscriptions with an end, without storage", {}, {
   "are not offered": connected(async ({ connection }) => {
     const { answer } = await connection.authenticated();
     assertEquals(Number(answer["server_features_hi"]) & SUBSCRIBE_END, 0);

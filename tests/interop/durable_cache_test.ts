@@ -94,7 +94,7 @@ async function keepsAllOfIt(world: World): Promise<void> {
   assertEquals((await watch.next(5))[4], "5 u:2 gone");
 }
 
-/** The same client goes on when its broker comes back where it was. */
+/** The same client continues after its broker restarts at the same address. */
 async function publishesAtLeastOnce(world: World): Promise<void> {
   const client = await world.connectPython();
   const publish = (text: string) =>
@@ -122,14 +122,14 @@ async function publishesAtLeastOnce(world: World): Promise<void> {
 const STEPS: readonly Step[] = [
   ["watches a key, a prefix, retained values and the past", watches],
   ["counts", counts],
-  ["finds all of it after a kill", keepsAllOfIt],
+  ["finds all data after a kill", keepsAllOfIt],
   ["publishes at least once", publishesAtLeastOnce],
 ];
 
 const PORT = await freeUdpPort();
 
 testInWorld(
-  "the published client on caches that are kept",
+  "the published client on durable caches",
   { durable: true, port: PORT },
   STEPS,
 );

@@ -1,5 +1,5 @@
-// The published client when things go wrong: who is let in, what is unknown, what is too large, and
-// a broker that goes away and comes back.
+// The published client under failures: authentication, unknown resources, oversized input and a
+// broker restart.
 
 import { assert, assertEquals } from "@std/assert";
 import { createCertificateAuthority } from "@felix/transport";
@@ -68,7 +68,7 @@ async function tooLargeHurtsNobodyElse(world: World): Promise<void> {
 const STEPS: readonly Step[] = [
   ["a wrong token is an AuthError", wrongToken],
   ["another tenant is refused", wrongTenant],
-  ["a certificate of another authority or name is a ConnectionError", wrongCertificate],
+  ["a certificate of another CA or name is a ConnectionError", wrongCertificate],
   ["an unknown stream is a NotFoundError", unknownStream],
   ["a payload over 16 MiB is refused and hurts no other connection", tooLargeHurtsNobodyElse],
 ];

@@ -1,5 +1,5 @@
-// The published client's consumer groups against this broker: every call, members that come back,
-// and workers that go on over a broker that was killed and started again.
+// The published client's consumer groups against this broker: every call, returning members, and
+// workers that survive a broker kill and restart.
 
 import { assert, assertEquals } from "@std/assert";
 import { PublishedClientError, textOf } from "./python_driver.ts";
@@ -112,11 +112,11 @@ async function worksOnJobs(world: World): Promise<void> {
 }
 
 const STEPS: readonly Step[] = [
-  ["every call", everyCall],
-  ["a member that comes back takes back what it held", membersComeBack],
+  ["every group call works", everyCall],
+  ["a returning member regains its claims", membersComeBack],
   ["a poll waits for a record", waits],
   ["delayed and keyed jobs come in order", worksOnJobs],
-  ["workers go on over a kill", worksOnAfterAKill],
+  ["workers continue after a broker kill", worksOnAfterAKill],
 ];
 
 const [port] = await freePorts(1);
