@@ -44,6 +44,8 @@ class JobRunner<Data> {
   readonly #options: WorkOptions<Data>;
   readonly #wakes: ParentWakes;
   readonly #failures = new WeakMap<Claim, { job: RunningJob<Data>; isPermanent: boolean }>();
+  /** The reason of a parked job's signal; one for all, since a stack trace is expensive. */
+  readonly #parked = new ClosedError({ message: "the job will run again", operation: OPERATION });
   #queueBackoff = { askedMs: -Infinity, value: Promise.resolve<JobBackoff | undefined>(undefined) };
 
   constructor(
@@ -89,8 +91,7 @@ class JobRunner<Data> {
         else (result as PromiseLike<unknown>).then(resolve, reject);
       });
       const isParked = value instanceof Park;
-      const reason = isParked ? new ClosedError(PARKED) : undefined;
-      const stored = job.end(false, reason);
+      const stored = job.end(false, isParked ? this.#parked : undefined);
       if (stored !== null) await stored;
       return isParked || value === undefined ? value : this.#ackWith(job, value);
     } catch (error) {
@@ -157,5 +158,3 @@ class JobRunner<Data> {
     }
   }
 }
-
-const PARKED = { message: "the job is waiting, and will run again", operation: OPERATION };

@@ -2,7 +2,8 @@
 // is in flight, and what is saved meanwhile shares the next; a request is repeated through outages
 // for as long as the job is this worker's.
 
-import { JOB_LIMITS, type JobParkMessage, type JobSavedMessage } from "@felix/wire";
+import { JOB_LIMITS } from "@felix/wire";
+import type { JobParkMessage, JobSavedMessage, JobSaveMessage } from "@felix/wire";
 import { FelixError } from "../errors/felix_error.ts";
 import { StaleClaimError } from "../errors/classes.ts";
 import type { FelixClaim } from "../groups/claim.ts";
@@ -21,6 +22,10 @@ import type { ProgressEntry, StepEntry } from "./step_format.ts";
 const OPERATION = "job.step";
 /** The pause before a failed request is repeated. */
 const RETRY_MS = 250;
+/** A broker reserves memory for each load, and serves more of them at once if they are small. */
+const USUAL_BYTES = 8192;
+
+type SaveBody = Pick<JobSaveMessage, "steps" | "progress" | "load_bytes">;
 
 /** The error for steps or children beyond a limit; the job becomes dead at once. */
 export function stepLimit(message: string): FelixError {
@@ -133,22 +138,28 @@ export class StepStore {
     return next;
   }
 
-  async #send(body: { steps: Uint8Array[]; progress?: Uint8Array }): Promise<void> {
+  async #send(body: SaveBody): Promise<void> {
     const { claim } = this.#job;
     if (claim.token === undefined) throw tooOld("a job with steps or progress", OPERATION);
-    const load = this.#loadedBy !== claim;
-    if (!load && body.steps.length === 0 && body.progress === undefined) return;
-    const saved = await this.#link.jobs.groups.settles.settle({
-      ...this.#request(claim),
-      answer: "deno.job_saved",
-      message: (id) => ({ type: "deno.job_save", ...this.#fields(claim, id), ...body, load }),
-    }) as JobSavedMessage;
-    this.#clockOffsetMs = Number(saved.now_ms) - monotonicMs();
-    if (!load) return;
+    const loads = this.#loadedBy !== claim;
+    if (!loads && body.steps.length === 0 && body.progress === undefined) return;
+    let saved = await this.#ask(claim, { ...body, ...loads && { load_bytes: USUAL_BYTES } });
+    if (!loads) return;
+    if (!saved.steps) saved = await this.#ask(claim, { steps: [], load_bytes: 2 ** 32 - 1 });
     this.#entries.clear();
     for (const entry of decodeSteps(saved.steps)) this.#add(entry);
     this.#progress ??= decodeProgress(saved.progress);
     this.#loadedBy = claim;
+  }
+
+  async #ask(claim: HeldClaim, body: SaveBody): Promise<JobSavedMessage> {
+    const saved = await this.#link.jobs.groups.settles.settle({
+      ...this.#request(claim),
+      answer: "deno.job_saved",
+      message: (id) => ({ type: "deno.job_save", ...this.#fields(claim, id), ...body }),
+    }) as JobSavedMessage;
+    this.#clockOffsetMs = Number(saved.now_ms) - monotonicMs();
+    return saved;
   }
 
   #add(entry: StepEntry): void {

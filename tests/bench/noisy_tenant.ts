@@ -59,10 +59,22 @@ async function rateOf(client: FelixClient, seconds: number): Promise<number> {
   return Math.round(published / seconds);
 }
 
-/** The noise has a process of its own, so that it does not share the neighbour's event loop. */
+/**
+ * The noisy client runs in a process of its own at the lowest priority. It stands for another
+ * machine, and would otherwise take its CPU time from the broker and the neighbour.
+ */
 async function rateBeside(noise: Noise, client: FelixClient): Promise<number> {
-  const args = ["run", "-A", import.meta.url, "--noise", JSON.stringify(noise)];
-  await using child = new Deno.Command(Deno.execPath(), { args, stdout: "piped" }).spawn();
+  const args = [
+    "-n",
+    "19",
+    Deno.execPath(),
+    "run",
+    "-A",
+    import.meta.url,
+    "--noise",
+    JSON.stringify(noise),
+  ];
+  await using child = new Deno.Command("nice", { args, stdout: "piped" }).spawn();
   for await (const _ready of child.stdout) break;
   const rate = await rateOf(client, noise.seconds);
   if (!(await child.status).success) throw new Error("the noisy publisher failed");

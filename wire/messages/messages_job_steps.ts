@@ -42,8 +42,8 @@ export interface JobSaveMessage {
   readonly steps: readonly Uint8Array[];
   /** Replaces the job's progress entry. */
   readonly progress?: Uint8Array;
-  /** Asks for the stored entries. */
-  readonly load?: boolean;
+  /** Asks for the stored entries, if they have at most this many bytes. */
+  readonly load_bytes?: number;
 }
 
 /** The entries are committed. */
@@ -54,9 +54,9 @@ export interface JobSavedMessage {
   readonly request_id: bigint;
   /** The leader's Unix time. */
   readonly now_ms: bigint;
-  /** With `load`: all steps, oldest first. */
-  readonly steps: readonly Uint8Array[];
-  /** With `load`: the progress entry. */
+  /** All steps, oldest first; absent if they were not asked for or exceed `load_bytes`. */
+  readonly steps?: readonly Uint8Array[];
+  /** With `steps`: the progress entry. */
   readonly progress?: Uint8Array;
 }
 

@@ -27,13 +27,13 @@ export const JOB_STEP_MESSAGES: readonly MessageSchema[] = [
     ...CLAIM,
     required("steps", list(BYTES)),
     optional("progress", BYTES),
-    optional("load", BOOL),
+    optional("load_bytes", U32),
   ),
   message(
     "deno.job_saved",
     required("request_id", U64),
     required("now_ms", U64),
-    required("steps", list(BYTES)),
+    optional("steps", list(BYTES)),
     optional("progress", BYTES),
   ),
   message(

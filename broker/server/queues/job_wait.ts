@@ -26,7 +26,8 @@ export async function waitForJobs(request: JobWaitMessage, call: JournalCall): R
     ...ids.map((id, at) => nonces?.[at] ? { id, nonce: nonces[at] } : { id }),
   ];
   const first = new AbortController();
-  const stop = (): void => first.abort();
+  // Without a reason, each call would create a `DOMException`.
+  const stop = (): void => first.abort(null);
   if (call.hurry.aborted) stop();
   call.hurry.addEventListener("abort", stop);
   const each = { ...call, hurry: first.signal };

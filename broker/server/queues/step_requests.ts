@@ -6,15 +6,15 @@ import { GroupRefused } from "../../core/mod.ts";
 import type { JournalCall, Reply } from "../request_types.ts";
 
 /** Bytes charged for a pending `deno.job_save` and its response. */
-export function saveBytes({ steps, progress, load }: wire.JobSaveMessage): number {
+export function saveBytes({ steps, progress, load_bytes = 0 }: wire.JobSaveMessage): number {
   const bytes = steps.reduce((sum, step) => sum + 64 + step.length, progress?.length ?? 0);
-  return bytes + (load ? 1024 * 1024 : 0);
+  return bytes + Math.min(load_bytes, JOB_LIMITS.stepBytes);
 }
 
 /** Answers `deno.job_save`. */
 export async function save(request: wire.JobSaveMessage, call: JournalCall): Reply {
   const { context, client, groups, groups: { jobs } } = call;
-  const { steps, attempts, token, load, request_id } = request;
+  const { steps, attempts, token, load_bytes, request_id } = request;
   if (steps.length > 0) {
     const bytes = steps.reduce((sum, step) => sum + step.length, 0);
     const overQuota = context.quotas?.of(client.grants)?.write(steps.length, bytes, true);
@@ -23,13 +23,14 @@ export async function save(request: wire.JobSaveMessage, call: JournalCall): Rep
   if (!jobs.isEnabled) await jobs.enable();
   const claim = { offset: Number(request.offset), attempts, token };
   const owner = await jobs.saveSteps(groups.group(request.group), claim, request);
-  const stored = load ? await jobs.steps.read(owner, claim.offset, true) : { steps: [] };
+  const loads = load_bytes !== undefined && jobs.steps.bytesOf(owner, claim.offset) <= load_bytes;
+  const stored = loads ? await jobs.steps.read(owner, claim.offset, true) : null;
   return {
     type: "deno.job_saved",
     request_id,
     now_ms: BigInt(Math.floor(context.wallMs())),
-    steps: stored.steps,
-    ...stored.progress && { progress: stored.progress },
+    ...stored && { steps: stored.steps },
+    ...stored?.progress && { progress: stored.progress },
   };
 }
 

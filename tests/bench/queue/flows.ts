@@ -2,6 +2,7 @@
 //   deno task bench flows [children] [parked]
 // deno-lint-ignore-file no-console -- a command that prints its figures
 
+import type { Job } from "@felix/client";
 import { FlowProducer, Worker } from "bullmq";
 import { connectTo } from "../../support/dev_client.ts";
 import { poll, sleep } from "../../support/poll.ts";
@@ -82,13 +83,16 @@ async function parkedJobs(): Promise<void> {
     const percent = (await cpuSeconds() - before) / (REST_MS / 2000) * 100;
     return [Math.round(await broker.residentBytes() / 2 ** 20), percent];
   };
-  await using client = await connectTo(broker, { transport: "tcp" });
-  const queue = client.queue("events");
-  await using _ = queue.work((job) => job.sleep("wait", DAY_MS * (1 + Math.random())), {
-    concurrency: 512,
-  });
   const [emptyMebibytes, emptyPercent] = await measure();
-  const report = async (when: string): Promise<void> => {
+  for (const when of ["after parking them", "after a restart"]) {
+    if (when === "after a restart") await broker.restart();
+    await using client = await connectTo(broker, { transport: "tcp" });
+    const queue = client.queue("events");
+    const handler = (job: Job) => job.sleep("wait", DAY_MS * (1 + Math.random()));
+    await using _ = queue.work(handler, { concurrency: CONCURRENCY });
+    for (const bulk of when === "after a restart" ? [] : bulks(0, PARKED)) {
+      await queue.addMany(bulk.map((data) => ({ data })));
+    }
     const isParked = async () => (await queue.counts()).parked === PARKED;
     await poll(isParked, { everyMs: 1000, deadlineMs: 600_000 });
     const [mebibytes, percent] = await measure();
@@ -96,11 +100,7 @@ async function parkedJobs(): Promise<void> {
       `${PARKED} parked jobs, ${when}: ${mebibytes - emptyMebibytes} MiB more than an empty ` +
         `broker; ${percent.toFixed(1)} % of a core (empty: ${emptyPercent.toFixed(1)} %)`,
     );
-  };
-  for (const bulk of bulks(0, PARKED)) await queue.addMany(bulk.map((data) => ({ data })));
-  await report("after parking them");
-  await broker.restart();
-  await report("after a restart");
+  }
 }
 
 if (CHILDREN > 0) {

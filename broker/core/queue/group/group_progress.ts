@@ -420,6 +420,7 @@ export class GroupProgress implements TrackerObserver {
     const finished = this.#finished;
     const runs = this.#dirtyFinished.runs();
     const retries = [...this.#dirtyRetries];
+    const values = retries.map((offset) => this.#retried.get(offset));
     const batches = this.#batches.takeChanges((offset) =>
       !this.#retried.has(offset) && this.tracker.stateOf(offset) !== "finished"
     );
@@ -430,9 +431,14 @@ export class GroupProgress implements TrackerObserver {
     try {
       await Promise.all([
         ...[...pages].map((index) => journal.setPage(name, this.epochs.epoch, index, finished)),
-        ...retries.map((at) => journal.setRetry(name, at, this.#retried.get(at) ?? null)),
+        ...retries.map((offset, at) => journal.setRetry(name, offset, values[at] ?? null)),
         ...batches.map(([first, batch]) => journal.setClaims(name, first, batch)),
       ]);
+      // A parked job stays for long, so it shares the journal's copy of its retry.
+      retries.forEach((offset, at) => {
+        if (!values[at]?.detail?.isParked || this.#retried.get(offset) !== values[at]) return;
+        this.#retried.set(offset, journal.groups.get(name)?.retries.get(offset) ?? values[at]);
+      });
     } catch (error) {
       for (const [from, to] of runs) this.#dirtyFinished.add(from, to);
       for (const offset of retries) this.#dirtyRetries.add(offset);

@@ -629,9 +629,9 @@ export class GroupTracker {
       this.#blocking.add(offset);
       this.needsKeys = true;
     }
-    const held = unheld(wakes === undefined ? "delayed" : "parked", attempts);
-    [held.untilMs, held.wakes] = [nowMs + delayMs, wakes ?? 0];
-    this.#hold(offset, held);
+    const untilMs = nowMs + delayMs;
+    if (wakes !== undefined) this.#hold(offset, new Parked(attempts, untilMs, wakes));
+    else this.#hold(offset, { ...unheld("delayed", attempts), sinceMs: nowMs, untilMs });
   }
 
   /** Extends a current claim to `extendMs` from now; `false` if it is not current. */
@@ -760,6 +760,13 @@ export class GroupTracker {
     return offsets.sort((one, other) => one - other);
   }
 }
+
+/** A parked record. There may be very many, so its constant members are on the prototype. */
+class Parked {
+  constructor(readonly attempts: number, public untilMs: number, public wakes: number) {}
+}
+interface Parked extends Held {}
+Object.setPrototypeOf(Parked.prototype, unheld("parked", 0));
 
 /** A record that has no holder and does not lapse. */
 function unheld(state: Held["state"], attempts: number): Held {

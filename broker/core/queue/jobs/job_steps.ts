@@ -103,6 +103,12 @@ export class JobSteps {
     return { progress, steps: steps.filter((step) => step !== undefined) };
   }
 
+  /** The size of a job's steps and progress. */
+  bytesOf(owner: string, offset: number): number {
+    const sizes = this.#on.journal.jobs.steps.sizesOf(owner, offset) ?? [];
+    return sizes.reduce((sum, size) => sum + size, 0);
+  }
+
   /** Changes with each write of a job's progress; 0: it has none. */
   progressVersion(owner: string, offset: number): number {
     const { cache, jobs } = this.#on.journal;

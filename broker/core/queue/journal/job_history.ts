@@ -35,6 +35,8 @@ export interface JobRecord {
 export class JobHistory {
   readonly #journal: GroupJournal;
   readonly #cached = new Map<Part, readonly JobEvent[]>();
+  /** Reads in flight, which the jobs of one request share. */
+  readonly #reading = new Map<Part, Promise<readonly JobEvent[]>>();
   /** By owner; its last write is committed. */
   readonly #open = new Map<string, OpenPart>();
   /** Keys of the small parts that are being written. */
@@ -96,17 +98,22 @@ export class JobHistory {
   }
 
   /** The events of each of `parts`, which were looked up in this turn. @throws {StorageError} */
-  async read(parts: readonly Part[]): Promise<(readonly JobEvent[])[]> {
-    const known = parts.map((part) => this.#cached.get(part));
-    const missing = parts.filter((_, at) => known[at] === undefined).map(({ key }) => key);
-    const values = missing.length === 0 ? null : await this.#journal.cache.valuesOf(missing);
-    return parts.map((part, at) => {
-      if (known[at] !== undefined) return known[at];
-      const events = decodePart(values!.get(part.key)!);
-      this.#cached.set(part, events);
-      if (this.#cached.size > CACHED_PARTS) this.#cached.delete(this.#cached.keys().next().value!);
-      return events;
-    });
+  read(parts: readonly Part[]): Promise<(readonly JobEvent[])[]> {
+    const missing = parts.filter((part) => !this.#cached.has(part) && !this.#reading.has(part));
+    let read: Promise<Map<string, Uint8Array>> | undefined;
+    for (const part of missing) {
+      read ??= this.#journal.cache.valuesOf(missing.map(({ key }) => key));
+      const decoded = read.then((values) => {
+        const events = decodePart(values.get(part.key)!);
+        this.#cached.set(part, events);
+        if (this.#cached.size > CACHED_PARTS) {
+          this.#cached.delete(this.#cached.keys().next().value!);
+        }
+        return events;
+      });
+      this.#reading.set(part, decoded.finally(() => this.#reading.delete(part)));
+    }
+    return Promise.all(parts.map((part) => this.#cached.get(part) ?? this.#reading.get(part)!));
   }
 
   #extend(owner: string, page: number, events: readonly JobEvent[]): Promise<unknown> {

@@ -196,9 +196,20 @@ export function decodeRetry(value: Uint8Array): Retry | null {
   const [token, sinceMs, delayMs] = [field(value, 5), field(value, 6), field(value, 7)];
   const [started, wasLost] = [(flags & STARTED) !== 0, (flags & WAS_LOST) !== 0];
   const [isParked, blocksKey] = [(flags & PARKED) !== 0, (flags & BLOCKS_KEY) !== 0];
-  const detail = { token, sinceMs, delayMs, started, wasLost, isParked, blocksKey };
+  const detail = isParked
+    ? parkedDetail(delayMs)
+    : { token, sinceMs, delayMs, started, wasLost, isParked, blocksKey };
   // No spread, which would double the memory of each parked job's retry.
   return { epoch, attempts, dueMs, limit, claimMs, detail };
+}
+
+const PARKED_DETAILS: RetryDetail[] = [];
+
+/** Parked jobs share their details. The delay is only an upper bound, so it is rounded up. */
+function parkedDetail(exactMs: number): RetryDetail {
+  const exponent = Math.ceil(Math.log2(Math.max(exactMs, 1)));
+  const flags = { started: true, wasLost: false, isParked: true, blocksKey: false };
+  return PARKED_DETAILS[exponent] ??= { token: 0, sinceMs: 0, delayMs: 2 ** exponent, ...flags };
 }
 
 /** The value of a `claims` key. */

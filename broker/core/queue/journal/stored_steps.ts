@@ -6,6 +6,7 @@ import { SEPARATOR } from "./journal_format.ts";
 
 /** The slot of a job's progress entry. */
 export const PROGRESS_SLOT = 0;
+const SHARED = { slots: 16, arrays: 256 };
 
 /** Names the steps of a group within one epoch, so that a seek or a delete voids them. */
 export function stepOwner(group: string, epoch: number): string {
@@ -31,6 +32,7 @@ export class StoredSteps {
   jobCount = 0;
   /** Slots in use. */
   slotCount = 0;
+  readonly #recent = new Map<string, readonly number[]>();
 
   /** The sizes of a job's slots; `undefined` if it has none. */
   sizesOf(owner: string, offset: number): readonly number[] | undefined {
@@ -47,16 +49,25 @@ export class StoredSteps {
     const owner = stepOwner(group!, epoch);
     const jobs = this.owners.get(owner) ?? new Map<number, readonly number[]>();
     const before = jobs.get(offset) ?? [];
-    // A new array of the exact length: one that has grown reserves 16 more elements.
-    const sizes = new Array<number>(Math.max(before.length, slot + 1));
-    for (let at = 0; at < sizes.length; at++) sizes[at] = before[at] ?? 0;
+    const length = Math.max(before.length, slot + 1);
+    const sizes = new Array<number>(length);
+    for (let at = 0; at < length; at++) sizes[at] = before[at] ?? 0;
     sizes[slot] = value === null ? 0 : Math.max(1, value.length);
     this.slotCount += Math.sign(sizes[slot]) - Math.sign(before[slot] ?? 0);
     this.jobCount -= jobs.size;
-    if (sizes.some((size) => size > 0)) jobs.set(offset, sizes);
+    if (sizes.some((size) => size > 0)) jobs.set(offset, this.#shared(sizes));
     else jobs.delete(offset);
     this.jobCount += jobs.size;
     if (jobs.size > 0) this.owners.set(owner, jobs);
     else this.owners.delete(owner);
+  }
+
+  /** Jobs of one kind tend to have equal sizes, and then share one array. */
+  #shared(sizes: readonly number[]): readonly number[] {
+    if (sizes.length > SHARED.slots) return sizes;
+    if (this.#recent.size >= SHARED.arrays) this.#recent.clear();
+    const key = sizes.join();
+    if (!this.#recent.has(key)) this.#recent.set(key, sizes);
+    return this.#recent.get(key)!;
   }
 }
