@@ -1,6 +1,6 @@
 // One `job.children` call (spec/jobs.md §8). Each run of the parent continues from the entries that
-// earlier runs have stored. Rules: the children's ids are stored before any is added, and stay taken
-// until their results are stored, so each child is added once.
+// earlier runs have stored. Rules: the children's ids are stored before any is added, and stay
+// taken until their results are stored, so each child is added once.
 
 import { JOB_LIMITS, type JobEntry } from "@felix/wire";
 import { JobError, StaleClaimError } from "../errors/classes.ts";
@@ -13,6 +13,8 @@ import type { QueueLink } from "./queue_link.ts";
 import { childId, joinResults, splitResults } from "./step_format.ts";
 import type { ChildSet, StepEntry } from "./step_format.ts";
 import { stepLimit, type StepStore } from "./step_store.ts";
+import type { ParentPlace } from "./job_meta.ts";
+import type { ChildOptions } from "./queue_types.ts";
 
 const OPERATION = "job.children";
 const DAY_MS = 86_400_000;
@@ -25,6 +27,18 @@ const ADD_BYTES = 8 * 1024 * 1024;
 
 /** Maximum children of one call. */
 export const MAX_CHILDREN = 100_000;
+
+/** What a parent needs of the queue handle of its children. */
+export interface ChildQueue<Input> {
+  /** Asynchronous, so that a handle with `create` creates its queue first. */
+  link(): Promise<QueueLink>;
+  /** Encodes and validates children. @throws {InvalidArgumentError} */
+  childJobs(
+    items: readonly Input[],
+    options: ChildOptions<Input>,
+    parent: ParentPlace,
+  ): Promise<RoutedJob[]>;
+}
 
 /** The parent, and what it asks for. */
 export interface ChildrenCall {

@@ -20,6 +20,7 @@ import {
   refuse,
   textOf,
   validateStored,
+  whole,
 } from "./job_content.ts";
 import { FelixJob, infoOf } from "./job_handle.ts";
 import { work } from "./job_worker.ts";
@@ -27,7 +28,7 @@ import type { Jobs, RoutedJob } from "./jobs.ts";
 import { QueueLink } from "./queue_link.ts";
 import { configure, limitsOf, settingsOf, tooOld } from "./queue_settings.ts";
 import type * as types from "./queue_types.ts";
-import { whole } from "./job_content.ts";
+import type { ChildQueue } from "./children.ts";
 import { META_HEADER, metaText, type ParentPlace } from "./job_meta.ts";
 import { followQueue } from "./queue_events.ts";
 import { batching } from "./work_batch.ts";
@@ -51,7 +52,7 @@ type NewJob<Data> = types.JobOptions<types.JobName> & { readonly data: Data };
 
 /** The handle behind the interface. */
 export class FelixQueue<Data, Result, Input = Data>
-  implements types.QueueHandle<Data, Result, Input> {
+  implements types.QueueHandle<Data, Result, Input>, ChildQueue<Input> {
   readonly name: string;
   readonly #link: QueueLink;
   readonly #core: ClientCore;
@@ -104,12 +105,10 @@ export class FelixQueue<Data, Result, Input = Data>
     return followQueue(this.#link, options.signal);
   }
 
-  /** For `job.children`. Asynchronous, so that a handle with `create` creates its queue first. */
   link(): Promise<QueueLink> {
     return Promise.resolve(this.#link);
   }
 
-  /** Encodes and validates the children of a job. @throws {InvalidArgumentError} */
   async childJobs(
     items: readonly Input[],
     options: types.ChildOptions<Input>,

@@ -291,7 +291,7 @@ export interface Job<Data = unknown> {
    * instead. The result passes through the queue's codec. `name` must be unique within the job.
    */
   step<Value>(name: string, run: () => Value | Promise<Value>): Promise<Value>;
-  /** Parks the job for this long. The handler then runs again from the top, and passes this call. */
+  /** Parks the job for this long; then the handler runs again from the top, and passes here. */
   sleep(name: string, delayMs: number): Promise<void>;
   /**
    * Adds one job for each item, once, and parks this job until all have completed. The handler then
@@ -309,9 +309,9 @@ export interface Job<Data = unknown> {
    * no other job of its key starts before that. Await it: it never resolves.
    */
   retryAfter(delayMs: number, options?: { readonly wholeKey?: boolean }): Promise<never>;
-  /** Stores a JSON value of up to 4,096 characters for `info` and `follow`. Awaiting is optional. */
+  /** Stores a JSON value of up to 4,096 characters for `info` and `follow`; no need to await it. */
   progress(value: unknown): Promise<void>;
-  /** Stores a line of up to 1,000 characters for `info` and `follow`. Awaiting is optional. */
+  /** Stores a line of up to 1,000 characters for `info` and `follow`; no need to await it. */
   log(line: string): Promise<void>;
 }
 

@@ -1,5 +1,5 @@
-// A job as its handler sees it (spec/jobs.md §8). Rule: a call that has to wait never settles, so no
-// `catch` or `finally` of the handler runs; once no step is running, the job is parked.
+// A job as its handler sees it (spec/jobs.md §8). Rule: a call that has to wait never settles, so
+// no `catch` or `finally` of the handler runs; once no step is running, the job is parked.
 
 import { JOB_LIMITS, nameProblem } from "@felix/wire";
 import { JobError } from "../errors/classes.ts";
@@ -10,11 +10,10 @@ import type { Park } from "../groups/worker/worker_verdict.ts";
 import { fromUtf8 } from "../internal/bytes.ts";
 import * as known from "../internal/known_options.ts";
 import { afterWrites, backgroundTimeout } from "../runtime/runtime.ts";
-import { MAX_CHILDREN, runChildren } from "./children.ts";
+import { type ChildQueue, MAX_CHILDREN, runChildren } from "./children.ts";
 import { encode, milliseconds, refuse } from "./job_content.ts";
 import { positionId } from "./job_handle.ts";
 import { type JobMeta, META_HEADER, parseMeta } from "./job_meta.ts";
-import type { FelixQueue } from "./queue_handle.ts";
 import type { QueueLink } from "./queue_link.ts";
 import type * as types from "./queue_types.ts";
 import type { ProgressEntry, StepEntry } from "./step_format.ts";
@@ -127,7 +126,7 @@ export class RunningJob<Data> implements types.Job<Data> {
     options: types.ChildOptions<Input> = {},
   ): Promise<Result[]> {
     return this.#call(name, "planned", async ({ store, childFailures }) => {
-      const target = queue as FelixQueue<unknown, Result, Input>;
+      const target = queue as unknown as ChildQueue<Input>;
       const isValid = typeof target?.childJobs === "function" && Array.isArray(items);
       refuse(isValid ? null : "children needs a name, a queue and an array", "job.children");
       if (items.length > MAX_CHILDREN) {

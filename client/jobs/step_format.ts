@@ -21,7 +21,7 @@ export interface ChildSet {
 export interface StepEntry {
   /**
    * `step` has a result, and `sleep` a due time. The others belong to children: they are `planned`,
-   * `added`, `held` for longer, `failed` the attempt, were `retried`, have `results`, are `released`.
+   * `added`, `held`, `failed` and `retried`, have `results`, and are `released`.
    */
   readonly kind:
     | "step"

@@ -13,7 +13,7 @@ const DAY_MS = 86_400_000;
 /** Crashes use attempts, and must kill no job here. */
 const ATTEMPTS = 100;
 
-/** `endless` children sleep until they are cancelled; the first run of a `fragile` one is its end. */
+/** `endless` children sleep until they are cancelled; a `fragile` child dies once. */
 type Kind = "plain" | "endless" | "fragile";
 
 interface FlowData {

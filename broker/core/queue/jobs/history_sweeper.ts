@@ -142,7 +142,9 @@ export class HistorySweeper {
     }
   }
 
-  /** Whether a job is unfinished, dead or a held child, or may have an outcome that has not expired. */
+  /**
+   * Whether a job is unfinished, dead or a held child, or may have an outcome that has not expired.
+   */
   #keepsErrors(owner: string, offset: number): boolean {
     const { journal } = this.#on;
     if (journal.jobs.children.has(offset)) return true;

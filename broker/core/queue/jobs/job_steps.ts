@@ -2,10 +2,9 @@
 // §8). Rules: a step is written only under the job's latest claim; a load returns every step that
 // was acknowledged before; the steps of an unfinished or dead job are never deleted.
 
-import { JOB_LIMITS } from "@felix/wire";
 import type { Group } from "../group/group.ts";
 import { resultTtlMsOf } from "../journal/job_format.ts";
-import { parseStepOwner, PROGRESS_SLOT, stepKey } from "../journal/stored_steps.ts";
+import { parseStepOwner, PROGRESS_SLOT, STEP_LIMITS, stepKey } from "../journal/stored_steps.ts";
 import { GroupRefused } from "../shared/group_refused.ts";
 import type { GroupShard, WorkerClaim } from "../shared/group_types.ts";
 import type { JobLedger } from "./job_ledger.ts";
@@ -60,7 +59,7 @@ export class JobSteps {
     if (lost.length > 0) await journal.secure();
   }
 
-  /** Appends steps and replaces the progress; resolves to the job's owner. @throws {GroupRefused} */
+  /** Appends steps and replaces the progress; resolves to their owner. @throws {GroupRefused} */
   save(group: Group, claim: WorkerClaim, { steps, progress }: StepEntries): Promise<string> {
     const { journal, log, watchers, changes } = this.#on;
     const { offset } = claim;
@@ -71,9 +70,9 @@ export class JobSteps {
       const first = Math.max(sizes.length, PROGRESS_SLOT + 1);
       const bytes = steps.reduce((sum, step) => sum + step.length, 0);
       const storedBytes = sizes.slice(PROGRESS_SLOT + 1).reduce((sum, size) => sum + size, 0);
-      checkLimit(first - 1 + steps.length, JOB_LIMITS.steps, "steps");
-      checkLimit(storedBytes + bytes, JOB_LIMITS.stepBytes, "bytes of steps");
-      checkLimit(progress?.length ?? 0, JOB_LIMITS.progressBytes, "bytes of progress");
+      checkLimit(first - 1 + steps.length, STEP_LIMITS.steps, "steps");
+      checkLimit(storedBytes + bytes, STEP_LIMITS.stepBytes, "bytes of steps");
+      checkLimit(progress?.length ?? 0, STEP_LIMITS.progressBytes, "bytes of progress");
       // A job that has begun may finish, which frees memory.
       if (sizes.length === 0) this.#ledger.admit(CHARGE.job);
       log.checkSpace(bytes);

@@ -1,11 +1,11 @@
 // Steps, parking and the outcomes of children, in simulated time and through power losses
 // (spec/jobs.md §8).
 
-import { CHILD_ID_PREFIX } from "@felix/wire";
 import { assertEquals } from "@std/assert";
 import { GroupWorld, resultOf } from "../testing/group_fixture.ts";
 import { add, addNumbered, claim, job } from "../testing/job_fixture.ts";
 import { PASS_MS } from "./entry_sweeper.ts";
+import { CHILD_ID_PREFIX } from "../journal/stored_steps.ts";
 
 const CLAIM_MS = 30_000;
 const HOUR_MS = 3_600_000;

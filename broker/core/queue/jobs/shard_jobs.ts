@@ -1,7 +1,6 @@
 // Everything that writes jobs on one shard (spec/jobs.md): adds, schedules, settings, and the
 // upkeep behind them. Rule: a shard that never had a job stores nothing and runs no timer for them.
 
-import { CHILD_ID_PREFIX } from "@felix/wire";
 import { GroupRefused, invalid } from "../shared/group_refused.ts";
 import type { GroupShard, WorkerClaim } from "../shared/group_types.ts";
 import { NotReadyError } from "../../committer.ts";
@@ -18,6 +17,7 @@ import type { TimerSlot } from "../journal/timer_heap.ts";
 import type { Group } from "../group/group.ts";
 import { JobSteps, type StepEntries } from "./job_steps.ts";
 import { nextTickOf } from "./next_tick.ts";
+import { CHILD_ID_PREFIX } from "../journal/stored_steps.ts";
 
 /** Time between checkpoints. It bounds what a new leader reads of the stream. */
 const UPKEEP_MS = 1000;

@@ -1,6 +1,5 @@
 // What a journal holds of jobs, in memory. Payloads of timers and outcomes stay on disk.
 
-import { CHILD_ID_PREFIX } from "@felix/wire";
 import { keyHash } from "@felix/storage";
 import { SEPARATOR } from "./journal_format.ts";
 import type { StoredRate } from "./rate_window.ts";
@@ -9,10 +8,10 @@ import { describeBlock, type IdBlock } from "./id_block.ts";
 import { CHECKPOINT_KEY, decodeEntry, decodeJson, dueIn, PREFIX } from "./job_format.ts";
 import type { Checkpoint, Entry, QueueSettings, Schedule } from "./job_format.ts";
 import { TimerHeap } from "./timer_heap.ts";
-import { StoredSteps } from "./stored_steps.ts";
+import { CHILD_ID_PREFIX, StoredSteps } from "./stored_steps.ts";
 
 /** Starts the key of a child's id. */
-export const CHILD_KEY: string = PREFIX.id + CHILD_ID_PREFIX;
+const CHILD_KEY = PREFIX.id + CHILD_ID_PREFIX;
 
 /** The job entries of one journal. */
 export class StoredJobs {

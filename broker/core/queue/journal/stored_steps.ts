@@ -6,6 +6,10 @@ import { SEPARATOR } from "./journal_format.ts";
 
 /** The slot of a job's progress entry. */
 export const PROGRESS_SLOT = 0;
+/** What one job may store. Clients have the same limits in `JOB_LIMITS`. */
+export const STEP_LIMITS = { steps: 1000, stepBytes: 4 * 1024 * 1024, progressBytes: 65_536 };
+/** Starts the id of a child job, as in `@felix/wire`. */
+export const CHILD_ID_PREFIX = "felix.child.";
 const SHARED = { slots: 16, arrays: 256 };
 
 /** Names the steps of a group within one epoch, so that a seek or a delete voids them. */

@@ -2,7 +2,6 @@
 // They are recorded in memory, and only while a client reads them.
 
 import type { GroupEnvironment } from "./group_environment.ts";
-import type { JobState } from "./group_types.ts";
 import type { Watchers } from "./watchers.ts";
 
 /** Changes that a reader may fall behind by. */
@@ -15,7 +14,16 @@ const WATCHED = "changes";
 export interface JobChange {
   /** `null`: it concerns all groups. */
   readonly group: string | null;
-  readonly state: JobState | "progress";
+  readonly state:
+    | "delayed"
+    | "waiting"
+    | "active"
+    | "progress"
+    | "retrying"
+    | "parked"
+    | "completed"
+    | "dead"
+    | "cancelled";
   /** An offset, or the id of a delayed job. */
   readonly job: number | string;
   /** Unix time. */
