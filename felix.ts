@@ -42,7 +42,7 @@ async function run(args: readonly string[]): Promise<number> {
 try {
   Deno.exit(await run(Deno.args));
 } catch (error) {
-  // Whoever read the output has seen enough.
+  // The reader of the output has closed the pipe, as `head` does.
   if (!(error instanceof Deno.errors.BrokenPipe)) throw error;
   Deno.exit(0);
 }

@@ -1,5 +1,5 @@
-// What a program that embeds a broker may leave out, because programs were written before it
-// existed: settings, parts of a catalog and of grants. Rule: what is absent behaves as it did then.
+// Defaults for the settings, catalog members and grants that embedding programs written for earlier
+// releases do not provide. Rule: an absent member behaves as in those releases.
 
 import type { Grants as AllGrants, TokenVerifier as VerifierOfAllGrants } from "./auth/grants.ts";
 import { TokenGrants } from "./auth/permissions.ts";
@@ -35,8 +35,8 @@ export type BrokerSettings = WithOptional<AllSettings, Exclude<keyof AllSettings
 export type Catalog = WithOptional<WholeCatalog, "groups">;
 
 /**
- * What one verified token allows. Without `allowsGroup`, who may subscribe to a stream may consume
- * its groups, and who may manage it may manage them; without `sees`, everything is seen.
+ * The permissions of one verified token. Without `allowsGroup`, `stream.subscribe` allows consuming
+ * a stream's groups and `stream.manage` managing them. Without `sees`, every resource is visible.
  */
 export type Grants = WithOptional<AllGrants, "allowsGroup" | "sees">;
 
@@ -46,17 +46,17 @@ export interface TokenVerifier {
   verify(tenant: string, token: string): Promise<Grants>;
 }
 
-/** What a broker is made of. */
+/** The parts of a broker. */
 export interface BrokerOptions
   extends Omit<AllOptions, "settings" | "catalog" | "tokens" | "cluster"> {
   readonly settings: BrokerSettings;
   readonly catalog: Catalog;
   readonly tokens: TokenVerifier;
-  /** Who serves what; `null` or absent: this broker serves everything. */
+  /** The placement of shards; `null` or absent: this broker serves everything. */
   readonly cluster?: AllOptions["cluster"];
 }
 
-/** What a broker is made of, with only those settings that differ from the defaults. */
+/** The parts of a broker, with only those settings that differ from the defaults. */
 export interface PartialBrokerOptions extends Omit<BrokerOptions, "settings"> {
   /** Each has the default of `docs/configuration.md`. */
   readonly settings?: Partial<BrokerSettings>;
@@ -95,7 +95,7 @@ const BROADER: Readonly<Record<string, string>> = {
   "stream.append": "stream.publish",
 };
 
-/** What `grants` allow, what they do not know of included. */
+/** `grants`, with defaults for the methods that it lacks. */
 export function allGrants(grants: Grants): AllGrants {
   const { tenant, subject, expiresAtSeconds } = grants;
   return {

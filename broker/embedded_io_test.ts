@@ -1,5 +1,5 @@
-// What an embedding program leaves out: settings are those of a process that was told nothing, and
-// grants go by what a token may do with the stream.
+// Defaults for embedding programs: settings are those of an unconfigured process, and group
+// permissions follow from the stream's.
 
 import { assertEquals } from "@std/assert";
 import { grantsFrom } from "./auth/permissions.ts";
@@ -12,7 +12,7 @@ import { createBrokerMetrics } from "./metrics/counters.ts";
 import { defaultSettings } from "./config/load.ts";
 import { allGrants, startBroker } from "./embedded.ts";
 
-Deno.test("what an embedding program leaves out has the default of a process", () => {
+Deno.test("options that an embedding program omits get the process's defaults", () => {
   const settings = load().settings;
   assertEquals(defaultSettings(), { ...settings, jwksFile: null, catalogFile: null });
 });

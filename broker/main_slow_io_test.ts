@@ -178,12 +178,12 @@ function messages(stdout: string, msg: string): Record<string, unknown>[] {
   return lines.filter((line) => line.msg === msg);
 }
 
-Deno.test("a member that waits for its control plane stops when it is told to", async () => {
+Deno.test("a member that waits for its control plane stops on a signal", async () => {
   const env = {
     FELIX_NODE_ID: "b",
     FELIX_NODE_ADVERTISE_ADDR: "127.0.0.1:1",
     FELIX_NODE_TOKEN: "t",
-    // Nobody listens there.
+    // No server listens there.
     FELIX_CONTROLPLANE_URL: "http://127.0.0.1:9",
     FELIX_QUIC_BIND: "127.0.0.1:0",
     FELIX_BROKER_METRICS_BIND: "127.0.0.1:0",

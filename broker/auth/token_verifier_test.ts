@@ -266,7 +266,7 @@ Deno.test("a cached verdict is dropped when the keys change", async () => {
   assertEquals(await refusal(verifier.verify("t1", token)), "bad_signature");
 });
 
-Deno.test("the same keys fetched again leave verdicts alone", async () => {
+Deno.test("refetching unchanged keys keeps cached verdicts", async () => {
   const { verifier, server, clock, metrics } = createLab();
   server.serve(labKeySet(key));
   const token = await labToken(key, { exp: NOW + 100_000 });

@@ -135,7 +135,7 @@ tenants:
   assertEquals([...catalog.tenants], ["t1"]);
 });
 
-Deno.test("a changed width or routing is refused by name and stays as it was", async () => {
+Deno.test("a changed shard count or routing is refused and not applied", async () => {
   const catalog = freshCatalog();
   await catalog.apply(parseCatalog(YAML));
   const change = await catalog.apply(
@@ -248,7 +248,7 @@ Deno.test("one damaged shard does not stop a stream's other shards", async () =>
   await store.close();
 });
 
-Deno.test("shards are served where they are placed, and their logs open with them", async () => {
+Deno.test("only the shards placed on this broker are opened and served", async () => {
   const store = await storeOn(new SimulatedDisk(), () => 0);
   const here = new Set(["events/0"]);
   const catalog = freshCatalog(store, {}, ({ name, shard }) => here.has(`${name}/${shard}`));

@@ -65,7 +65,7 @@ Deno.test("stored patterns keep their meaning", () => {
   assertEquals(ticks(" 0 0 12 ? * MON 2026", from, 1, "UTC"), ["01-05T12:00"]);
 });
 
-Deno.test("the next tick is always later, whenever around a change it is asked for", () => {
+Deno.test("the next tick is always in the future, also around a clock change", () => {
   const changes = [
     ["Europe/Berlin", "2026-03-29T01:00Z"],
     ["Europe/Berlin", "2026-10-25T01:00Z"],

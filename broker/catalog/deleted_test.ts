@@ -81,7 +81,7 @@ for (
   });
 }
 
-Deno.test("a deleted stream leaves the cache of its name alone", async () => {
+Deno.test("deleting a stream does not affect a cache of the same name", async () => {
   const disk = new SimulatedDisk();
   const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: "test" });
   const catalog = freshCatalog(store);

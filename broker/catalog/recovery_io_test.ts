@@ -60,7 +60,7 @@ for (const when of ["listed", "placed"] as const) {
   });
 }
 
-Deno.test("the live offset precedes any mix of trailing trims and generation starts", async () => {
+Deno.test("the live offset ignores trailing trim and generation-start records", async () => {
   const trim = { kind: RecordKind.trim, payload: encodeTrimBody({ before: 1, headers: null }) };
   // Trim, generation start, event, segment roll.
   for (

@@ -26,7 +26,7 @@ function machine(offsetMs = 0) {
   return { time, beat, seen };
 }
 
-Deno.test("a step forward is ignored at once, then reported, and cleared when it is undone", () => {
+Deno.test("a forward clock step is ignored, reported, and cleared when undone", () => {
   const { time, beat, seen } = machine();
   beat(0);
   time.offsetMs = HOUR_MS;
@@ -50,7 +50,7 @@ Deno.test("a clock that is wrong from the start is never used for expiry", () =>
   }
 });
 
-Deno.test("a step is followed if the majority made it too, or the control plane is older", () => {
+Deno.test("a clock step counts if most brokers made it, or none can confirm it", () => {
   for (const answer of [0, undefined]) {
     const { time, beat, seen } = machine();
     time.offsetMs = HOUR_MS;
@@ -60,7 +60,7 @@ Deno.test("a step is followed if the majority made it too, or the control plane 
   }
 });
 
-Deno.test("slow heartbeats prove nothing, and without any the clock is trusted", () => {
+Deno.test("slow or missing heartbeats never mark the clock as wrong", () => {
   const { beat, seen } = machine();
   for (let count = 0; count < 3; count++) beat(-8000, 8000);
   assertEquals(seen(), ["right", 0, true]);

@@ -58,7 +58,7 @@ Deno.test("collector: a replica replaced while its broker was down is deleted", 
   assertEquals(await (await broker()).after(AT_B), [0, 0]);
 });
 
-Deno.test("collector: a log that the new members may not continue is set aside", async () => {
+Deno.test("collector: a log that new replicas may lack is set aside", async () => {
   for (const doubt of ["abandoned", "older metadata", "shorter logs", "earlier release"]) {
     const { after, warned, log, store } = await broker();
     if (doubt === "older metadata") await log.generations.accept(5);
@@ -76,7 +76,7 @@ Deno.test("collector: a directory that awaits its adoption is left alone", async
   assertEquals(await after({ ...AT_B, stores: { b: "disk" } }), [2, 0]);
 });
 
-Deno.test("collector: only the deletion of its incarnation removes an unknown log", async () => {
+Deno.test("collector: an unassigned log is removed only if its stream was deleted", async () => {
   const key = { tenant_id: "t1", namespace: "ns", stream: "orders" };
   const deletion = (incarnation: number) => [{ seq: 0, key, deleted: { shards: 1, incarnation } }];
   const deleted = await broker([], deletion(KEY.incarnation));

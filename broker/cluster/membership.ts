@@ -35,7 +35,7 @@ export interface MembershipOptions {
   readonly log: Logger;
   /** Receives the enabled fleet features, with every response. */
   readonly onFeatures?: (features: ReadonlySet<string>) => void;
-  /** What a heartbeat that is sent now reports of the machine. */
+  /** The machine's state, for a heartbeat that is sent now. */
   readonly health?: (sent: Instant) => object;
   /** Receives the `clock_offset_ms` of each heartbeat's response. */
   readonly onClock?: (sent: Instant, offsetMs: number | null | undefined) => void;

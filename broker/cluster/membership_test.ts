@@ -51,7 +51,7 @@ const registered = (incarnation: number): Reply => [200, {
 }];
 const beat = (lifecycle: string): Reply => [200, { ...TERMS, lifecycle }];
 
-Deno.test("membership: it retries registration, then beats at the given interval", async () => {
+Deno.test("membership: registration is retried, then heartbeats follow", async () => {
   const { asked, counters, run, membership } = play(["away", registered(7), beat("live"), "away"]);
   await run();
   assertEquals(asked.map((line) => line.split(" ").slice(0, 2).join(" ")), [

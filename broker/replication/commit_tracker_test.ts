@@ -55,7 +55,7 @@ Deno.test("commit tracker: a slow write stalls the shard, and then times out", a
   assertEquals(stalls, [true, false], "the others answer again");
 });
 
-Deno.test("commit tracker: the late verdict on a write may be ignored", async () => {
+Deno.test("commit tracker: an ignored late outcome causes no unhandled rejection", async () => {
   const { committer: its, kept, elapse } = committer();
   const late = its.commit({ next: 8 });
   elapse();

@@ -142,7 +142,7 @@ export class ReplicationDriver {
     return this.replicaOf(shard)?.isServing ?? this.#setup.server.isServed(shard);
   }
 
-  /** What an operator is shown of a replica; `null`: there is none. */
+  /** A replica's status for operators; `null`: there is no replica. */
   inspect(shard: ReplicatedShard): ReplicaStatus | null {
     return this.replicaOf(shard)?.standing ?? null;
   }

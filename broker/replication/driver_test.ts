@@ -113,7 +113,7 @@ Deno.test("driver: a failed log is reopened, for another generation", async () =
   assertEquals([texts.has("x"), texts.has("z")], [true, true]);
 });
 
-Deno.test("driver: a leader that cannot open its log names itself", async () => {
+Deno.test("driver: a leader that cannot open its log reports itself as halted", async () => {
   const [brokers, a] = await three();
   a!.disk.capacityBytes = 0;
   await brokers.assign({});
@@ -191,7 +191,7 @@ Deno.test("driver: a replica that stores nothing is not reported as nearly in sy
   assertEquals(a!.report?.offsets, { a: 2, b: 2, c: 2 });
 });
 
-Deno.test("driver: a leader that starts again writes nothing more at its generation", async () => {
+Deno.test("driver: a restarted leader writes nothing in its old generation", async () => {
   const [brokers, a] = await three();
   await brokers.assign({});
   brokers.stop("a");

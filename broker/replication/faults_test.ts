@@ -59,7 +59,7 @@ Deno.test("faults: a lagging replica catches up before it leads [FO14 FO16]", as
   assertEquals([phase, ends?.committed, await held(b)], ["active", 3, "xy!"]);
 });
 
-Deno.test("faults: a leader that comes back gives up what it alone wrote [FO11 SH2]", async () => {
+Deno.test("faults: a former leader truncates its unreplicated tail [FO11 SH2]", async () => {
   const { brokers, pass, a, b } = await three();
   await pass("a");
   const lost = Promise.all([..."uvw"].map((text) => assertRejects(() => write(a, text))));
@@ -106,7 +106,7 @@ Deno.test("faults: however a leader is chosen, earlier leaders are refused [FE4]
   }
 });
 
-Deno.test("faults: a batch that meets a fence is in its answer, or is refused [FE8]", async () => {
+Deno.test("faults: a batch racing a fence is reported in it or refused [FE8]", async () => {
   const seen = new Set<string>();
   for (let turns = 0; !seen.has("stored 2"); turns++) {
     assert(turns < 500);
@@ -279,7 +279,7 @@ Deno.test("faults: a replica is not reported as halted while it is rebuilt", asy
   assertEquals([a.pace.rebuilding, a.report!.halted], [1, []]);
 });
 
-Deno.test("faults: half a pair does not lead while the damaged half holds more", async () => {
+Deno.test("faults: of two replicas, the shorter never leads over a damaged one", async () => {
   const own = { node: "a", lastGeneration: 1, end: 5, commit: 0 };
   const failsBeside = async (end: number) => {
     const answer = { kind: "fenced", lastGeneration: null, end, commit: 0 } as const;

@@ -86,7 +86,7 @@ for (const [what, lose] of Object.entries(LOSSES)) {
   });
 }
 
-Deno.test("health: when every replica is restored, all of them together elect", async () => {
+Deno.test("health: if all replicas were restored, an election needs them all", async () => {
   const { brokers, pass, restart } = await three();
   for (const id of "abc") await restart(id, brokers.of(id).disk);
   await brokers.assign({ copies: [..."abc"].map((node_id) => ({ node_id, durable_offset: 9 })) });
@@ -95,7 +95,7 @@ Deno.test("health: when every replica is restored, all of them together elect", 
   assertEquals(brokers.of("a").report?.caughtUp, ["b", "c"]);
 });
 
-Deno.test("health: a restored leader asks for generations until one is new to all", async () => {
+Deno.test("health: a restored leader finds a generation that no replica has seen", async () => {
   const { brokers, pass, restart } = await three();
   brokers.stop("a");
   const { disk } = await restart("b", brokers.of("b").disk);

@@ -43,7 +43,7 @@ Deno.test("a leader that accepts another stops leading, whatever is assigned [FO
   assertEquals(log.tail, 1);
 });
 
-Deno.test("a change of the set keeps the writes that wait", async () => {
+Deno.test("pending writes survive a change of the replica set", async () => {
   const { brokers, a, log } = await open();
   brokers.cutOff = ["a"];
   const waiting = a.write(RECORD);
@@ -126,7 +126,7 @@ Deno.test("lease: a suspension ends with its leadership", async () => {
   assert(await serves(60_000));
 });
 
-Deno.test("a shard does not begin to be served while a generation start is appended", async () => {
+Deno.test("serving does not start while a generation start is being appended", async () => {
   const { brokers, a, serves } = await open();
   brokers.cutOff = ["a"];
   assertEquals([await serves(0), await serves(5000)], [true, false]);

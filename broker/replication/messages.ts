@@ -30,7 +30,7 @@ export interface ReplicationBatch {
   readonly epochs: readonly Epoch[];
 }
 
-/** What a leader asks of a replica. */
+/** A leader's request to a replica. */
 export type LogRequest =
   /** Store these records. */
   | { readonly kind: "records"; readonly batch: ReplicationBatch }
@@ -66,7 +66,7 @@ export interface ReplicationRefusal {
   readonly detail: string;
 }
 
-/** What a replica answers. */
+/** A replica's response. */
 export type LogAnswer =
   /** Everything below `durable` is the leader's, and as safe as the log's fsync mode says. */
   | { readonly kind: "stored"; readonly durable: number }

@@ -10,7 +10,7 @@ const MAX_BROKER_BYTES = 64 * 1024 * 1024;
 /** Allowance for the objects of one append. */
 const APPEND_BYTES = 512;
 
-/** What all logs of a broker hold together. */
+/** The total of all logs of a broker. */
 export interface RecentTotal {
   bytes: number;
 }

@@ -152,7 +152,7 @@ export class Replica {
     return this.leader?.isServing ? "active" : "fencing";
   }
 
-  /** What an operator is shown. */
+  /** The status for operators. */
   get standing(): ReplicaStatus {
     const { phase, leader } = this;
     const log = this.logOf();
@@ -168,7 +168,7 @@ export class Replica {
     };
   }
 
-  /** What the control plane has to know; `null`: nothing from this broker. */
+  /** The report for the control plane; `null`: this broker has none. */
   get report(): ShardReport | null {
     const state = this.#state;
     if (!this.#isNamedLeader) return null;

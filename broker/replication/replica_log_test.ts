@@ -1,4 +1,4 @@
-// What a follower answers (spec/cluster-tests.md §1.1, I11). The rest of it is in `testdata/`.
+// A follower's responses (spec/cluster-tests.md §1.1, I11). More cases are in `testdata/`.
 
 import { assertEquals, assertThrows } from "@std/assert";
 import { LogStore, RecordRun, SimulatedDisk, StorageError } from "@felix/storage";
@@ -25,7 +25,7 @@ Deno.test("a response confirms nothing beyond its batch", async () => {
   });
 });
 
-Deno.test("what a former leader still writes is never taken for the next one's", async () => {
+Deno.test("a former leader's writes are never attributed to its successor", async () => {
   // However many of its writes wait for a new segment when the next leader's record comes.
   for (let waiting = 0; waiting < 12; waiting++) {
     const disk = new SimulatedDisk();

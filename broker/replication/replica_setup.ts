@@ -10,7 +10,7 @@ export interface ReplicatedShard extends ShardKey {
   readonly kind: "stream" | "cache";
 }
 
-/** What a shard is called in log lines. */
+/** A shard's name in log lines. */
 export function labelOf({ kind, tenant, namespace, name, shard }: ReplicatedShard): string {
   return `${kind} ${tenant}/${namespace}/${name}/${shard}`;
 }

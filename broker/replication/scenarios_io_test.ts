@@ -5,7 +5,7 @@ import { assertEquals } from "@std/assert";
 import { Scenario } from "./testing/scenario_fixture.ts";
 
 const FOLDER = new URL("./testdata/", import.meta.url);
-/** What files show of spec/cluster-tests.md §5. */
+/** The scenarios of spec/cluster-tests.md §5 that have a file. */
 const SHOWN: Readonly<Record<string, string>> = {
   "a_copy_that_is_too_old_begins_anew.txt": " [SH5]",
   "a_promise_binds.txt": " [FE2]",
@@ -14,7 +14,7 @@ const SHOWN: Readonly<Record<string, string>> = {
   "nothing_committed_is_given_up.txt": " [SH3]",
 };
 
-/** The same file with what happens now: comments stay, answers are replaced. */
+/** The file with its expected responses replaced by the actual ones. */
 async function play(text: string): Promise<string> {
   const scenario = new Scenario();
   const blocks: string[] = [];

@@ -72,7 +72,7 @@ export interface Feed {
   reportDrops?(subscriptionId: bigint, remoteAddress: string): void;
 }
 
-/** What serves one stream of a connection. */
+/** The handler of one stream of a connection. */
 export interface StreamSession {
   /** Whether responses are pending or being written. */
   readonly busy: boolean;

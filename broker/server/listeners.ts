@@ -7,7 +7,7 @@ import type { Listener, ListenOptions, Transport } from "@felix/transport";
 import { suitesToEnforce } from "../config/cipher_suites.ts";
 import type { BrokerSettings } from "../config/settings.ts";
 
-/** What the listeners are made from. */
+/** The options of the listeners. */
 export interface ListenerOptions {
   readonly settings: BrokerSettings;
   readonly transport: Transport;
@@ -73,7 +73,7 @@ async function openMainPort(options: ListenerOptions): Promise<ClientListeners> 
   }
 }
 
-/** What the settings require and `engine` cannot do; `null`: nothing. */
+/** A required setting that `engine` does not support; `null`: none. */
 function unenforceable(
   { settings, clientCa = null }: ListenerOptions,
   engine: Transport,

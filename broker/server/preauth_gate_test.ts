@@ -39,7 +39,7 @@ Deno.test("after a good token neither streams nor refusals close the connection"
   assertEquals([gate.isShut, excesses], [false, []]);
 });
 
-Deno.test("refused tokens shut the connection once", () => {
+Deno.test("repeated refused tokens close the connection once", () => {
   const { gate, excesses } = gateOf(16);
   for (let index = 1; index < MAX_REFUSED_TOKENS; index++) gate.refused();
   assertEquals([gate.isShut, excesses], [false, []]);

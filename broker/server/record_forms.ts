@@ -26,7 +26,7 @@ export const RECORD_FORMS = [
 
 export type RecordForm = typeof RECORD_FORMS[number];
 
-/** What determines the enabled formats. */
+/** The inputs that determine the enabled formats. */
 export interface FormContext {
   readonly settings: { readonly recordHeaders: boolean; readonly recordPublishers: boolean };
   readonly cluster: Pick<ClusterView, "features"> | null;

@@ -23,7 +23,7 @@ export interface Refusal {
   readonly retry?: RetryClass;
   readonly reason?: string;
   readonly retryAfterMs?: number;
-  /** What `publish_refused` says, for a client that knows it. */
+  /** The reason in `publish_refused`, for a client that supports it. */
   readonly refused?: RefusedReason;
   /** The shard's leader, for clients that follow redirects. */
   readonly leader?: Omit<NotLeaderMessage, "type">;

@@ -5,7 +5,7 @@ import { AuthRefused } from "../auth/grants.ts";
 import type { Grants } from "../auth/grants.ts";
 import type { BrokerContext } from "./context.ts";
 
-/** What the client and the log say about such a token. */
+/** The message about such a token, for the client and the log. */
 export const CREDENTIAL_DELETED = "the token's credential was deleted";
 
 /** Whether the control plane has revoked the token of `grants`. */

@@ -125,7 +125,7 @@ function ifGone(error: unknown): undefined {
   return undefined;
 }
 
-/** What precedes the stack and the causes. */
+/** An error's text before its stack and causes. */
 function summaryOf(text: string): string {
   return text.split(/\n(?:\s+at |Caused by: )/, 1)[0]!;
 }

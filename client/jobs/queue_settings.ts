@@ -51,7 +51,7 @@ export async function configure(
   return settingsOf(answers);
 }
 
-/** What one of `width` shards is told. @throws {InvalidArgumentError} */
+/** The settings for one of `width` shards. @throws {InvalidArgumentError} */
 export function limitsOf(
   settings: Partial<QueueSettings>,
   shard: number,

@@ -19,7 +19,7 @@ export type JobState =
   | "cancelled"
   | "expired";
 
-/** What a Standard Schema says about a value. */
+/** The result of validating a value with a Standard Schema. */
 export type SchemaResult<Data> =
   | { readonly value: Data; readonly issues?: undefined }
   | {
@@ -178,7 +178,7 @@ export interface JobFailure {
   readonly attempt: number;
   /** When it ended. */
   readonly at: Date;
-  /** What was thrown. */
+  /** The message of the thrown error. */
   readonly message: string;
   /** The message with its stack, then each `cause` with its own. */
   readonly stack: string;

@@ -15,7 +15,7 @@ const SHARED_FROM = 32;
 /** Each request takes one of a connection's streams; further ones take turns. */
 const MAX_REQUESTS = 256;
 const WAIT_MS = { alone: 5000, crowded: 200 };
-/** What an answer may take beyond its wait. */
+/** Time allowed for a response beyond its wait. */
 const ANSWER_MS = 10_000;
 /** How long requests are not shared after a broker has answered `unsupported`. */
 const UNSUPPORTED_MS = 600_000;

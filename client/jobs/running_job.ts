@@ -31,7 +31,7 @@ interface Wait {
   readonly wholeKey?: boolean;
 }
 
-/** What a run has once its handler uses steps; most never do. */
+/** The state of a run whose handler uses steps; most never do. */
 interface Steps {
   readonly store: StepStore;
   readonly names: Set<string>;

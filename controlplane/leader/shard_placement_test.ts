@@ -88,7 +88,7 @@ Deno.test("shards in memory leave a broker that is gone; durable ones wait for i
   assertEquals([leadersOf(store), counters.unplaceable + counters.waiting], [["n1", "n2"], 1]);
 });
 
-Deno.test("a pass without a fleet changes nothing", async () => {
+Deno.test("a placement pass without brokers places nothing", async () => {
   const store = await fleet();
   await store.write({ op: "create_resources", streams: [streamOf("a")], caches: [] });
   const { pass, counters } = passes(store);

@@ -1,4 +1,4 @@
-// Who is in the set of a shard after brokers die, drain or halt (spec/replication.md §9.5, §13).
+// A shard's replica set after brokers die, drain or halt (spec/replication.md §9.5, §13).
 
 import { assert, assertEquals } from "@std/assert";
 import type { Stream } from "../model/records.ts";
@@ -20,7 +20,7 @@ function start(changes: Partial<Stream> = {}, replicas = ["b", "c"]): Cluster {
   return cluster;
 }
 
-/** What a pass does after a report. */
+/** The placement decision after a report. */
 function step(cluster: Cluster, report: Parameters<Cluster["report"]>[1] = {}) {
   cluster.report("s", report);
   return cluster.pass()["s/0"];

@@ -1,4 +1,4 @@
-// What operators may ask, what they are refused and with which code, and what they are shown.
+// Operators' requests for moves: which are refused, with which code, and what is listed.
 
 import { assert, assertEquals } from "@std/assert";
 import type { ShardKey } from "../model/records.ts";

@@ -1,4 +1,4 @@
-// What a recovery makes of each kind of replica set, and of the brokers that are lost.
+// The effect of a recovery on each kind of replica set, and on lost brokers.
 
 import { assertEquals } from "@std/assert";
 import type { ShardAssignment } from "../model/records.ts";

@@ -82,7 +82,7 @@ export class LabClock {
 export class LabKeyServer {
   /** URLs asked for, in order. */
   readonly asked: string[] = [];
-  /** What the next requests answer. */
+  /** The response to the next requests. */
   answer: (url: string) => Response | Promise<Response> = () => new Response("", { status: 404 });
   /** Requests that have not been answered. */
   open = 0;

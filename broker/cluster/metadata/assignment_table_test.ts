@@ -45,7 +45,7 @@ Deno.test("assignment table: a gap or a reset requires a snapshot", () => {
   assertEquals([table.next, table.get(S), changedIn(table)], [5, S, []]);
 });
 
-Deno.test("assignment table: a snapshot releases what it lacks, unless it is an old one", () => {
+Deno.test("assignment table: only a current snapshot removes missing shards", () => {
   const table = start();
   const t = assignmentOf("t");
   assertEquals(table.applySnapshot({ items: [t], next_seq: 4 }), false);
@@ -53,7 +53,7 @@ Deno.test("assignment table: a snapshot releases what it lacks, unless it is an 
   assertEquals([changedIn(table), [...table.values()]], [["s", "t"], [t]]);
 });
 
-Deno.test("assignment table: what was saved holds until any snapshot comes", () => {
+Deno.test("assignment table: cached assignments hold until the first snapshot", () => {
   const table = new AssignmentTable();
   table.restore([S]);
   assertEquals([table.get(S), table.next], [S, null]);

@@ -29,7 +29,7 @@ export interface ControlPlaneStream {
   readonly durable: boolean;
   readonly routing?: "modulo" | "jump_hash";
   readonly incarnation?: number;
-  /** Who acknowledges a write: its leader, or a majority of the replicas. */
+  /** The consistency: a write is acknowledged by the leader, or by a majority of the replicas. */
   readonly consistency?: "Leader" | "Quorum";
   readonly retention: {
     readonly max_age_seconds: number | null;
@@ -44,7 +44,7 @@ export interface ControlPlaneCache {
   readonly cache: string;
   readonly shards: number;
   readonly incarnation?: number;
-  /** Who acknowledges a write: its leader, or a majority of the replicas. */
+  /** The consistency: a write is acknowledged by the leader, or by a majority of the replicas. */
   readonly consistency?: "Leader" | "Quorum";
 }
 
@@ -62,7 +62,7 @@ export interface KnownBroker extends BrokerAddress {
   readonly bridged_from?: readonly string[];
 }
 
-/** Who leads a shard. */
+/** The leader of a shard. */
 export interface ShardLeadership {
   readonly leader: string;
   readonly generation: number;
@@ -253,7 +253,7 @@ export class ClusterMap implements ClusterView {
     return { node_id: leader, addr: broker.addr, generation };
   }
 
-  /** What changed since the last call, as the catalog takes it. */
+  /** The changes since the last call, in the catalog's form. */
   takeCatalog(): CatalogFile {
     const streams = this.streams.takeChanged();
     const caches = this.caches.takeChanged();

@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { MetadataCache } from "./metadata_cache.ts";
 
-Deno.test("keys that never change are as young after a restart as their last fetch", () => {
+Deno.test("cached keys keep the time of their last fetch across a restart", () => {
   const written: string[] = [];
   const file = { read: () => written.at(-1) ?? null, write: (text: string) => written.push(text) };
   const memory = new MetadataCache(file);

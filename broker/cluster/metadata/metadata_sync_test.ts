@@ -108,7 +108,7 @@ function world() {
   return { state, start, change };
 }
 
-Deno.test("member: it knows what there is, what it serves, and where the rest is", async () => {
+Deno.test("member: it learns the catalog, its own shards and the other leaders", async () => {
   const { start, state } = world();
   const { map, placed, applied, listed } = await start();
   assertEquals([applied, placed.length], [[["s"]], 2]);
@@ -125,7 +125,7 @@ Deno.test("member: it knows what there is, what it serves, and where the rest is
   assertEquals(later.map.brokers().length, 1);
 });
 
-Deno.test("member: a stream that comes or goes among thousands touches only itself", async () => {
+Deno.test("member: adding or deleting one stream does not touch the others", async () => {
   const { start, state, change } = world();
   state.answers["streams"] = Array.from({ length: 3000 }, (_, at) => inMemory(`s${at}`));
   const { applied, catalog, follow } = await start();
@@ -202,7 +202,7 @@ Deno.test("member: a shard that cannot be opened is tried again", async () => {
   assertEquals(placed, [shard(0), shard(1), shard(0), shard(1)]);
 });
 
-Deno.test("member: a control plane that lost its state has no file removed", async () => {
+Deno.test("member: no file is removed if the control plane has lost its state", async () => {
   const { start, state } = world();
   for (const incarnation of [7, 7, 8]) {
     state.answers["streams"] = [{ ...STREAM, incarnation }];
@@ -213,7 +213,7 @@ Deno.test("member: a control plane that lost its state has no file removed", asy
   assertEquals([applied, deleted], [[[]], []]);
 });
 
-Deno.test("member: what another data directory holds is refused until that is back", async () => {
+Deno.test("member: shards stored in a missing data directory are refused", async () => {
   const { start, state } = world();
   const stores = (me: string) => [assignmentOf("s", { leader: "me", stores: { me } })];
   state.answers["shard-assignments"] = stores("disk 1");

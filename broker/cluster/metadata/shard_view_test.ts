@@ -22,7 +22,7 @@ const copy = (given: Partial<ReplicaStatus>) => ({
   copy: { phase: null, failure: null, lead: null, ends: null, ...given },
 });
 
-Deno.test("a view says role, phase and reason", () => {
+Deno.test("a shard view reports role, phase and reason", () => {
   const lead = { ...LEAD, followers: [] };
   const rows: [Partial<KnownShard>, string][] = [
     [{ isServed: true }, "leader"],

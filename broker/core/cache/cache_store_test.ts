@@ -62,7 +62,7 @@ Deno.test("the least recently used entry is evicted, from any store", () => {
   assertEquals([first.get("a", T0), second.get("e", T0)], [valueOf(9), null]);
 });
 
-Deno.test("a sweep goes round a few entries at a time and removes the expired", () => {
+Deno.test("a sweep removes expired entries, a few at a time", () => {
   const memory = new CacheMemory(100_000);
   const store = new CacheStore(memory);
   for (let at = 0; at < 20; at++) store.put(`${at}`, valueOf(at), at % 2 ? 1000 : null, T0);

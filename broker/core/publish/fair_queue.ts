@@ -10,7 +10,7 @@ export const QUANTUM = 65_536;
 
 /** Something to run. */
 export interface QueuedJob {
-  /** What it is charged; 1 or more. */
+  /** Its cost; 1 or more. */
   readonly cost: number;
 }
 

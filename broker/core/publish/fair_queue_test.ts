@@ -53,7 +53,7 @@ Deno.test("B8: a held lane is not next, and only its holder can take more or giv
   assertEquals([queue.next(), queue.peek(lane), queue.queued], [null, undefined, 0]);
 });
 
-Deno.test("a parked lane stands aside, keeps its order, and earns no credit", () => {
+Deno.test("a parked lane is skipped, keeps its order, and earns no credit", () => {
   const queue = new FairQueue<TestJob>({ share: 64, executors: 2 });
   const [parked, other, rival] = [queue.lane("a"), queue.lane("a"), queue.lane("b")];
   for (let id = 0; id < 3; id++) queue.push(parked, { id, cost: QUANTUM });
@@ -75,7 +75,7 @@ Deno.test("a parked lane stands aside, keeps its order, and earns no credit", ()
   assertEquals(order, [20, 0, 21, 1, 22, 2, 23, 3]);
 });
 
-Deno.test("jobs taken ahead of their credit are paid for in turns sat out", () => {
+Deno.test("a tenant that overdraws its credit skips later turns", () => {
   const queue = new FairQueue<TestJob>({ share: 64, executors: 2 });
   const [greedy, modest] = [queue.lane("greedy"), queue.lane("modest")];
   for (let id = 0; id < 5; id++) queue.push(greedy, { id, cost: QUANTUM });

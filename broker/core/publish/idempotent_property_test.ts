@@ -140,7 +140,7 @@ class Run {
   }
 }
 
-Deno.test("B13: every batch is in the log once, where its answer said", async () => {
+Deno.test("B13: every batch is in the log once, at its acknowledged offset", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 60 }), async (steps) => {
       const run = new Run();

@@ -98,7 +98,7 @@ function append(
   return null;
 }
 
-/** What is left of a batch without its first records. */
+/** The rest of a batch after its first records. */
 function withoutFirst(batch: RecordBatch, records: number): RecordBatch {
   if (records === 0) return batch;
   const body = batch.body.subarray(skipRecords(batch.body, 0, records));

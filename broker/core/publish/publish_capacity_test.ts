@@ -17,7 +17,7 @@ function results(jobs: readonly TestPublish[]): string[] {
   return jobs.map(({ result }) => result);
 }
 
-Deno.test("a burst larger than the queue is no backlog while its shard takes it", () => {
+Deno.test("a burst larger than the queue is accepted while its shard keeps up", () => {
   const { pipeline, counters, budget } = newPipeline({
     queueDepth: 4,
     executors: 2,
@@ -35,7 +35,7 @@ Deno.test("a burst larger than the queue is no backlog while its shard takes it"
   assertEquals(counters.ingressDropped + counters.queueFull + counters.connBytesFull, 0);
 });
 
-Deno.test("the exhausted budget is counted, and the outcome per tenant", () => {
+Deno.test("refusals are counted by exhausted budget, and outcomes by tenant", () => {
   const settings = {
     queueDepth: 2,
     executors: 2,
@@ -173,7 +173,7 @@ Deno.test("with ingressWait an unacked publish waits until its connection ends",
   assertEquals([pipeline.submit(late, 0), late.result], ["settled", "shed"]);
 });
 
-Deno.test("without an outcome in time an acked publish is unknown, and still appended", () => {
+Deno.test("a publish that times out has an unknown outcome, and is still appended", () => {
   const { pipeline, budget } = newPipeline({ ackWaitMs: 500 });
   const shard = newShard();
   const blocker = blockShard(shard);
@@ -212,7 +212,7 @@ Deno.test("the next deadline is that of the publish that is due first", () => {
   assertEquals([jobs[1]!.result, pipeline.nextDeadline()], ["written 2", null]);
 });
 
-Deno.test("many tenants share one row of counters past the bound", () => {
+Deno.test("tenants beyond the limit share one row of counters", () => {
   const { pipeline, counters } = newPipeline({ connectionInflightBytes: 1, queueWaitMs: 0 });
   const registry = new StreamRegistry();
   for (let at = 0; at < 130; at++) {

@@ -20,7 +20,7 @@ Deno.test("a batch is written at its expected offset, or not at all", async () =
   assertEquals(drain(subscriber), ["0:a", "1:b", "2:c", "3:d"]);
 });
 
-Deno.test("of many that expect the same offset one is written", async () => {
+Deno.test("only one of several publishes that expect an offset is written", async () => {
   const { publish, publishAt, shard } = await durableWorld(new SimulatedDisk(), 300);
   for (let round = 0; round < 20; round++) {
     const expected = shard.log!.tail;

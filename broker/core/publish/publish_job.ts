@@ -6,7 +6,7 @@ import type { PublishCondition } from "./publish_condition.ts";
 import type { RecordBatch } from "../stream/record_batch.ts";
 import type { StreamShard } from "../stream/stream_shard.ts";
 
-/** What became of a publish (spec/semantics.md §3.1, §2.1). */
+/** The outcome of a publish (spec/semantics.md §3.1, §2.1). */
 export type PublishOutcome =
   /** Appended and fanned out; `offset` = sequence of the job's first record. */
   | { readonly kind: "written"; readonly offset: number; readonly durable: boolean }

@@ -48,7 +48,7 @@ export class PublishPipeline {
   readonly #backpressure: SubscriberBackpressure;
   /** Publishes submitted since `ownPending`: their bodies may be views of a read buffer. */
   #recent: QueuedPublish[] = [];
-  /** What the next append takes. */
+  /** The publishes of the next append. */
   readonly #taken: QueuedPublish[] = [];
   /** Publishes whose append waits for its flush. */
   #staged = 0;

@@ -75,7 +75,7 @@ Deno.test("an empty publish is written at the tail, alone, and nothing overtakes
   assertEquals(drain(subscriber), ["0:a", "1:b", "2:c", "3:d"]);
 });
 
-Deno.test("a held-up lane asks to be pumped once its shard has room, and holds up no other", () => {
+Deno.test("a blocked lane resumes when its shard has room, and blocks no other", () => {
   const { pipeline, budget } = newPipeline();
   const registry = new StreamRegistry();
   const shards = ["a", "b"].map((name) => streamIn(registry, name).shards[0]!);
@@ -213,7 +213,7 @@ Deno.test("a publish submitted while another is settled is run by the same pump"
   assertEquals(second.result, "written 1");
 });
 
-Deno.test("B8: a job of another tenant than its shard's is a bug of the caller", () => {
+Deno.test("B8: submitting to another tenant's shard is an assertion failure", () => {
   const { pipeline, budget } = newPipeline();
   const job = new TestPublish(newShard(), batchOf("x"), budget);
   const stolen = Object.assign(Object.create(job), { tenant: "other" });

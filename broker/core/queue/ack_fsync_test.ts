@@ -73,7 +73,7 @@ test("an operator's command is fsynced before it is answered", 4, async (world) 
 });
 
 test(
-  "a cursor past a lost end of the log does not come back after a second power cut",
+  "a cursor clamped to a truncated log stays so after a second power loss",
   0,
   async (world) => {
     await world.append(2);

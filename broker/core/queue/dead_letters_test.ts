@@ -55,7 +55,7 @@ test(
   { maxAttempts: 1 },
 );
 
-test("QU29, QU33, QU35 what cannot be redriven, discarded or dead-lettered", 4, async (world) => {
+test("QU29, QU33, QU35 invalid redrives, discards and dead letters fail", 4, async (world) => {
   const group = world.group();
   await setAside(world, 0);
   await world.poll(2);
@@ -89,7 +89,7 @@ test("QU30, QU34 the cursor waits for a redriven record", 2, async (world) => {
 const SMALL = { log: { segmentBytes: 256 } };
 
 test(
-  "QU31, QU49 what retention removed is settled, counted and never a stall",
+  "QU31, QU49 records removed by retention are finished and counted",
   60,
   async (world) => {
     await setAside(world, 0, 1, 2);
@@ -120,7 +120,7 @@ test("claims of records that retention removes vanish", 10, async (world) => {
   assertEquals(await resultOf(() => world.group().nack(0, 1, 0)), "ok", "it is finished");
 }, SMALL);
 
-test("QU54 generation starts are passed over", 3, async (world) => {
+test("QU54 generation-start records are skipped", 3, async (world) => {
   await world.log.beginGeneration(7);
   await world.appendRaw([{ payload: new TextEncoder().encode("4") }]);
   await world.restart();
@@ -130,14 +130,14 @@ test("QU54 generation starts are passed over", 3, async (world) => {
   assertEquals(world.group().describe().committed, 4);
 });
 
-test("a poll for one job that meets only generation starts is not empty", 1, async (world) => {
+test("a poll for one job skips generation-start records to find one", 1, async (world) => {
   for (const generation of [7, 8]) await world.log.beginGeneration(generation);
   await world.restart();
   await world.append(1);
   assertEquals([await world.poll(1), await world.poll(1)], ["0#1", "3#1+2"]);
 });
 
-test("a generation that starts while the shard is served is passed over too", 2, async (world) => {
+test("a generation start appended while the shard is served is skipped", 2, async (world) => {
   const subscriber = subscribed(world.shard, "earliest");
   world.shard.log!.pause();
   await world.log.beginGeneration(7);
@@ -150,7 +150,7 @@ test("a generation that starts while the shard is served is passed over too", 2,
   assertEquals(drain(late), ["3:3"]);
 });
 
-test("QU68 of a commit a group gets the event", 0, async (world) => {
+test("QU68 a group receives the event of an atomic commit", 0, async (world) => {
   const event = new TextEncoder().encode("0");
   const { encodeCommitBody } = await import("@felix/storage");
   const payload = encodeCommitBody({ event, operations: [{ op: "delete", key: "k" }] });
@@ -159,7 +159,7 @@ test("QU68 of a commit a group gets the event", 0, async (world) => {
   assertEquals(await world.poll(1), "0#1");
 });
 
-test("QU55, QU57 a seek back hands out again and voids claims", 4, async (world) => {
+test("QU55, QU57 a backward seek redelivers records and voids claims", 4, async (world) => {
   const group = world.group();
   await world.poll(4);
   for (const offset of [0, 1, 2]) await group.ack(offset);
@@ -170,7 +170,7 @@ test("QU55, QU57 a seek back hands out again and voids claims", 4, async (world)
   assertEquals([group.describe().committed, world.journal.cursor("workers")], [1, 1]);
 });
 
-test("QU56, QU59 where a seek goes, and where not", 3, async (world) => {
+test("QU56, QU59 a seek accepts only offsets within the log", 3, async (world) => {
   const group = world.group();
   assertEquals(await group.seek({ offset: 2 }, true), { offset: 2, moved: true });
   assertEquals(await group.seek("earliest", true), { offset: 2, moved: false });
@@ -191,7 +191,7 @@ test("QU58 an ack in flight does not undo a seek", 4, async (world) => {
   assertEquals(await world.poll(4), "2#1 3#1");
 });
 
-test("a seek that cannot be written leaves the group where the disk says", 4, async (world) => {
+test("a seek whose write fails leaves the stored position in effect", 4, async (world) => {
   await world.poll(2);
   await world.group().ack(0);
   world.disk.fail({ operation: "write", code: "full" });
@@ -210,7 +210,7 @@ test("QU60, QU61 a deleted group starts from the beginning", 2, async (world) =>
   assertEquals(await world.group().delete(), true, "it was handed something");
 });
 
-test("QU64, QU65 a member takes back what it held", 4, async (world) => {
+test("QU64, QU65 a named member reclaims the records that it held", 4, async (world) => {
   const member = (connection: number, name = "w") => ({
     holder: { connection, member: name },
     reclaim: true,
@@ -223,7 +223,7 @@ test("QU64, QU65 a member takes back what it held", 4, async (world) => {
   assertEquals(await world.poll(4, member(3)), "", "once per connection");
 });
 
-test("a cursor and dead letters past a log that lost its end", 8, async (world) => {
+test("a cursor and dead letters past a truncated log are removed", 8, async (world) => {
   await world.poll(8);
   for (let offset = 0; offset < 7; offset++) await world.group().ack(offset);
   await world.group().deadLetter(7);
@@ -247,7 +247,7 @@ test("QU63 unused groups are evicted from memory", 2, async (world) => {
   assertEquals(await world.poll(2, { group: "long" }), "1#1", "its claim stands");
 });
 
-test("groups that are done cost no more than their cursors", 1, async (world) => {
+test("finished groups use no more memory than their cursors", 1, async (world) => {
   const groups = Array.from({ length: 20_000 }, (_, at) => `group ${at}`);
   await Promise.all(groups.map(async (group) => {
     await world.poll(1, { group });

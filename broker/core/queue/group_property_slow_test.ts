@@ -50,7 +50,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 /** A group and its model, which get the same requests. */
 class Pair {
   readonly #model = new GroupModel(SETTINGS);
-  /** Until when each record belongs to whoever got it last. */
+  /** When the latest claim on each record lapses. */
   readonly #heldUntil = new Map<number, number>();
 
   constructor(readonly world: GroupWorld) {}
@@ -115,7 +115,7 @@ class Pair {
     assertEquals([committed ?? 0, inFlight, owed], [tail, 0, 0]);
   }
 
-  /** What both say of the group. */
+  /** Compares the model with the group. */
   check(): void {
     const group = this.world.group();
     assertEquals(group.deadLetters(), this.#model.deadLetters());

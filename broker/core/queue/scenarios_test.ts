@@ -42,7 +42,7 @@ test("QU3 the cursor is written when it moves", 4, async (world) => {
   assertEquals(written, [null, null, 2, 4]);
 });
 
-test("QU4 what was acked ahead is not handed out again", 3, async (world) => {
+test("QU4 a record acked above the cursor is not redelivered", 3, async (world) => {
   await world.poll(3);
   await world.group().ack(2);
   await world.time.pass(30_000);
@@ -63,7 +63,7 @@ test("QU6 a restart keeps the cursor", 4, async (world) => {
   assertEquals(await world.poll(4), "2#1 3#1");
 });
 
-test("QU7, QU8 what was given back comes before what is new", 2, async (world) => {
+test("QU7, QU8 nacked records are delivered before new ones", 2, async (world) => {
   await world.poll(2);
   await world.append(8);
   world.group().nack(1, 0, 0);
@@ -84,7 +84,7 @@ test("QU9, QU10 the first settle of a record counts", 2, async (world) => {
   assertEquals(group.describe().committed, 2);
 });
 
-test("QU11, QU12, QU13 a late settle and the new holder", 2, async (world) => {
+test("QU11, QU12, QU13 a late settle does not take a record from its holder", 2, async (world) => {
   await world.poll(2);
   await world.time.pass(31_000);
   assertEquals(await world.poll(2), "0#2 1#2");
@@ -98,7 +98,7 @@ test("QU11, QU12, QU13 a late settle and the new holder", 2, async (world) => {
   assertEquals(await world.poll(2), "1#3");
 });
 
-test("QU14, QU16 a delayed return", 1, async (world) => {
+test("QU14, QU16 a nack with a delay redelivers after that delay", 1, async (world) => {
   await world.poll(1);
   const group = world.group();
   group.nack(0, 1, 60_000);
@@ -227,7 +227,7 @@ test("QU25 a dead letter that cannot be written changes nothing", 2, async (worl
   assertEquals(world.group().deadLetters(), [0]);
 }, { maxAttempts: 1 });
 
-test("QU36 a settle past the end of the log", 2, async (world) => {
+test("QU36 a settle past the end of the log is refused", 2, async (world) => {
   const group = world.group();
   for (const offset of [2, 102]) {
     assertEquals(await resultOf(() => group.ack(offset)), "invalid_request fatal");
@@ -237,7 +237,7 @@ test("QU36 a settle past the end of the log", 2, async (world) => {
   assertEquals(group.describe().committed, null);
 });
 
-test("QU37, QU38 settles of what was handed out before a restart", 5, async (world) => {
+test("QU37, QU38 records delivered before a restart can be settled", 5, async (world) => {
   await world.poll(5);
   await world.restart();
   const group = world.group();
@@ -263,7 +263,7 @@ test("QU50 groups know nothing of each other", 2, async (world) => {
   assertEquals(world.group("others").describe().committed, null);
 });
 
-test("QU62 what describe counts", 4, async (world) => {
+test("QU62 describe reports the group's position and counts", 4, async (world) => {
   await world.poll(4);
   const group = world.group();
   await group.ack(0);
@@ -284,7 +284,7 @@ test("QU62 what describe counts", 4, async (world) => {
   });
 });
 
-test("QU47, QU48 an answer ends after 4 MiB", 0, async (world) => {
+test("QU47, QU48 a poll's response holds about 4 MiB at most", 0, async (world) => {
   const record = (mebibytes: number) => ({ payload: new Uint8Array(mebibytes * 1024 * 1024) });
   await world.appendRaw([3, 3, 3, 8, 1].map(record));
   await world.restart();
@@ -300,7 +300,7 @@ test("QU47, QU48 an answer ends after 4 MiB", 0, async (world) => {
   assertEquals(sizes, [["0#1 3", "1#1 3"], ["2#1 3"], ["3#1 8"], ["4#1 1"]]);
 });
 
-test("records between others that are held are found one by one", 200, async (world) => {
+test("unclaimed records between claimed ones are all delivered", 200, async (world) => {
   await world.poll(200);
   const group = world.group();
   const returned = [0, 1, 2, 30, 31, 90, 150, 199];

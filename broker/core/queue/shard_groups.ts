@@ -1,6 +1,6 @@
-// The consumer groups of one shard. Rules: what is held here for a group can be dropped when
-// nothing of it is in flight (spec/semantics.md §8.11), so a group that nobody uses costs what the
-// journal holds of it; state past the end of the log is removed before it is used.
+// The consumer groups of one shard. Rules: a group with no record in flight can be evicted from
+// memory (spec/semantics.md §8.11), so an unused group costs only its journal entries; state past
+// the end of the log is removed before it is used.
 
 import { TrimmedError } from "@felix/storage";
 import type { SegmentLog } from "@felix/storage";

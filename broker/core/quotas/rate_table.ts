@@ -16,7 +16,7 @@ export interface RateExcess {
   readonly waitMs: number;
 }
 
-/** What is missing from full buckets at `atMs`, as the time that refills it. */
+/** The tokens missing from full buckets at `atMs`, as the time needed to refill them. */
 interface Buckets {
   messagesMs: number;
   bytesMs: number;

@@ -71,7 +71,7 @@ Deno.test("one write that fails costs one publish [CD3]", async () => {
   assertEquals(await everything(subscribed(shard, "earliest")), ["0:kept", "1:next"]);
 });
 
-Deno.test("history ends before a trim at the end of the log, also after a restart", async () => {
+Deno.test("a trailing trim record is not delivered, also after a restart", async () => {
   const { disk, shard, publish } = await world();
   await publish("a", "b");
   const trim = encodeTrimBody({ before: 1, headers: null });
@@ -112,7 +112,7 @@ Deno.test("history joins the live tail at any moment: every offset once [ST10, S
   }
 });
 
-Deno.test("history that nobody reads holds little memory, whatever its records are", async () => {
+Deno.test("an unread replay holds little memory, for any record size", async () => {
   const { shard, publish } = await world(new SimulatedDisk(), 1 << 30);
   const empty = Array.from({ length: 1000 }, () => "");
   for (let at = 0; at < 200; at++) await publish(...empty);
@@ -162,7 +162,7 @@ Deno.test("ST16: what overflows while a backlog is read is filled from the log",
   assertEquals(seen, Array.from({ length: published }, (_, at) => text(at)));
 });
 
-Deno.test("ST16: after eight returns to history the policy applies again", async () => {
+Deno.test("ST16: after eight catch-ups from the log, the overflow policy applies", async () => {
   const { shard, publish } = await world();
   for (const text of ["a", "b"]) await publish(text);
   const subscriber = subscribed(shard, "earliest", { capacityEnvelopes: 1 });

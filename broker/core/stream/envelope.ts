@@ -66,7 +66,7 @@ export class Envelope implements Delivery {
     /** When its records were appended to a log, microseconds since 1970; 0: unknown. */
     public timestampMicros = 0,
     readonly blocks: Uint8Array | null = null,
-    /** Who published all its records; `null`: not recorded. */
+    /** The publisher of all its records; `null`: not recorded. */
     readonly publisher: string | null = null,
   ) {}
 

@@ -28,7 +28,7 @@ export interface ReadRecord extends RecordOrigin {
   readonly payload: Uint8Array;
 }
 
-/** What became of a read. */
+/** The outcome of a read. */
 export type PageResult =
   | {
     readonly kind: "page";

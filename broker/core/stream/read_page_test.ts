@@ -66,7 +66,7 @@ Deno.test("offsets without an event are passed over, at the end too [ST18]", asy
   assertEquals(await read(world, { from: 6 }), "6:e@30 7");
 });
 
-Deno.test("what retention removed is too old", async () => {
+Deno.test("reading records that retention removed fails as too old", async () => {
   const world = await filled();
   await world.log.roll();
   await world.publish("e");

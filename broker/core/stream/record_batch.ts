@@ -19,7 +19,7 @@ export interface RecordBatch {
   readonly payloadBytes: number;
   /** Key and headers of each record, laid out as `body` and never changed; `null`: none has any. */
   readonly blocks?: Uint8Array | null;
-  /** Who published them; `null`: that is not recorded. */
+  /** Their publisher; `null`: not recorded. */
   readonly publisher?: string | null;
 }
 

@@ -31,10 +31,10 @@ const HISTORY_SHAPE: BodyShape = {
   maxRecords: 64,
   maxBytes: 65_536,
 };
-/** The same for readers of times. */
+/** The shape of history for readers that also want append times. */
 const TIMED_SHAPE: BodyShape = { ...HISTORY_SHAPE, isTimed: true };
 
-/** What became of an append. */
+/** The outcome of an append. */
 export type AppendDone = (failure: CommitFailure | null) => void;
 
 interface Append {
@@ -54,7 +54,7 @@ export interface HistoryPage {
   readonly next: number;
 }
 
-/** What a shard's log calls. */
+/** Callbacks of a shard's log. */
 export interface ShardLogOwner {
   /** Whether an append may be published now. */
   mayPublish(): boolean;
@@ -175,7 +175,7 @@ export class ShardLog {
     return this.#log.landmarks;
   }
 
-  /** What the commits below `until` have made of `key`. @throws {StorageError} */
+  /** The value of `key` after the commits below `until`. @throws {StorageError} */
   stateOf(key: string, until: number): Promise<StateValue> {
     return (this.#state ??= new CommitState(this.#log)).get(key, until);
   }
@@ -195,7 +195,7 @@ export class ShardLog {
     return this.#log.tail;
   }
 
-  /** What the log is called in errors. */
+  /** The log's name in errors. */
   get label(): string {
     return this.#log.label;
   }
@@ -210,7 +210,7 @@ export class ShardLog {
     return isSettled ? this.#log.tail : tail;
   }
 
-  /** What the log knows of idempotent producers. */
+  /** The log's table of idempotent producers. */
   get producers(): ProducerTable {
     const { producers } = this.#log;
     invariant(producers !== null, "B13: the log of a stream keeps account of its producers");

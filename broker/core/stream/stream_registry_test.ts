@@ -47,7 +47,7 @@ Deno.test("a changed shard count, routing or durability is refused, as is a bad 
   assertEquals(registry.list().length, 1);
 });
 
-Deno.test("B7: handles are dense, and one that is used again has a new generation", () => {
+Deno.test("B7: handles are dense, and a reused one has a new generation", () => {
   const registry = new StreamRegistry();
   const first = registry.register(definition);
   const second = registry.register({ ...definition, stream: "second" });
@@ -60,7 +60,7 @@ Deno.test("B7: handles are dense, and one that is used again has a new generatio
   assertEquals(generations.sort(), ["0/2", "1/2", "4/1"]);
 });
 
-Deno.test("removal tells its listeners once and leaves subscribers what they have queued", () => {
+Deno.test("removal notifies listeners once; subscribers keep their queued events", () => {
   const registry = new StreamRegistry();
   const stream = streamIn(registry);
   const shard = stream.shards[0]!;
@@ -77,7 +77,7 @@ Deno.test("removal tells its listeners once and leaves subscribers what they hav
   assertEquals(shard.ringBytes, 0);
 });
 
-Deno.test("a shard that was left refuses late publishes, and is reset when it returns", () => {
+Deno.test("a released shard refuses late publishes, and is reset on its return", () => {
   const registry = new StreamRegistry();
   const stream = streamIn(registry, "events", { shards: 2 });
   const [left, stays] = stream.shards as [StreamShard, StreamShard];
@@ -96,7 +96,7 @@ Deno.test("a shard that was left refuses late publishes, and is reset when it re
   assertEquals([back.handle, back.generation], [left.handle, left.generation + 1]);
 });
 
-Deno.test("a durable stream needs logs for the shards that are served here, and no others", () => {
+Deno.test("a durable stream needs logs only for the shards served here", () => {
   const registry = new StreamRegistry();
   const durable = { ...definition, durable: true };
   assertThrows(() => registry.register(durable, [], (shard) => shard === 1), CoreError);

@@ -22,7 +22,7 @@ import type { DeliveryCounters, SubscribedShard, SubscriberOptions } from "./sub
 /** Where a subscription begins; `offset` = first record the client has not seen. */
 export type SubscribeStart = "latest" | "earliest" | { readonly offset: number };
 
-/** What became of a subscribe. */
+/** The outcome of a subscribe. */
 export type SubscribeResult =
   | {
     readonly kind: "subscribed";
@@ -149,7 +149,7 @@ export class StreamShard implements SubscribedShard {
     return this.#recent.bytes;
   }
 
-  /** What is known of idempotent producers: what the log says, or in memory since the start. */
+  /** The idempotent producers: from the log, or for an in-memory stream since the start. */
   get producers(): ProducerTable {
     return this.log?.producers ?? (this.#producers ??= new ProducerTable());
   }

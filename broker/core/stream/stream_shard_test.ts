@@ -18,7 +18,7 @@ Deno.test("an append takes the next sequences; batches of one append are one env
   assertEquals(drain(subscriber), ["0:a", "1:b", "2:c", "3:e"]);
 });
 
-Deno.test("B1, B2: an empty append or a body that is not its records is not appended", () => {
+Deno.test("B1, B2: an empty or inconsistent batch is not appended", () => {
   const shard = newShard();
   assertThrows(() => shard.append([]), CoreError, "B1");
   assertThrows(() => shard.append([batchOf()]), CoreError, "B1");
@@ -27,7 +27,7 @@ Deno.test("B1, B2: an empty append or a body that is not its records is not appe
   assertEquals(shard.tail, 0);
 });
 
-Deno.test("the ring keeps the newest records, to the record", () => {
+Deno.test("the ring holds exactly the newest records", () => {
   const shard = newShard({ ringRecords: 5 });
   for (const text of ["a", "b", "c"]) shard.append([batchOf(text, text, text)]);
   assertEquals([shard.tail, shard.oldest], [9, 4]);

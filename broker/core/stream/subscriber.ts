@@ -32,7 +32,7 @@ const MAX_RETURNS = 8;
 
 /** Bounds and policy of one subscription's queue. */
 export interface SubscriberOptions {
-  /** What a full queue does. */
+  /** The overflow policy. */
   readonly policy: QueuePolicy;
   /** Live envelopes it may hold; 1 or more. */
   readonly capacityEnvelopes: number;
@@ -63,7 +63,7 @@ export interface DeliveryCounters {
   queueLength: number;
 }
 
-/** What a subscription asks of its shard. */
+/** The options of a subscription. */
 export interface SubscribedShard {
   readonly stream: RegisteredStream;
   readonly index: number;
@@ -115,7 +115,7 @@ export class Subscriber {
   /** Its index in the shard's list of subscribers. Set by the shard. */
   slot = -1;
 
-  /** What a full queue does. */
+  /** The overflow policy. */
   readonly policy: QueuePolicy;
   /** Live envelopes it may hold. */
   readonly capacityEnvelopes: number;

@@ -14,7 +14,7 @@ import { CoreError } from "../core_error.ts";
 import { noDeliveries, StreamRegistry } from "./stream_registry.ts";
 import type { QueuePolicy, Subscriber } from "./subscriber.ts";
 
-Deno.test("take answers what fits, one delivery in any case, nothing when empty", () => {
+Deno.test("take returns what fits, but at least one delivery if there is any", () => {
   const shard = newShard();
   const subscriber = subscribed(shard);
   assertEquals(subscriber.take(64, 65_536), []);
@@ -87,7 +87,7 @@ Deno.test("B6: a full `block` subscriber holds its shard up until it is read or 
   assertEquals([shard.mayAppend(), resumed, reader.dropped], [true, 2, 0]);
 });
 
-Deno.test("a closed subscriber is offered nothing and accounts for what it had queued", () => {
+Deno.test("a closed subscriber receives nothing, and its queue counts as dropped", () => {
   const counters = noDeliveries();
   const shard = streamIn(new StreamRegistry({ deliveryCounters: counters })).shards[0]!;
   const subscriber = subscribed(shard);
@@ -155,7 +155,7 @@ const queue = fc.record({
   budgetBytes: fc.integer({ min: 1, max: 500 }),
 });
 
-Deno.test("B3, B4: bounds hold and no record is lost from the account, whatever happens", () => {
+Deno.test("B3, B4: bounds hold, and every record is delivered or counted", () => {
   const queues = fc.array(queue, { minLength: 4, maxLength: 4 });
   fc.assert(
     fc.property(queues, fc.array(step, { maxLength: 80, size: "max" }), (options, steps) => {

@@ -47,7 +47,7 @@ export interface Needed {
   readonly logs: number;
 }
 
-/** What is needed of `voters` replicas, this one included. */
+/** The number of replicas needed out of `voters`, this one included. */
 export function neededOf(voters: number): Needed {
   const promises = majorityOf(voters);
   return { promises, logs: voters - promises + 1 };

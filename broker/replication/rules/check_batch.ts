@@ -57,7 +57,7 @@ export function checkDifference(held: HeldLog, generation: number, offset: numbe
 export type RebuildVerdict =
   /** No committed record has to stay: the log is reset to `base`. */
   | { readonly kind: "reset"; readonly base: number }
-  /** What is committed stays, and is compared from `next` on. */
+  /** Committed records stay, and are compared from `next` on. */
   | { readonly kind: "keep"; readonly cut: number; readonly next: number };
 
 /** Decides a rebuild, where the leader's log begins at `base` (spec/replication.md §7.3). */

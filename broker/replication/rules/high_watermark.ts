@@ -2,7 +2,7 @@
 // generations commit only together with one of the leader's own, or a later leader could still
 // replace them (Raft §5.4.2).
 
-/** What the voters hold. */
+/** The log ends of the voters. */
 export interface HeldByVoters {
   /** The offset that each voter has confirmed at this generation. */
   readonly confirmed: readonly number[];

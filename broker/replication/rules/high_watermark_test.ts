@@ -1,4 +1,4 @@
-// What a majority holds (spec/replication.md §8.2).
+// The high watermark: the offset that a majority holds (spec/replication.md §8.2).
 
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";

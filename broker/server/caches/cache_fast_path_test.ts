@@ -41,7 +41,7 @@ const request: fc.Arbitrary<CacheGetMessage | CachePutMessage | CacheDeleteMessa
   ),
 );
 
-Deno.test("what is read in place is what the codec reads, and is answered in its bytes", () => {
+Deno.test("the fast path parses and responds exactly as the codec does", () => {
   const quick = new QuickCache(TENANT, NAMESPACE, CACHE);
   const into = new QuickRequest();
   let read = 0;
@@ -91,7 +91,7 @@ Deno.test("a get that accepts it is answered with the plain bytes of a hit", () 
   assertEquals(answer("cache_delete", "1", found), "codec");
 });
 
-Deno.test("a damaged request is either left to the codec or means the same there", () => {
+Deno.test("the fast path never reads a damaged request differently from the codec", () => {
   const quick = new QuickCache(TENANT, NAMESPACE, CACHE);
   const into = new QuickRequest();
   fc.assert(

@@ -52,7 +52,7 @@ export class WatchStream implements Deliverer, Feed {
   readonly #watch: CacheWatch;
   readonly #options: WatchStreamOptions;
   readonly #onEnd: () => void;
-  /** A write or read is under way, or delivery has not begun yet. */
+  /** A write or read is in flight, or delivery has not begun yet. */
   #busy = true;
   #ended = false;
   readonly #quiet = new QuietReader(16, Infinity);

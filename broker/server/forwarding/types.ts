@@ -44,7 +44,7 @@ export type ForwardRequest = PublishForward | CacheForward;
 export type ForwardRefusal =
   /** It does not serve the shard at that generation, or not yet. */
   | "stale_route"
-  /** It cannot serve it right now. */
+  /** The owner cannot serve the request now. */
   | "unavailable"
   /** It is overloaded. */
   | "overload"

@@ -41,7 +41,7 @@ Deno.test("pending response bytes are counted across a connection's streams", as
   assert(budget.full);
   let hasCapacity = false;
   const room = budget.room().then(() => hasCapacity = true);
-  // More on a stream whose write is under way is counted at its flush.
+  // Bytes added during a write are counted at the next flush.
   outboxes[0]!.writer.bytes(new Uint8Array(100));
   outboxes[0]!.flush();
   assertEquals(budget.owedBytes, 1300);

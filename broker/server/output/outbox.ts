@@ -60,7 +60,7 @@ export class Outbox {
     return (this.#next?.length ?? 0) + (this.#writing?.length ?? 0);
   }
 
-  /** Starts a write of everything appended, unless one is under way: then it follows that one. */
+  /** Starts a write of all appended bytes, after the one in flight if there is one. */
   flush(): void {
     const out = this.#next;
     if (this.#writing !== null || out === null) return this.#account();

@@ -46,7 +46,7 @@ interface Target {
   readonly stream: string;
   readonly index: number;
   readonly group: string | undefined;
-  /** What the client may do. */
+  /** The client's permissions. */
   readonly "group.read": boolean;
   readonly "group.consume": boolean;
   readonly "group.manage": boolean;
@@ -279,7 +279,7 @@ function inSameLog(request: GroupRequest, shard: StreamShard | Refusal): StreamS
   return { code: "stale_claim", retry: "fatal", message };
 }
 
-/** What a request is called in errors. */
+/** A request's name in errors. */
 function operationOf({ type }: GroupRequest): string {
   if (type === "group_dead_letters") return "dead letters";
   return type.replace("deno.", "").replaceAll("_", " ");

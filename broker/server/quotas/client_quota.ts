@@ -15,7 +15,7 @@ type ByScope<Value> = Readonly<Record<QuotaScope, Value>>;
 type Held = "maxConnections" | "maxSubscriptions";
 type Limit = Exclude<keyof QuotaLimits["tenant"], "publishBurstMs">;
 
-/** What all clients of a broker use. */
+/** The usage of all clients of a broker. */
 export interface QuotaLedger extends Readonly<Record<Held, ByScope<Tally>>> {
   readonly nowMs: () => number;
   readonly log: Logger;
@@ -43,7 +43,7 @@ const UNITS: Readonly<Record<Limit, string>> = {
 
 /** The quotas of one principal. A check returns `null` when it admits the request. */
 export class ClientQuota {
-  /** What the tenant and the principal are counted under. */
+  /** The keys under which the tenant and the principal are counted. */
   readonly keys: ByScope<string>;
   readonly #ledger: QuotaLedger;
   readonly #subject: string;

@@ -58,7 +58,7 @@ export class EventStream implements Deliverer, Feed {
   readonly #onEnd: () => void;
   readonly #sinceMs: number;
   #scratch: ByteWriter | null = null;
-  /** A write is under way, or delivery has not begun yet. */
+  /** A write is in flight, or delivery has not begun yet. */
   #busy = true;
   #ended = false;
   /** A page of history is on its way. */
@@ -172,7 +172,7 @@ export class EventStream implements Deliverer, Feed {
     this.#reportedDrops = dropped;
   }
 
-  /** Starts the next write, if there is something to write and none is under way. */
+  /** Starts the next write, if there is data and no write is in flight. */
   deliver(): void {
     if (this.#busy || this.#ended) return;
     const bytes = this.#nextWrite();

@@ -78,7 +78,7 @@ async function isCollected(stream: WeakRef<SendStream>): Promise<boolean> {
   return false;
 }
 
-Deno.test("a waiting subscription does not hold the stream that asked for it", async () => {
+Deno.test("an idle subscription does not retain its request stream", async () => {
   const context = contextOf();
   const { stream, subscriptions } = await serve((connection, outbox) => {
     const message = { type: "subscribe", ...scope, stream: "events" } as const;
@@ -88,7 +88,7 @@ Deno.test("a waiting subscription does not hold the stream that asked for it", a
   assert(subscriptions.has(1n));
 });
 
-Deno.test("a waiting cache watch does not hold the stream that asked for it", async () => {
+Deno.test("an idle cache watch does not retain its request stream", async () => {
   const context = contextOf();
   const { stream, subscriptions } = await serve((connection, outbox) => {
     const filter = { cache: "sessions", key: "a", retained: false };

@@ -99,7 +99,7 @@ export async function durable(disk = new SimulatedDisk(), segmentBytes = 1 << 20
   return worldOf(disk, await openLog(disk, segmentBytes));
 }
 
-/** The same stream after the power went. */
+/** Reopens the stream after a power loss. */
 export const restarted = (disk: SimulatedDisk, segmentBytes?: number): Promise<World> =>
   durable(disk.afterCrash({ names: "lost", data: "lost" }), segmentBytes);
 

@@ -106,7 +106,7 @@ export class GroupJobs {
     return environment.wallMs() - resultTtlMsOf(journal.jobs.settings.get(this.#name));
   }
 
-  /** What memory knows of a job; `null`: it is finished. */
+  /** A job's status from memory; `null`: it is finished. */
   #openStatusOf(offset: number): JobStatus | null {
     const { journal, environment: { nowMs, wallMs } } = this.#on;
     const { tracker } = this.#progress;

@@ -22,7 +22,7 @@ export class GroupPolicy {
   #keyRate: KeyRate | null = null;
   /** Makes the keys of the entries of `#keyRate` unique within a millisecond. */
   #entries = 0;
-  /** What `applyTo` last saw. */
+  /** The inputs of the last `applyTo`. */
   #applied:
     | { tracker: GroupTracker; settings: QueueSettings; isRanked: boolean; needsKeys: boolean }
     | null = null;

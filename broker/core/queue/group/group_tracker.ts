@@ -45,7 +45,7 @@ export interface Parking {
   readonly blocksKey?: boolean | undefined;
 }
 
-/** What others may see of a `Held`. */
+/** A read-only view of a `Held`. */
 export type HeldView = Readonly<Omit<Held, "holder" | "reservedFor">>;
 
 /** The token of a restored claim whose journal had no room for one. It matches every token. */
@@ -73,7 +73,7 @@ export interface TrackerObserver {
   trimmed(base: number): void;
 }
 
-/** What a group's settings ask of its tracker. */
+/** The group settings that its tracker applies. */
 export interface TrackerRules {
   /** Replaces the broker's delivery limit. */
   readonly attempts: number | undefined;
@@ -254,7 +254,7 @@ export class GroupTracker {
     return this.#limits.get(offset) ?? 0;
   }
 
-  /** What has become of a record; `retrying` includes parked, and `active` any other hold. */
+  /** The state of a record; `retrying` includes parked, and `active` any other hold. */
   stateOf(offset: number): "waiting" | "active" | "retrying" | "finished" {
     const held = this.#held.get(offset);
     if (held !== undefined) {

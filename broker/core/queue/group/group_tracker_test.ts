@@ -26,7 +26,7 @@ Deno.test("a group with too many delayed records gets no new ones until those ar
   assertEquals(claim(2, 2 * DELAY_MS).offsets, [0, 1]);
 });
 
-Deno.test("a nack of a predecessor's delivery keeps its delay and its attempt, once", () => {
+Deno.test("a nack of the previous leader's delivery is applied once", () => {
   const settings = { maxAttempts: 5, maxInFlight: 10 };
   const tracker = new GroupTracker({ committed: 0, inheritedBelow: 1, owed: [], ...settings });
   const holder = { connection: 1, member: null };

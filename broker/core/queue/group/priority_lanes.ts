@@ -8,7 +8,7 @@ import type { KeyRate } from "./key_rate.ts";
 
 const PRIORITIES = 8;
 
-/** What bounds the memory of one group's lanes. */
+/** Bounds on the memory of one group's lanes. */
 export interface LaneLimits {
   /** The scan pauses at this many waiting jobs, or lanes. */
   readonly waiting: number;

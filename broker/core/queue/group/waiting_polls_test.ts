@@ -93,7 +93,7 @@ test("QU43 a poll waits 30 seconds at most", 0, async (world) => {
   assertEquals(poll.result, "");
 });
 
-test("QU45 a poll that met the bound is woken by an ack", 3, async (world) => {
+test("QU45 a poll at the in-flight limit is woken by an ack", 3, async (world) => {
   assertEquals(await world.poll(3), "0#1 1#1");
   const poll = new Poll(world, 3);
   await settled();

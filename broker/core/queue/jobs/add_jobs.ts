@@ -34,7 +34,7 @@ export interface AddRequest {
   readonly jobs: readonly NewJob[];
 }
 
-/** What became of a job. */
+/** The outcome of adding one job. */
 export interface AddedJob {
   /** `null`: it is not in the stream. */
   readonly offset: number | null;

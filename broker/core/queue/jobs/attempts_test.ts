@@ -81,7 +81,7 @@ Deno.test("no job dies beside one that kills its worker, however long they run",
   }
 });
 
-Deno.test("a long lost job holds up the next only briefly, and new jobs not at all", async () => {
+Deno.test("a slow lost job delays the next one briefly, and new jobs not at all", async () => {
   const world = await worldWith(2);
   await claim(world, 2);
   await world.time.pass(CLAIM_MS);
@@ -183,7 +183,7 @@ Deno.test("a back-off of days is kept whole, also through a crash, and can be en
   assertEquals((await claim(world, 1)).got, "0#2");
 });
 
-Deno.test("the workers of a deleted group are told, whether or not they are polling", async () => {
+Deno.test("the workers of a deleted group are refused, polling or not", async () => {
   const world = await worldWith(1);
   await claim(world, 1, { id: 1 });
   const waiting = resultOf(() => claim(world, 1, { id: 2, waitMs: 1000 }));

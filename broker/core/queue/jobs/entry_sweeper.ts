@@ -19,7 +19,7 @@ const TURN_ENTRIES = 1024;
 export class EntrySweeper {
   readonly #on: GroupShard;
   readonly #ledger: JobLedger;
-  /** What the previous and the running pass found unneeded. */
+  /** Entries that the previous and the running pass found unneeded. */
   #marked = new Set<Entry>();
   #marking = new Set<Entry>();
   #pass: MapIterator<string> | null = null;

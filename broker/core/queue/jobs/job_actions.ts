@@ -12,7 +12,7 @@ import type { ShardJobs } from "./shard_jobs.ts";
 /** Jobs that one step of a drain cancels. */
 const DRAIN_JOBS = 8192;
 
-/** What one step of a drain has done. */
+/** The result of one step of a drain. */
 export interface Drained {
   readonly count: number;
   /** Whether another step may find more. */

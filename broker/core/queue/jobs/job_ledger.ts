@@ -277,7 +277,7 @@ function endOf(entry: Entry): number {
   return entry.type === "placed" ? entry.offset + 1 : entry.offset;
 }
 
-/** What a stamp at `offset` makes of an entry; `null`: the entry is newer. */
+/** An entry after applying the stamp at `offset`; `null`: the entry is newer. */
 function entryAfter(before: Entry | undefined, stamp: Stamp, offset: number): Entry | null {
   const { kind, request, timeMs, link } = stamp;
   if (kind === StampKind.schedule) {

@@ -5,7 +5,7 @@ import { GroupWorld } from "../testing/group_fixture.ts";
 import { add, addNumbered, claim, keyed, listed } from "../testing/job_fixture.ts";
 import { floorIn } from "./retention_floor.ts";
 
-/** What a pass of retention does that wants to remove everything. */
+/** Runs a retention pass that would remove every record. */
 async function retain(world: GroupWorld, maxBytes = Infinity): Promise<void> {
   await world.time.pass(1000);
   const until = await world.log.roll();

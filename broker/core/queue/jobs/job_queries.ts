@@ -23,7 +23,7 @@ export interface JobView extends JobStatus {
   readonly id?: string;
   /** The id names a newer job by now. */
   readonly isSuperseded?: boolean;
-  /** Tells a job that is not in the stream from others with its id. */
+  /** Distinguishes a job that is not in the stream from others with its id. */
   readonly request?: number;
   readonly offset?: number;
   readonly payload?: Uint8Array;

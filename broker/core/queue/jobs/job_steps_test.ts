@@ -135,7 +135,7 @@ Deno.test("a child's outcome outlasts its TTL until the parent releases it", asy
   assertEquals(await states(), ["expired", "expired", "expired"]);
 });
 
-Deno.test("a reader of changes is told of the ones that it has missed", async () => {
+Deno.test("a reader that has missed changes gets a gap", async () => {
   const world = await GroupWorld.open();
   const read = (after?: string) =>
     world.groups.queries.changes("workers", world.group(), after, 0, new AbortController().signal);

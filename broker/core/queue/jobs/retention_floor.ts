@@ -10,7 +10,7 @@ import { stampIn } from "../journal/job_stamp.ts";
 const STEP_RECORDS = 4096;
 const SHAPE = { maxRecords: 1024, maxBytes: 1024 * 1024 };
 
-/** What a journal that cannot be read to its end is taken to say. */
+/** The checkpoint that is assumed for a journal that cannot be read to its end. */
 const KEEP_ALL: Checkpoint = { applied: 0, floor: 0, expired: 0, priorities: false };
 
 /** The floor in a journal's newest checkpoint; `null`: it has none. @throws {StorageError} */

@@ -119,7 +119,7 @@ Deno.test("a timer that is late because the disk is full fires once there is roo
   assertEquals([await streamOf(world), world.groups.jobs.lateMs], [["timer"], 0]);
 });
 
-Deno.test("bursts of timers go before a checkpoint, but for four seconds at most", async () => {
+Deno.test("a burst of timers postpones the checkpoint by at most four seconds", async () => {
   const world = await GroupWorld.open();
   const seconds = [0, 1, 2, 3];
   for (const second of seconds) {

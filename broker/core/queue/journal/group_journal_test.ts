@@ -91,7 +91,7 @@ test("a wrong clock delays a job by no more than the longest delay", 1, async (w
   assertEquals(await world.poll(1), "0#2");
 }, { maxVisibilityMs: 60_000 });
 
-test("a restart does not bury a job that waits under a raised limit", 1, async (world) => {
+test("a restart does not dead-letter a job under a raised attempt limit", 1, async (world) => {
   await world.poll(1, { maxAttempts: 3 });
   await world.group().nack(0, 1, 1000);
   await world.restart();
@@ -208,7 +208,7 @@ Deno.test("every prefix of the journal holds an operation entirely or not at all
   }
 });
 
-Deno.test("a conversion survives a crash after any record, whatever the next broker knows", () =>
+Deno.test("a journal conversion survives a crash after any record", () =>
   everyPrefix(() => busyWorld({ mayConvert: false }), async (world) => {
     world.mayConvert = true;
     await world.group("other").seek("latest", false);

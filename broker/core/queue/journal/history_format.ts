@@ -5,7 +5,9 @@ import { PAGE_OFFSETS, SEPARATOR } from "./journal_format.ts";
 import { FieldReader, FieldWriter } from "./fields.ts";
 import { PREFIX } from "./job_format.ts";
 
-/** What happened to a job, as bits. `withoutResult` is `completed`, and says why it has none. */
+/**
+ * Kinds of event, as bits. `withoutResult` is `completed`, with the reason for having no result.
+ */
 export const EventKind = { completed: 1, cancelled: 2, failed: 4, withoutResult: 9 } as const;
 /** The kinds that finish a job. */
 export const OUTCOMES: number = EventKind.completed | EventKind.cancelled;
@@ -22,7 +24,7 @@ export interface JobEvent {
   readonly data: Uint8Array;
 }
 
-/** What is held in memory of a part. */
+/** The in-memory summary of a part. */
 export interface Part {
   readonly key: string;
   /** Of two events of one job, the one in the part with the higher number is newer. */

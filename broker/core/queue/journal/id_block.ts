@@ -7,7 +7,7 @@ import type { IdEntry } from "./job_format.ts";
 /** The job that an id once named. */
 export type ArchivedId = Omit<IdEntry, "takenUntilMs"> & { readonly id: string };
 
-/** What is held in memory of a block. */
+/** The in-memory summary of a block. */
 export interface IdBlock {
   readonly writtenMs: number;
   /** It names no offset from here on. */

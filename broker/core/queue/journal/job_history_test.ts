@@ -26,7 +26,7 @@ async function fail(world: GroupWorld, offset: number, detail: string) {
   await world.group().nack(offset, attempts!, 0, { token, reason: "failed", detail });
 }
 
-Deno.test("a part gives back its events", () => {
+Deno.test("a history part round-trips its events", () => {
   const small = fc.nat(2);
   const event = fc.record({
     kind: fc.constantFrom(...Object.values(EventKind)),
@@ -192,7 +192,7 @@ Deno.test("a journal keeps version 3 until the fleet reads 4, and then loses not
   assertEquals(await listed(world, "dead"), [3]);
 });
 
-Deno.test("an id finds its job for the whole TTL without its memory", async () => {
+Deno.test("an archived id finds its job for the whole result TTL", async () => {
   const world = await GroupWorld.open();
   await add(world, ...range(1000).map((at) => job(`${at}`, { id: `id ${at}` })));
   await claim(world, 1000);

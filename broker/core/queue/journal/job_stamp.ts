@@ -4,7 +4,7 @@
 import { NO_BLOCK } from "../../stream/record_batch.ts";
 import { FieldReader, FieldWriter } from "./fields.ts";
 
-/** What `Stamp.name` names. */
+/** Kinds of stamp, which determine the meaning of `Stamp.name`. */
 export const StampKind = { producer: 0, id: 1, schedule: 2 } as const;
 
 /** The contents of a stamp. */

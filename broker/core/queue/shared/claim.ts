@@ -32,7 +32,7 @@ export interface ClaimRequest {
   readonly free?: number | undefined;
 }
 
-/** What a poll gets. */
+/** The result of a claim request. */
 export interface Claimed {
   /** In the order of their offsets. */
   readonly claims: readonly Claim[];

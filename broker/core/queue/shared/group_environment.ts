@@ -17,7 +17,7 @@ export interface GroupSettings {
   readonly maxInFlight: number;
 }
 
-/** What groups have done. */
+/** Counters of all groups. */
 export interface GroupCounters {
   /** Polls that got less than they asked for because too much was in flight. */
   capped: number;

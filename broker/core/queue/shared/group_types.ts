@@ -11,7 +11,7 @@ import type { RecordPages } from "./record_pages.ts";
 import type { Watchers } from "./watchers.ts";
 import type { JobChanges } from "./job_changes.ts";
 
-/** What a consumer asks for. */
+/** A consumer's poll. */
 export interface PollRequest {
   /** Maximum records. */
   readonly maxRecords: number;
@@ -32,7 +32,7 @@ export interface PollRequest {
   readonly gone: AbortSignal;
 }
 
-/** What the poll of a worker adds (spec/jobs.md §4). */
+/** The additional members of a worker's poll (spec/jobs.md §4). */
 export interface WorkerPoll {
   /** Random; the same in all polls of one worker. */
   readonly id: number;
@@ -51,7 +51,7 @@ export interface WorkerClaim {
   readonly token: number;
 }
 
-/** What a consumer says with a nack or a dead letter. */
+/** Details that a consumer sends with a nack or a dead letter. */
 export interface Report {
   /** Names a worker's claim. */
   readonly token?: number | undefined;
@@ -110,7 +110,7 @@ export type JobState =
   | "cancelled"
   | "expired";
 
-/** What a group has done with a job. */
+/** A job's state in one group. */
 export interface JobStatus {
   readonly state: JobState;
   readonly attempts?: number;

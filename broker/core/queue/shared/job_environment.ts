@@ -2,7 +2,7 @@
 
 import type { TickRule } from "../journal/job_format.ts";
 
-/** What jobs have done. */
+/** Counters of all jobs. */
 export interface JobCounters {
   added: number;
   duplicates: number;

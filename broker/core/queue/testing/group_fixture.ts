@@ -70,7 +70,7 @@ export async function settled(): Promise<void> {
   for (let turn = 0; turn < 200; turn++) await null;
 }
 
-/** What a test may change of the surroundings. */
+/** Options of the simulated shard. */
 export interface GroupWorldOptions extends Partial<GroupSettings> {
   readonly log?: Partial<LogSettings>;
   /** When acks are flushed, if not like all else. */
@@ -170,7 +170,7 @@ export class GroupWorld {
     return textOf(await this.group(group).poll({ ...POLL, maxRecords: max, ...request }));
   }
 
-  /** What a timer does every 250 ms. */
+  /** The periodic flush, every 250 ms. */
   async flush(): Promise<void> {
     await this.#store.flush();
   }

@@ -1,7 +1,7 @@
 // A naive model of a consumer group, for tests to compare the real one with: one entry per record,
 // and a full scan for every query.
 
-/** What a record of the model is doing. */
+/** The state of a record in the model. */
 interface Entry {
   state: "unseen" | "claimed" | "delayed" | "owed" | "finished";
   attempts: number;
@@ -22,7 +22,7 @@ export interface ModelSettings {
 export class GroupModel {
   readonly #settings: ModelSettings;
   readonly #entries: Entry[] = [];
-  /** What a restart finds. */
+  /** The state that survives a restart. */
   #cursor: number | null = null;
   /** Records below may have been handed out before; set by the first request after a start. */
   #inherited: number | null = null;
@@ -158,7 +158,7 @@ export class GroupModel {
     this.#handedOut = cursor;
   }
 
-  /** Lets go of what lapsed. */
+  /** Releases lapsed claims. */
   lapse(nowMs: number): void {
     for (const entry of this.#entries) {
       const isHeld = entry.state === "claimed" || entry.state === "delayed";

@@ -1,4 +1,4 @@
-// What groups that nobody uses cost, and consumers that came and went: the broker's core alone.
+// Measures the memory of unused groups and past consumers, in the broker's core alone.
 // deno run -A --v8-flags=--expose-gc broker/core/queue/testing/idle_groups.ts
 
 import { GroupWorld, PLAIN_POLL } from "./group_fixture.ts";
