@@ -1,5 +1,5 @@
-// A claimed record. The rule: it is settled once; what is asked of it afterwards does nothing, and
-// a repeated request that finds its work done counts as done.
+// A claimed record. It is settled at most once: later calls do nothing, and a retried request whose
+// first attempt was applied counts as a success.
 
 import { decodeRecordBlock, type GroupExtendedMessage, type GroupRecord } from "@felix/wire";
 import { fromUtf8, timeOf, toBytes } from "../internal/bytes.ts";
@@ -27,7 +27,7 @@ import type { SettleRequest, Why } from "./settle_request.ts";
 import type { Settles } from "./settles.ts";
 import type { GroupAnswer } from "./group_stream.ts";
 
-/** What claims need. */
+/** Dependencies shared by the claims of one group. */
 export interface ClaimParts {
   readonly scope: GroupScope;
   readonly settles: Settles;
@@ -36,19 +36,19 @@ export interface ClaimParts {
   readonly optionNames: OptionNames;
 }
 
-/** What the answer to a poll says about all its records. */
+/** Fields of a poll response that apply to all its records. */
 interface Polled {
   readonly logId?: string | undefined;
   readonly isLimited?: boolean | undefined;
   readonly token?: number | undefined;
 }
 
-/** Whether a repeated request was refused with `code` because the first one had done it. */
+/** Whether a retry was rejected with `code` because an earlier attempt had been applied. */
 export function wasDoneBefore(error: unknown, code: string | null): boolean {
   return error instanceof FelixError && error.code === code && error.attempts > 1;
 }
 
-/** The claim behind the interface. */
+/** Implementation of `Claim`. */
 export class FelixClaim implements HeldClaim {
   readonly shard: number;
   readonly offset: Offset;
@@ -64,7 +64,7 @@ export class FelixClaim implements HeldClaim {
   #settling: Promise<void> | null = null;
   #settled = false;
 
-  /** A record that was received; its claim lapses at `lapsesMs` on the monotonic clock. */
+  /** `lapsesMs` is when the claim expires, on the monotonic clock. */
   constructor(
     parts: ClaimParts,
     shard: number,
@@ -196,7 +196,7 @@ export class FelixClaim implements HeldClaim {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#settling?.catch(() => undefined);
-    // A claim that cannot be given back lapses by itself.
+    // If the nack fails, the claim expires on its own.
     if (!this.#settled) await this.nack().catch(() => undefined);
   }
 
@@ -221,7 +221,7 @@ export class FelixClaim implements HeldClaim {
   }
 
   async #deadLetter(why: Why | undefined, options: CallOptions): Promise<void> {
-    // Without a token a late one would take the record from its new holder.
+    // Without a fencing token, a late request would take the record from its new holder.
     if (this.token === undefined && !this.#settled && monotonicMs() >= this.#lapsesMs) {
       this.#parts.counters.groups.staleClaims++;
       throw new StaleClaimError({

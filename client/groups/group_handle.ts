@@ -1,5 +1,5 @@
-// A consumer group as the application holds it. Arguments are checked here, before a request
-// exists. A group exists once per shard; the handle makes one of them (spec/client.md §11.1).
+// The application's handle to a consumer group. It validates arguments before any request is built.
+// A group exists once per shard; the handle presents them as one (spec/client.md §11.1).
 
 import type { Message } from "@felix/wire";
 import { requireText } from "../internal/bytes.ts";
@@ -35,14 +35,14 @@ import type { WorkerSettings } from "./worker/worker_options.ts";
 import type { PollOrder } from "./worker/worker_plan.ts";
 import type { ClaimHandler, GroupWorker, GroupWorkerOptions } from "./worker/worker_types.ts";
 
-/** Milliseconds that a claim holds unless somebody says otherwise. */
+/** Assumed duration of a claim, unless the options or the broker give one. */
 const VISIBILITY_MS = 30_000;
-/** Milliseconds within which a poll looks at every shard again. */
+/** A waiting poll visits every shard within this time. */
 const ROUND_MS = 500;
-/** A worker decides by itself when to try again. */
+/** No retries: a worker schedules its own. */
 const ONCE: ResolvedPolicy = { attempts: 1, backoffMs: 0, maxBackoffMs: 0, deadlineMs: Infinity };
 
-/** Milliseconds that records may wait for the answer whether their group was removed. */
+/** Timeout of the check whether a group was deleted; polled records wait for it. */
 const LOOK_MS = 5000;
 const DESCRIBE: GroupRequest<"group_info"> = {
   operation: "group.describe",
@@ -57,7 +57,7 @@ const DESCRIBE: GroupRequest<"group_info"> = {
   }),
 };
 
-/** The handle behind the interface. */
+/** Implementation of `GroupHandle`. */
 export class FelixGroup implements GroupHandle {
   readonly stream: string;
   readonly name: string;
@@ -116,14 +116,14 @@ export class FelixGroup implements GroupHandle {
       const message = "reclaim needs a group with a consumer";
       throw new InvalidArgumentError({ message, operation });
     }
-    // Without a pause, so that it leaves together with the acks of this turn.
+    // No await here, so that the poll is sent in one write with the acks of this tick.
     if (this.#shards === "all") refreshRouting(this.#groups, this.#scope.route);
     const shards = this.#knownShards() ?? await this.#allShards(options);
     if (shards.length === 1) {
       wanted.shard = shards[0]!;
       return await this.#poll(wanted, options);
     }
-    // A broker waits for one shard only, so the wait is cut into turns.
+    // A poll waits on one shard only, so the wait is divided among the shards.
     const endMs = monotonicMs() + waitMs;
     const turnMs = Math.max(20, ROUND_MS / shards.length);
     for (let turn = 1;; turn++) {
@@ -145,7 +145,7 @@ export class FelixGroup implements GroupHandle {
   claimed(record: RecordReference & { readonly attempts?: number }): ClaimControl {
     this.#groups.checkOpen("group.claimed");
     const { shard, offset, attempts = 0 } = record;
-    // Only the broker knows whether it still stands.
+    // Only the broker knows whether the claim is still valid.
     const lapsesMs = Infinity;
     const named = { offset, attempts, payload: new Uint8Array(), skipped_before: 0n };
     return new FelixClaim(this.#claims, shard, named, lapsesMs);
@@ -314,7 +314,7 @@ export class FelixGroup implements GroupHandle {
     overdue: () => void,
   ): Promise<HeldClaim[]> {
     const { visibilityMs, waitMs } = settings;
-    // What is known of a claim's life begins with the poll, so the wait must not use it up.
+    // A claim's expiry is counted from when the poll was sent, so the wait must not use it up.
     const lifeMs = visibilityMs === 0 ? this.#visibilityMs : visibilityMs;
     return this.#poll({
       shard,
@@ -352,7 +352,7 @@ export class FelixGroup implements GroupHandle {
 
   async #allShards(options: CallOptions & { policy?: ResolvedPolicy }): Promise<number[]> {
     const { context: { core }, queries } = this.#groups;
-    // A remembered width may be that of a stream that was deleted since.
+    // The cached shard count may belong to a stream that has since been deleted.
     if (this.#shards === "all") {
       await askRouting({ core, queries }, this.#scope.route, options);
     }

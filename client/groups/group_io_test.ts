@@ -1,5 +1,5 @@
 // Consumer groups against a scripted broker (spec/client.md §11; conformance ids of §22 in
-// brackets). What goes wrong is put in front of the groups in memory.
+// brackets). Faults are injected in front of its in-memory groups.
 
 import { assert, assertEquals, assertInstanceOf, assertRejects, assertThrows } from "@std/assert";
 import {
@@ -95,7 +95,7 @@ networkTest("a claim is extended", async () => {
   const [claim] = await client.group("orders", "g").poll({ visibilityMs: 5000 });
   const before = Date.now();
   assertEquals(await claim!.extend(90_000), 90_000);
-  // Two clocks tell the time here, and they may differ by a rounding.
+  // The deadline is computed from two clocks, so allow for rounding.
   assert(claim!.deadline.getTime() > before + 89_000);
   await assertRejects(() => claim!.extend(0), InvalidArgumentError);
 });
@@ -280,7 +280,7 @@ networkTest("a poll that was given up: late records go back at once", async () =
   await until(() => broker.of("group_poll").length === 1);
   abort.abort(reason);
   assertEquals(await assertRejects(() => polled), reason);
-  // The broker in memory goes on waiting, as a real one may that has just claimed something.
+  // The in-memory broker still serves the poll, like a real one that has just claimed a record.
   broker.memory.fill("orders", ["a"]);
   await until(() => broker.of("group_nack").length === 1);
   const [claim] = await group.poll();

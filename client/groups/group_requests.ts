@@ -1,4 +1,4 @@
-// What is asked rarely of a group: dead letters, positions, state.
+// Infrequent group requests: dead letters, positions and state.
 
 import type { Message } from "@felix/wire";
 import type { FeatureName } from "../config/features.ts";
@@ -9,21 +9,21 @@ import type { CallOptions } from "../types.ts";
 import { groupFields } from "./group_scope.ts";
 import type { GroupFields, GroupScope } from "./group_scope.ts";
 
-/** A question about one shard of a group. */
+/** A request about one shard of a group. */
 export interface GroupRequest<T extends Message["type"]> {
-  /** What errors and hooks call it. */
+  /** Operation name for errors and hooks. */
   readonly operation: string;
-  /** What the broker must serve. */
+  /** Feature that the broker must support. */
   readonly feature: FeatureName;
-  /** Type of the answer. */
+  /** Type of the response. */
   readonly answer: T;
-  /** Whether sending it twice does no harm. */
+  /** Whether it is safe to send twice. */
   readonly idempotent: boolean;
-  /** The message. */
+  /** Builds the request message. */
   message(fields: GroupFields, requestId: bigint): Message;
 }
 
-/** Asks the leader of one shard. */
+/** Sends the request to the leader of one shard. */
 export async function askGroup<T extends Message["type"]>(
   context: LeaderContext,
   scope: GroupScope,

@@ -1,8 +1,8 @@
-// One group as requests see it: the names that every message carries, and where the stream lives.
+// Identifies a group in requests: the names in every message, and the route of its stream.
 
 import type { Creation, Route } from "../routing/route.ts";
 
-/** What every group message begins with. */
+/** Fields common to all group messages. */
 export interface GroupFields {
   readonly tenant_id: string;
   readonly namespace: string;
@@ -11,17 +11,17 @@ export interface GroupFields {
   readonly group: string;
 }
 
-/** One group. */
+/** A group and its stream. */
 export interface GroupScope {
   readonly tenant: string;
   readonly group: string;
-  /** Where its stream lives. */
+  /** Routing of the group's stream. */
   readonly route: Route;
   /** Set for a queue with `create`: the creation of its stream, and its settings. */
   readonly creation?: Creation;
 }
 
-/** The names for a message about one shard. */
+/** The common fields of a message about one shard. */
 export function groupFields({ tenant, group, route }: GroupScope, shard: number): GroupFields {
   return { tenant_id: tenant, namespace: route.namespace, stream: route.name, shard, group };
 }

@@ -1,6 +1,6 @@
-// A stream to a broker that carries requests of all groups, many at a time. What is asked in one
-// turn leaves in one write; how answers find their request is in `connection/unanswered.ts`. Rule:
-// nothing that the broker may hold open goes this way, for it would hold up all that follows.
+// A stream to a broker that pipelines the requests of all groups. Requests of one tick are sent in
+// one write; `connection/unanswered.ts` matches responses to them. Requests that the broker may
+// hold open (long polls) must not use it: they would block all later ones.
 
 import { decodeMessage } from "@felix/wire";
 import type {
@@ -22,16 +22,16 @@ import { Redirect } from "../routing/ask_leader.ts";
 import { groupResource } from "./group_scope.ts";
 import type { GroupScope } from "./group_scope.ts";
 
-/** A request that the broker answers at once. */
+/** A request that the broker answers without waiting. */
 export interface StreamRequest {
   readonly operation: string;
   readonly scope: GroupScope;
   readonly shard: number;
-  /** What the broker must serve. */
+  /** Feature that the broker must support. */
   readonly feature: FeatureName;
-  /** Type of the answer. */
+  /** Type of the response. */
   readonly answer: GroupAnswer["type"];
-  /** The message; `named` = the broker understands which delivery is meant. */
+  /** Builds the message. `named`: the broker accepts fields that identify the delivery. */
   message(requestId: bigint, named: boolean): Message;
   /** Called after a redirect or a refusal for a quota: the broker has not applied the request. */
   notApplied?(): void;
@@ -39,7 +39,7 @@ export interface StreamRequest {
   refusedAsFull?(): void;
 }
 
-/** What answers such a request. */
+/** A response to a `StreamRequest`. */
 export type GroupAnswer =
   | CacheOkMessage
   | GroupExtendedMessage
@@ -47,11 +47,11 @@ export type GroupAnswer =
   | JobAddedMessage
   | JobSavedMessage;
 
-/** What a request was sent as. */
+/** Id, time and attempt number of a sent request. */
 export interface SentAs {
   readonly requestId: number;
   readonly sentMs: number;
-  /** How often it was sent, this time included. */
+  /** Times it was sent, this one included. */
   readonly attempts: number;
 }
 
@@ -87,7 +87,7 @@ class GroupCall implements PipelinedCall {
 /** A stream without requests for this long is closed. */
 const IDLE_MS = 60_000;
 
-/** One such stream. */
+/** A pipelined stream of group requests. */
 export class GroupStream implements ChannelUser {
   readonly #channel: Channel;
   readonly #pending: Unanswered<GroupCall>;
@@ -95,7 +95,7 @@ export class GroupStream implements ChannelUser {
   readonly #link: Link;
   #usedMs = Infinity;
 
-  /** Takes over an authenticated channel; `ended` is told once. */
+  /** Takes over an authenticated channel; `ended` is called once. */
   constructor(link: Link, channel: Channel, ended: () => void) {
     this.#link = link;
     this.#ended = ended;
@@ -104,22 +104,22 @@ export class GroupStream implements ChannelUser {
     channel.user = this;
   }
 
-  /** Whether the broker serves a feature. */
+  /** Whether the broker supports a feature. */
   serves(feature: FeatureName): boolean {
     return serves(this.#channel.negotiated!, feature);
   }
 
-  /** Call when an answer is overdue: the connection takes nothing new from then on. */
+  /** Call when a response is overdue: the connection then accepts no new requests. */
   distrust(): void {
     this.#channel.distrust();
   }
 
-  /** Whether nothing suggests that its connection has failed. */
+  /** Whether its connection appears healthy. */
   get isTrusted(): boolean {
     return this.#link.open;
   }
 
-  /** Whether new requests may be given to it. */
+  /** Whether it accepts new requests. */
   get usable(): boolean {
     return this.#pending.usable;
   }
@@ -144,7 +144,7 @@ export class GroupStream implements ChannelUser {
     return call.answer;
   }
 
-  /** Ends the stream when it is stuck, or when it is idle and nothing new may go this way. */
+  /** Ends the stream if it is stalled or has been idle for `IDLE_MS`. */
   sweep(nowMs: number, stallMs: number): void {
     this.#pending.sweep(nowMs, stallMs, () => undefined);
     if (nowMs - this.#usedMs > IDLE_MS && this.#pending.size === 0) void this.#channel.finish();

@@ -1,6 +1,6 @@
-// The streams to brokers that carry many group requests at a time: one for each shard, because
-// answers come in order and a moving shard holds its own back. Rule: one that is stuck is ended, so
-// that what waits there is asked elsewhere.
+// The pipelined streams for group requests. Each shard has its own, because responses come in order
+// and a moving shard delays them. A stalled stream is ended, so that its pending requests are
+// retried elsewhere.
 
 import type { Broker } from "../connection/broker.ts";
 import { endedAtOnce } from "../connection/connection.ts";
@@ -11,8 +11,8 @@ import { GroupStream } from "./group_stream.ts";
 import type { SentAs, StreamRequest } from "./group_stream.ts";
 
 /**
- * Milliseconds without an answer after which a stream is stuck. On a connection that is suspect
- * already it takes little: what is unanswered there holds the group's cursor back.
+ * Milliseconds without a response after which a stream is stalled. Short on a suspect connection,
+ * because unanswered requests hold back the group's cursor.
  */
 const STALL_MS = { trusted: 10_000, suspect: 500 };
 
@@ -33,15 +33,15 @@ export class GroupStreams {
   /** Which of a broker's streams each shard uses. */
   readonly #lanes = new WeakMap<Route, number[]>();
   #shards = 0;
-  /** All streams, those included that another one has taken the place of. */
+  /** All open streams, including those that have been replaced. */
   readonly #unended = new Set<GroupStream>();
 
-  /** Opens nothing yet. */
+  /** Streams are opened on demand. */
   constructor(context: LeaderContext) {
     this.#context = context;
   }
 
-  /** Where a request about a shard goes first; `null` = that is yet to be found out. */
+  /** The broker to try first for a shard; `null` if none is known yet. */
   brokerOf({ route }: GroupScope, shard: number): Broker | null {
     const { fleet, routes } = this.#context;
     const owner = routes.ownerOf(route, shard);
@@ -49,7 +49,7 @@ export class GroupStreams {
     return fleet.entry.connected && !fleet.entry.suspect ? fleet.entry : null;
   }
 
-  /** A number and time for a request that is sent now. */
+  /** Allocates the id and send time of a request. */
   sentAs(attempts: number): SentAs {
     const { core } = this.#context;
     return { requestId: core.nextRequestId(), sentMs: core.clock.now(), attempts };
@@ -61,7 +61,7 @@ export class GroupStreams {
     return open?.usable ? open : null;
   }
 
-  /** The same, opened if need be. @throws {ConnectionError} */
+  /** The stream to a broker, opened if necessary. @throws {ConnectionError} */
   async take(broker: Broker, target: Target): Promise<GroupStream> {
     let lanes = this.#streams.get(broker);
     if (lanes === undefined) this.#streams.set(broker, lanes = []);
@@ -78,7 +78,7 @@ export class GroupStreams {
     return lanes[shard] ??= this.#shards++ % MAX_LANES;
   }
 
-  /** Ends streams that are stuck or no longer of use. */
+  /** Ends stalled and idle streams. */
   sweep(nowMs: number): void {
     for (const stream of [...this.#unended]) {
       stream.sweep(nowMs, stream.isTrusted ? STALL_MS.trusted : STALL_MS.suspect);

@@ -1,22 +1,22 @@
 // Consumer groups as the application sees them (spec/client.md §11). A group reads a stream as a
-// queue: each record is claimed by one member at a time and is owed to the group until somebody
-// settles it. Delivery is at least once.
+// queue: each record is claimed by one member at a time and is redelivered until a member settles
+// it. Delivery is at least once.
 
 import type { CallOptions, Offset, StartPosition } from "../types.ts";
 import type { Claim, ClaimControl, DeadLetter, RecordReference } from "./claim_types.ts";
 import type { ClaimHandler, GroupWorker, GroupWorkerOptions } from "./worker/worker_types.ts";
 
-/** Which part of a group, and as whom. */
+/** Selects the shards of a group, and names this member. */
 export interface StreamGroupOptions {
   /** One shard, or `all` (the default). */
   readonly shards?: "all" | number;
   /** Name of this member, 1 to 128 bytes; needed for `reclaim`. */
   readonly consumer?: string;
-  /** Milliseconds that a claim is taken to hold if the broker does not say; default 30 000. */
+  /** Assumed claim duration in milliseconds if the broker reports none; default 30 000. */
   readonly assumedVisibilityMs?: number;
 }
 
-/** Which group, and as whom. */
+/** Options of `client.group`. */
 export interface GroupOptions extends StreamGroupOptions {
   /** Namespace of the stream; default the client's. */
   readonly namespace?: string;
@@ -24,19 +24,19 @@ export interface GroupOptions extends StreamGroupOptions {
 
 /** Settings of `poll`. */
 export interface PollOptions extends CallOptions {
-  /** Most records to claim, 1 to 1000; default 32. */
+  /** Maximum records to claim, 1 to 1000; default 32. */
   readonly maxRecords?: number;
   /** Milliseconds that the broker may wait for a record; default 5000. Brokers cap it. */
   readonly waitMs?: number;
-  /** Milliseconds that the claims hold; default the broker's. */
+  /** Duration of the claims in milliseconds; default the broker's. */
   readonly visibilityMs?: number;
-  /** Take back what an earlier process of this `consumer` still holds. */
+  /** Take over the claims that an earlier process of this `consumer` still holds. */
   readonly reclaim?: boolean;
 }
 
-/** Where a shard of a group is after `seek`. */
+/** The group's position in one shard after `seek`. */
 export interface GroupPosition extends RecordReference {
-  /** Whether it moved. */
+  /** Whether the seek changed the position. */
   readonly moved: boolean;
 }
 
@@ -44,7 +44,7 @@ export interface GroupPosition extends RecordReference {
 export interface GroupShard {
   /** Shard number. */
   readonly shard: number;
-  /** Everything below is finished; `null` = the group has not begun. */
+  /** All records below this offset are finished; `null` if the group has not started. */
   readonly committed: Offset | null;
   /** The next offset of the stream. */
   readonly tail: Offset;
@@ -52,9 +52,9 @@ export interface GroupShard {
   readonly lag: bigint;
   /** Claimed records. */
   readonly inFlight: number;
-  /** Records to hand out again. */
+  /** Records awaiting redelivery. */
   readonly owed: number;
-  /** Records set aside. */
+  /** Dead-lettered records. */
   readonly deadLetters: number;
 }
 
@@ -62,11 +62,11 @@ export interface GroupShard {
 export interface StreamGroupShard extends GroupShard {
   /** Name of the group. */
   readonly group: string;
-  /** Milliseconds since its oldest claim that stands; 0 = there is none. */
+  /** Age of the oldest active claim in milliseconds; 0 if there is none. */
   readonly oldestClaimMs: number;
-  /** Most deliveries of a record that is not finished. */
+  /** Highest delivery count among unfinished records. */
   readonly highestAttempts: number;
-  /** Polls that wait for records; 0 where the broker does not say. */
+  /** Polls waiting for records; 0 if the broker does not report it. */
   readonly waiting: number;
   /** The group has only read other shards so far. */
   readonly unread?: true;
@@ -86,7 +86,7 @@ export interface GroupHandle {
   readonly name: string;
   /**
    * Claims records of one shard; shards take turns. Empty when there are none. A record is
-   * delivered at least once: what is not settled in time comes again.
+   * delivered at least once: it is redelivered unless it is settled in time.
    *
    * @example
    * ```ts
@@ -102,36 +102,36 @@ export interface GroupHandle {
    * ```
    */
   poll(options?: PollOptions): Promise<Claim[]>;
-  /** Finishes several records at once. Rejects with the first failure, after all were answered. */
+  /** Acks several records. Waits for all responses, then rejects with the first failure. */
   ackAll(claims: readonly Pick<Claim, "ack">[], options?: CallOptions): Promise<void>;
   /**
-   * A record that was claimed elsewhere, as by another process: settles it by its name alone.
-   * Without `attempts` the delivery that stands is meant, whoever has it.
+   * Controls a record that was claimed elsewhere, such as in another process. Without `attempts`,
+   * calls apply to the current delivery, whichever consumer holds it.
    */
   claimed(record: RecordReference & { readonly attempts?: number }): ClaimControl;
-  /** Records that were set aside. */
+  /** Lists the shards and offsets of the dead letters. */
   deadLetters(options?: CallOptions): Promise<RecordReference[]>;
   /**
-   * The same with payload, attempts and reason, read page by page; `options` hold for each page.
-   * @throws {UnsupportedError} the broker tells offsets only
+   * Reads the dead letters with payload, attempts and reason; `options` apply to each page.
+   * @throws {UnsupportedError} the broker returns only offsets
    */
   readDeadLetters(options?: CallOptions): AsyncIterable<DeadLetter>;
-  /** Forgets a dead letter. */
+  /** Removes a record from the dead letters. */
   discard(record: RecordReference, options?: CallOptions): Promise<void>;
-  /** Hands a dead letter out again. */
+  /** Redelivers a dead letter. */
   redrive(record: RecordReference, options?: CallOptions): Promise<void>;
-  /** Moves the group, or only some shards; all claims are void. `ifNew`: only before it began. */
+  /** Moves the group, or some shards, and voids their claims. `ifNew`: only if not yet started. */
   seek(
     to: StartPosition | Readonly<Record<number, StartPosition>>,
     options?: CallOptions & { readonly ifNew?: boolean },
   ): Promise<GroupPosition[]>;
-  /** Asks how far the group is. */
+  /** Fetches the group's position, lag and counts for each shard. */
   describe(options?: CallOptions): Promise<GroupDescription>;
-  /** Removes the group; false when there was nothing of it. */
+  /** Deletes the group; false if it did not exist. */
   delete(options?: CallOptions): Promise<boolean>;
   /**
-   * Works through the queue with `handler` until it is stopped: claims, extends, acks, and gives
-   * back what failed. Survives brokers that go away.
+   * Starts a worker that runs `handler` on each record until it is stopped. It claims, extends and
+   * acks records, nacks those that fail, and survives broker failures.
    *
    * @example
    * ```ts
@@ -139,7 +139,7 @@ export interface GroupHandle {
    *
    * async function work(client: FelixClient): Promise<void> {
    *   await using worker = client.group("jobs", "resizer").consume((claim) => {
-   *     console.log(claim.text()); // returning acks it, throwing gives it back
+   *     console.log(claim.text()); // returning acks it, throwing nacks it
    *   }, { concurrency: 4 });
    *   await worker.done; // settles only when the worker stops
    * }

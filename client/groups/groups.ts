@@ -1,5 +1,5 @@
-// The consumer-group part of one client: what all groups share, and the order in which it ends.
-// Workers stop first, then what they settled is waited for, then nothing more is taken.
+// State shared by all consumer groups of one client, and its shutdown order: stop the workers, wait
+// for their settles, then reject new requests.
 
 import { ClosedError } from "../errors/classes.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
@@ -11,20 +11,20 @@ import { Settles } from "./settles.ts";
 import type { ClaimWorker } from "./worker/worker.ts";
 import type { GroupWorker } from "./worker/worker_types.ts";
 
-/** Part of a client's time to close that handlers may use. */
+/** Fraction of the client's drain time that handlers may use. */
 const PATIENCE = 0.8;
 
-/** What all groups of a client share. */
+/** State shared by all groups of a client. */
 export class Groups {
   readonly context: LeaderContext;
   readonly queries: Queries;
   readonly settles: Settles;
   readonly polls: Polls;
-  /** For settles and for polls that need not wait: an ack and the next poll are one write. */
+  /** Shared by settles and non-waiting polls, so an ack and the next poll are one write. */
   readonly #streams: GroupStreams;
   readonly #workers = new Set<ClaimWorker>();
 
-  /** No group yet. */
+  /** Creates the shared state; opens no stream. */
   constructor(context: LeaderContext, queries: Queries) {
     this.context = context;
     this.queries = queries;
@@ -39,25 +39,25 @@ export class Groups {
     throw new ClosedError({ message: "the client is closed", operation });
   }
 
-  /** Stops a worker with the client. */
+  /** Registers a worker, to be stopped when the client closes. */
   add(worker: ClaimWorker): void {
     this.#workers.add(worker);
   }
 
-  /** A worker has ended. */
+  /** Unregisters a worker that has ended. */
   remove(worker: GroupWorker): void {
     this.#workers.delete(worker as ClaimWorker);
   }
 
-  /** Ends what is stuck or no longer of use. */
+  /** Ends stalled and idle streams, and detects overdue polls. */
   sweep(nowMs: number): void {
     this.#streams.sweep(nowMs);
     this.polls.sweep(nowMs);
   }
 
   /**
-   * Stops all workers; resolves once everything is settled. Handlers that still run when most of
-   * `drainMs` has passed are given up, so that there is time left to give their records back.
+   * Stops all workers; resolves once everything is settled. Handlers still running after most of
+   * `drainMs` are abandoned, which leaves time to return their records.
    */
   async drained(drainMs: number): Promise<void> {
     const stop = backgroundTimeout(() => this.#hurry(), drainMs * PATIENCE);
@@ -69,7 +69,7 @@ export class Groups {
     }
   }
 
-  /** Waits for nobody any longer. */
+  /** Rejects further settles and stops waiting for handlers. */
   close(): void {
     this.settles.close();
     this.#hurry();

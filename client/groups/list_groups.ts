@@ -1,6 +1,6 @@
-// Which groups a stream has. Each broker answers for the shards that it leads, in pages, because a
-// stream may have more groups than a frame has room for. No groups and no stream are told apart by
-// asking once more.
+// Lists the groups of a stream. Each broker reports the shards that it leads, in pages, because the
+// groups may not fit in one frame. If the list is empty, a further request checks that the stream
+// exists.
 
 import type { GroupListEntry } from "@felix/wire";
 import { CallGuard } from "../call/call_guard.ts";
@@ -35,7 +35,7 @@ export async function listGroups(
   const ask = <T>(run: () => Promise<T>): Promise<T> =>
     withRetries(core, { operation, resource, guard }, run);
   try {
-    // By group and shard: a broker that has two addresses is asked at both.
+    // Keyed by group and shard, because a broker with two addresses is queried twice.
     const found = new Map<string, StreamGroupShard>();
     const tails = new Map<number, number>();
     for (const broker of await ask(() => routes.leaders(route))) {

@@ -21,7 +21,7 @@ const entry = (group: string): GroupListEntry => ({
   highest_attempts: 7,
 });
 
-/** Answers one group a page; `nobody` has none. */
+/** Responds with one group per page; the stream `nobody` has none. */
 function onePerPage(stream: BrokerStream, message: Message): boolean {
   if (message.type !== "extension") return false;
   const { stream: name, after = "" } = readGroupListRequest(message.body);

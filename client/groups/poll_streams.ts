@@ -1,12 +1,12 @@
-// Streams that carry polls. A broker may hold a poll open, so each has a stream to itself. The
-// rule: a stream whose poll was answered is kept for the next one, at most a few to a broker,
-// because a new stream costs a round trip for `auth` (spec/wire.md §1.4).
+// Streams for long polls. A broker may hold a poll open, so each poll needs its own stream. A few
+// idle streams per broker are reused, because a new stream costs a round trip for `auth`
+// (spec/wire.md §1.4).
 
 import type { Broker } from "../connection/broker.ts";
 import type { Channel } from "../connection/channel.ts";
 import type { Link } from "../connection/connection.ts";
 
-/** Idle streams kept to one broker. */
+/** Maximum idle streams per broker. */
 const IDLE_STREAMS = 8;
 
 /** A stream that carries one poll at a time. */
@@ -19,7 +19,7 @@ export interface PollStream {
 export class PollStreams {
   readonly #idle = new Map<Broker, PollStream[]>();
 
-  /** A stream without a poll: a kept one, or a new one. */
+  /** An idle stream from the pool, or a new one. */
   async take(broker: Broker): Promise<PollStream> {
     const idle = this.#idle.get(broker);
     for (let kept = idle?.pop(); kept !== undefined; kept = idle?.pop()) {
@@ -30,7 +30,7 @@ export class PollStreams {
     return { link, channel: await link.openChannel() };
   }
 
-  /** Gives back a stream whose poll was answered. */
+  /** Returns a stream to the pool after its poll was answered. */
   giveBack(broker: Broker, stream: PollStream): void {
     let idle = this.#idle.get(broker);
     if (idle === undefined) this.#idle.set(broker, idle = []);
@@ -38,7 +38,7 @@ export class PollStreams {
     else void stream.channel.finish();
   }
 
-  /** Ends idle streams on connections that take nothing new: they would keep them open. */
+  /** Ends idle streams on retired connections, which they would otherwise keep open. */
   sweep(): void {
     for (const [broker, idle] of this.#idle) {
       if (idle.every(usable)) continue;

@@ -1,7 +1,7 @@
-// Polls of all groups of one client. The rules: records that arrive for a poll which was given up
-// are given back at once, so that nobody has to wait until their claims lapse; a poll that is not
-// answered in its time makes its connection suspect, seconds before QUIC gives it up; and where the
-// last poll brought something, the next one need not wait and shares a stream with others.
+// Polls of all groups of one client. Records that arrive for an abandoned poll are released at
+// once, rather than when their claims expire. An overdue poll marks its connection as suspect,
+// seconds before QUIC would time out. After a poll that returned records, the next one does not
+// wait and uses a shared stream.
 
 import type { GroupPollMessage, GroupRecord, GroupRecordsMessage } from "@felix/wire";
 import { CallGuard } from "../call/call_guard.ts";
@@ -25,13 +25,13 @@ import { PollStreams } from "./poll_streams.ts";
 import { releaseRequest } from "./settle_request.ts";
 import type { Settles } from "./settles.ts";
 
-/** Milliseconds that an answer may take beyond the time that the broker was asked to wait. */
+/** Time allowed for a response, beyond the poll's own wait. */
 const ANSWER_MS = 10_000;
-/** Milliseconds beyond its wait after which a poll is overdue, at least and at most. */
+/** Bounds of the time beyond its wait after which a poll is overdue. */
 const OVERDUE_MS = { least: 1000, most: 8000 };
 const OPERATION = "group.poll";
 
-/** What is polled for. */
+/** Parameters of a poll. */
 export interface PollRequest {
   readonly scope: GroupScope;
   readonly shard: number;
@@ -47,22 +47,25 @@ export interface PollRequest {
   readonly worker?: { readonly id: number; readonly free: number; readonly isQueue: boolean };
   /** Default: the client's policy. */
   readonly policy?: ResolvedPolicy;
-  /** Told when the poll is overdue: another one would go another way. It may still be answered. */
+  /**
+   * Called when the poll is overdue; it may still be answered. A new poll would use another
+   * connection.
+   */
   readonly overdue?: () => void;
 }
 
-/** What a poll brought. */
+/** The result of a poll. */
 export interface PollAnswer {
   readonly records: readonly GroupRecord[];
   /** The earliest that they can have been claimed, on the monotonic clock. */
   readonly claimedAtMs: number;
-  /** When the claims lapse, on the monotonic clock, if the broker said. */
+  /** When the claims expire, on the monotonic clock, if the broker reported it. */
   readonly lapsesMs: number | undefined;
-  /** The log that they were claimed from, if the broker said. */
+  /** Id of the log that they were claimed from, if the broker reported it. */
   readonly logId: string | undefined;
-  /** The group has limits or priorities; `undefined`: the broker knows no jobs. */
+  /** The group has limits or priorities; `undefined` if the broker does not support jobs. */
   readonly isLimited: boolean | undefined;
-  /** Names the claims of a worker; `undefined`: the broker knows no workers. */
+  /** Fencing token of the claims; `undefined` if the broker does not support workers. */
   readonly token: number | undefined;
 }
 
@@ -72,21 +75,21 @@ export class Polls {
   readonly #settles: Settles;
   readonly #streams = new PollStreams();
   readonly #shared: GroupStreams;
-  /** Whether the last poll of a shard brought records; shards that were never answered lack. */
+  /** Whether the last poll of a shard returned records; absent before its first response. */
   readonly #brought = new WeakMap<GroupScope, Map<number, boolean>>();
   /** Polls whose answer is not overdue yet. A timer for each would cost a tenth of a poll. */
   readonly #awaited = new Set<{ readonly dueMs: number; late(): void }>();
-  /** Grows while brokers answer late and recovers while they do not: slow is not dead. */
+  /** Grows on late responses and shrinks on timely ones, so a slow broker is not taken for dead. */
   #toleranceMs = OVERDUE_MS.least;
 
-  /** Polls; what comes too late goes back through `settles`. */
+  /** Records that arrive too late are released through `settles`. */
   constructor(context: LeaderContext, settles: Settles, shared: GroupStreams) {
     this.#context = context;
     this.#settles = settles;
     this.#shared = shared;
   }
 
-  /** Notices what is overdue, and ends streams that are no longer of use. */
+  /** Detects overdue polls, and ends unusable streams. */
   sweep(nowMs: number): void {
     for (const awaited of this.#awaited) {
       if (awaited.dueMs <= nowMs && this.#awaited.delete(awaited)) awaited.late();
@@ -95,8 +98,8 @@ export class Polls {
   }
 
   /**
-   * Claims records of one shard; empty when none came in time. A poll whose connection was cut is
-   * sent again: what the first may have claimed comes back by itself when its claims lapse.
+   * Claims records of one shard; empty if none arrived in time. A poll whose connection failed is
+   * retried; records claimed by the first attempt are redelivered when their claims expire.
    */
   async poll(request: PollRequest, options: CallOptions): Promise<PollAnswer> {
     const { core } = this.#context;
@@ -135,9 +138,9 @@ export class Polls {
   }
 
   /**
-   * Asks for what is there now, if that is likely to be something; `null`: ask as usual, which also
-   * tells what went wrong. A group that may not be polled is never asked for here: the refusal
-   * would end the stream for others.
+   * Fast path: polls on the shared stream without waiting, if records are likely. On `null` the
+   * caller takes the normal path, which also reports errors. A group's first poll never goes here,
+   * because a permission error would end the stream for other groups.
    */
   async #askAtOnce(request: PollRequest): Promise<PollAnswer | null> {
     const { scope, shard, waitMs } = request;
@@ -176,7 +179,7 @@ export class Polls {
     shards.set(shard, records.length > 0);
   }
 
-  /** An answer that was under way for longer than this would have met a dead connection. */
+  /** A response cannot have been in flight for longer than the connection's idle timeout. */
   #answerOf(answer: GroupRecordsMessage, sentAtMs: number): PollAnswer {
     const { records, visible_ms, log_id: logId, limited: isLimited, token } = answer;
     const leftAtMs = monotonicMs() - this.#context.core.settings.idleTimeoutMs;
@@ -223,7 +226,7 @@ export class Polls {
     throw error;
   }
 
-  /** Waits for an answer's time to pass. */
+  /** Tracks a poll, and marks its connection as suspect if the response is overdue. */
   #watch(
     channel: Pick<Channel, "distrust">,
     { overdue }: PollRequest,
@@ -252,7 +255,7 @@ export class Polls {
     for (const { offset, attempts } of records) {
       const delivery = { shard, offset, attempts, logId, token };
       const back = this.#settles.settle(releaseRequest(scope, delivery));
-      // Where even this fails, the claim lapses by itself.
+      // If the release fails, the claim expires on its own.
       back.catch(() => undefined);
     }
   }

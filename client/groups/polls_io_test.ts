@@ -1,4 +1,4 @@
-// Which streams polls take: one that all share, or one that the broker may hold open.
+// Whether a poll uses the shared stream or a dedicated one that the broker may hold open.
 
 import { assert, assertEquals } from "@std/assert";
 import type { Message } from "@felix/wire";
@@ -27,7 +27,7 @@ networkTest("polls where there is something share a stream, others wait on their
   seen.push(...(await Promise.all(Array.from({ length: 19 }, take))).flat());
   assertEquals(new Set(seen).size, 20);
   assertEquals([...streams.values()].map((waits) => waits.length), [1, 19]);
-  // It finds out that there is nothing, then waits; the next one waits at once.
+  // The first poll finds nothing and then long-polls; the next long-polls at once.
   assertEquals([await take(), await take()], [[], []]);
   const [waiting, shared] = [...streams.values()];
   assertEquals([waiting!.length, shared!.length], [3, 20]);

@@ -8,7 +8,7 @@ import { askGroup } from "./group_requests.ts";
 import type { GroupScope } from "./group_scope.ts";
 import type { Groups } from "./groups.ts";
 
-/** @throws {UnsupportedError} the broker tells offsets only */
+/** Reads the dead letters of a shard. @throws {UnsupportedError} the broker returns only offsets */
 export async function* readDeadLetters(
   groups: Groups,
   scope: GroupScope,

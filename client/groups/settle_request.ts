@@ -1,6 +1,6 @@
-// The requests that settle a claim, as data (spec/wire.md §4.7). The rule: a request names the
-// delivery it is about wherever the broker understands that, so that a late one is refused instead
-// of taking the record from its new holder.
+// The requests that settle a claim, as data (spec/wire.md §4.7). If the broker supports it, a
+// request identifies its delivery, so that a late request is rejected instead of taking the record
+// from its new holder.
 
 import type { GroupAckMessage, GroupNackMessage } from "@felix/wire";
 import type { AckOutcome } from "./claim_types.ts";
@@ -12,18 +12,18 @@ import type { StreamRequest } from "./group_stream.ts";
 export interface SettleRequest extends StreamRequest {
   readonly operation: "group.ack" | "group.nack" | "group.extend" | "group.deadLetter";
   readonly answer: "cache_ok" | "group_extended";
-  /** A repeated request that is refused with this code was done the first time. */
+  /** If a retry is rejected with this code, an earlier attempt was applied. */
   readonly doneBefore: "invalid_request" | "stale_claim" | null;
 }
 
-/** A record and which delivery of it. */
+/** Identifies one delivery of a record. */
 export interface Delivery {
   readonly shard: number;
   readonly offset: bigint;
   readonly attempts: number;
-  /** The log that it was claimed from, if the broker said. */
+  /** Id of the log that it was claimed from, if the broker reported it. */
   readonly logId?: string | undefined;
-  /** Names the claim of a worker. */
+  /** Fencing token of a worker's claim. */
   readonly token?: number | undefined;
 }
 
@@ -34,7 +34,7 @@ export interface Why {
   readonly detail?: string | undefined;
 }
 
-/** Finishes a record. */
+/** Builds an ack. */
 export function ackRequest(
   scope: GroupScope,
   { shard, offset, attempts, logId, token }: Delivery,
@@ -67,7 +67,7 @@ export function ackRequest(
   };
 }
 
-/** Gives a record back; a `delayMs` above 0 needs a broker with claim control. */
+/** Builds a nack; a `delayMs` above 0 needs a broker with claim control. */
 export function nackRequest(
   scope: GroupScope,
   delivery: Delivery,
@@ -97,7 +97,7 @@ export function nackRequest(
   };
 }
 
-/** Gives back a record that was never worked on; older brokers count an attempt all the same. */
+/** Builds a nack for a record whose handler never started; older brokers still count an attempt. */
 export function releaseRequest(scope: GroupScope, delivery: Delivery): SettleRequest {
   const nack = nackRequest(scope, delivery, 0);
   return {
@@ -106,12 +106,12 @@ export function releaseRequest(scope: GroupScope, delivery: Delivery): SettleReq
   };
 }
 
-/** The member that names a log, if it is known. */
+/** The `log_id` field, if the id is known. */
 export function logField(log_id: string | undefined): { readonly log_id?: string } {
   return log_id === undefined ? {} : { log_id };
 }
 
-/** Makes a claim hold for `extendMs` from now. */
+/** Builds a request that extends a claim to `extendMs` from now. */
 export function extendRequest(
   scope: GroupScope,
   { shard, offset, attempts, logId, token }: Delivery,
@@ -139,7 +139,7 @@ export function extendRequest(
   };
 }
 
-/** What a broker keeps of a reason (spec/storage.md §13.4). */
+/** Brokers truncate a reason to this length (spec/storage.md §13.4). */
 const MAX_REASON_LENGTH = 256;
 
 function whyFields({ reason, detail }: Why = {}): { reason?: string; detail?: string } {
@@ -153,7 +153,7 @@ function tokenField(token: number | undefined): { readonly token?: number } {
   return token === undefined ? {} : { token };
 }
 
-/** Sets a record aside. */
+/** Builds a request that dead-letters a record. */
 export function deadLetterRequest(
   scope: GroupScope,
   { shard, offset, attempts, logId, token }: Delivery,

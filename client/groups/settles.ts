@@ -1,6 +1,6 @@
-// Settles claims and adds jobs, for all groups of one client. The rule: requests of one shard go
-// on one stream, straight away while all is well; only a request that failed, or one with a signal
-// or a time limit of its own, pays for retries. Each is safe to send twice.
+// Settles claims and adds jobs, for all groups of one client. Requests for one shard are written
+// directly to one stream. Only a request that failed, or has its own signal or timeout, takes the
+// slower retry path. Every request is safe to send twice.
 
 import { CallGuard } from "../call/call_guard.ts";
 import { ClosedError, OutcomeUnknownError } from "../errors/classes.ts";
@@ -13,13 +13,13 @@ import { groupResource } from "./group_scope.ts";
 import type { GroupAnswer, StreamRequest } from "./group_stream.ts";
 import type { GroupStreams } from "./group_streams.ts";
 
-/** How a request that was sent at once failed. */
+/** The failure of a first attempt on the fast path. */
 interface FirstFailure {
   readonly error: unknown;
   readonly broker: Broker;
 }
 
-/** Everything that settles claims. */
+/** Sends the settle requests of all groups. */
 export class Settles {
   readonly #context: LeaderContext;
   readonly #streams: GroupStreams;
@@ -27,16 +27,16 @@ export class Settles {
   #unanswered = 0;
   #idle: (() => void)[] = [];
 
-  /** Nothing to settle yet. */
+  /** Sends over the shared `streams`. */
   constructor(context: LeaderContext, streams: GroupStreams) {
     this.#context = context;
     this.#streams = streams;
   }
 
   /**
-   * Sends a request until it is answered.
+   * Sends a request, retrying until it is answered.
    * @throws {StaleClaimError} the claim is no longer this client's
-   * @throws {OutcomeUnknownError} given up before the answer came
+   * @throws {OutcomeUnknownError} cancelled before the response arrived
    */
   async settle(request: StreamRequest, options: CallOptions = {}): Promise<GroupAnswer> {
     if (this.#closed) {
@@ -69,8 +69,8 @@ export class Settles {
   }
 
   /**
-   * Takes nothing more. Until then claims can be settled although the client is closing, so that
-   * workers can finish.
+   * Rejects further requests. Until then a closing client can still settle claims, so that workers
+   * can finish.
    */
   close(): void {
     this.#closed = true;

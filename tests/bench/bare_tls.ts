@@ -1,5 +1,5 @@
-// What the runtime allows for a backup: `node:tls` between two processes, with no disk, framing or
-// checksums. Run as a program, this file is the receiver.
+// The runtime's upper bound for a backup: `node:tls` between two processes, with no disk, framing
+// or checksums. Run as a program, this file is the receiver.
 
 import { ensureDevelopmentCertificates } from "@felix/transport/certificates";
 import { once } from "node:events";

@@ -1,11 +1,11 @@
-// What one measurement is and what it gives back: the plain data that the harness and its load
-// processes exchange as JSON lines. Rule: a cell says everything a load needs, so that the broker,
-// the raw ceiling and a peer are measured with the same bytes, counts and concurrency.
+// A cell is the specification of one measurement. The harness and its load processes exchange cells
+// and results as JSON lines. A cell fully describes the load, so that the broker, the raw ceiling
+// and other systems are measured with the same bytes, counts and concurrency.
 
 /** Bytes of send time in front of every streamed payload (spec/operations.md §14.1). */
 export const STAMP_BYTES = 16;
 
-/** Publish batches that every acknowledgement confirms; no subscriber. */
+/** Publishes acknowledged batches, with no subscriber. */
 export interface IngestCell {
   readonly kind: "ingest";
   readonly payloadBytes: number;
@@ -26,7 +26,7 @@ export interface FanoutCell {
   readonly latencyRecords: number;
 }
 
-/** Acknowledged publishes with `inFlight` unanswered. */
+/** Acknowledged publishes, `inFlight` at a time. */
 export interface AckedCell {
   readonly kind: "acked";
   readonly payloadBytes: number;
@@ -38,13 +38,13 @@ export interface AckedCell {
   readonly durationMs: number;
 }
 
-/** Cache requests with `inFlight` unanswered, over `streams` streams of one connection. */
+/** Cache requests, `inFlight` at a time, over `streams` streams of one connection. */
 export interface CacheCell {
   readonly kind: "cache";
   readonly operation: "put" | "get" | "miss";
   readonly payloadBytes: number;
   readonly inFlight: number;
-  /** 0: as our client spreads them. Otherwise one request per stream at a time. */
+  /** 0 uses our client's own multiplexing. Otherwise one request per stream at a time. */
   readonly streams: number;
   readonly durationMs: number;
 }
@@ -67,7 +67,7 @@ export interface ReplayCell {
   readonly records: number;
 }
 
-/** Opening a log of `bytes` after a crash: one segment, nothing vouched for. */
+/** Opens a log of `bytes` after a crash: one segment, all of which must be verified. */
 export interface RecoveryCell {
   readonly kind: "recovery";
   readonly payloadBytes: number;
@@ -94,7 +94,7 @@ export type Cell =
   | RecoveryCell
   | IdleCell;
 
-/** What a load reports after its measured run. */
+/** The result of a load's measured run. */
 export interface LoadResult {
   /** Records, deliveries or requests completed. */
   readonly completed: number;
@@ -108,7 +108,7 @@ export interface LoadResult {
   readonly p999Ms?: number | null;
 }
 
-/** Where a load finds its server. */
+/** Address and credentials of the server under load. */
 export interface Target {
   readonly hostname: string;
   readonly port: number;

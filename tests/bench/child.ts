@@ -16,7 +16,7 @@ export interface ChildOptions {
   readonly args: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
   readonly cwd?: string;
-  /** Drop what it prints: servers of others, which say nothing that the harness reads. */
+  /** Discards its output; for third-party servers. */
   readonly quiet?: boolean;
   /** User to run it as; default the harness's own. */
   readonly uid?: number;
@@ -28,7 +28,7 @@ const STOP_WAIT_MS = 5000;
 /** Clock ticks a second of /proc/PID/stat; 100 on every Linux that Deno runs on. */
 const TICKS_PER_SECOND = 100;
 
-/** Names the peers' packages, which the repository's own configuration leaves out. */
+/** Config that maps the other systems' client packages, which deno.json leaves out. */
 const CONFIG = new URL("bench.json", import.meta.url).pathname;
 
 /** Arguments of `deno` that run a TypeScript module of this folder. */

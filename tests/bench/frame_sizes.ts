@@ -3,7 +3,7 @@
 
 import { type CacheCell, STAMP_BYTES } from "./cell.ts";
 
-/** Names that every benchmark uses: what the development broker has by default. */
+/** Names that every benchmark uses: the development broker's defaults. */
 export const NAMES = { tenant: "t1", namespace: "default", stream: "events", cache: "sessions" };
 
 /** Keys written before a cache cell starts. */
@@ -25,7 +25,7 @@ export function eventFrameBytes(payloadBytes: number, batch: number): number {
   return HEADER_BYTES + 4 + batch * (4 + STAMP_BYTES + payloadBytes);
 }
 
-/** Bytes of an event frame of `batch` records that tells the offset of the first. */
+/** Bytes of an event frame of `batch` records that includes the first offset. */
 export function replayFrameBytes(payloadBytes: number, batch: number): number {
   return HEADER_BYTES + 4 + 8 + batch * (4 + payloadBytes);
 }

@@ -1,5 +1,5 @@
-// Just enough of the protocol for loads that must cost next to nothing: JSON frames written once,
-// answers told apart by their first bytes. Everything else goes through the client library.
+// A minimal protocol implementation for loads that must use almost no CPU: JSON frames are encoded
+// once, and responses are identified by their first bytes. Other loads use the client library.
 
 import type { Target } from "./cell.ts";
 
@@ -43,7 +43,7 @@ export function frameText(frame: Uint8Array): string {
   return new TextDecoder().decode(frame.subarray(HEADER_BYTES));
 }
 
-/** The next JSON message of a reader that carries little; `null` at the end. */
+/** The next JSON message of a low-volume reader; `null` at the end. */
 export async function readMessage(
   reader: ReadableStreamBYOBReader,
 ): Promise<Record<string, unknown> | null> {

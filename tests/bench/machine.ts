@@ -1,5 +1,5 @@
-// What a run was made on: processor, kernel, and the versions of everything that took part. Figures
-// without these cannot be compared with anything.
+// Describes the environment of a run: processor, kernel and software versions. Figures are not
+// comparable without it.
 
 import { findPython } from "../interop/venv.ts";
 import { readProc } from "./child.ts";
@@ -16,7 +16,7 @@ export interface Machine {
   readonly versions: Readonly<Record<string, string>>;
 }
 
-/** Looks at the machine. */
+/** Collects the description of this machine. */
 export async function describeMachine(): Promise<Machine> {
   const python = await findPython();
   const asked: [string, string | null, string[]][] = [

@@ -65,7 +65,7 @@ async function measureRows(options: Options, stop: AbortSignal): Promise<RowResu
   return results;
 }
 
-/** A row of ours has failed unless what it needs is merely not installed. */
+/** Whether a Felix row failed; a missing optional program is not a failure. */
 function failed(result: RowResult): boolean {
   return result.void !== undefined && !result.void.startsWith("not installed");
 }

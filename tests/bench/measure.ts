@@ -1,5 +1,5 @@
-// One row against all its contenders, a number of times, interleaved so that what else the machine
-// does hits all of them alike. Rule: a run that lost anything has no figures, only the loss.
+// Measures one row against all its contenders in interleaved trials, so background load affects
+// them equally. A run that lost records reports the loss instead of figures.
 
 import type { Cell, LoadResult } from "./cell.ts";
 import type { Contender, Row } from "./rows.ts";
@@ -15,7 +15,9 @@ export interface CoreMicroseconds {
 
 /** One contender's figures: medians over the trials. */
 export interface Figures {
-  /** Per second; for idle rows bytes of server memory for each. */
+  /**
+   * Operations per second; for idle rows, bytes of server memory per connection or subscription.
+   */
   readonly rate: number | null;
   readonly p50_ms: number | null;
   readonly p99_ms: number | null;
@@ -45,7 +47,7 @@ export interface RowResult extends Figures {
   readonly ratios: Readonly<Record<string, Ratios>>;
 }
 
-/** Opens a session for one measurement and says whether it ends with it. */
+/** Runs `use` in a session, which may be shared with other measurements. */
 export type WithSession = <T>(use: (session: Session) => Promise<T>) => Promise<T>;
 
 type Trial = Pick<Figures, "rate" | "p50_ms" | "p99_ms" | "core_us_per_record">;

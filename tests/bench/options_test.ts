@@ -7,7 +7,7 @@ import { UsageError } from "./runner.ts";
 
 const names = (...args: string[]): string[] => parseOptions(args).rows.map(({ name }) => name);
 
-Deno.test("every row is there once", () => {
+Deno.test("row names are unique", () => {
   const all = rows(FULL).map(({ name }) => name);
   assertEquals(new Set(all).size, all.length);
   const expected = [
@@ -51,14 +51,14 @@ Deno.test("throughput rows move more than the send window, in whole batches", ()
   }
 });
 
-Deno.test("rows are picked by exact name first, else by how names begin", () => {
+Deno.test("rows are selected by exact name first, else by prefix", () => {
   assertEquals(names("cache-get-1"), ["cache-get-1"]);
   assertEquals(names("fanout-10-256x"), ["fanout-10-256x1", "fanout-10-256x64"]);
   assertEquals(names("cache-get-256"), ["cache-get-256-32", "cache-get-256-32-spread"]);
   assertEquals(names().length, rows(FULL).length);
 });
 
-Deno.test("options are read, and alone leaves out what may not be installed", () => {
+Deno.test("options are parsed, and --alone omits the optional contenders", () => {
   const options = parseOptions(["--smoke", "--json", "--alone", "--write", "out.md"]);
   assertEquals([options.smoke, options.json, options.trials], [true, true, 1]);
   assertEquals(options.write, "out.md");
@@ -66,7 +66,7 @@ Deno.test("options are read, and alone leaves out what may not be installed", ()
   assertEquals(parseOptions(["--trials", "5"]).trials, 5);
 });
 
-Deno.test("what is not understood is refused with the rows or the usage", () => {
+Deno.test("invalid arguments are rejected with the row names or the usage", () => {
   for (const args of [["nonsense"], ["--nonsense"], ["--trials", "0"], ["--write"]]) {
     const error = assertThrows(() => parseOptions(args), UsageError);
     assertStringIncludes(String(error), args[0] === "nonsense" ? "ingest-256x64" : "deno task");

@@ -1,5 +1,5 @@
-// Results as text: a table for people, a line of JSON for scripts, a Markdown page for the docs.
-// Rule: whatever was not measured says why; nothing is left blank as if it were zero.
+// Formats results as a table, a JSON line or a Markdown page. A missing figure is always explained,
+// never left blank as if it were zero.
 
 import type { Machine } from "./machine.ts";
 import type { Figures, RowResult } from "./measure.ts";
@@ -68,7 +68,7 @@ export function tableRow(result: RowResult): string {
   }).join("\n");
 }
 
-/** A row as `--json` prints it: `ceiling` and `peers` are what is `beside` it, by their kind. */
+/** A row as `--json` prints it, with `beside` split into `ceiling` and `peers`. */
 export function jsonLine(result: RowResult): string {
   const beside = Object.entries(result.beside);
   const peers = Object.fromEntries(beside.filter(([name]) => isPeer(name as Contender)));

@@ -1,4 +1,4 @@
-// What is printed about a row, and the arithmetic between trials and ratios.
+// The formatting of a row, and the arithmetic from trials to ratios.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { compare, type RowResult, summarize } from "./measure.ts";
@@ -34,7 +34,7 @@ Deno.test("one void trial voids the figures", () => {
   assertEquals([figures.rate, figures.void], [null, "lost 3 of 10"]);
 });
 
-Deno.test("ratios are ours over theirs and absent where either is", () => {
+Deno.test("ratios are ours over theirs, and absent if either figure is", () => {
   assertEquals(result.ratios.raw, { rate: 0.5, p50: 2, core_us_server: 2 });
   assertEquals(result.ratios.nats, { rate: null, p50: null, core_us_server: null });
 });
@@ -47,7 +47,7 @@ Deno.test("the table says why a contender has no figures", () => {
   assertEquals(text.split("\n").length, 3);
 });
 
-Deno.test("the line of JSON names the ceiling, and the peers apart from it", () => {
+Deno.test("the JSON line lists the ceiling and the peers separately", () => {
   const line = JSON.parse(jsonLine(result));
   assertEquals(line.ceiling, { of: "raw", ...ceiling });
   assertEquals(Object.keys(line.peers), ["nats"]);

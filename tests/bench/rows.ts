@@ -1,25 +1,25 @@
-// The rows of the benchmark: their exact names, what each measures and what it is printed beside.
-// Rule: a row's cell is the same for every contender; only its volume depends on the mode.
+// The rows of the benchmark: their names, workloads and contenders. A row's cell is the same for
+// every contender; only its volume depends on the mode.
 
 import type { Cell } from "./cell.ts";
 
-/** Who is measured. A name that ends in brackets says what an acknowledgement promises. */
+/** A measured system. A suffix in brackets states what an acknowledgement guarantees. */
 export type Contender =
   /** This broker in memory. */
   | "felix"
-  /** This broker with its log; acknowledged = on the device. */
+  /** This broker with its log, acknowledging after fsync. */
   | "felix (fsync)"
-  /** This room of code alone: the segment log without a broker. */
+  /** The segment log without a broker. */
   | "log"
   /** Bytes over bare QUIC. */
   | "raw"
-  /** The same, written to a file and synced before it is answered. */
+  /** Bytes over bare QUIC, fsynced to a file before the response. */
   | "raw (fsync)"
   /** Bytes over bare TLS. */
   | "raw (TLS)"
   /** The smallest server that the published client accepts. */
   | "least"
-  /** The same bytes written to a file in order, or read from it. */
+  /** Sequential writes to a file, or reads from it. */
   | "disk (fsync)"
   | "disk"
   | "nats"
@@ -29,7 +29,7 @@ export type Contender =
   | "redis (fsync)"
   | "redis (fsync 1 s)";
 
-/** Contenders of other makers. */
+/** Third-party systems. */
 const OTHERS: readonly Contender[] = [
   "nats",
   "jetstream (fsync)",
@@ -39,12 +39,12 @@ const OTHERS: readonly Contender[] = [
   "redis (fsync 1 s)",
 ];
 
-/** Whether `contender` is a server of another maker, which may not be installed. */
+/** Whether `contender` is a third-party server, which may not be installed. */
 export function isPeer(contender: Contender): boolean {
   return OTHERS.includes(contender);
 }
 
-/** What a row's `rate` counts. */
+/** The unit of a row's `rate`. */
 export type Unit = "records/s" | "deliveries/s" | "requests/s" | "bytes" | "bytes/s";
 
 export interface Row {
@@ -72,7 +72,7 @@ export interface Volume {
   /** Size of the log of the recovery row. */
   readonly logBytes: number;
   readonly settleMs: number;
-  /** The same for subscriptions, which are small beside what V8 gives back only in time. */
+  /** Settling time for subscriptions, which are small next to the memory that V8 frees late. */
   readonly subscriptionSettleMs: number;
 }
 
@@ -201,7 +201,7 @@ function cacheRows({ durationMs }: Volume): Row[] {
   ];
 }
 
-/** Logs of others, with fsync before every acknowledgement and as they come. */
+/** Third-party logs, with fsync before every acknowledgement and with their defaults. */
 const LOGS: readonly Contender[] = [
   "jetstream (fsync)",
   "jetstream (fsync 2 min)",

@@ -12,7 +12,7 @@ import { temporaryFolder } from "../support/temporary_folder.ts";
 import { type PeerServer, startJetStream, startNats, startRedis } from "./load/peer_servers.ts";
 import type { Contender } from "./rows.ts";
 
-/** Whose load generator runs. */
+/** A kind of load generator. */
 export type LoadKind =
   | "felix"
   | "raw"
@@ -48,7 +48,7 @@ export const LOSSLESS: Readonly<Record<string, string>> = {
   FELIX_ACK_WAIT_TIMEOUT_MS: "60000",
 };
 
-/** Length of the values that the least broker finds. */
+/** Length of the cache values that the minimal broker returns. */
 const VALUE_BYTES = 256;
 
 const LOAD_MODULES: Readonly<Record<Exclude<LoadKind, "python">, string>> = {
@@ -100,7 +100,7 @@ export class Session implements AsyncDisposable {
     await this.#resources.disposeAsync();
   }
 
-  /** Keeps `resource` until the session ends; one that comes too late ends at once. */
+  /** Owns `resource` until the session ends; disposes it at once if the session has ended. */
   async #own<T extends AsyncDisposable>(resource: T): Promise<T> {
     if (!this.#resources.disposed) return this.#resources.use(resource);
     await resource[Symbol.asyncDispose]();
@@ -151,7 +151,7 @@ export class Session implements AsyncDisposable {
     }
   }
 
-  /** A folder where there is no server: its load does everything. */
+  /** A data folder for a contender that has no server. */
   async #folder(): Promise<MeasuredServer> {
     const { path: directory } = this.#resources.use(await temporaryFolder("felix-bench-"));
     const target = { hostname: "", port: 0, directory };
@@ -201,7 +201,7 @@ export class Session implements AsyncDisposable {
   }
 }
 
-/** Files of the certificate that every server of this run shows. */
+/** Files of the certificate that every server of this run presents. */
 export interface Certificates {
   readonly caFile: string;
   readonly certFile: string;

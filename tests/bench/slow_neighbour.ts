@@ -1,5 +1,5 @@
-// What a subscriber that reads nothing costs the one beside it: the reader's rate alone and beside
-// it, the broker's memory, and whether every record is accounted for. Judges nothing. Run with
+// Measures how a stalled subscriber affects a healthy one: the healthy one's rate with and without
+// it, the broker's memory, and whether every record is accounted for. It only reports. Run with
 // `deno task bench slow-neighbour [seconds a phase, default 60]`.
 
 import type { FelixClient, Subscription } from "@felix/client";
@@ -8,10 +8,10 @@ import { connectFelix } from "./load/felix_load.ts";
 
 const MEBIBYTE = 1024 * 1024;
 const PAYLOADS = Array.from({ length: 64 }, () => new Uint8Array(256));
-/** Batches that are unanswered at once. */
+/** Batches in flight. */
 const IN_FLIGHT = 8;
 
-/** What one phase showed. */
+/** The figures of one phase. */
 interface Phase {
   readonly published: number;
   readonly received: number;
@@ -78,7 +78,7 @@ async function main(seconds: number): Promise<void> {
   const rate = ({ perSecond, peakBytes }: Phase): string =>
     `${perSecond} records/s, broker at most ${Math.round(peakBytes / MEBIBYTE)} MiB`;
   await stuck.close();
-  // Once more alone: what drifts in the course of the run is not the neighbour's doing.
+  // Measure alone again, to separate drift during the run from the neighbour's effect.
   const after = await phase(broker, publisher, reader, seconds);
   const ratio = beside.perSecond * 2 / (alone.perSecond + after.perSecond);
   const lines = [

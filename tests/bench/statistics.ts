@@ -48,7 +48,7 @@ export class Samples {
     this.#values[this.#count++] = ms;
   }
 
-  /** Median, 99th and 99.9th percentile of what was kept. */
+  /** Median, 99th and 99.9th percentile of the retained samples. */
   summary(): { p50Ms: number | null; p99Ms: number | null; p999Ms: number | null } {
     const sorted = this.#values.slice(0, this.#count).sort();
     return {
@@ -58,7 +58,7 @@ export class Samples {
     };
   }
 
-  /** Forgets everything. */
+  /** Removes all samples. */
   clear(): void {
     this.#count = 0;
     this.#stride = 1;

@@ -1,6 +1,6 @@
-// Whether a broker's memory stays where it is under full load: its resident memory every half
-// minute, in memory and with storage, while records are published as fast as ten subscribers take
-// them. Judges nothing. Run with `deno task bench steady-memory [seconds, default 300]`.
+// Prints a broker's resident memory every 30 s under full load, in memory and with storage, while
+// records are published as fast as ten subscribers read them. It only reports. Run with `deno task
+// bench steady-memory [seconds, default 300]`.
 
 import { DevBroker } from "../support/servers.ts";
 import type { FanoutCell, LoadResult, Target } from "./cell.ts";

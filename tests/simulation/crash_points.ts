@@ -1,36 +1,36 @@
-// The power goes after every single operation of a log's life, in every shape of what may be left,
-// and again before every operation of the recovery that follows. Rule: what a crash leaves is
-// looked at once for each promise that was made by then, however many ways lead there.
+// Simulates a power loss after every disk operation of a scenario, in every crash shape, and again
+// before every operation of the recovery. Each distinct pair of disk state and acknowledged state
+// is checked once.
 
 import { createHash } from "node:crypto";
 import { assert } from "@std/assert";
 import { CRASH_SHAPES, type CrashShape, SimulatedDisk } from "@felix/storage";
 import { testVariable } from "../support/permissions.ts";
 
-/** A log's life, and what must be true whenever it is cut short. */
+/** A scenario on a log, and the checks that must pass wherever it is interrupted. */
 export interface Life<Promised> {
-  /** Lives on `disk` until its end or until the power goes; what was promised by then. */
+  /** Runs on `disk` until the end or a power loss; returns the state acknowledged by then. */
   live(disk: SimulatedDisk): Promise<Promised>;
-  /** Opens what a crash left. */
+  /** Opens the disk after a crash. */
   recover(disk: SimulatedDisk, promised: Promised): Promise<unknown>;
-  /** Holds what a crash left to what was promised; may write to it. */
+  /** Checks the disk after a crash against the acknowledged state; may write to it. */
   check(disk: SimulatedDisk, promised: Promised): Promise<void>;
 }
 
-/** How much was looked at. */
+/** Coverage of a crash test. */
 export interface Visited {
-  /** Operations that changed the disk in the whole life. */
+  /** Disk-changing operations in the whole scenario. */
   readonly operations: number;
-  /** Different states that a crash left. */
+  /** Distinct disk states after a crash. */
   readonly states: number;
 }
 
-/** Set by `deno task sim --crashes`: every way to crash twice; a sample of them without. */
+/** Set by `deno task sim --crashes`: test every double crash instead of a sample. */
 export const everyWay: boolean = testVariable("FELIX_EVERY_CRASH") === "1";
 
 const KEPT: CrashShape = { names: "kept", data: "kept" };
 
-/** Cuts `life` short at every point; `JSON.stringify` tells one promise from another. */
+/** Interrupts `life` at every point. Acknowledged states are compared by `JSON.stringify`. */
 export async function everyCrash<Promised>(life: Life<Promised>): Promise<Visited> {
   const whole = new SimulatedDisk();
   await life.live(whole);
@@ -42,7 +42,7 @@ export async function everyCrash<Promised>(life: Life<Promised>): Promise<Visite
     disk.crashAfter(operations);
     const promised = await life.live(disk);
     const key = JSON.stringify(promised);
-    /** Checks what was left, unless that has been done. */
+    /** Checks a disk state, unless it has been checked before. */
     const check = async (left: SimulatedDisk): Promise<boolean> => {
       const state = imageOf(left) + key;
       if (seen.has(state)) return false;
@@ -64,7 +64,7 @@ export async function everyCrash<Promised>(life: Life<Promised>): Promise<Visite
   return { operations: whole.operations, states: seen.size };
 }
 
-/** Folders, files and their bytes, in short. */
+/** A compact fingerprint of the disk's directories and files. */
 function imageOf(disk: SimulatedDisk): string {
   const hash = createHash("md5");
   const visit = (folder: string) => {

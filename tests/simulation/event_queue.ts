@@ -1,23 +1,22 @@
-// Simulated time: events in the order of their moment, and at the same moment in the order in which
-// they were planned. A binary heap.
+// Simulated time: a binary heap of events, ordered by time and then by order of scheduling.
 
-/** Something that happens at a moment. */
+/** A scheduled callback. */
 interface Event {
   readonly at: number;
   readonly order: number;
   readonly run: () => void | Promise<void>;
 }
 
-/** Events to come. */
+/** Pending events. */
 export class EventQueue {
-  /** The moment of the newest event, milliseconds. */
+  /** Time of the latest event, in milliseconds. */
   now = 0;
-  /** Events that have happened. */
+  /** Number of events run. */
   count = 0;
   readonly #heap: Event[] = [];
   #planned = 0;
 
-  /** Plans `run` for `delayMs` from now. */
+  /** Schedules `run` for `delayMs` from now. */
   after(delayMs: number, run: () => void | Promise<void>): void {
     const event = { at: this.now + delayMs, order: this.#planned++, run };
     const heap = this.#heap;
@@ -31,7 +30,7 @@ export class EventQueue {
     heap[at] = event;
   }
 
-  /** Lets everything happen up to `untilMs`. */
+  /** Runs all events up to `untilMs`. */
   async runUntil(untilMs: number): Promise<void> {
     while (this.#heap.length > 0 && this.#heap[0]!.at <= untilMs) {
       const event = this.#next();

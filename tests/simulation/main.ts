@@ -1,7 +1,7 @@
-// Runs the simulations from the command line: the consensus, or with `replication` the copies of a
-// shard, with one seed or many on every core; a seed that fails is printed with the command that
-// repeats it. `--mutants` takes the safeguards away. `--crashes` cuts the power of every log at
-// every point, twice. `cluster` simulates whole brokers, and has flags of its own.
+// Command line of the simulations: Raft by default, or shard replication with `replication`. Runs
+// one seed, or many on every core, and prints a failing seed with the command that replays it.
+// `--mutants` removes safeguards. `--crashes` simulates two power losses at every point of every
+// log. `cluster` simulates whole brokers and has its own flags.
 // deno-lint-ignore-file no-console -- a command that prints what came of it
 
 import { parseArgs } from "node:util";

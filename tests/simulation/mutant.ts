@@ -1,16 +1,16 @@
-// A safeguard that a simulation has to miss when it is gone.
+// A mutant removes one safeguard; a simulation must then fail.
 
 /** A safeguard and how to remove it. */
 export interface Mutant {
-  /** What goes wrong without it. */
+  /** The failure that the safeguard prevents. */
   readonly name: string;
-  /** Below the subject's folder. */
+  /** Path relative to the subject's folder. */
   readonly file: string;
-  /** Stands in the file exactly once. */
+  /** Text to replace; must occur exactly once in the file. */
   readonly from: string;
   readonly to: string;
   /**
-   * The profile that notices it soonest; `null`: a scenario does. For the cluster simulation, the
+   * The profile that detects it soonest; `null` if a scenario does. For the cluster simulation, the
    * argument of `--scenario`.
    */
   readonly profile: string | null;

@@ -1,5 +1,5 @@
-// Takes every safeguard away in turn, in a copy of the sources, and looks whether the simulation or
-// a scenario notices.
+// Removes each safeguard in turn from a copy of the sources, and checks that the simulation or a
+// scenario fails.
 
 import { join } from "@std/path";
 import { fileURLToPath } from "node:url";
@@ -8,7 +8,7 @@ import type { Mutant } from "./mutant.ts";
 import { MUTANTS as RAFT } from "./raft/mutants.ts";
 import { MUTANTS as REPLICATION } from "./replication/mutants.ts";
 
-/** Where the safeguards of each simulation are, and the scenarios beside them. */
+/** For each simulation, the location of its safeguards and scenario tests. */
 export const PLACES = {
   raft: { mutants: RAFT, folder: "raft", scenarios: "raft/scenarios_io_test.ts" },
   replication: {
@@ -26,7 +26,7 @@ const ROOT = new URL("../../", import.meta.url);
 const TESTS = ["cluster", "conformance", "history", "simulation", "support"].map((name) =>
   `tests/${name}`
 );
-/** Seeds within which the simulation has to notice. */
+/** The simulation must fail within this many seeds. */
 const SEEDS = 2000;
 /** Seeds of a cluster scenario. With one, any change of timing could let a mutant survive. */
 const SCENARIO_SEEDS = 3;
@@ -63,7 +63,7 @@ async function copy(from: string, to: string): Promise<void> {
   }
 }
 
-/** A copy of the sources. */
+/** Copies the sources to `folder`. */
 async function prepare(folder: string): Promise<void> {
   const root = fileURLToPath(ROOT);
   const { workspace } = JSON.parse(await Deno.readTextFile(join(root, "deno.json")));
@@ -83,7 +83,7 @@ function change(subject: Subject, mutant: Mutant, folder: string): Disposable {
   return { [Symbol.dispose]: () => Deno.writeTextFileSync(path, parts.join(from)) };
 }
 
-/** Tries every mutant and prints its fate; resolves to whether all were noticed. */
+/** Tries every mutant and prints the result; resolves to whether all were detected. */
 export async function tryMutants(
   subject: Subject,
   print: (line: string) => void,

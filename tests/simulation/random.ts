@@ -1,5 +1,4 @@
-// Chance that can be repeated: the same seed gives the same numbers on every machine
-// (splitmix32, a counter and a mix of its bits).
+// A seeded random generator that gives the same numbers on every machine (splitmix32).
 
 /** A sequence of random numbers. */
 export class Random {
@@ -34,7 +33,7 @@ export class Random {
     return this.next() < probability;
   }
 
-  /** One of `items`, of which there is one at least. */
+  /** A random element of `items`, which must not be empty. */
   pick<Item>(items: readonly Item[]): Item {
     return items[this.below(items.length)]!;
   }

@@ -1,14 +1,14 @@
-// What every simulation says of a run.
+// The result type common to all simulations.
 
-/** How a run went. */
+/** The result of a run. */
 export interface Report {
   readonly seed: number;
   readonly profile: string;
   readonly events: number;
-  /** Operations that clients were told are kept. */
+  /** Operations acknowledged to clients. */
   readonly acknowledged: number;
-  /** Times that somebody was made leader. */
+  /** Number of leader elections. */
   readonly elections: number;
-  /** Of the whole course of events. */
+  /** Hash of the whole event sequence. */
   readonly hash: string;
 }

@@ -1,8 +1,8 @@
-// What can be simulated, by name.
+// The simulations by name.
 
 import type { Report } from "./report.ts";
 
-/** Runs a seed for `seconds` of simulated time; throws when a promise is not kept. */
+/** Runs a seed for `seconds` of simulated time; throws when a guarantee is violated. */
 export type Simulate = (seed: number, seconds: number, profile?: string) => Promise<Report>;
 
 /** The simulations; each loads only what it needs. */

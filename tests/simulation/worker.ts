@@ -1,21 +1,21 @@
-// Simulates the seeds that it is sent, one after the other, beside the other workers.
+// A worker thread that simulates the seeds it receives, one at a time.
 
 import { SimulatedCrash } from "@felix/storage";
 import type { Report } from "./report.ts";
 import { SUBJECTS } from "./subjects.ts";
 import type { Subject } from "./subjects.ts";
 
-/** A seed to run, for how long, and whether it has to give the same course of events twice. */
+/** A seed, its duration, and whether to run it twice to check determinism. */
 export interface Task {
   readonly subject: Subject;
   readonly seed: number;
   readonly seconds: number;
   readonly twice: boolean;
-  /** Name of a profile; that of the seed when absent. */
+  /** Name of a profile; by default the seed selects one. */
   readonly profile?: string | undefined;
 }
 
-/** What came of it. */
+/** The result of a task. */
 export type TaskResult =
   | { readonly seed: number; readonly report: Report }
   | { readonly seed: number; readonly failure: string };
@@ -33,7 +33,7 @@ async function run({ subject, seed, seconds, twice, profile }: Task): Promise<Ta
   }
 }
 
-// What a process did not wait for when its power went.
+// A simulated power loss rejects promises that the process had not awaited.
 globalThis.addEventListener("unhandledrejection", (event) => {
   if (event.reason instanceof SimulatedCrash) event.preventDefault();
 });

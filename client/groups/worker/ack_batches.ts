@@ -1,5 +1,5 @@
-// Gathers the acks of a worker into one request per shard and turn (spec/jobs.md §6). Rule: a batch
-// that fails says nothing about its acks, and each of them is sent again by itself.
+// Batches the acks of a worker into one request per shard and tick (spec/jobs.md §6). If a batch
+// fails, the outcome of its acks is unknown and each is resent individually.
 
 import { JOB_LIMITS, type JobAck } from "@felix/wire";
 import type { AckOutcome } from "../claim_types.ts";
@@ -70,7 +70,7 @@ export class AckBatches {
   }
 }
 
-/** Resolves in this turn, once nothing more is added. A timer would delay a lone ack. */
+/** Resolves within this tick, once `acks` stops growing. A timer would delay a lone ack. */
 async function whileGrowing(acks: readonly JobAck[]): Promise<void> {
   for (let count = -1; acks.length > count;) {
     count = acks.length;

@@ -3,12 +3,12 @@
 
 import { JOB_LIMITS } from "@felix/wire";
 
-/** Errors of one chain of causes that are described. */
+/** Maximum errors described from one chain of causes. */
 const MAX_ERRORS = 5;
 
 /** A failure as it is reported. */
 export interface ErrorText {
-  /** What was thrown, without stack and causes. */
+  /** The thrown value as text, without stack and causes. */
   readonly reason: string;
   /** The reason, followed by the stack, and then each cause with its own. */
   readonly detail: string;

@@ -19,7 +19,7 @@ Deno.test("objects are shown by their contents", () => {
   assertEquals(describeError(circular).detail, "declined");
 });
 
-Deno.test("no value makes it throw", () => {
+Deno.test("describeError never throws", () => {
   const { proxy, revoke } = Proxy.revocable({}, {});
   revoke();
   const odd = fc.constantFrom<() => unknown>(() => proxy, () => Symbol(), () => "\ud800");

@@ -1,8 +1,8 @@
-// Notices that a group was removed while a worker works on it. The group then begins anew at the
-// oldest record, and the worker would handle everything once more. The leader that deleted it says
-// so; with any other it is inferred: only a group that had a position and has none was removed; one
-// that was set back has one. Another broker may not have the first position of a young group: what
-// it says is no sign of a removal.
+// Detects that a group was deleted while a worker consumes it. The group would restart at the
+// oldest record, and the worker would process everything again. The leader that deleted the group
+// reports it. Otherwise deletion is inferred when a broker that reported a position now reports
+// none; a rewound group still has one. A different broker may never have received a new group's
+// first position, so its answer proves nothing.
 
 import { AuthError, UnsupportedError } from "../../errors/classes.ts";
 import { FelixError } from "../../errors/felix_error.ts";
@@ -10,12 +10,12 @@ import { monotonicMs } from "../../runtime/runtime.ts";
 import type { Offset } from "../../types.ts";
 import type { HeldClaim } from "../claim_types.ts";
 
-/** Milliseconds between two looks at whether a new group has a position yet. */
+/** Interval between checks of whether a new group has a position yet. */
 const LOOK_MS = 1000;
 
-/** Where a group is, as a broker said. */
+/** A group's position, as reported by a broker. */
 export interface ReportedPosition {
-  /** `null` = it has not begun, or was removed. */
+  /** `null` if the group has not started or was deleted. */
   readonly position: Offset | null;
   readonly broker: string;
 }
@@ -23,28 +23,28 @@ export interface ReportedPosition {
 interface SeenShard {
   /** A position that the group had; `null` = none yet. */
   position: Offset | null;
-  /** Who said so. */
+  /** The broker that reported `position`. */
   broker: string;
-  /** The newest record that came. */
+  /** Highest offset received. */
   newest: Offset;
   lookedMs: number;
 }
 
-/** Looks at what the polls of one worker bring. */
+/** Checks the poll results of one worker for signs that its group was deleted. */
 export class RemovalWatch {
   readonly #group: string;
   readonly #positionOf: (shard: number) => Promise<ReportedPosition>;
   readonly #shards = new Map<number, SeenShard>();
 
-  /** `positionOf` asks where the group is. */
+  /** `positionOf` fetches the group's position in a shard. */
   constructor(group: string, positionOf: (shard: number) => Promise<ReportedPosition>) {
     this.#group = group;
     this.#positionOf = positionOf;
   }
 
   /**
-   * Polls a shard and passes on what comes.
-   * @throws {FelixError} `group_removed`; what came was given back
+   * Polls a shard with `run` and returns the claims.
+   * @throws {FelixError} `group_removed`; the claims were released
    */
   async poll(
     shard: number,
@@ -68,7 +68,7 @@ export class RemovalWatch {
     return claims;
   }
 
-  /** Finds out, without keeping anybody waiting, whether the group has begun. */
+  /** Checks in the background whether the group has a position yet. */
   #lookLater(shard: number, seen: SeenShard): void {
     const nowMs = monotonicMs();
     if (seen.newest < 0n || nowMs - seen.lookedMs < LOOK_MS) return;
@@ -85,7 +85,7 @@ export class RemovalWatch {
       Object.assign(seen, told);
       seen.newest = claims.reduce((most, { offset }) => offset > most ? offset : most, -1n);
     } catch (error) {
-      // Who may not ask, or cannot, works on.
+      // Without the permission or broker support for the check, keep consuming.
       const isRefused = error instanceof AuthError && !error.retryable;
       if (isRefused || error instanceof UnsupportedError) return;
       for (const claim of claims) claim.release().catch(() => undefined);
@@ -103,7 +103,7 @@ export class RemovalWatch {
   }
 }
 
-/** Whether a record comes that was finished, or comes for the first time behind newer ones. */
+/** Whether a record was already finished, or is first delivered after newer ones. */
 function isBehind(claim: HeldClaim, position: Offset, newest: Offset): boolean {
   const { offset, attempts, isLimited } = claim;
   // Keys and priorities change the order.

@@ -1,4 +1,4 @@
-// Who is believed that a group was removed (worker_io_test.ts has a worker that ends with it).
+// When a worker concludes that its group was deleted (worker_io_test.ts tests how it then ends).
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { FelixError } from "../../errors/felix_error.ts";
@@ -6,7 +6,7 @@ import type { HeldClaim } from "../claim_types.ts";
 import { RemovalWatch } from "./removal_watch.ts";
 import type { ReportedPosition } from "./removal_watch.ts";
 
-/** A watch that has seen the group at 3, as `b1` said, and what it is told from then on. */
+/** A watch to which `b1` has reported position 3; further checks return `later`. */
 async function watching(later: ReportedPosition): Promise<() => Promise<number>> {
   let told: ReportedPosition = { position: 3n, broker: "b1" };
   const watch = new RemovalWatch("ns/orders/g", () => Promise.resolve(told));
@@ -23,18 +23,18 @@ async function watching(later: ReportedPosition): Promise<() => Promise<number>>
   return () => polled(0n, 1n);
 }
 
-Deno.test("a broker that knew the position and knows none: it was removed", async () => {
+Deno.test("a group is deleted if the broker that had its position has none", async () => {
   const polled = await watching({ position: null, broker: "b1" });
   const error = await assertRejects(polled, FelixError);
   assertEquals(error.code, "group_removed");
 });
 
-Deno.test("another broker that knows none may never have had it", async () => {
+Deno.test("a missing position on another broker is not taken for a deletion", async () => {
   const polled = await watching({ position: null, broker: "b2" });
   assertEquals(await polled(), 2);
 });
 
-Deno.test("a group that was set back goes on", async () => {
+Deno.test("a rewound group is not taken for a deleted one", async () => {
   const polled = await watching({ position: 0n, broker: "b1" });
   assertEquals(await polled(), 2);
 });

@@ -1,6 +1,6 @@
-// A worker on a consumer group: carries out what `worker_plan.ts` decides. The rule: everything
-// that happens ends in `#pump`, and a slow tick calls it too, so that no lost wake-up can leave the
-// worker idle; it ends only when it is stopped or cannot go on, and says so by `done`.
+// A worker on a consumer group: executes the decisions of `worker_plan.ts`. Every event ends in
+// `#pump`, and a periodic tick calls it too, so a lost wake-up cannot leave the worker idle. The
+// worker ends only when it is stopped or fails permanently, and reports that through `done`.
 
 import { Deque } from "../../internal/deque.ts";
 import { ClosedError, OverloadedError, StaleClaimError } from "../../errors/classes.ts";
@@ -16,13 +16,13 @@ import type { GroupWorker, GroupWorkerOptions, Verdict, WorkerStats } from "./wo
 import { AckWith, isVerdict, Park, settlementOf, verdictOfFailure } from "./worker_verdict.ts";
 import type { Settlement } from "./worker_verdict.ts";
 
-/** Milliseconds between two looks at what is due. */
+/** Interval of the checks for extensions, expiries and polls that are due. */
 const TICK_MS = 100;
-/** Milliseconds that a stopping worker waits until what it gave back is settled. */
+/** How long a stopping worker waits for its releases to be answered. */
 const SETTLE_MS = 2000;
-/** From this many records on, handling them takes long enough to send the next poll first. */
+/** With this many records in a response, the next poll is sent before they are handled. */
 const MANY_RECORDS = 128;
-/** A record that has not started by then is given back. Brokers rely on it (spec/jobs.md §4). */
+/** A record not started within this time is released. Brokers rely on it (spec/jobs.md §4). */
 const RESERVE_MS = 200;
 
 const RELEASE: Settlement = { kind: "release" };
@@ -36,8 +36,8 @@ export interface WorkerSource {
   /** Shards of the group; one attempt. */
   shards(signal: AbortSignal): Promise<readonly number[]>;
   /**
-   * Claims records of one shard; one attempt. `overdue` is called when the answer does not come in
-   * its time: it may still come, and another poll would go over another connection.
+   * Claims records of one shard; one attempt. `overdue` is called when the response is late: it may
+   * still arrive, but a new poll would use another connection.
    */
   poll(
     order: PollOrder,
@@ -51,7 +51,7 @@ export interface WorkerSource {
   ended(worker: GroupWorker): void;
 }
 
-/** The worker behind the interface. */
+/** Implementation of `GroupWorker`. */
 export class ClaimWorker implements GroupWorker {
   readonly done: Promise<void>;
   readonly #source: WorkerSource;
@@ -60,22 +60,22 @@ export class ClaimWorker implements GroupWorker {
   readonly #onError: GroupWorkerOptions["onError"];
   readonly #polling = new AbortController();
   readonly #waiting = new Deque<WorkerJob>();
-  /** Records in hand by shard and offset, until they are settled. */
+  /** Unsettled records by shard and offset. */
   readonly #jobs = new Map<string | number, WorkerJob>();
   readonly #counts = { handled: 0n, failed: 0n, nacked: 0n, deadLettered: 0n, staleClaims: 0n };
-  /** Decides when to ask for the shards, as if that were a poll. */
+  /** Schedules the shard lookup and its retries, by treating it as a poll. */
   readonly #search = new WorkerPlan(1, 0, [0]);
   readonly #tick: ReturnType<typeof setInterval>;
   readonly #stopSignal: AbortSignal | undefined;
   readonly #onAbort = (): void => void this.stop();
   #reconnects = 0n;
   #plan: WorkerPlan | null = null;
-  /** Records that are not settled. */
+  /** Number of unsettled records. */
   #open = 0;
   #hurried = false;
   #hasEnded = false;
   #hasReportedQuota = false;
-  /** No handler starts until the polls that were made have been sent. */
+  /** While set, no handler starts, so that pending polls are written first. */
   #isSendingPolls = false;
   #quiet: (() => void) | null = null;
   #stopping: Promise<void> | null = null;
@@ -121,7 +121,7 @@ export class ClaimWorker implements GroupWorker {
     return this.stop();
   }
 
-  /** Does not wait for handlers any longer. */
+  /** Stops waiting for handlers. */
   hurry(): void {
     this.#hurried = true;
     this.#quiet?.();
@@ -149,12 +149,12 @@ export class ClaimWorker implements GroupWorker {
     this.#pump();
   }
 
-  /** An application that sets `prefetch` holds its records until their turn. */
+  /** With an explicit `prefetch`, records may wait for any length of time. */
   #hasWaitedTooLong(job: WorkerJob, nowMs: number): boolean {
     return job.isFenced && !this.#settings.prefetch && nowMs - job.receivedMs > RESERVE_MS;
   }
 
-  /** Starts whatever may start. */
+  /** Starts the handlers and polls that the plan allows. */
   #pump(nowMs = monotonicMs()): void {
     if (this.#open === 0) this.#quiet?.();
     if (this.#stopping !== null) return;
@@ -208,7 +208,7 @@ export class ClaimWorker implements GroupWorker {
       if (this.#stopping !== null) this.#returnWaiting(plan);
       else if (fresh >= MANY_RECORDS && fresh > this.#settings.concurrency) this.#sendPollsFirst();
     } catch (error) {
-      // Another poll took the place of a late one: what that one meets counts.
+      // An overdue poll has been replaced, so only its replacement's failure counts.
       if (!late) this.#failed(plan, shard, error);
     }
     this.#pump();
@@ -224,7 +224,7 @@ export class ClaimWorker implements GroupWorker {
     });
   }
 
-  /** Takes a record in; false when it is in hand already and goes on under the new claim. */
+  /** Queues a record; false if it is already held and continues under the new claim. */
   #receive(claim: HeldClaim, nowMs: number): boolean {
     const key = keyOf(claim);
     const known = this.#jobs.get(key);
@@ -255,11 +255,11 @@ export class ClaimWorker implements GroupWorker {
     const nowMs = monotonicMs();
     plan.ended(nowMs - startMs);
     plan.released(shard);
-    // A worker that stopped waiting has given it back.
+    // A stopping worker that timed out has already released the record.
     if (job.state !== "running") return;
     if (settlement === null) return this.#over(job);
     void this.#settle(plan, job, settlement);
-    // The next handler does not wait for the answer.
+    // The next handler does not wait for the settle's response.
     this.#pump(nowMs);
   }
 
@@ -287,7 +287,7 @@ export class ClaimWorker implements GroupWorker {
     }
     if (claim.settled || (job.isRefused && !job.isFenced)) return null;
     if (job.isAborted) {
-      // If the claim still stands, the handler was interrupted by an outage of the broker.
+      // If the claim is still valid, the handler was interrupted by a broker outage.
       return job.isFenced && !job.isRefused && this.#settings.heartbeat ? RELEASE : null;
     }
     return settlementOf(verdict, retry, claim.attempts, this.#source.random());
@@ -316,7 +316,7 @@ export class ClaimWorker implements GroupWorker {
     this.#over(job);
   }
 
-  /** A claim has a new holder. */
+  /** Aborts a job whose claim now belongs to another consumer. */
   #lose(plan: WorkerPlan, job: WorkerJob): void {
     if (job.isRefused) return;
     job.isRefused = true;
@@ -348,7 +348,7 @@ export class ClaimWorker implements GroupWorker {
   }
 
   async #drain(): Promise<void> {
-    // What is told of the end may look at the worker, which has to know by then that it stops.
+    // Yield first, so that `#stopping` is set before abort listeners inspect the worker.
     await Promise.resolve();
     const reason = new ClosedError({
       message: "the worker is stopping",

@@ -16,7 +16,7 @@ const seed = Number(
   Deno.env.get("FELIX_CUTS_SEED") ?? crypto.getRandomValues(new Uint32Array(1))[0],
 );
 
-/** Numbers in `[0, 1)` that follow from `state` (Numerical Recipes' generator). */
+/** Seeded random numbers in `[0, 1)` (Numerical Recipes' generator). */
 function randomFrom(state: number): () => number {
   return () => {
     state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
@@ -36,7 +36,7 @@ function cutter(broker: () => ScriptedBroker): { cuts: number; message: typeof m
       return true;
     }
     if (point < 0.6) {
-      // It takes effect and the answer gets lost, unless it is a poll that waits: then it is cut.
+      // The request is applied and its response lost; a long poll is interrupted instead.
       const served = broker().memory.message(stream, message);
       stream.connection.close();
       await served;

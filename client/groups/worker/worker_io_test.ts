@@ -1,5 +1,5 @@
-// Workers against a scripted broker (spec/client.md §11.2). Whatever a test waits for is a
-// condition; a worker that stops working shows as one that never comes true.
+// Workers against a scripted broker (spec/client.md §11.2). Tests wait for conditions, so a stalled
+// worker shows as a timeout.
 
 import { assert, assertEquals, assertInstanceOf, assertRejects } from "@std/assert";
 import { FEATURE_CONSUMER_GROUP, FEATURE_ERROR_CODES, FEATURE_STREAM_SHARDS } from "@felix/wire";
@@ -112,7 +112,7 @@ networkTest("a broker that lets go of claims early is asked to hold them in time
   const { promise: released, resolve: release } = Promise.withResolvers<void>();
   const options = { concurrency: 1, prefetch: 1 };
   await using _worker = client.group("orders", "g").consume(() => released, options);
-  // The one that runs and the one that waits for its turn.
+  // The running record and the prefetched one.
   const isHeld = (offset: number): boolean =>
     (group.standing.get(offset)?.untilMs ?? 0) > performance.now() + 10_000;
   await until(() => isHeld(0) && isHeld(1));
@@ -168,7 +168,7 @@ networkTest("a lost claim aborts the handler's signal and settles nothing", asyn
     reasons.push(signal.reason);
   }, { visibilityMs: 600, concurrency: 2 });
   await until(() => worker.stats().running === 1);
-  // Somebody else has it now, and drops it.
+  // Another consumer claims the record and abandons it.
   group.attempts.set(0, 2);
   await until(() => group.committed === 1);
   assertInstanceOf(reasons[0], StaleClaimError);
@@ -267,7 +267,7 @@ networkTest("a group that is removed under its worker is not handled again", asy
   await until(() => group.committed === 20 && broker.of("group_describe").length === 1);
   await client.stream("orders").publish("more");
   await until(() => group.committed === 21);
-  // Setting it back is no removal: that is how records are handled again.
+  // A rewind is not a deletion: it is how records are reprocessed.
   await orders.seek(18n);
   await until(() => group.committed === 21 && runs === 19);
   const ended = assertRejects(() => worker.done, FelixError, "was deleted");

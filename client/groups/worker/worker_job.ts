@@ -1,6 +1,6 @@
-// One record in the hands of a worker: its signal, its claim and its settling. Rules: the signal
-// fires before another worker can get the record; a handler that saw it fire settles nothing,
-// because it may have stopped early; any other outcome is reported until the broker answers.
+// One record held by a worker: its abort signal, its claim and its settlement. The signal fires
+// before another worker can get the record. A handler whose signal fired may have stopped early, so
+// its result is ignored. Any other outcome is resent until the broker responds.
 
 import { StaleClaimError, UnsupportedError } from "../../errors/classes.ts";
 import { FelixError } from "../../errors/felix_error.ts";
@@ -9,44 +9,44 @@ import type { HeldClaim } from "../claim_types.ts";
 import type { ErrorText } from "./describe_error.ts";
 import type { AckWith, Settlement } from "./worker_verdict.ts";
 
-/** Milliseconds between two tries to settle a record. */
+/** Delay between attempts to settle a record. */
 const SETTLE_AGAIN_MS = 250;
-/** A claim with less than this part of its life left is not worth beginning. */
+/** A handler is not started with less than this fraction of the claim's duration left. */
 const WORTH_BEGINNING = 0.2;
-/** The signal fires this long before the claim lapses: two ticks of the worker. */
+/** The signal fires this long before the claim expires: two ticks of the worker. */
 const LAPSE_MARGIN_MS = 200;
 
 /**
- * Milliseconds after which a claim is extended for the first time, at most. That tells the broker
- * that the handler has started; older brokers tell in their answer how long they hold a claim.
+ * Maximum delay before a claim's first extension. The extension reports that the handler has
+ * started, and its response gives the claim duration of older brokers.
  */
 const FIRST_EXTEND_MS = 500;
 
-/** Where a job is: `acking` its work is done, `returning` it goes back or aside. */
+/** State of a job. `acking`: its ack is in flight. `returning`: any other settle is. */
 export type JobState = "waiting" | "running" | "acking" | "returning" | "over";
 
-/** One record in the hands of a worker. */
+/** One record held by a worker. */
 export class WorkerJob {
   /** The newest claim on the record. */
   claim: HeldClaim;
   state: JobState = "waiting";
   /** When it was received, on the monotonic clock. */
   readonly receivedMs: number;
-  /** What its handler threw. */
+  /** The error that its handler threw. */
   failure: ErrorText | undefined;
-  /** What its ack carries. */
+  /** The result to send with its ack. */
   outcome: AckWith | undefined;
   /** Called after its settle; a stopping worker waits for it. It must not reject. */
   onSettled: ((done: Settlement["kind"] | "stale" | "lapsed") => Promise<void>) | undefined;
-  /** The broker has said that the claim no longer stands. */
+  /** The broker has rejected the claim as stale. */
   isRefused = false;
-  /** Made on demand: most handlers never look at their signal. */
+  /** Created on demand: most handlers never read their signal. */
   #abort: AbortController | undefined;
-  /** Why the signal fires, as soon as there is one. */
+  /** The abort reason, stored even if the signal has not been created. */
   #reason: unknown;
-  /** What is asked for. */
+  /** Claim duration to request in extensions. */
   #wantedMs = 0;
-  /** What is known to be granted, or taken for it. */
+  /** Claim duration that the broker granted, or an estimate. */
   #lifeMs = 0;
   #extendAtMs = 0;
   #extending = false;
@@ -72,23 +72,23 @@ export class WorkerJob {
     return this.#abort?.signal.aborted ?? false;
   }
 
-  /** Whether the broker knows workers: it fences settles, and counts only attempts that start. */
+  /** Whether the broker supports workers: it fences settles, and counts only started attempts. */
   get isFenced(): boolean {
     return this.claim.token !== undefined;
   }
 
-  /** Whether too little of the claim's life is left to begin. */
+  /** Whether too little of the claim is left to start the handler. */
   isStale(nowMs: number): boolean {
     return this.claim.lapsesMs - nowMs < this.#lifeMs * WORTH_BEGINNING;
   }
 
-  /** Whether the claim is about to lapse, and the signal does not say so yet. */
+  /** Whether the claim is about to expire and the job has not been aborted yet. */
   isLapsing(nowMs: number): boolean {
     const marginMs = Math.min(LAPSE_MARGIN_MS, this.#lifeMs / 10);
     return this.isFenced && this.#reason === undefined && this.claim.lapsesMs - nowMs < marginMs;
   }
 
-  /** Continues under a new claim on a record that is still in hand. */
+  /** Switches to a new claim on the same record. */
   adopt(claim: HeldClaim, nowMs: number): void {
     this.claim = claim;
     this.#wantedMs = this.#lifeMs = claim.lapsesMs - nowMs;
@@ -97,13 +97,13 @@ export class WorkerJob {
     this.#reason = undefined;
   }
 
-  /** Its handler is about to be called. */
+  /** Call just before the handler. */
   start(nowMs: number): void {
     this.state = "running";
     if (this.isFenced) this.#extendAtMs = Math.min(this.#extendAtMs, nowMs + FIRST_EXTEND_MS);
   }
 
-  /** Tells the handler to stop. */
+  /** Fires the handler's signal. */
   abort(reason: unknown): void {
     this.#reason ??= reason;
     this.#abort?.abort(reason);
@@ -122,7 +122,7 @@ export class WorkerJob {
     if (this.claim.lapsesMs <= monotonicMs()) await this.claim.extend(Math.max(1, this.#wantedMs));
   }
 
-  /** Extends the claim, or without `heartbeat` leaves it as long as it is. Never rejects. */
+  /** Extends the claim; without `heartbeat` its expiry stays the same. Never rejects. */
   async extend(nowMs: number, heartbeat: boolean): Promise<"extended" | "stale" | "failed"> {
     this.#extending = true;
     const { claim } = this;
@@ -139,7 +139,7 @@ export class WorkerJob {
       if (heartbeat && this.state === "running" && !this.isAborted) this.#reason = undefined;
       return "extended";
     } catch (error) {
-      // A claim that was replaced meanwhile says nothing about the present one.
+      // A failure of a claim that has since been replaced or settled is irrelevant.
       if (claim !== this.claim || claim.settled) return "failed";
       this.#extendAtMs = error instanceof UnsupportedError
         ? Infinity
@@ -151,8 +151,8 @@ export class WorkerJob {
   }
 
   /**
-   * Settles the record, and answers what was done. It tries until `hasEnded`; with a broker that
-   * does not fence settles, only while the claim holds.
+   * Settles the record and returns the outcome. Retries until `hasEnded`; if the broker does not
+   * fence settles, only until the claim expires.
    */
   async settle(
     settlement: Settlement,
@@ -165,7 +165,7 @@ export class WorkerJob {
       } catch (error) {
         if (claim !== this.claim) continue;
         if (error instanceof StaleClaimError) return "stale";
-        // A cluster that stores no results yet must not run the job again for that.
+        // If the cluster cannot store results yet, ack without one rather than rerun the job.
         if (this.outcome && (error as FelixError).brokerCode === "feature_not_enabled") {
           this.outcome = undefined;
           continue;
@@ -195,7 +195,7 @@ export class WorkerJob {
     } catch (error) {
       if (!(error instanceof UnsupportedError)) throw error;
     }
-    // An older broker: wait here instead of there, and leave dead letters to its own bound.
+    // Older broker: apply the delay here, and leave dead-lettering to its attempt limit.
     const leftMs = claim.lapsesMs - monotonicMs() - SETTLE_AGAIN_MS;
     await sleep(Math.max(0, Math.min(delayMs, leftMs)));
     await claim.nack();
@@ -203,7 +203,7 @@ export class WorkerJob {
   }
 }
 
-/** The worker keeps the process alive; a claim that is left to lapse does not. */
+/** Does not keep the process alive; the worker's own timer does. */
 function sleep(delayMs: number): Promise<void> {
   return new Promise((resolve) => backgroundTimeout(resolve, delayMs));
 }

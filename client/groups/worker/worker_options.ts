@@ -7,7 +7,7 @@ import type { ResolvedRetry } from "./worker_verdict.ts";
 /** Settings with their defaults; `visibilityMs` 0 = the broker's. */
 export interface WorkerSettings {
   readonly concurrency: number;
-  /** `null`: as the pace of the handlers suggests. */
+  /** `null`: adapts to the speed of the handlers. */
   readonly prefetch: number | null;
   readonly waitMs: number;
   readonly visibilityMs: number;
@@ -16,7 +16,7 @@ export interface WorkerSettings {
   readonly retry: ResolvedRetry;
 }
 
-/** A number of at least `least`; whole where it counts things. @throws {InvalidArgumentError} */
+/** Validates a numeric option, or returns `fallback`. @throws {InvalidArgumentError} */
 export function checkNumber(
   value: number | undefined,
   name: string,

@@ -21,7 +21,7 @@ Deno.test("after a large poll, the next one is sent before the first handler sta
       if (++polls === 1) {
         return Promise.resolve(Array.from({ length: maxRecords }, (_, at) => claimAt(at)));
       }
-      // As the TCP engine sends.
+      // Mimics when the TCP engine writes.
       queueMicrotask(() => setImmediate(() => events.push("sent")));
       return new Promise(() => {});
     },

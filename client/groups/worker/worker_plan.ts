@@ -1,25 +1,25 @@
-// What a worker does next: which shards it polls, for how many records, and when again after a
-// failure. Pure: time and chance are arguments. Rules: a worker without room polls nothing;
-// shards with a backlog take turns at the room, and the others are watched beside them; no failure
-// silences a shard for more than a second.
+// Decides which shards a worker polls, for how many records, and when to retry a failure. Pure:
+// time and randomness are arguments. A worker without free capacity polls nothing. Shards with a
+// backlog share the capacity in turn, while idle shards are long-polled. A failed poll is retried
+// within a second.
 
 import { NotFoundError } from "../../errors/classes.ts";
 import { FelixError } from "../../errors/felix_error.ts";
 import { backoffDelayMs, NOT_FOUND_RETRY_MS } from "../../call/retry_policy.ts";
 import type { ResolvedPolicy } from "../../call/retry_policy.ts";
 
-/** Most records that one poll asks for. */
+/** Maximum records per poll. */
 const MAX_POLL_RECORDS = 256;
 /** Two polls' worth: the broker prepares one while the handlers work through the other. */
 const MAX_PREFETCH = 2 * MAX_POLL_RECORDS;
-/** Records whose settling is under way, from which on no more are claimed. */
+/** Polling pauses while this many settles are in flight. */
 const MAX_SETTLING = 1024;
 /** By default a worker prefetches what its handlers finish in this time. */
 const AHEAD_MS = 50;
 /** The weight of the latest handler in the mean of their durations. */
 const MEAN_WEIGHT = 1 / 16;
 const NO_POLLS: readonly PollOrder[] = [];
-/** How long a shard is left alone after a failed poll. */
+/** Backoff of a shard after a failed poll. */
 const BACKOFF: ResolvedPolicy = {
   attempts: 1,
   backoffMs: 50,
@@ -31,45 +31,45 @@ const BACKOFF: ResolvedPolicy = {
 export interface PollOrder {
   readonly shard: number;
   readonly maxRecords: number;
-  /** Of those, how many could start at once. */
+  /** How many of `maxRecords` could start at once. */
   readonly free: number;
-  /** False if other shards may have use for the room. */
+  /** False if a long poll would tie up capacity that other shards could use. */
   readonly mayWait: boolean;
 }
 
 interface ShardPlan {
-  /** Records that a poll under way may bring; 0 = none is. */
+  /** Records requested by the poll in flight; 0 if there is none. */
   asked: number;
-  /** Records received and not handed to settling. */
+  /** Records that are waiting or being handled. */
   held: number;
-  /** Whether the last poll brought records. */
+  /** Whether the last poll returned records. */
   busy: boolean;
   /** Failed polls in a row. */
   failures: number;
   /** When it may be polled again. */
   dueMs: number;
-  /** Since when the stream is not found; 0 = it is not missing. */
+  /** When polls began to fail with "not found"; 0 if they do not. */
   missingSinceMs: number;
 }
 
-/** Room and turns of one worker. */
+/** Divides the capacity of one worker among its shards. */
 export class WorkerPlan {
-  /** Handlers that run. */
+  /** Running handlers. */
   running = 0;
-  /** Records whose settling is under way. */
+  /** Settles in flight. */
   settling = 0;
   /** A prefetched record would occupy a limited slot, or overtake a higher priority. */
   isLimited = false;
   readonly #concurrency: number;
   readonly #fixedPrefetch: number | null;
-  /** The one that was polled longest ago comes first. */
+  /** Ordered from least to most recently polled. */
   readonly #shards: Map<number, ShardPlan>;
-  /** How long handlers have taken lately. */
+  /** Moving average of the handlers' durations. */
   #meanMs: number | null = null;
-  /** Handlers that have ended since a prefetched record last waited in vain. */
+  /** Handlers finished since a prefetched record was last released unstarted. */
   #streak = 0;
 
-  /** Nothing polled yet. `prefetch`: `null` = as the pace of the handlers suggests. */
+  /** A `prefetch` of `null` adapts to the speed of the handlers. */
   constructor(concurrency: number, prefetch: number | null, shards: readonly number[]) {
     this.#concurrency = concurrency;
     this.#fixedPrefetch = prefetch;
@@ -103,12 +103,12 @@ export class WorkerPlan {
     this.#meanMs += MEAN_WEIGHT * (tookMs - this.#meanMs);
   }
 
-  /** A record is given back because no handler became free for it. */
+  /** Call when a record is released because no handler became free for it. */
   overestimated(): void {
     this.#streak = 0;
   }
 
-  /** Polls to send now; each is under way until `answered` or `failed`. */
+  /** Polls to send now; each is in flight until `answered` or `failed`. */
   polls(nowMs: number): readonly PollOrder[] {
     if (this.settling >= MAX_SETTLING) return NO_POLLS;
     const { size } = this.#shards;
@@ -122,14 +122,14 @@ export class WorkerPlan {
       if (plan.busy) busy++;
     }
     const room = this.#concurrency + prefetch - held;
-    // A poll for each record that was finished would cost a round trip a record: let some gather,
-    // as long as there is something to do meanwhile.
+    // Polling after every record would cost a round trip each, so let free capacity accumulate
+    // while the handlers still have work.
     const mayGather = held - Math.max(this.running, this.#concurrency) > prefetch / 2;
     if (due === 0 || room <= 0 || mayGather) return NO_POLLS;
     const orders: PollOrder[] = [];
     for (const [shard, plan] of this.#shards) {
       if (plan.asked > 0 || nowMs < plan.dueMs) continue;
-      // An idle shard's poll mostly brings nothing, so it takes no room from the others.
+      // An idle shard's poll is usually empty, so it reserves no capacity.
       const share = plan.busy ? (room - promised) / busy-- : room / size;
       if (share <= 0) continue;
       const maxRecords = plan.asked = Math.min(MAX_POLL_RECORDS, Math.ceil(share));
@@ -145,7 +145,7 @@ export class WorkerPlan {
     return orders;
   }
 
-  /** A poll was answered; `records` of what it brought are new. True after a failure. */
+  /** Records a response with `records` new records. True if the previous poll had failed. */
   answered(shard: number, records: number): boolean {
     const plan = this.#shards.get(shard)!;
     const recovered = plan.failures > 0;
@@ -157,7 +157,7 @@ export class WorkerPlan {
     return recovered;
   }
 
-  /** A poll was not answered in its time: another may take its place at once. */
+  /** Records that a poll is overdue, so that another may replace it at once. */
   overdue(shard: number): void {
     const plan = this.#shards.get(shard)!;
     plan.asked = 0;
@@ -165,12 +165,12 @@ export class WorkerPlan {
     plan.failures++;
   }
 
-  /** An overdue poll was answered after all; the records are held beyond the room there is. */
+  /** Records the late response to an overdue poll; its records may exceed the capacity. */
   arrivedLate(shard: number, records: number): void {
     this.#shards.get(shard)!.held += records;
   }
 
-  /** A poll failed; false = for good. */
+  /** Records a failed poll; false if the failure is permanent. */
   failed(shard: number, error: unknown, nowMs: number, random: number): boolean {
     const plan = this.#shards.get(shard)!;
     plan.asked = 0;
@@ -191,8 +191,8 @@ export class WorkerPlan {
   }
 
   /**
-   * Records to hold beyond those being handled. Fast handlers would wait for a round trip with few;
-   * slow ones would keep many from other workers.
+   * Records to hold beyond those being handled. With too few, fast handlers wait for a round trip;
+   * with too many, slow handlers withhold records from other workers.
    */
   get #prefetch(): number {
     if (this.#fixedPrefetch !== null) return this.#fixedPrefetch;
@@ -203,7 +203,7 @@ export class WorkerPlan {
   }
 }
 
-/** Whether a failed poll is worth repeating: anything but a refusal that will come again. */
+/** Whether the failure of a poll is transient. */
 export function isPassing(error: unknown): boolean {
   if (!(error instanceof FelixError)) return true;
   // After `revoked` the next stream asks for another token, and is refused if there is none.

@@ -1,5 +1,5 @@
-// What a worker decides, without a clock: how much room each shard gets, when failures are
-// repeated, which of them are final, and what becomes of records.
+// A worker's decisions, without a clock: each shard's share of the capacity, retries, permanent
+// failures and verdicts.
 
 import { assert, assertEquals } from "@std/assert";
 import { AuthError, ConnectionError, NotFoundError, TimeoutError } from "../../errors/classes.ts";
@@ -9,7 +9,7 @@ import { settlementOf, verdictOfFailure } from "./worker_verdict.ts";
 const about = { message: "test", operation: "group.poll" };
 const lost = new ConnectionError("request", about);
 
-Deno.test("one shard is asked for all there is room for, and only once at a time", () => {
+Deno.test("a single shard is polled for all free capacity, one poll at a time", () => {
   const plan = new WorkerPlan(4, 4, [0]);
   assertEquals(plan.polls(0), [{ shard: 0, maxRecords: 8, free: 4, mayWait: true }]);
   assertEquals(plan.polls(0), []);
@@ -18,7 +18,7 @@ Deno.test("one shard is asked for all there is room for, and only once at a time
   assertEquals(plan.held, 8);
 });
 
-Deno.test("room is gathered before the next poll unless handlers would run dry", () => {
+Deno.test("free capacity accumulates before a poll unless handlers would idle", () => {
   const plan = new WorkerPlan(4, 4, [0]);
   plan.polls(0);
   plan.answered(0, 8);
@@ -29,7 +29,7 @@ Deno.test("room is gathered before the next poll unless handlers would run dry",
   assertEquals(plan.polls(0), [{ shard: 0, maxRecords: 2, free: 0, mayWait: true }]);
 });
 
-Deno.test("fast handlers get more records ahead, slow ones do not", () => {
+Deno.test("fast handlers prefetch, slow ones do not", () => {
   const askedAfter = (handlerMs: number): number => {
     const plan = new WorkerPlan(2, null, [0]);
     let nowMs = 0;
@@ -48,7 +48,7 @@ Deno.test("fast handlers get more records ahead, slow ones do not", () => {
   assert(askedAfter(200) <= 2, `${askedAfter(200)} records ahead of slow handlers`);
 });
 
-Deno.test("fast handlers prefetch however slow the broker is, until a record waits in vain", () => {
+Deno.test("prefetch ignores broker latency, and resets on an unstarted release", () => {
   const plan = new WorkerPlan(1, null, [0]);
   const round = (nowMs: number): number => {
     const [{ maxRecords }] = plan.polls(nowMs) as [PollOrder];
@@ -61,7 +61,7 @@ Deno.test("fast handlers prefetch however slow the broker is, until a record wai
   assertEquals(round(7000), 1);
 });
 
-Deno.test("idle shards are watched, and all the room goes to those with a backlog", () => {
+Deno.test("idle shards are long-polled; those with a backlog get the capacity", () => {
   const plan = new WorkerPlan(6, 6, [0, 1, 2]);
   assertEquals(plan.polls(0).map(({ maxRecords }) => maxRecords), [4, 4, 4]);
   plan.answered(0, 4);
@@ -69,7 +69,7 @@ Deno.test("idle shards are watched, and all the room goes to those with a backlo
   assertEquals(plan.polls(0), [{ shard: 0, maxRecords: 12, free: 6, mayWait: false }]);
 });
 
-Deno.test("a worker without room polls nothing, and shards with a backlog take turns", () => {
+Deno.test("a full worker polls nothing, and shards with a backlog take turns", () => {
   const plan = new WorkerPlan(1, null, [0, 1, 2]);
   for (const { shard } of plan.polls(0)) plan.answered(shard, 1);
   plan.released(1);
@@ -85,7 +85,7 @@ Deno.test("a worker without room polls nothing, and shards with a backlog take t
   assertEquals(turns, [[0], [1], [2], [0], [1], [2]]);
 });
 
-Deno.test("more shards than room: each is still polled", () => {
+Deno.test("every shard is polled, even with more shards than capacity", () => {
   const shards = Array.from({ length: 20 }, (_, shard) => shard);
   const plan = new WorkerPlan(1, 0, shards);
   assertEquals(plan.polls(0).length, 20);
@@ -106,7 +106,7 @@ Deno.test("a failed poll is repeated within a second, however often it failed", 
   assert(!plan.answered(0, 0));
 });
 
-Deno.test("which failures are final", () => {
+Deno.test("transient poll failures are retried, permanent ones are not", () => {
   const failed = (error: unknown): boolean => {
     const plan = new WorkerPlan(1, 1, [0]);
     plan.polls(0);
@@ -120,7 +120,7 @@ Deno.test("which failures are final", () => {
   assertEquals(answers, [true, true, true, false]);
 });
 
-Deno.test("verdicts", () => {
+Deno.test("a verdict determines the settlement and its redelivery delay", () => {
   const retry = { baseMs: 100, maxMs: 1000, maxAttempts: 3 };
   const settle = (attempts: number): unknown => settlementOf("nack", retry, attempts, 0.5);
   assertEquals(settle(1), { kind: "nack", delayMs: 50 });
@@ -135,7 +135,7 @@ Deno.test("verdicts", () => {
   ]);
 });
 
-Deno.test("an overdue poll makes way for another and may still bring records", () => {
+Deno.test("an overdue poll is replaced, and may still deliver records", () => {
   const plan = new WorkerPlan(2, 0, [0]);
   plan.polls(0);
   plan.overdue(0);

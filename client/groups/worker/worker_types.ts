@@ -2,28 +2,28 @@
 
 import type { Claim } from "../claim_types.ts";
 
-/** What becomes of a record. */
+/** How to settle a record. */
 export type Verdict = "ack" | "nack" | "deadLetter" | {
   readonly nack: { readonly delayMs: number };
 };
 
-/** What a handler is told besides the record. */
+/** The second argument of a handler. */
 export interface HandlerContext {
   /** Fires when another member may get the record, or when the worker gives up waiting. */
   readonly signal: AbortSignal;
 }
 
-/** Works on one record. Any result but a verdict acks it; throwing gives it back after a while. */
+/** Handles one record. Any result but a verdict acks it; throwing nacks it with a backoff. */
 export type ClaimHandler = (
   claim: Claim,
   context: HandlerContext,
 ) => void | Verdict | Promise<void | Verdict>;
 
-/** How failed records come again. */
+/** Backoff and attempt limit for failed records. */
 export interface WorkerRetry {
-  /** Milliseconds that the first delay is drawn below; doubles each time. Default 1000. */
+  /** Upper bound of the first random delay, in milliseconds; doubles each time. Default 1000. */
   readonly baseMs?: number;
-  /** Milliseconds that no delay exceeds; default 300 000, or `baseMs` if that is more. */
+  /** Maximum delay in milliseconds; default 300 000, or `baseMs` if that is more. */
   readonly maxMs?: number;
   /**
    * Deliveries after which a failed record becomes a dead letter; default the broker's. A higher
@@ -34,7 +34,7 @@ export interface WorkerRetry {
 
 /** Settings of `consume`. */
 export interface GroupWorkerOptions {
-  /** Handlers at once, over all shards; default 8. */
+  /** Maximum concurrent handlers, over all shards; default 8. */
   readonly concurrency?: number;
   /**
    * Records held beyond those being handled, for however long that takes. Default: what the
@@ -42,17 +42,17 @@ export interface GroupWorkerOptions {
    */
   readonly prefetch?: number;
   /**
-   * Milliseconds that the broker may hold a poll; default 1000. A connection that died without a
-   * word is noticed about a second after the poll's time, so a long wait makes that late.
+   * Milliseconds that the broker may hold a poll; default 1000. A silently dead connection is
+   * detected about a second after this time, so a long wait delays detection.
    */
   readonly waitMs?: number;
-  /** Milliseconds that claims hold; default the broker's. */
+  /** Duration of claims in milliseconds; default the broker's. */
   readonly visibilityMs?: number;
-  /** Extend claims while their handler runs; default true where the broker can. */
+  /** Extend claims while their handler runs; default true if the broker supports it. */
   readonly heartbeat?: boolean;
-  /** How failed records come again. */
+  /** Backoff and attempt limit for failed records. */
   readonly retry?: WorkerRetry;
-  /** Told when a handler threw; may decide what becomes of the record. */
+  /** Called when a handler throws; may return a verdict for the record. */
   readonly onError?: (error: unknown, claim: Claim) => Verdict | void;
   /** Stops the worker. */
   readonly signal?: AbortSignal;
@@ -63,38 +63,35 @@ export interface GroupWorkerOptions {
   readonly drainMs?: number;
 }
 
-/** What a worker has done. */
+/** Counters of a worker. */
 export interface WorkerStats {
   /** Handlers that returned. */
   readonly handled: bigint;
   /** Handlers that threw. */
   readonly failed: bigint;
-  /** Records given back. */
+  /** Records nacked or released. */
   readonly nacked: bigint;
-  /** Records set aside. */
+  /** Records dead-lettered. */
   readonly deadLettered: bigint;
   /** Claims that were lost to another member. */
   readonly staleClaims: bigint;
-  /** Handlers that run. */
+  /** Running handlers. */
   readonly running: number;
   /** Records held, those being handled included. */
   readonly held: number;
-  /** Times that polling went on after connection trouble. */
+  /** Times that polling resumed after a failure. */
   readonly reconnects: bigint;
 }
 
-/** A worker. */
+/** A running consumer, as returned by `consume`. */
 export interface GroupWorker extends AsyncDisposable {
   /**
-   * Resolves once it was stopped. Rejects when it cannot go on: refused, the stream is gone, or
-   * the group was removed (`group_removed`). If nobody listens, that ends the program like any
-   * rejection, so a worker never stops unnoticed.
+   * Resolves once the worker is stopped. Rejects on a permanent failure: access is denied, the
+   * stream is gone, or the group was deleted (`group_removed`). If unhandled, the rejection ends
+   * the program, so a worker never stops unnoticed.
    */
   readonly done: Promise<void>;
-  /**
-   * Takes nothing new, waits for running handlers and gives back what was not finished. Never
-   * rejects.
-   */
+  /** Stops polling, waits for running handlers and releases unfinished records. Never rejects. */
   stop(): Promise<void>;
   /** Counters so far. */
   stats(): WorkerStats;

@@ -1,4 +1,4 @@
-// What `deno task bench-compare` compares, and how it is shown: a Markdown table and a plot.
+// The comparisons of `deno task bench-compare`, and their Markdown table and plot.
 
 import { formatRate } from "../report.ts";
 

@@ -1,6 +1,6 @@
-// `deno task bench-controlplane [STREAMS]`: changes through the API of three control planes on this
-// machine, one in flight and many; then a large catalog (100,000 streams unless said otherwise):
-// how long it takes to make, what it weighs, and how long a broker needs to catch up with it.
+// `deno task bench-controlplane [STREAMS]`: measures API writes to three local control planes,
+// serial and concurrent. Then measures a large catalog (default 100,000 streams): its creation
+// time, its size, and how long a broker takes to catch up with it.
 // deno-lint-ignore-file no-console -- a command that prints its figures
 
 import { Cluster, NAMESPACE, TENANT } from "../../cluster/cluster.ts";
@@ -39,7 +39,7 @@ async function changes(cluster: Cluster, inFlight: number): Promise<string> {
   return `${rate}  p50 ${p50Ms!.toFixed(1)} ms  p99 ${p99Ms!.toFixed(1)} ms`;
 }
 
-/** MiB of memory that the control planes have, each. */
+/** Resident memory of each control plane, in MiB. */
 async function memory(cluster: Cluster): Promise<string> {
   const pids = cluster.controlPlane.members.map(({ pid }) => pid).join(",");
   const { stdout } = await new Deno.Command("ps", { args: ["-o", "rss=", "-p", pids] }).output();
@@ -47,7 +47,7 @@ async function memory(cluster: Cluster): Promise<string> {
   return `${sizes.map((size) => Math.round(Number(size) / 1024)).join(", ")} MiB`;
 }
 
-/** Has a member write down the whole state: as large as a snapshot, and as long to make. */
+/** Exports a member's whole state, which is as large and as slow to build as a snapshot. */
 async function exported(cluster: Cluster): Promise<string> {
   const directory = cluster.controlPlane.state;
   const { members, peerToken } = JSON.parse(await Deno.readTextFile(`${directory}/members.json`));

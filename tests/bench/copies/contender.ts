@@ -1,5 +1,5 @@
-// Who is measured: a stream of a cluster of three servers on this machine. Clusters run side by
-// side for the whole bench, as one that nobody asks uses next to nothing.
+// A contender is a stream on a local cluster of three servers. All clusters run for the whole
+// benchmark, since an idle one uses almost no resources.
 
 import type { Target } from "../cell.ts";
 import type { ChildOptions } from "../child.ts";
@@ -7,7 +7,7 @@ import type { ChildOptions } from "../child.ts";
 /** A stream of a running cluster. */
 export interface Contender {
   readonly name: string;
-  /** What is on disk, and where, when a publish is acknowledged. */
+  /** Describes which data is on which disks when a publish is acknowledged. */
   readonly kept: string;
   /** Its load process: a module, or another program that answers the same commands. */
   readonly load: string | ChildOptions;

@@ -1,7 +1,6 @@
-// Felix as a contender: one control plane and three brokers, with a stream that has a copy on each
-// and one that has a single copy. Rule: nobody is taken for dead because the machine is busy, so
-// that a stream's leader stays who it was; and brokers ask as seldom as they do by default, since
-// that counts as the leader's work.
+// Felix as a contender: one control plane and three brokers, with a stream of three replicas and a
+// stream of one. Failure detection is relaxed so that a busy machine causes no failover. Brokers
+// poll the control plane at the default rate, since that counts as the leader's work.
 
 import { ReplicatedCluster } from "../../cluster/replication/replicated_cluster.ts";
 import type { Contender } from "./contender.ts";
@@ -25,7 +24,7 @@ const PATIENT = {
   },
 };
 
-/** Starts the cluster, which `resources` ends; who is asked there. */
+/** Starts the cluster and returns its contenders; `resources` stops it. */
 export async function startFelix(
   transport: "quic" | "tcp",
   resources: AsyncDisposableStack,

@@ -1,5 +1,5 @@
-// NATS JetStream as a contender: three servers and a stream with a copy on each, in files. Clients
-// and servers speak TLS, as with ours. Rule: when it syncs is configured, never left to a default.
+// NATS JetStream as a contender: three servers and a file-backed stream of three replicas. Clients
+// and servers use TLS, as with Felix. The fsync policy is always set explicitly.
 
 import { jetstreamManager } from "@nats-io/jetstream";
 import type { JetStreamManager } from "@nats-io/jetstream";
@@ -89,7 +89,7 @@ export async function startJetStream(
   return [contender, { ...contender, name: `${contender.name}, Go`, load }];
 }
 
-/** Which server leads the stream; `null` until it does and the others have what it has. */
+/** The server that leads the stream; `null` until there is one and its replicas are in sync. */
 async function leaderOf(manager: JetStreamManager, stream: string): Promise<number | null> {
   const { cluster } = await manager.streams.info(stream);
   const isWhole = cluster?.replicas?.every(({ current }) => current) ?? false;

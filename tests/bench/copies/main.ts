@@ -1,5 +1,5 @@
-// `deno task bench-copies`: publishes that are acknowledged once two brokers of three have them,
-// beside streams with one copy, a bare baseline, and JetStream and Kafka where they are installed.
+// `deno task bench-copies`: publishes acknowledged by two of three brokers, compared with
+// unreplicated streams, a bare baseline, and JetStream and Kafka if installed.
 // deno-lint-ignore-file no-console -- a command that prints its figures
 
 import { runBenchmark } from "../runner.ts";

@@ -1,6 +1,6 @@
-// One row of the copies bench: everybody for a second, then again, so that what else the machine
-// does hits all of them alike. Rule: ratios are taken within a round; who lost an acknowledgement
-// has no figures, only the reason.
+// One row of the replication benchmark. Contenders alternate in rounds of a second, so background
+// load affects them equally, and ratios are taken within a round. A contender that lost an ack
+// reports the reason instead of figures.
 
 import type { LoadResult } from "../cell.ts";
 import { Child, cpuMicroseconds } from "../child.ts";
@@ -9,7 +9,7 @@ import { median } from "../statistics.ts";
 import type { Contender } from "./contender.ts";
 import type { CopiesRow } from "./rows.ts";
 
-/** What came out of one round. */
+/** The result of one round. */
 export interface Round {
   /** Records a second. */
   readonly rate: number;
@@ -69,7 +69,7 @@ async function measureOnce({ contender, load }: Loaded): Promise<Round> {
   };
 }
 
-/** Measures `row`, everybody once in each round. */
+/** Measures `row`, running each contender once per round. */
 export async function measureRow(
   { name, cell, warmUps }: CopiesRow,
   loaded: readonly Loaded[],
@@ -93,7 +93,7 @@ export async function measureRow(
   }));
 }
 
-/** The median over the rounds of what `pick` finds in them. */
+/** The median of `pick` over the rounds. */
 export function middle(
   { rounds }: CopiesResult,
   pick: (round: Round) => number | null,

@@ -1,9 +1,9 @@
-// What `deno task bench-copies` measures and with what it is called: rows, their length, options.
+// The rows and command line of `deno task bench-copies`.
 
 import type { AckedCell } from "../cell.ts";
 import { readCommandLine, type RunOptions } from "../runner.ts";
 
-/** One row of the table: the same thing asked of everybody. */
+/** One row of the table: the same workload for every contender. */
 export interface CopiesRow {
   readonly name: string;
   readonly cell: AckedCell;

@@ -8,7 +8,7 @@ import { parseCopiesOptions } from "./rows.ts";
 const names = (...args: string[]): string[] =>
   parseCopiesOptions(args).rows.map(({ name }) => name);
 
-Deno.test("rows are chosen by name or by how it starts", () => {
+Deno.test("rows are selected by name or prefix", () => {
   assertEquals(names(), [
     "acked-256x64",
     "acked-4096x64",
@@ -19,7 +19,7 @@ Deno.test("rows are chosen by name or by how it starts", () => {
   assertEquals(names("acked-1", "acked-4096"), ["acked-4096x64", "acked-1-256"]);
 });
 
-Deno.test("what is not understood is refused", () => {
+Deno.test("invalid arguments are rejected", () => {
   for (
     const args of [["play"], ["--fast"], ["--rounds", "0"], ["--rounds", "x"], [
       "--transport",

@@ -1,5 +1,5 @@
-// The figures of the copies bench as a table, or as JSON lines. Rule: what two figures are compared
-// for stands beside what each has on disk when it acknowledges.
+// Formats the replication benchmark as a table or JSON lines. Each contender's durability guarantee
+// is printed with its figures.
 
 import { formatMs, formatRate, formatRatio } from "../report.ts";
 import { table } from "../runner.ts";
@@ -24,7 +24,7 @@ const { head, line } = table([
 const rateOf = ({ rate }: Round): number => rate;
 const leaderOf = ({ leaderMicros }: Round): number | null => leaderMicros;
 
-/** What the figures mean, and the table's first lines. */
+/** The legend and header of the table. */
 export function copiesTableHead(contenders: readonly Contender[]): string {
   const width = Math.max(...contenders.map(({ name }) => name.length));
   return [
@@ -51,7 +51,7 @@ function bareFor(contender: string): string {
   return contender.endsWith("one copy") ? "bare, one copy" : "bare";
 }
 
-/** What a copied record costs the leader, in records without copies. */
+/** The leader's CPU cost of a replicated record, relative to an unreplicated one. */
 function copying(results: readonly CopiesResult[], name: string): string {
   const copied = named(results, name);
   return formatRatio(copied ? ratio(copied, named(results, `${name}, one copy`), leaderOf) : null);

@@ -1,6 +1,6 @@
-// What the least broker answers: the smallest reply the published client accepts, found by looking
-// at a few bytes of each frame. It checks nothing and stores nothing, so what a run against it
-// costs is the engine and the client; the difference to a real broker is the broker.
+// Responses of the minimal ("least") broker: the smallest that the published client accepts, chosen
+// from a few bytes of each frame. It validates and stores nothing, so a run against it measures
+// only the QUIC engine and the client.
 
 const HEADER_BYTES = 12;
 const MAGIC = Uint8Array.of(0x46, 0x4c, 0x58, 0x31, 0, 1);
@@ -19,12 +19,12 @@ const AUTH_OK = {
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
-/** An output buffer that grows and is used again. */
+/** A growable, reusable output buffer. */
 export class Answers {
   bytes: Uint8Array<ArrayBuffer> = new Uint8Array(1024);
   length = 0;
 
-  /** Room for `more` bytes behind what is there. */
+  /** Ensures capacity for `more` further bytes. */
   reserve(more: number): void {
     if (this.length + more <= this.bytes.length) return;
     const grown = new Uint8Array(Math.max(this.bytes.length * 2, this.length + more));
@@ -33,7 +33,7 @@ export class Answers {
   }
 }
 
-/** The least broker's fixed parts, made once. */
+/** The minimal broker, with its responses encoded in advance. */
 export class LeastBroker {
   readonly #value: Uint8Array;
   readonly #getHead = encoder.encode('{"type":"cache_value"');
@@ -70,7 +70,7 @@ export class LeastBroker {
     out.bytes[at + 10] = 0;
   }
 
-  /** The type is told by its first letters: `{"type":"` is 9 bytes, `cache_g` or `auth` follow. */
+  /** Identifies the type by prefix: `{"type":"` is 9 bytes, then `cache_g` or `auth` follows. */
   #answerJson(body: Uint8Array, out: Answers): void {
     const first = body[9];
     const seventh = body[15];

@@ -1,5 +1,5 @@
-// A server that the published client takes for a broker and that does the least a broker can do:
-// the mark for what our broker adds under that client, in time and in memory at rest.
+// The minimal server that the published client accepts as a broker: the baseline for the time and
+// idle memory that our broker adds.
 //
 // Run by the harness: least_broker.ts CERT_FILE KEY_FILE VALUE_BYTES
 
@@ -7,7 +7,7 @@ import { eachBidirectional, listen, readAll } from "../raw/quic.ts";
 import { sendLine, untilStdinEnds } from "../worker.ts";
 import { Answers, LeastBroker } from "./answers.ts";
 
-/** Read buffer of one stream: 41 of them are what an idle connection costs. */
+/** Read buffer of one stream; an idle connection has 41 of them. */
 const READ_BYTES = 2048;
 
 async function serveStream(

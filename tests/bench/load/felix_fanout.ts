@@ -1,5 +1,5 @@
 // Publisher and subscribers of a fan-out through this repository's client, on a connection each.
-// Rule: every subscriber counts every record; the run ends when all have all, or says what is lost.
+// The run ends when every subscriber has every record, or reports the loss.
 
 import type { FelixClient, StreamHandle, Subscription } from "@felix/client";
 import { type FanoutCell, type LoadResult, STAMP_BYTES } from "../cell.ts";
@@ -13,9 +13,9 @@ const PAYLOAD_SETS = 16;
 const PUBLISHES_PER_WAIT = 64;
 /** Events that one read takes at most. */
 const READ_EVENTS = 1024;
-/** Of the deliveries of a bulk run every so many-th gives a sample. */
+/** A bulk run samples one in this many deliveries. */
 const SAMPLE_EVERY = 64;
-/** A run that stands still this long has lost something. */
+/** A run without progress for this long has lost records. */
 const STALL_MS = 15_000;
 
 /** Counts what one subscription delivers. */
@@ -141,7 +141,7 @@ class FelixFanout {
     return this.#readers.reduce((sum, { received }) => sum + received, 0);
   }
 
-  /** Waits for every delivery owed; standing still for long ends the wait, and shows as a loss. */
+  /** Waits for all outstanding deliveries; a stall ends the wait and is reported as a loss. */
   async #allReceived(): Promise<void> {
     let seen = this.#received();
     let stalled = false;

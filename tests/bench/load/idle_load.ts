@@ -15,7 +15,7 @@ const OPENERS = 4;
 const SUBSCRIPTIONS_PER_CONNECTION = 250;
 const FEATURE_TOPOLOGY = 1;
 
-/** Keeps what was opened from being collected. */
+/** References that prevent garbage collection of the connections and streams. */
 type Held = (Deno.QuicConn | Deno.QuicBidirectionalStream | ReadableStream<Uint8Array>)[];
 
 async function request(

@@ -1,6 +1,5 @@
-// How many acknowledged records a peer keeps in flight, and the loop that every load
-// does it with: as many bytes as our client has in flight for the same cell, so that nobody waits
-// for a round trip more often.
+// The in-flight limits and request loops of all loads. Other systems get as many bytes in flight as
+// our client does, so that none waits for more round trips.
 
 import type { AckedCell, IngestCell, LoadResult, ReplayCell } from "../cell.ts";
 import { Samples } from "../statistics.ts";
@@ -11,7 +10,7 @@ const IN_FLIGHT_BYTES = 4 * 1024 * 1024;
 const MAX_BATCHES = 256;
 /** Records in flight at most: as many batches of 64. */
 const MAX_RECORDS = MAX_BATCHES * 64;
-/** Longest run of a peer: one that syncs every record would need an hour for some volumes. */
+/** Time limit for another system: one that syncs every record could need an hour. */
 const LONGEST_MS = 10_000;
 
 /** Batches in flight of an ingest or replay cell, with ours and over bare QUIC. */
@@ -48,7 +47,7 @@ export async function runAcked(
   return { ...result, completed: completed * batch, expected: expected * batch };
 }
 
-/** Keeps `inFlight` calls running until `more` says no; samples how long each took. */
+/** Keeps `inFlight` calls running until `more` returns false; samples their durations. */
 export async function keepInFlight(
   inFlight: number,
   more: (now: number) => boolean,

@@ -1,7 +1,7 @@
-// The JetStream load: acknowledged publishes to a stream in files and an ordered read of all of it
-// through its own JavaScript client with TLS. Batches of an ingest cell are that many publishes,
-// all of a run's bytes in flight bounded as our client bounds them; those of an acked cell are
-// JetStream's atomic batches, which have one acknowledgement each.
+// The JetStream load, through its JavaScript client with TLS: acknowledged publishes to a
+// file-backed stream, and an ordered read of it. An ingest batch is that many single publishes,
+// with our client's limit on bytes in flight. An acked cell uses JetStream's atomic batches, which
+// have one ack each.
 
 import { jetstream, jetstreamManager } from "@nats-io/jetstream";
 import type { JetStreamClient, JetStreamManager, StreamConfig } from "@nats-io/jetstream";
@@ -24,7 +24,7 @@ async function replay(client: JetStreamClient, cell: ReplayCell): Promise<LoadRe
   return { completed, expected: cell.records, elapsedMs, p50Ms: null, p99Ms: null };
 }
 
-/** Makes the stream that this load uses; it does so itself where its target names none. */
+/** Creates this load's stream; the load calls it if its target names none. */
 export async function makeStream(
   manager: JetStreamManager,
   settings: Partial<StreamConfig> = {},

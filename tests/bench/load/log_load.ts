@@ -1,5 +1,5 @@
-// The segment log by itself: what opening a log costs after a crash that vouched for nothing. One
-// segment, every byte of it read and verified. Run by the harness (worker.ts).
+// Measures the segment log alone: recovery after a crash, with one segment that must be read and
+// verified in full. Run by the harness (worker.ts).
 
 import { LogStore, RealDisk } from "@felix/storage";
 import type { Cell, LoadResult, Target } from "../cell.ts";

@@ -1,6 +1,5 @@
-// Starts the servers that a user might pick instead, as far as they are installed: NATS, with and
-// without JetStream, and Redis. Rule: looked for in `.peers/` of the repository and on PATH, never
-// downloaded.
+// Starts the systems that Felix is compared with, if installed: NATS, with and without JetStream,
+// and Redis. They are looked up in the repository's `.peers/` and on PATH, never downloaded.
 
 import { Child } from "../child.ts";
 

@@ -10,7 +10,7 @@ import { Samples } from "../statistics.ts";
 import type { PreparedLoad } from "../worker.ts";
 
 const READ_BYTES = 8 * 1024;
-/** Where the letter is that tells `cache_value` (v) and `cache_ok` (o) from anything else. */
+/** Position of the letter that distinguishes `cache_value` (v) and `cache_ok` (o). */
 const TELLING_AT = HEADER_BYTES + '{"type":"cache_'.length;
 
 /** One stream with one request in flight. */

@@ -1,5 +1,5 @@
-// `deno task bench-peers`: what two brokers can ask each other on loopback, each a process of its
-// own. The one that is asked reads every record and stores none.
+// `deno task bench-peers`: request throughput between two broker processes on loopback. The
+// receiver reads every record and stores none.
 // deno-lint-ignore-file no-console -- a command that prints its figures
 
 import { Peers } from "@felix/broker/peers";
@@ -12,7 +12,7 @@ const MEBIBYTE = 1024 * 1024;
 const SECONDS = 5;
 const SHARD = { tenant: "t", namespace: "n", name: "orders", shard: 0, incarnation: 1 };
 
-/** Who a broker of this benchmark is, and where the other one is. */
+/** A benchmark broker's identity, and the address of the other one. */
 interface Role {
   readonly node: string;
   readonly ca: string;
@@ -46,7 +46,7 @@ function answerTo(request: LogRequest): LogAnswer {
   return { kind: "stored", durable: first + records.length };
 }
 
-/** Answers a second, with `inFlight` requests under way all the time. */
+/** Responses per second, with `inFlight` concurrent requests. */
 async function rate(peers: Peers, request: LogRequest, inFlight: number): Promise<number> {
   const leadership = { node: "broker-a", generation: 1 };
   const start = performance.now();

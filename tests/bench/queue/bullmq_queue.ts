@@ -1,5 +1,5 @@
-// BullMQ under load: one worker with the given concurrency, bulks through `addBulk`. Rule: a job is
-// acknowledged when the worker says `completed`, which it does after Redis has moved the job.
+// BullMQ under load: one worker with the given concurrency, bulks through `addBulk`. A job counts
+// as acknowledged at the worker's `completed` event, which follows Redis moving the job.
 
 import { Queue, Worker } from "bullmq";
 import type { Target } from "../cell.ts";
@@ -8,7 +8,7 @@ import { bulks, type Job, type Tally } from "./job.ts";
 import { Arrivals, type QueueLoad } from "./queue_load.ts";
 
 const NAME = "jobs";
-/** Finished jobs are dropped, as ours are; kept ones would cost Redis memory and time. */
+/** Finished jobs are removed, as ours are; retaining them would cost Redis memory and time. */
 const DROP = { removeOnComplete: { count: 0 } };
 
 /** Connects to the Redis of `target`. */

@@ -1,6 +1,6 @@
-// Who is measured: each with a server of its own on this machine, started for one measurement and
-// ended after it. Rule: the name says when what was acknowledged is on the device, and every queue
-// is beside one of ours that promises the same.
+// The queues that are measured, each with a local server started for one measurement. A name states
+// when acknowledged data is fsynced, and each queue is compared with a Felix configuration that
+// gives the same guarantee.
 
 import { DevBroker } from "../../support/servers.ts";
 import { temporaryFolder } from "../../support/temporary_folder.ts";
@@ -17,10 +17,10 @@ export interface QueueServer extends AsyncDisposable {
 /** A queue, used in one way. */
 export interface Contender {
   readonly name: string;
-  /** What was acknowledged is on the device before the answer, or a little later. */
+  /** Whether data is fsynced before it is acknowledged, or shortly after. */
   readonly synced: "before" | "later";
   readonly use: QueueUse;
-  /** What it is measured at; the rest would say nothing new. */
+  /** The measurements that it takes part in; the others would be redundant. */
   readonly kinds: readonly QueueMeasure["kind"][];
   /** Jobs of a backlog: enough for seconds, few enough not to take a minute. */
   readonly backlog: number;
@@ -85,7 +85,7 @@ function overlapping({ name, use, ...plain }: Contender): Contender {
   return { ...plain, name: name.replace(" (", " with the ack ("), use: { ...use, overlaps: true } };
 }
 
-/** Ours, once for each promise; without a sync of its own a publish is like one to Redis. */
+/** Felix, once per durability level; without fsync, a publish is comparable to Redis. */
 function felixes(): Contender[] {
   const acksLater = { FELIX_GROUP_ACK_FSYNC: "periodic" };
   const allLater = { FELIX_DURABLE_FSYNC_MODE: "periodic" };
@@ -153,7 +153,7 @@ function pgBoss(programs: string): Contender[] {
   ];
 }
 
-/** Everybody who is installed, ours first, and who is not. */
+/** The installed contenders, Felix first, and the missing ones. */
 export function findContenders(): { contenders: Contender[]; missing: Missing[] } {
   const contenders = felixes();
   const missing: Missing[] = [];

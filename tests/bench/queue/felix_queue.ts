@@ -1,6 +1,6 @@
-// Felix under load: a job queue on a durable stream, through this repository's client.
-// Rule: every record gets an ack of its own, those of one poll all under way at once, and a job
-// counts when its ack was answered, which is after the group's cursor is on the device.
+// Felix under load: a job queue on a durable stream, through this repository's client. Each record
+// gets its own ack, and the acks of one poll are concurrent. A job counts when its ack is answered,
+// which is after the group's cursor is fsynced.
 
 import type { FelixClient, GroupHandle, QueueHandle } from "@felix/client";
 import type { Target } from "../cell.ts";
@@ -11,7 +11,7 @@ import { Arrivals, type QueueLoad } from "./queue_load.ts";
 import type { QueueUse } from "./task.ts";
 
 const GROUP = "workers";
-/** How long a consumer waits for jobs, and so how long it may go on after the last one. */
+/** A consumer's poll wait, and so how long it may run after the last job. */
 const WAIT_MS = 250;
 
 /** Lets the client's worker wait for the jobs that `time` adds. */
@@ -26,7 +26,7 @@ async function timeWorker(
   return samples;
 }
 
-/** Takes jobs until `enough` says so; `take` gets each after its ack, `see` before. */
+/** Consumes until `enough` is true. `see` gets each job before its ack, `take` after. */
 function consumerOf(group: GroupHandle, maxRecords: number, overlaps = false) {
   const poll = () => group.poll({ maxRecords, waitMs: WAIT_MS });
   return async (enough: () => boolean, see: (job: Job) => void, take: (job: Job) => void) => {
@@ -54,7 +54,7 @@ export async function connectFelixQueue(
 
   const consume = consumerOf(group, batch, overlaps);
 
-  /** What the worker acknowledged is known when it has stopped: only then do its jobs count. */
+  /** Jobs count only once the worker has stopped, since only then are its acks confirmed. */
   async function work(
     concurrency: number,
     tally: Tally,

@@ -1,18 +1,18 @@
-// The jobs of the queue bench and the book that is kept of them. Rule: every queue gets the same
-// 256 bytes, and a job counts once, when the server has taken its acknowledgement.
+// The jobs of the queue benchmark and their tally. Every queue gets the same 256 bytes, and a job
+// counts once, when the server has confirmed its ack.
 
 /** Bytes of a job as JSON text. */
 export const JOB_BYTES = 256;
 /** Jobs that are added with one call. */
 export const BULK = 500;
 
-/** A job: its number, and filling up to `JOB_BYTES`. */
+/** A job: its number, padded to `JOB_BYTES`. */
 export interface Job {
   readonly number: number;
   readonly filling: string;
 }
 
-/** A job was lost, or acknowledged to nobody's knowledge. */
+/** A job was lost, or an unknown job was acknowledged. */
 export class JobsLost extends Error {
   override readonly name = "JobsLost";
   readonly code = "jobs_lost";
@@ -66,7 +66,7 @@ export class Tally {
     return this.#allHandled.promise;
   }
 
-  /** The server has taken the acknowledgement of this job. */
+  /** Records that the server confirmed this job's ack. */
   acknowledged(number: number): void {
     const at = number - this.#first;
     const seen = this.#seen[at];
@@ -86,7 +86,7 @@ export class Tally {
     return this.#left === 0;
   }
 
-  /** Jobs that are still due. */
+  /** Jobs not yet acknowledged. */
   get left(): number {
     return this.#left;
   }

@@ -1,4 +1,4 @@
-// The book of jobs: what a backlog is done with, and what it refuses to count.
+// The job tally: when a backlog is complete, and which jobs it rejects.
 
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { BULK, bulks, JOB_BYTES, JobsLost, makeJob, Tally } from "./job.ts";
@@ -15,7 +15,7 @@ Deno.test("bulks hold every job once, in order", () => {
   assertEquals(made.flat().map(({ number }) => number - 7), [...Array(BULK + 1).keys()]);
 });
 
-Deno.test("a backlog is done when every job was acknowledged, however often one was", async () => {
+Deno.test("a backlog is complete once every job is acked, ignoring duplicates", async () => {
   const tally = new Tally(10, 2);
   tally.begin();
   tally.acknowledged(11);

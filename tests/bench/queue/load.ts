@@ -12,9 +12,9 @@ import { connectPgBoss } from "./pg_boss_queue.ts";
 import type { QueueLoad } from "./queue_load.ts";
 import type { QueueFigures, QueueTask } from "./task.ts";
 
-/** Part of a measurement that is done once before, untimed. */
+/** Size of the untimed warm-up, as a fraction of the measurement. */
 const WARM_UP = 0.1;
-/** Longest that a backlog may take. */
+/** Time limit for draining a backlog. */
 const DEADLINE_MS = 120_000;
 const HOUR_MS = 3_600_000;
 /** Consumers of delayed jobs, and the time between two timers whose lateness is measured. */
@@ -73,7 +73,7 @@ async function add(
   return { ...NONE, rate: jobs / (performance.now() - began) * 1000 };
 }
 
-/** Jobs that are due `gapMs` apart: how late their handlers start, or with 0 how fast all end. */
+/** Schedules jobs `gapMs` apart and measures their lateness; with 0, measures throughput. */
 async function fire(
   load: QueueLoad,
   first: number,

@@ -1,5 +1,5 @@
-// `deno task bench-queue`: adding jobs, working through a backlog, and the way of one job to a
-// waiting consumer; beside BullMQ on Redis and pg-boss on PostgreSQL, where they are installed.
+// `deno task bench-queue`: adding jobs, draining a backlog, and the latency of one job to a waiting
+// consumer. Compared with BullMQ on Redis and pg-boss on PostgreSQL, if installed.
 // deno-lint-ignore-file no-console -- a command that prints its figures
 
 import { runBenchmark } from "../runner.ts";

@@ -1,6 +1,6 @@
-// One row of the queue bench: every queue in turn, each time with a fresh server and a fresh load
-// process, so that what else the machine does hits all of them alike. Rule: a run that lost a job
-// has no figures, only the reason.
+// One row of the queue benchmark. Queues run in turn, each with a fresh server and load process, so
+// background load affects them equally. A run that lost a job reports the reason instead of
+// figures.
 
 import { Child } from "../child.ts";
 import { Turns } from "../runner.ts";
@@ -12,7 +12,7 @@ import type { QueueFigures, QueueMeasure, QueueTask } from "./task.ts";
 export interface QueueResult {
   readonly row: string;
   readonly queue: string;
-  /** When what it acknowledges is on the device. */
+  /** When acknowledged data is fsynced. */
   readonly synced: Contender["synced"];
   /** Jobs of each run. */
   readonly jobs: number;
@@ -44,13 +44,13 @@ async function measureOnce(
   }
 }
 
-/** One of those whom a row is about, and what it is asked. */
+/** A contender of a row, and its workload. */
 export interface Asked {
   readonly contender: Contender;
   readonly measure: QueueMeasure;
 }
 
-/** Measures the row named `row`, everybody once in each trial; `stop` ends its processes. */
+/** Measures `row`, running each contender once per trial; `stop` ends its processes. */
 export async function measureRow(
   row: string,
   asked: readonly Asked[],

@@ -1,5 +1,5 @@
-// pg-boss under load: consumers fetch batches and complete them; a job that is waited for goes
-// through its own worker, which asks at intervals or, with `notify`, is woken by PostgreSQL.
+// pg-boss under load: consumers fetch batches and complete them. Latency is measured through its
+// own worker, which polls or, with `notify`, is woken by PostgreSQL.
 
 import { PgBoss } from "pg-boss";
 import type { Target } from "../cell.ts";
@@ -8,7 +8,7 @@ import { Arrivals, type QueueLoad } from "./queue_load.ts";
 
 const NAME = "jobs";
 const SCHEMA = "pgboss";
-/** The shortest interval that its workers take. */
+/** The shortest polling interval that its workers accept. */
 const POLLING_SECONDS = 0.5;
 
 /** How pg-boss is used. */

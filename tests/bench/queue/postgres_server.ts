@@ -1,5 +1,5 @@
-// A PostgreSQL server of its own for one measurement, with its default settings. Rule: it never
-// runs as root, which it refuses; its data is in a temporary folder that goes when it does.
+// A PostgreSQL server for one measurement, with default settings. It refuses to run as root, so it
+// never does. Its temporary data folder is removed when it stops.
 
 import { poll } from "../../support/poll.ts";
 import { freePorts } from "../../support/free_ports.ts";
@@ -15,7 +15,7 @@ export interface PostgresServer extends AsyncDisposable {
 
 /** Where Debian keeps the server's programs, a folder for each major version. */
 const DEBIAN = "/usr/lib/postgresql";
-/** User and group `nobody`, who are on every system. */
+/** Id of the user and group `nobody`, which exist on every system. */
 const NOBODY = 65534;
 
 /** The folder of `postgres` and `initdb`, or `null` where they are not installed. */
@@ -65,7 +65,7 @@ export async function startPostgres(programs: string): Promise<PostgresServer> {
   return { port: port!, pid: server.pid, [Symbol.asyncDispose]: () => owned.disposeAsync() };
 }
 
-/** Whether the server's own file says that it takes clients. */
+/** Whether the server's pid file reports that it accepts connections. */
 async function isReady(data: string): Promise<boolean> {
   const lines = (await Deno.readTextFile(`${data}/postmaster.pid`)).split("\n");
   return lines.some((line) => line.trim() === "ready");

@@ -1,5 +1,5 @@
-// What a queue has to do to be measured, and the latency loop that all of them share. Rule: a queue
-// is used the way its documentation tells an application to; the clock is the bench's.
+// The interface that each measured queue implements, and their shared latency loop. Each queue is
+// used as its documentation recommends, and timed by the benchmark's clock.
 
 import { sleep } from "../../support/poll.ts";
 import { Samples } from "../statistics.ts";
@@ -8,8 +8,8 @@ import { type Job, makeJob, type Tally } from "./job.ts";
 /** A connected client of a queue. */
 export interface QueueLoad {
   /**
-   * Adds `count` jobs from number `first`, one bulk after the other, each kept by the server.
-   * `dueMs` gives the Unix time of each delayed job; not for pg-boss.
+   * Adds `count` jobs from number `first`, awaiting the ack of each bulk. `dueMs` gives the Unix
+   * time of each delayed job; not for pg-boss.
    */
   fill(first: number, count: number, dueMs?: (number: number) => number): Promise<void>;
   /**
@@ -19,13 +19,13 @@ export interface QueueLoad {
   drain(consumers: number, tally: Tally, see?: (job: Job) => void | Promise<void>): Promise<void>;
   /** Times `count` jobs, one at a time, from adding each to a waiting consumer's having it. */
   latency(count: number): Promise<Samples>;
-  /** Jobs that the server still keeps for a consumer. */
+  /** Number of unfinished jobs on the server. */
   left(): Promise<number>;
   /** Disconnects. */
   close(): Promise<void>;
 }
 
-/** Milliseconds that a consumer has, after a job, to wait for the next one. */
+/** Pause after a job, so that the consumer is waiting again before the next. */
 const SETTLE_MS = 5;
 
 /** Jobs on their way to the one consumer of a latency run. */
@@ -39,9 +39,8 @@ export class Arrivals {
   }
 
   /**
-   * Adds `count` jobs with `add`, the next when the one before has arrived and a pause is over:
-   * long enough for the consumer to wait again, and up to `spreadMs` longer by chance, for queues
-   * that are asked at intervals.
+   * Adds `count` jobs with `add`, each after the previous one has arrived and the consumer is
+   * waiting again. A random extra pause of up to `spreadMs` avoids syncing with a polling interval.
    */
   async time(
     count: number,

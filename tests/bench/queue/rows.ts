@@ -1,14 +1,14 @@
-// What `deno task bench-queue` measures and with what it is called: rows, their volumes, options.
+// The rows, volumes and command line of `deno task bench-queue`.
 
 import { readCommandLine, type RunOptions } from "../runner.ts";
 import type { Contender } from "./contenders.ts";
 import type { QueueMeasure } from "./task.ts";
 
-/** One row of the table: the same thing asked of everybody. */
+/** One row of the table: the same workload for every contender. */
 export interface QueueRow {
   readonly name: string;
   readonly kind: QueueMeasure["kind"];
-  /** Consumers at once; 0 where it is not about them. */
+  /** Concurrent consumers; 0 if the row has none. */
   readonly consumers: number;
 }
 
@@ -48,7 +48,7 @@ const HANDLED = 20_000;
 const FIRED = 20_000;
 const TIMERS = 2000;
 const LATENCY_JOBS = 500;
-/** Of a queue that is asked every half second: more would take minutes. */
+/** Job count for a queue that polls every half second; more would take minutes. */
 const POLLED_JOBS = 50;
 const SMOKE_JOBS = 64;
 const SMOKE_LATENCY_JOBS = 4;
@@ -65,7 +65,7 @@ export function parseQueueOptions(args: readonly string[]): QueueOptions {
   return { ...options, queues: String(values["queue"] ?? "").split(",") };
 }
 
-/** What `row` asks of `contender`. */
+/** The measurement of `contender` in `row`. */
 export function measureOf(row: QueueRow, contender: Contender, smoke: boolean): QueueMeasure {
   const { kind, consumers } = row;
   if (kind === "work") return { kind, consumers, jobs: smoke ? SMOKE_JOBS : contender.backlog };

@@ -1,6 +1,5 @@
-// The queue bench's figures as a table. Rule: ratios compare like with like, so there is a column
-// for our worker and one for our polls of 1 (with the ack, if measured), each with the promise of
-// the line.
+// The queue benchmark's table. Ratios compare like with like: one column for our worker and one for
+// our polls of 1 (with the ack, if measured), each at the durability level of the line.
 
 import { formatMs, formatRate } from "../report.ts";
 import { table } from "../runner.ts";

@@ -1,4 +1,4 @@
-// What one measurement is and what it gives: the plain data between the bench and its load process.
+// The task and result that the queue benchmark exchanges with its load process.
 
 import type { Target } from "../cell.ts";
 
@@ -7,13 +7,13 @@ export interface QueueUse {
   readonly queue: "felix" | "bullmq" | "pg-boss";
   /** Jobs asked for at once; BullMQ's workers take one by one. */
   readonly batch: number;
-  /** The server tells waiting consumers of new jobs; without, they ask at intervals. */
+  /** The server notifies waiting consumers of new jobs; otherwise they poll. */
   readonly notify: boolean;
-  /** Ours: the next poll leaves with the ack, as in BullMQ, not after its answer. */
+  /** Felix only: the next poll is sent with the ack, as in BullMQ, not after its response. */
   readonly overlaps?: boolean;
 }
 
-/** What is measured. */
+/** The kind and size of a measurement. */
 export type QueueMeasure =
   | { readonly kind: "add" | "delay" | "fire" | "timers" | "handlers"; readonly jobs: number }
   | { readonly kind: "work"; readonly jobs: number; readonly consumers: number }
@@ -26,7 +26,7 @@ export interface QueueTask {
   readonly target: Target;
 }
 
-/** What came out. */
+/** The result of a measurement. */
 export interface QueueFigures {
   /** Jobs a second. */
   readonly rate: number | null;

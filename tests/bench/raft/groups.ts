@@ -55,7 +55,7 @@ export async function startMember(directory: string): Promise<BenchGroup> {
   variables.set("FELIX_RAFT_INITIAL_CLUSTER_STATE", "new");
   variables.set("FELIX_RAFT_BIND_ADDR", first!.address);
   for (const other of others) {
-    // They wait, so that the one in this process leads.
+    // The other members delay their elections, so that the one in this process leads.
     other.settings = {
       FELIX_RAFT_ELECTION_TIMEOUT_MIN_MS: "60000",
       FELIX_RAFT_ELECTION_TIMEOUT_MAX_MS: "120000",

@@ -11,7 +11,7 @@ const READ_BYTES = 16 * 1024;
 
 type Writer = WritableStreamDefaultWriter<Uint8Array<ArrayBuffer>>;
 
-/** How much to send, until when. */
+/** Request size, concurrency and stop condition of a loop. */
 export interface LoopPlan {
   readonly requestBytes: number;
   readonly answerBytes: number;

@@ -1,19 +1,18 @@
-// The disk by itself: the bytes of a cell written to one file in order, each write followed by a
-// data sync before it counts, or the bytes of a log read from one end to the other. It is the
-// ceiling of what an acknowledgement after fsync, or a recovery, can reach on this machine.
+// Measures the disk alone: sequential writes of a cell's bytes, each followed by fdatasync, or a
+// sequential read of a log. This is the ceiling for fsynced acks and for recovery on this machine.
 
 import { promises as fs } from "node:fs";
 import type { Cell, LoadResult, Target } from "../cell.ts";
 import { Samples } from "../statistics.ts";
 import { type PreparedLoad, serveLoad } from "../worker.ts";
 
-/** What one sync of a bulk run covers: more did not go faster. */
+/** Bytes per sync in a bulk run; more was not faster. */
 const BULK_SYNC_BYTES = 1024 * 1024;
-/** What a record adds on disk to its payload. */
+/** On-disk overhead of a record. */
 const RECORD_BYTES = 28;
 const READ_BYTES = 1024 * 1024;
 
-/** How many records of how many bytes one sync covers, until when. */
+/** Record size, records per sync and stop condition of a run. */
 interface WritePlan {
   readonly recordBytes: number;
   readonly recordsPerSync: number;

@@ -1,6 +1,5 @@
-// Publisher and subscribers of the raw fan-out: frames of one size go in on one stream and come
-// back on every subscriber's. Rule: every subscriber counts every byte; a run ends when all have
-// all.
+// Publisher and subscribers of the raw fan-out: fixed-size frames are sent on one stream and
+// relayed to every subscriber's. A run ends when every subscriber has every byte.
 
 import { ACK_BYTES } from "../frame_sizes.ts";
 import type { FanoutCell, LoadResult } from "../cell.ts";

@@ -1,22 +1,22 @@
-// A file that received bytes go to, for a raw server that answers only what is on the device. Rule:
-// one sync at a time, and it serves everything that was written before it began.
+// The file of a raw server that acknowledges only fsynced bytes. One sync runs at a time, and
+// covers everything written before it began.
 
 import { openSync, promises, writeSync } from "node:fs";
 
-/** Bytes in a file of their own. */
+/** An append-only file with group commit. */
 export class KeptBytes {
   readonly #descriptor: number;
   readonly #file: Promise<promises.FileHandle>;
   #running: Promise<void> = Promise.resolve();
   #next: Promise<void> | null = null;
 
-  /** Makes the file, or empties it. */
+  /** Creates or truncates the file. */
   constructor(path: string) {
     this.#descriptor = openSync(path, "w");
     this.#file = promises.open(path, "r+");
   }
 
-  /** Appends `bytes`; resolves when they are on the device. */
+  /** Appends `bytes`; resolves when they are fsynced. */
   keep(bytes: Uint8Array): Promise<void> {
     for (let at = 0; at < bytes.length;) at += writeSync(this.#descriptor, bytes, at);
     return this.#next ??= this.#running.then(() => {

@@ -1,7 +1,7 @@
-// Deno's QUIC, used as directly as it can be: what the ceilings and the least broker stand on.
-// Rule: one reused buffer per reader, handed back through the view that every read returns.
+// A thin layer over Deno's QUIC, for the raw ceilings and the minimal broker. Each reader reuses
+// one buffer, which every read returns through its view.
 
-/** Called with what one read brought; returns how many leading bytes it is done with. */
+/** Called with the bytes read; returns how many leading bytes it consumed. */
 export type Consume = (bytes: Uint8Array<ArrayBuffer>) => number | Promise<number>;
 
 const TRANSPORT_OPTIONS = {
@@ -32,7 +32,7 @@ export function listen(
 
 const TRANSPORT_OPTIONS_FOR_ACCEPT = { alpnProtocols: [], ...TRANSPORT_OPTIONS };
 
-/** A connection to a server on this machine whose certificate `ca` vouches for. */
+/** Connects to a local server whose certificate is signed by `ca`. */
 export async function connect(
   target: { readonly hostname: string; readonly port: number },
   ca: string,
@@ -49,9 +49,8 @@ export async function connect(
 }
 
 /**
- * Reads until the end of `readable`, or until it fails. Bytes that `consume` is not done with are
- * moved to the front and shown again together with the next ones; the buffer doubles when one
- * frame fills it.
+ * Reads until `readable` ends or fails. Bytes that `consume` leaves are passed again with the next
+ * read; the buffer doubles when one frame fills it.
  */
 export async function readAll(
   readable: ReadableStream<Uint8Array<ArrayBuffer>>,

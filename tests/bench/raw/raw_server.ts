@@ -1,8 +1,8 @@
-// The raw-QUIC server: moves the bytes of a cell with no broker behind them. What it reaches is the
-// ceiling of the machine and the engine; whatever a broker adds shows as the difference to it.
+// The raw QUIC server: transfers the bytes of a cell with no broker logic. Its rate is the ceiling
+// of the machine and the engine, against which a broker's overhead is measured.
 //
 // Run by the harness: raw_server.ts CERT_FILE KEY_FILE [FILE]
-// With FILE it writes what it gets there, and answers when that is on the device.
+// With FILE it appends what it receives there, and responds once that is fsynced.
 
 import { sendLine, untilStdinEnds } from "../worker.ts";
 import { decodePreamble, type Preamble, PREAMBLE_BYTES, RawMode } from "./preamble.ts";
@@ -16,7 +16,7 @@ const READ_BYTES = 16 * 1024;
 /** Read size of a bulk publisher, and how many such reads may be on their way out at once. */
 const RELAY_READ_BYTES = 64 * 1024;
 const RELAY_BUFFERS = 4;
-/** The same where each read waits for a sync: as much as one sync covers without loss of rate. */
+/** Reads in flight when each waits for a sync: enough for one sync to reach the full rate. */
 const KEEP_BUFFERS = 32;
 
 /** Size of a one-way write, and how many may be unfinished at once. */
@@ -98,7 +98,7 @@ async function send(writer: Writer, { requestBytes, count }: Preamble): Promise<
   await writer.close();
 }
 
-/** Relays reads to every subscriber, a few reads at a time, and answers what is whole. */
+/** Relays reads to every subscriber, a few at a time, and acknowledges complete frames. */
 async function relay(
   readable: ReadableStream<Uint8Array<ArrayBuffer>>,
   writer: Writer,

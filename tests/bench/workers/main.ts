@@ -1,7 +1,7 @@
-// `deno task bench-workers [WORKERS...]`: what one broker takes with 1, 2, 4 ... workers, up to the
-// cores of this machine unless said otherwise. As many clients as the largest broker has workers,
-// each a process that fills a shard of its own; they share the cores with the broker, so the core
-// time of a record says how far a machine with more cores would go.
+// `deno task bench-workers [WORKERS...]`: one broker's ingest rate with 1, 2, 4 ... workers, by
+// default up to the number of cores. There is one client process, with its own shard, for each
+// worker of the largest broker. Clients share the cores with the broker, so CPU time per record
+// indicates how a larger machine would scale.
 // deno-lint-ignore-file no-console -- a command that prints its figures
 
 import { shardForKey } from "@felix/wire";

@@ -1,5 +1,5 @@
 // Client operations beyond those of a process campaign: batches, conditional writes, commits, paged
-// reads and delayed jobs. Each is recorded in the terms that the history checker knows.
+// reads and delayed jobs. Each is recorded in the history checker's format.
 
 import { OffsetMismatchError } from "@felix/client/errors";
 import { CACHE, CALL_MS, GROUP, QUEUE, recorded } from "../../cluster/campaign/ground.ts";

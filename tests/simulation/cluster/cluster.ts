@@ -15,7 +15,7 @@ import type { Profile } from "./profile.ts";
 import { currentProcess, type Scheduler, type SimulatedProcess } from "./scheduler.ts";
 
 export const NAMESPACE = "ns";
-/** The streams whose history is judged. */
+/** The streams whose history is checked. */
 export const STREAMS: readonly string[] = [...LISTS, QUEUE];
 /** The stream that is deleted and recreated. */
 export const SCRATCH = "scratch";
@@ -32,7 +32,7 @@ export const FLOWS = "flows";
 /** Two of the smallest segments: under a lower bound, retention may remove the newest records. */
 export const RETAINED_BYTES = 128 * 1024;
 
-/** Records that may be on their way to a follower while clients publish. */
+/** Maximum replication lag, in records, while clients publish. */
 const IN_FLIGHT_RECORDS = 50;
 const RESOURCES = `/v1/tenants/${TENANT}/namespaces/${NAMESPACE}`;
 
@@ -83,12 +83,12 @@ export class SimulatedCluster {
     await this.createCache(CACHE);
   }
 
-  /** Creates a cache as the profile says, except for `fields` of the REST request. */
+  /** Creates a cache from the profile; `fields` override the REST request. */
   async createCache(cache: string, fields: object = {}): Promise<void> {
     await this.plane.ask("POST", `${RESOURCES}/caches`, { cache, ...this.#shape, ...fields });
   }
 
-  /** Creates a stream as the profile says, except for `fields` of the REST request. */
+  /** Creates a stream from the profile; `fields` override the REST request. */
   async createStream(stream: string, fields: object = {}): Promise<void> {
     const durable = { kind: "Stream", delivery: "AtLeastOnce", durable: true };
     const body = { stream, ...durable, ...this.#shape, ...fields };

@@ -26,7 +26,7 @@ const ENVIRONMENT: Readonly<Record<string, string>> = {
 /** A control plane of one instance. */
 export class SimulatedControlPlane {
   readonly process: SimulatedProcess;
-  /** For operators and brokers. */
+  /** Token for operators and brokers. */
   operatorToken = "";
   clientToken = "";
   #assembly: Assembly | null = null;
@@ -93,7 +93,7 @@ export class SimulatedControlPlane {
     return JSON.parse(text || "null");
   }
 
-  /** Carries a request of the calling process there, and the response back. */
+  /** Delivers a request from the calling process to the control plane, and returns the response. */
   readonly fetch: typeof fetch = async (input, init) => {
     const caller = currentProcess()!;
     const { signal, ...rest } = (init ?? {}) as RequestInit;

@@ -8,7 +8,7 @@ import { SCRATCH, type SimulatedCluster } from "./cluster.ts";
 import { LIVENESS_MS } from "./liveness.ts";
 import { eventually, ignoreFailedCall } from "./liveness.ts";
 
-/** What a fault acts on. */
+/** The context that a fault acts on. */
 export interface Scene {
   readonly cluster: SimulatedCluster;
   readonly target: SimulatedBroker;
@@ -24,11 +24,11 @@ type Heal = () => unknown;
 /** One kind of fault. */
 export interface Fault {
   begin(scene: Scene): Heal | Promise<Heal>;
-  /** With three replicas or more, every shard is served while it lasts. */
+  /** With three replicas or more, every shard stays available during the fault. */
   readonly isTolerated?: true;
-  /** It loses no acknowledged write, even with `Leader` consistency. */
+  /** The fault loses no acknowledged write, even with `Leader` consistency. */
   readonly isGraceful?: true;
-  /** It loses what was not fsynced. */
+  /** The fault loses data that was not fsynced. */
   readonly cutsPower?: true;
   /** It needs three replicas or more, all in sync, and no other fault at the same time. */
   readonly destroysData?: true;
@@ -251,8 +251,8 @@ async function beginMove({ cluster, random, note }: Scene): Promise<string[]> {
 }
 
 /**
- * One follower lags, the target loses what it confirmed meanwhile, and their leader dies. The two
- * may be a majority, but must wait for a replica that has the records.
+ * One follower lags, the target loses the records that it acknowledged meanwhile, and their leader
+ * dies. The two may be a majority, but must wait for a replica that has the records.
  */
 async function lagLossCrash(scene: Scene): Promise<Heal> {
   const { cluster, target, random, backup, note } = scene;
@@ -327,7 +327,7 @@ function pickByte({ cluster, target: { volume: { disk } }, random, note }: Scene
   return { disk, path, bytes, position };
 }
 
-/** A missing volume is waited for, by default for longer than a recovery may take here. */
+/** By default the control plane waits for a missing volume longer than a recovery may take here. */
 function mayLoseVolume({ profile }: Scene["cluster"]): boolean {
   return profile.restoreAfterMs < LIVENESS_MS;
 }

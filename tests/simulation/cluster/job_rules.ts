@@ -1,5 +1,5 @@
-// Judges the life of each job (spec/jobs.md §4): what the brokers say about it at the end, against
-// the handlers that ran. Pure. Each excuse names the fault that it needs.
+// Checks the lifecycle of each job (spec/jobs.md §4): its final state on the brokers against the
+// handlers that ran. Pure. Each exemption names the fault that justifies it.
 
 import type { JobInfo } from "@felix/client";
 import type { JobData, Run, WorkerProcess } from "./job_workers.ts";
@@ -8,7 +8,7 @@ import type { Period } from "./scheduler.ts";
 /** A worker reports the start of a handler, or the return of a job, within this time. */
 const REPORT_MS = 2000;
 
-/** What the brokers say about a job. */
+/** A job's state as the brokers report it. */
 export type Info = JobInfo<JobData, string>;
 
 /** A job whose `add` succeeded. */
@@ -24,7 +24,7 @@ export interface JobLife {
   readonly info: Info;
 }
 
-/** What else happened in the run. */
+/** Conditions of the run that may exempt a job from a rule. */
 export interface Circumstances {
   readonly claimMs: number;
   /** Unix time of virtual time 0; `null` if a wall clock has been wrong. */
@@ -86,7 +86,7 @@ function* judgeRecord({ runs, info, addedMs }: JobLife, { epochMs }: Circumstanc
     if (!errors.some((error) => error.attempt === attempt)) yield `lacks error ${attempt}`;
   }
   if (state === "dead" && (!addedAt || !info.error)) yield "is dead without addedAt or error";
-  // The report of a worker whose claim has lapsed does not say when it began.
+  // The report of a worker whose claim has expired carries no start time.
   if (!startedAt && !errors.some(({ message }) => isLapse(message)) && runs.length === 1) {
     if (runs[0]!.host.faults.length === 0) yield "has no startedAt";
   }
@@ -99,7 +99,8 @@ function* judgeRecord({ runs, info, addedMs }: JobLife, { epochMs }: Circumstanc
 function* judgeAttempts({ runs, info, addedMs }: JobLife, world: Circumstances) {
   const { claimMs, epochMs, hosts, outages } = world;
   const hasRun = (attempt: number) => runs.some(({ job }) => job.attempts === attempt);
-  // Only a job that was lost before reports its start first, so that a fault can come in between.
+  // Only a job whose worker was lost reports its start before the handler runs, so only there can a
+  // fault separate the two.
   for (const { job: { attempts }, startMs } of runs) {
     if (attempts === 1 || hasRun(attempts - 1) || startMs - addedMs >= 2 * claimMs) continue;
     yield `used attempt ${attempts - 1} without a handler`;

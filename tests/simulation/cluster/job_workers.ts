@@ -13,7 +13,7 @@ const RESTART_MS = 500;
 const TICK_MS = 101;
 
 /**
- * What a handler does. `flaky` throws in its first attempt, `failing` in all. `stuck` runs until
+ * Behaviour of a handler. `flaky` throws in its first attempt, `failing` in all. `stuck` runs until
  * its signal fires. `poison` kills its process after `durationMs`.
  */
 export type JobKind = "plain" | "flaky" | "failing" | "stuck" | "poison";

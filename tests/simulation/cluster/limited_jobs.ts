@@ -1,5 +1,6 @@
-// Order per key, limits and retention under faults, judged by what consumers saw. A claim certainly
-// stands from the answer to its poll until it is settled or its time, counted from the poll, is up.
+// Per-key order, limits and retention under faults, checked against what consumers saw. A claim is
+// known to be valid from its poll's response until it is settled or its duration, counted from the
+// poll, ends.
 
 import type { Claim, FelixClient } from "@felix/client";
 import { CALL_MS } from "../../cluster/campaign/ground.ts";
@@ -19,7 +20,7 @@ interface Delivery {
   readonly key: string | undefined;
   readonly askedMs: number;
   readonly answeredMs: number;
-  /** Until when it certainly stood. */
+  /** Until when the claim was known to be valid. */
   untilMs: number;
 }
 
@@ -30,7 +31,7 @@ interface Job {
 
 /** The producer and consumers of one queue. */
 export class LimitedJobs {
-  /** What is wrong, unless acknowledged writes may have been lost. */
+  /** Violations, unless acknowledged writes may have been lost. */
   readonly problems: string[] = [];
   readonly #cluster: SimulatedCluster;
   readonly #client: FelixClient;

@@ -1,4 +1,4 @@
-// Safeguards of whole brokers, each with the scenario that has to fail without it.
+// Broker safeguards to remove, each with the scenario that must then fail.
 
 import type { Mutant } from "../mutant.ts";
 
@@ -26,7 +26,7 @@ export const MUTANTS: readonly Mutant[] = [
     to: "true",
     profile: "a deposed leader",
   },
-  // One protocol.
+  // The replication protocol.
   {
     name: "a restarted leader keeps its generation",
     file: "replication/replica.ts",
@@ -49,7 +49,7 @@ export const MUTANTS: readonly Mutant[] = [
     to: 'if (this.isQuorum && name !== "group_cursors") await waiters.wait(next);',
     profile: "an answered seek",
   },
-  // One health rule.
+  // The replica health rule.
   {
     name: "an unverified replica decides an election",
     file: "replication/fence_majority.ts",

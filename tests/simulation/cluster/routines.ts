@@ -1,6 +1,6 @@
 // Client operations that the history checker does not model. Each routine is the only writer of its
-// key, group or stream, so it knows every answer. A failed write ends it; reads are repeated, so
-// that they check across a fault what was answered before it.
+// key, group or stream, so it can predict every result. A failed write ends it. Reads are retried,
+// so they verify after a fault what was acknowledged before it.
 
 import type { FelixClient } from "@felix/client";
 import { CursorError } from "@felix/client/errors";
@@ -11,7 +11,7 @@ import { RETAINED_BYTES, SHARDED, SHARDS } from "./cluster.ts";
 import { ignoreFailedCall } from "./liveness.ts";
 import type { Scheduler } from "./scheduler.ts";
 
-/** What a routine knows about its run. */
+/** The context of a routine's run. */
 export interface Context {
   readonly scheduler: Scheduler;
 }

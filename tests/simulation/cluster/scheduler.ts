@@ -26,7 +26,7 @@ export class Scheduler {
   readonly events = new EventQueue();
   readonly network = new MemoryNetwork();
   readonly random: Random;
-  /** Each one says whether it drops packets from one named process to another. */
+  /** Each returns whether packets from one named process to another are dropped. */
   readonly partitions = new Set<(from: string, to: string) => boolean>();
   /** The process that ran last, and so the source of an unhandled rejection. */
   lastProcess: SimulatedProcess | null = null;
@@ -34,9 +34,9 @@ export class Scheduler {
   startMs = Date.UTC(2025, 0, 1);
   /** Whether a wall clock has been wrong, so that expiries and delays may be too. */
   hasClockJumped = false;
-  /** What a wall clock read just before and just after each time that it was set. */
+  /** Wall clock readings just before and after each clock step. */
   readonly clockSteps: { readonly fromMs: number; readonly toMs: number }[] = [];
-  /** Broken promises found so far. */
+  /** Violations found so far. */
   readonly violations: string[] = [];
   readonly #latencyMs: number;
   readonly #digest = createHash("sha256");
@@ -48,7 +48,7 @@ export class Scheduler {
     this.#print = print;
   }
 
-  /** The true Unix time, whatever the clock of the calling process says. */
+  /** The true Unix time, regardless of the calling process's clock. */
   wallMs(): number {
     return Math.floor(this.startMs + this.events.now);
   }

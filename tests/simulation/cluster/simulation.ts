@@ -24,7 +24,7 @@ export interface Task {
   readonly faults: readonly FaultName[];
   /** Overrides the seed's choices. */
   readonly profile: Partial<Profile>;
-  /** What to print: nothing, the processes' logs, or also every client call. */
+  /** Output: nothing, the processes' logs, or also every client call. */
   readonly output: "none" | "logs" | "history";
 }
 
@@ -36,14 +36,14 @@ export interface Outcome {
   readonly simulatedMs: number;
   /** Client calls that succeeded. */
   readonly operations: number;
-  /** Of the trace and the history. */
+  /** Digest of the trace and the history. */
   readonly digest: string;
 }
 
 const ASSIGNMENT_POLL_MS = 500;
 /** Outside a round, a new leader serves within this time of its assignment. */
 const HAND_OVER_MS = 3000;
-/** A run that goes on for this long after its faults has a call that never returns. */
+/** A run that lasts this long after its faults has a call that never returns. */
 const OVERTIME_MS = 600_000;
 
 /** Runs one seed. */

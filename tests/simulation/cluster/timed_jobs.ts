@@ -1,5 +1,5 @@
 // Delayed jobs, ids and schedules under faults. The stream has no retention, so its final contents
-// say what entered it, how often and when.
+// show which jobs were appended, how often and when.
 
 import type { Claim, FelixClient, QueueHandle } from "@felix/client";
 import { JobError } from "@felix/client/errors";
@@ -33,7 +33,7 @@ interface Entered {
 
 /** The producers and workers of one queue. */
 export class TimedJobs {
-  /** What is wrong, unless acknowledged writes may have been lost. */
+  /** Violations, unless acknowledged writes may have been lost. */
   readonly problems: string[] = [];
   readonly #cluster: SimulatedCluster;
   readonly #client: FelixClient;

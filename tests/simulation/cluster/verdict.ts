@@ -1,4 +1,4 @@
-// Judges the history of a run, holding each configuration to what it promises under the faults that
+// Checks the history of a run against the guarantees of its configuration, given the faults that
 // actually happened.
 
 import { GROUP, OBJECTS, QUEUE } from "../../cluster/campaign/ground.ts";

@@ -16,7 +16,7 @@ export class Volume {
   disk = new SimulatedDisk();
   /** The size that the broker measures; `null`: it cannot measure free space. */
   sizeBytes: number | null = null;
-  /** What other programs use of that. */
+  /** Bytes of the volume used by other programs. */
   otherBytes = 0;
   /** Added to every sync and asynchronous read. */
   slowMs = 0;
@@ -39,7 +39,7 @@ export class Volume {
     return copy;
   }
 
-  /** Puts back a snapshot and marks it, as docs/operations.md tells the operator to. */
+  /** Restores a snapshot and marks it as restored, following docs/operations.md. */
   restore(backup: SimulatedDisk): void {
     this.disk = backup;
     backup.open(`${DATA_DIRECTORY}/restored`, "create").close();

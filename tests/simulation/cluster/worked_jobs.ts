@@ -38,7 +38,7 @@ export interface Added {
 
 /** The producer and workers of one queue. */
 export class WorkedJobs {
-  /** What is wrong, unless acknowledged writes may have been lost. */
+  /** Violations, unless acknowledged writes may have been lost. */
   readonly problems: string[] = [];
   readonly workers: JobWorkers;
   readonly #cluster: SimulatedCluster;
@@ -189,7 +189,7 @@ export class WorkedJobs {
       .catch((error) => error instanceof JobError ? error.code : ignoreFailedCall(error));
     if (said === null) return;
     const info = await this.inspect(job);
-    // `inspect` judges what may become of a dead job.
+    // `inspect` checks the allowed transitions of a dead job.
     const isSame = said === (info?.result ?? `job_${info?.state}`) ||
       (said === "job_dead" && job.ended !== null && info?.errors !== undefined);
     this.#check(isSame, `the result of ${job.data.name} is ${said}, but it is ${info?.state}`);
@@ -282,7 +282,7 @@ async function forEach(jobs: readonly Added[], problem: (job: Added) => Promise<
   }
 }
 
-/** What must not change once a job has ended. */
+/** The fields that must not change once a job has ended. */
 function outcomeOf({ state, result, attempts, startedAt, finishedAt, errors }: Info): string {
   const failures = errors?.map(({ attempt, at, message }) => [attempt, at, message]);
   return JSON.stringify({ state, result, attempts, startedAt, finishedAt, failures });

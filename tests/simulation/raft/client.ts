@@ -1,12 +1,12 @@
-// A client of the simulation: writes to registers and reads them, one operation after the other,
-// asks again under the same number when no answer comes, and gives up after a while.
+// A simulated client. It reads and writes registers one operation at a time, retries with the same
+// operation number on a timeout, and eventually gives up.
 
 import { sealEnvelope } from "@felix/raft";
 import type { MemberId, Outcome } from "@felix/raft";
 import { REGISTERS, writeCommand } from "./register_machine.ts";
 import type { SimulatedMember, Surroundings } from "./simulated_member.ts";
 
-/** An attempt waits this long, and an operation for all its attempts, milliseconds. */
+/** Timeouts of one attempt and of a whole operation. */
 const ATTEMPT_MS = 400;
 const OPERATION_MS = 15_000;
 
@@ -17,12 +17,12 @@ interface Operation {
   readonly sealed: Uint8Array;
   readonly begun: number;
   readonly untilMs: number;
-  /** The attempt under way. */
+  /** Id of the attempt in flight. */
   ticket: number;
 }
 
 export class Client {
-  /** No new operation begins. */
+  /** Once set, no new operation starts. */
   stopped = false;
   #sequence = 0;
   #operation: Operation | null = null;
@@ -32,7 +32,7 @@ export class Client {
     readonly id: number,
     readonly world: Surroundings,
     readonly members: ReadonlyMap<MemberId, SimulatedMember>,
-    /** Gives out numbers for operations and attempts. */
+    /** Allocates ids for operations and attempts. */
     readonly nextNumber: () => number,
   ) {}
 
@@ -50,7 +50,7 @@ export class Client {
     });
   }
 
-  /** An attempt has an answer; `false` when it is not one of this client's. */
+  /** Handles the outcome of an attempt; `false` if it is not this client's. */
   answered(member: SimulatedMember, outcome: Outcome): boolean {
     const operation = this.#operation;
     if (operation?.ticket !== outcome.ticket) return false;
@@ -113,7 +113,7 @@ export class Client {
     });
   }
 
-  /** The answer travels, and may be lost. */
+  /** Delivers a response after a delay, or loses it. */
   #reply(operation: Operation, accept: () => void): void {
     const { queue, random, profile, healed } = this.world;
     operation.ticket = -1;

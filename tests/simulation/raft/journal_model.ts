@@ -1,6 +1,5 @@
-// What a journal must hold, kept in the plainest way, and random lives of a member in a Raft group
-// to fill it: entries, conflicts, votes, snapshots taken and received, purges. Rule: the same seed
-// makes the same life.
+// A reference model of the journal, and a generator of random member histories to fill it: entries,
+// conflicts, votes, snapshots taken and received, purges. Deterministic for a seed.
 
 import { encodeSnapshot, snapshotBody } from "@felix/raft";
 import type { Entry, JournalRecord, Position, Restored } from "@felix/raft";
@@ -18,7 +17,7 @@ export interface Model {
   readonly entries: readonly (readonly [index: number, term: number, data: string])[];
 }
 
-/** What a new journal holds. */
+/** The model of an empty journal. */
 export const EMPTY: Model = {
   term: 0,
   vote: 0,
@@ -34,7 +33,7 @@ const text = (bytes: Uint8Array) => new TextDecoder().decode(bytes);
 const bytes = (data: string) => new TextEncoder().encode(data);
 const seen = ({ index, term, data }: Entry) => [index, term, text(data)] as const;
 
-/** What a member found in its journal. */
+/** The model of a restored journal. */
 export function modelOf(restored: Restored): Model {
   const { term, vote, voteWithheld, genesis, commitHint, snapshot, before, entries } = restored;
   return {
@@ -49,7 +48,7 @@ export function modelOf(restored: Restored): Model {
   };
 }
 
-/** What a journal holds after one more record. */
+/** The model after one more record. */
 export function after(model: Model, record: JournalRecord): Model {
   const upTo = (index: number) => model.entries.filter((entry) => entry[0] <= index);
   const behind = (index: number) => model.entries.filter((entry) => entry[0] > index);
@@ -86,22 +85,22 @@ function termAt({ before, entries }: Model, index: number): number | undefined {
 /** Numbers from 0 to `below - 1`, the same for the same seed. */
 export type Chance = (below: number) => number;
 
-/** The numbers of a seed. */
+/** A seeded random generator. */
 export function chanceOf(seed: number): Chance {
   const random = new Random(seed);
   return (below) => random.below(below);
 }
 
-/** What happens to a member next: the records of one write. */
+/** Generates the journal writes of a random Raft member. */
 export class Member {
-  /** Everything up to here is committed, and so never void. */
+  /** Entries up to this index are committed, and so never truncated. */
   #commit: number;
 
   constructor(readonly chance: Chance, public model: Model) {
     this.#commit = Math.max(model.hint, model.snapshot?.[0] ?? 0);
   }
 
-  /** One to three things that happen in one turn, each after the one before. */
+  /** The records of one write: one to three consecutive events. */
   next(): JournalRecord[] {
     const records: JournalRecord[] = [];
     for (let left = 1 + this.chance(3); left > 0; left--) {
@@ -177,7 +176,7 @@ export class Member {
     return [this.#snapshot({ index, term: termAt(this.model, index)! })];
   }
 
-  /** Of an entry that is held, that is held with another term, or that is not held. */
+  /** The snapshot's last entry is in the log, conflicts with it, or is beyond it. */
   #receiveSnapshot(): JournalRecord[] {
     const index = this.#commit + 1 + this.chance(6);
     this.#commit = index;

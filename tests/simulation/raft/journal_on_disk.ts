@@ -1,5 +1,5 @@
-// The real journal on a simulated disk, beside the model of what it must hold. Rule: after a crash
-// it holds what was durable, and of the write under way some first part.
+// The real journal on a simulated disk, checked against its model. After a crash it must hold all
+// durable records, plus a prefix of the write in flight.
 
 import { isDeepStrictEqual } from "node:util";
 import { Journal } from "@felix/raft";
@@ -9,7 +9,7 @@ import type { Random } from "../random.ts";
 import type { Volume } from "./volume.ts";
 import { Breach } from "./witness.ts";
 
-/** Operations on the disk after which the power may go in the middle of a write. */
+/** A power loss during a write happens within this many disk operations. */
 const MAX_OPERATIONS = 8;
 
 /** A member's journal with the disk under it. */
@@ -19,7 +19,7 @@ export class JournalOnDisk {
 
   constructor(readonly id: MemberId, readonly random: Random) {}
 
-  /** Begins a journal on an empty disk. */
+  /** Creates a journal on an empty disk. */
   async begin(journalId: string, records: readonly JournalRecord[]): Promise<void> {
     this.#disk = new SimulatedDisk();
     await (await this.#open(journalId)).write(records);
@@ -35,7 +35,7 @@ export class JournalOnDisk {
     await this.#journal!.store(snapshot);
   }
 
-  /** The power goes while `records` are written; `survived` gets those that are there. */
+  /** Cuts the power while `records` are written; `survived` gets those that were recovered. */
   async crash(
     records: readonly JournalRecord[],
     survived: (record: JournalRecord) => void,
@@ -70,7 +70,7 @@ export class JournalOnDisk {
   }
 }
 
-/** Whether the model says the same as the journal. */
+/** Whether the restored journal matches the model. */
 function holds(volume: Volume, restored: Restored): boolean {
   const model = volume.restored();
   return model.term === restored.term && model.vote === restored.vote &&

@@ -1,7 +1,7 @@
-// The power goes at every operation of a journal's life, in every shape of what may be left
-// (spec/storage.md §22.8). What is found is what was acknowledged, or that and a first part of the
-// write that was cut off: so no term or vote goes back, no entry is lost, none comes back from the
-// void, there is no hole; and starting twice finds the same.
+// Simulates a power loss at every journal operation, in every crash shape (spec/storage.md §22.8).
+// Recovery must find the acknowledged records, plus at most a prefix of the interrupted write: no
+// term or vote regresses, no entry is lost, no truncated entry reappears, and there is no gap. A
+// second recovery finds the same state.
 
 import { assert, assertEquals } from "@std/assert";
 import { Journal } from "@felix/raft";
@@ -25,14 +25,14 @@ function openJournal(disk: SimulatedDisk, segmentBytes: number): Promise<Journal
 
 const SEGMENT_BYTES = 700;
 
-/** What a crash during the write of `records` may leave, as JSON. */
+/** The states allowed after a crash during the write of `records`, as JSON. */
 function possible(acknowledged: Model, records: readonly JournalRecord[]): string[] {
   const models = [acknowledged];
   for (const record of records) models.push(after(models.at(-1)!, record));
   return models.map((model) => JSON.stringify(model));
 }
 
-/** Opens what a crash left, twice, and answers what is there. */
+/** Recovers the journal twice, and returns its contents. */
 async function recover(disk: SimulatedDisk): Promise<Model> {
   const found = modelOf((await openJournal(disk, SEGMENT_BYTES)).restored);
   const again = await openJournal(disk.afterCrash({ names: "lost", data: "lost" }), SEGMENT_BYTES);
@@ -40,7 +40,7 @@ async function recover(disk: SimulatedDisk): Promise<Model> {
   return found;
 }
 
-/** Writes until the end or until the power goes; answers what it may leave. */
+/** Writes until the end or a power loss; returns the states allowed afterwards. */
 async function live(disk: SimulatedDisk, writes: readonly JournalRecord[][]): Promise<string[]> {
   let model = EMPTY;
   let writing: readonly JournalRecord[] = [];
@@ -59,7 +59,7 @@ async function live(disk: SimulatedDisk, writes: readonly JournalRecord[][]): Pr
   return possible(model, writing);
 }
 
-Deno.test("journal: the power goes after every operation, in every shape", async () => {
+Deno.test("journal: recovers from a power loss after every operation", async () => {
   for (let seed = 1; seed <= (everyWay ? 6 : 2); seed++) {
     const member = new Member(chanceOf(seed), EMPTY);
     const writes = Array.from({ length: 25 }, () => member.next());
@@ -74,7 +74,7 @@ Deno.test("journal: the power goes after every operation, in every shape", async
   }
 });
 
-Deno.test("journal: long lives with many crashes, each going on from what it finds", async () => {
+Deno.test("journal: recovers from repeated crashes in a long history", async () => {
   for (let seed = 1; seed <= (everyWay ? 300 : 40); seed++) {
     const chance = chanceOf(seed);
     let disk = new SimulatedDisk();
@@ -123,7 +123,7 @@ Deno.test("raft bug 08: a conflict is cut off at every byte of its write", async
     const written = disk.bytes(segment);
     for (let end = before.bytes(segment).length; end <= written.length; end++) {
       const torn = before.afterCrash({ names: "kept", data: "kept" });
-      // Their files come before the records; older ones go when all of these are there.
+      // Snapshot files are written before their records; older ones are deleted afterwards.
       for (const record of records) {
         if (record.kind !== "snapshot") continue;
         const { index, term, bytes } = record.snapshot;

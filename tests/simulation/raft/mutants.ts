@@ -1,9 +1,9 @@
-// The safeguards of the consensus, each as the change of its source that takes it away. A safeguard
-// that nobody misses is a hole in the simulation (spec/raft.md §16, §17.8).
+// Raft safeguards, each as the source change that removes it. A mutant that survives shows a gap in
+// the simulation (spec/raft.md §16, §17.8).
 
 import type { Mutant } from "../mutant.ts";
 
-/** Every safeguard that the simulation has to miss. */
+/** Mutants that the simulation must detect. */
 export const MUTANTS: readonly Mutant[] = [
   {
     name: "entries are acknowledged before they are durable",

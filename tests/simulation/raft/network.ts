@@ -1,15 +1,15 @@
-// The network between members: every message takes its own time, some never arrive, some twice, and
-// links can be cut in one direction or in both.
+// The simulated network between members. It delays, drops and duplicates messages, and links can be
+// cut in one or both directions.
 
 import type { MemberId, Message } from "@felix/raft";
 import type { EventQueue } from "../event_queue.ts";
 import type { Profile } from "./profile.ts";
 import type { Random } from "../random.ts";
 
-/** Carries messages, or does not. */
+/** An unreliable network. */
 export class Network {
   readonly #cut = new Set<string>();
-  /** After this nothing goes wrong any more. */
+  /** Once set, no more faults are injected. */
   healed = false;
 
   constructor(
@@ -20,13 +20,13 @@ export class Network {
     readonly failed: (from: MemberId, to: MemberId) => void,
   ) {}
 
-  /** Takes a message on its way. */
+  /** Schedules the delivery of a message, or drops it. */
   send(message: Message): void {
     const { random, profile, healed } = this;
     const { from, to } = message;
     const lost = !healed && random.chance(profile.lost);
     if (lost || this.#cut.has(`${from}>${to}`)) {
-      // The sender of a request may notice.
+      // The sender of a lost request sometimes gets a failure.
       if (random.chance(0.5)) this.queue.after(300, () => this.failed(from, to));
       return;
     }
@@ -34,7 +34,7 @@ export class Network {
     if (!healed && random.chance(profile.doubled)) this.#carry(message);
   }
 
-  /** Separates the members into sides; with `oneWay` only the first side is not heard. */
+  /** Partitions the members; with `oneWay`, only messages from `side` are dropped. */
   partition(side: readonly MemberId[], others: readonly MemberId[], oneWay: boolean): void {
     for (const a of side) {
       for (const b of others) {
@@ -44,7 +44,7 @@ export class Network {
     }
   }
 
-  /** Every link works again. */
+  /** Ends all partitions. */
   heal(): void {
     this.#cut.clear();
   }

@@ -1,9 +1,9 @@
-// What goes wrong in a run, by name. A profile sets how often; the seed decides when and to whom.
+// Named fault profiles. A profile sets the frequency of faults; the seed picks times and targets.
 
 import { DEFAULT_TIMING } from "@felix/raft";
 import type { Timing } from "@felix/raft";
 
-/** Something that is done to the group. */
+/** A kind of fault. */
 export type Trouble =
   | "partition"
   | "crash"
@@ -16,23 +16,23 @@ export type Trouble =
 /** The conditions of a run. Times are in milliseconds. */
 export interface Profile {
   readonly name: string;
-  /** Share of messages that are lost, and that arrive twice. */
+  /** Fractions of messages that are lost and duplicated. */
   readonly lost: number;
   readonly doubled: number;
-  /** Share of messages that are late, and by how much at most. */
+  /** Fraction of messages that are delayed, and the maximum delay. */
   readonly late: number;
   readonly latestMs: number;
   readonly troubles: readonly Trouble[];
-  /** Share of promises after which a member forgets them, or stands still. */
+  /** Fraction of votes and acks after which the member loses its volume or freezes. */
   readonly struck: number;
-  /** At most this lies between two troubles. */
+  /** Maximum time between faults. */
   readonly pauseMs: number;
-  /** A process that crashed is back after this at most. */
+  /** Maximum downtime of a crashed process. */
   readonly restartMs: number;
   readonly timing: Timing;
   /** Entries in one message. */
   readonly batch: number;
-  /** Entries between two snapshots, and kept behind one, at most. */
+  /** Maximum entries between snapshots, and retained before one. */
   readonly snapshotEvery: number;
   readonly snapshotKept: number;
   /** Runs the real journal on a simulated disk, which takes longer. */
@@ -68,7 +68,7 @@ const RIVALS: Profile = {
   timing: { heartbeatMs: 60, electionMinMs: 200, electionMaxMs: 260 },
 };
 
-/** Every profile; a run without one takes that of its seed. */
+/** All profiles; by default the seed selects one. */
 export const PROFILES: readonly Profile[] = [
   CALM,
   { ...CALM, name: "lossy", lost: 0.2, doubled: 0.1, late: 0.03 },

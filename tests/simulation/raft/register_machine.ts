@@ -19,7 +19,7 @@ export function writeCommand(register: number, id: number): Uint8Array {
 /** A write as the log ordered it. */
 export interface AppliedWrite {
   readonly id: number;
-  /** Of its entry. */
+  /** Index of its log entry. */
   readonly index: number;
 }
 

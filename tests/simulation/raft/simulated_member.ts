@@ -1,5 +1,5 @@
-// One member as a process: it starts from its volume, is fed events, writes with a delay, crashes
-// in the middle of a write, freezes and finds everything at once when it wakes.
+// One Raft member as a simulated process. It starts from its volume, writes with a delay, can crash
+// during a write, and can freeze and then receive its backlog at once.
 
 import { Replica } from "@felix/raft";
 import type { JournalRecord, MemberId, Message, Outcome, Snapshot, Write } from "@felix/raft";
@@ -11,21 +11,21 @@ import { RegisterMachine } from "./register_machine.ts";
 import { Volume } from "./volume.ts";
 import type { Witness } from "./witness.ts";
 
-/** How often a member looks at the clock, milliseconds. */
+/** Interval between a member's ticks. */
 const TICK_MS = 25;
 /** Small, so that a snapshot needs several messages. */
 const LIMITS = { bytes: 1000, pieceBytes: 100 };
 
-/** What a member needs of the world. */
+/** The simulation services that a member uses. */
 export interface Surroundings {
   readonly queue: EventQueue;
   readonly random: Random;
   readonly profile: Profile;
   readonly witness: Witness;
-  /** Nothing goes wrong any more. */
+  /** Whether fault injection has ended. */
   readonly healed: boolean;
   send(message: Message): void;
-  /** A member has written down `record`, and said so. */
+  /** Called once a member has persisted and acknowledged `record`. */
   kept(member: SimulatedMember, record: JournalRecord): void;
   resolve(member: SimulatedMember, outcome: Outcome): void;
 }
@@ -38,21 +38,21 @@ export class SimulatedMember {
   /** Milliseconds that a sync may take at most. */
   slowestSyncMs = 5;
   #writing: Write | null = null;
-  /** What waits while the process is frozen; `null` when it is not. */
+  /** Events queued while the process is frozen; `null` when it is not. */
   #backlog: (() => void)[] | null = null;
-  /** Its clock against the true one. */
+  /** Speed of its clock relative to true time. */
   readonly #clockRate: number;
   /** Its wall clock is wrong by this much. */
   readonly #wallSkewMs: number;
   #replaced = 0;
   /** The real journal, in profiles that run it. */
   readonly #journal: JournalOnDisk | null;
-  /** What a new journal has to begin with; `null` once it has begun. */
+  /** Initial records of a new journal; `null` once it has been created. */
   #founding: readonly JournalRecord[] | null;
 
   constructor(
     readonly id: MemberId,
-    /** What its volume holds at first. */
+    /** Initial contents of its volume. */
     records: readonly JournalRecord[],
     readonly world: Surroundings,
   ) {
@@ -64,7 +64,7 @@ export class SimulatedMember {
     this.machine = this.#newMachine();
   }
 
-  /** What its wall clock shows. */
+  /** Its wall clock time, including skew. */
   get wallMs(): number {
     return Math.floor(this.world.queue.now + this.#wallSkewMs);
   }
@@ -102,7 +102,7 @@ export class SimulatedMember {
     this.#tickLater(this.replica);
   }
 
-  /** The power goes; of a write that is under way a part may be there. */
+  /** Simulates a power loss; a prefix of the write in flight may survive. */
   async crash(): Promise<void> {
     const { random } = this.world;
     const records = this.#writing?.records ?? [];
@@ -121,7 +121,7 @@ export class SimulatedMember {
     this.volume = new Volume(`${this.id}.${this.#replaced}`, this.#founding);
   }
 
-  /** The process stands still for a while, and then finds all that came in any order. */
+  /** Freezes the process for `forMs`; it then handles its backlog in random order. */
   freeze(forMs: number): void {
     if (this.#backlog !== null || this.replica === null) return;
     const backlog: (() => void)[] = [];
@@ -136,7 +136,10 @@ export class SimulatedMember {
     });
   }
 
-  /** Lets the process do something, if it runs, now or when it wakes; then sees what follows. */
+  /**
+   * Passes an input to the replica and handles its output. Deferred while frozen, dropped while
+   * down.
+   */
   feed(input: (replica: Replica, nowMs: number) => void): void {
     const { replica } = this;
     if (replica === null) return;

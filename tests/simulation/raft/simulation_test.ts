@@ -1,12 +1,12 @@
-// One seed of every profile, twice: the properties of Raft hold, and a seed is one course
-// of events. `deno task sim` runs more of them.
+// Runs one seed of every profile twice: the properties of Raft hold, and the runs are identical.
+// `deno task sim` runs more seeds.
 
 import { assert, assertEquals } from "@std/assert";
 import { simulateMany } from "../many_seeds.ts";
 import { PROFILES } from "./profile.ts";
 import { World } from "./world.ts";
 
-Deno.test("raft simulation: a seed of every profile for 30 seconds, the same twice", async () => {
+Deno.test("raft simulation: every profile passes for 30 s and replays exactly", async () => {
   const first = Math.floor(Math.random() * 1_000_000);
   const count = PROFILES.length;
   const result = await simulateMany({ subject: "raft", first, count, seconds: 30, twice: true });
@@ -14,7 +14,7 @@ Deno.test("raft simulation: a seed of every profile for 30 seconds, the same twi
   assertEquals(failure, "");
 });
 
-Deno.test("raft bug 39: members that wait alike still elect somebody soon", async () => {
+Deno.test("raft bug 39: members with equal timeouts still elect a leader soon", async () => {
   const [calm] = PROFILES;
   const timing = { heartbeatMs: 100, electionMinMs: 200, electionMaxMs: 240 };
   for (let seed = 1; seed <= 1000; seed++) {

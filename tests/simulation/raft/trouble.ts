@@ -1,12 +1,12 @@
-// Does to a group what its profile names, again and again, to members and at moments of the seed's
-// choosing. Rule: never more than the group promises to survive: one volume lost at a time.
+// Repeatedly injects the profile's faults, at times and members chosen by the seed. It stays within
+// what the group must tolerate: at most one volume is lost at a time.
 
 import type { MemberId, MembershipChange } from "@felix/raft";
 import type { Trouble } from "./profile.ts";
 import type { SimulatedMember } from "./simulated_member.ts";
 import type { World } from "./world.ts";
 
-/** Makes trouble until `untilMs`. */
+/** Injects faults until `untilMs`. */
 export function makeTrouble(world: World, untilMs: number): void {
   const { queue, random, profile } = world;
   if (profile.troubles.length === 0) return;
@@ -18,8 +18,8 @@ export function makeTrouble(world: World, untilMs: number): void {
 }
 
 /**
- * Strikes at the worst moment: a member loses its volume when it has just given a vote or
- * acknowledged an entry, a candidate stands still when it has just asked for votes.
+ * Injects faults at the worst moment: a member loses its volume just after a vote or an ack, and a
+ * candidate freezes just after requesting votes.
  */
 export function strikePromises(world: World): void {
   const { queue, random, profile } = world;
@@ -89,7 +89,7 @@ async function wipeMember(world: World, member: SimulatedMember): Promise<void> 
   startLater(world, member);
 }
 
-/** Up to three changes at once, asked of everyone: the leader takes or refuses them. */
+/** Proposes up to three membership changes at once to every member; only a leader accepts any. */
 async function membership(world: World): Promise<void> {
   const { members, random } = world;
   const changes: MembershipChange[] = [];

@@ -1,5 +1,5 @@
-// What a member's journal holds, as a model: the fold of the records that became durable. The power
-// may go during a write; then some of its first records are there and the others are not.
+// A model of a member's journal: the result of applying its durable records. After a power loss
+// during a write, only a prefix of that write's records is present.
 
 import type { Entry, JournalRecord, Position, Restored, Snapshot } from "@felix/raft";
 
@@ -22,13 +22,13 @@ export class Volume {
     return this.before.index + this.entries.length;
   }
 
-  /** Term of the entry at `index`, if it is held or the one before those that are. */
+  /** Term of the entry at `index`, if it is in the log or directly precedes it. */
   termAt(index: number): number | null {
     if (index === this.before.index) return this.before.term;
     return this.entries[index - this.before.index - 1]?.term ?? null;
   }
 
-  /** A record became durable. */
+  /** Applies a record that became durable. */
   add(record: JournalRecord): void {
     switch (record.kind) {
       case "entry":
@@ -59,7 +59,7 @@ export class Volume {
     }
   }
 
-  /** What a restart finds. */
+  /** The state that a restart recovers. */
   restored(): Restored {
     const { journalId, term, vote, voteWithheld, commitHint, snapshot, before } = this;
     const entries = [...this.entries];

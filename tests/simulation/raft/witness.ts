@@ -1,7 +1,6 @@
-// What must hold at every moment, watched from outside: the five properties of Raft (§5.2, Figure
-// 3), one vote a term, snapshots equal byte for byte, every command applied once, and registers
-// that behave like one (linearizability). A breach is thrown with the number of the promise in
-// raft/README.md.
+// Checks safety from outside after every event: the five properties of Raft (§5.2, Figure 3), one
+// vote per term, byte-identical snapshots, every command applied once, and linearizable registers.
+// A violation throws a `Breach` with the number of the guarantee in raft/README.md.
 
 import { assertEquals } from "@std/assert";
 import { decodeConfiguration, EntryKind } from "@felix/raft";
@@ -10,7 +9,7 @@ import type { AppliedWrite } from "./register_machine.ts";
 import { REGISTERS } from "./register_machine.ts";
 import type { Volume } from "./volume.ts";
 
-/** A property that does not hold. */
+/** A violated safety property. */
 export class Breach extends Error {
   override readonly name = "Breach";
 }
@@ -22,7 +21,7 @@ export interface Watched {
   readonly replica: Replica | null;
 }
 
-/** Watches a whole group. */
+/** Checks the safety properties of a whole group. */
 export class Witness {
   /** Highest index that is committed anywhere. */
   committed = 0;
@@ -32,25 +31,25 @@ export class Witness {
   snapshots = 0;
   readonly #leaders = new Map<number, MemberId>();
   /**
-   * Term of every committed entry, and the term in which it was committed; not of one that its
-   * leader had purged when the witness looked.
+   * For each committed entry, its term and the term in which it was committed; absent if the leader
+   * purged it before it was observed.
    */
   readonly #terms: (number | undefined)[] = [0];
   readonly #committedIn: number[] = [0];
-  /** By term and index: the term of the entry before, and what it holds. */
+  /** By term and index: the previous entry's term, and the entry's contents. */
   readonly #entries = new Map<number, { readonly prevTerm: number; readonly entry: Entry }>();
   readonly #votes = new Map<string, MemberId>();
   readonly #snapshots = new Map<number, Uint8Array>();
   readonly #applied = new Map<number, number>();
-  /** Commit index by member and life. */
+  /** Commit index of each run of each member. */
   readonly #commits = new Map<Replica, number>();
   #voters: readonly MemberId[] | null = null;
-  /** By register: the newest write that a finished operation has shown. */
+  /** By register: the index of the newest write that a finished operation observed. */
   readonly #shown = new Array<number>(REGISTERS).fill(0);
 
   constructor(readonly members: ReadonlyMap<MemberId, Watched>) {}
 
-  /** A member has done something. */
+  /** Checks a member after it has handled an event. */
   observe(member: Watched): void {
     const replica = member.replica!;
     const { state } = replica.core;
@@ -99,7 +98,7 @@ export class Witness {
     }
   }
 
-  /** A command was applied somewhere. */
+  /** Records that a member applied a command. */
   applied({ id, index }: AppliedWrite): void {
     const before = this.#applied.get(id);
     if (before === undefined) this.#applied.set(id, index);
@@ -108,14 +107,14 @@ export class Witness {
     }
   }
 
-  /** An operation on a register begins; to be handed to `finished`. */
+  /** Records the start of an operation on a register; pass the result to `finished`. */
   begun(register: number): number {
     return this.#shown[register]!;
   }
 
   /**
-   * An operation has shown the write at `index`: its own, or the one that it read. What was shown
-   * before it began must not be newer, nor for a write as new.
+   * Records that an operation wrote or read the write at `index`. A read must be at least as new as
+   * every write observed before it began, and a write must be newer.
    */
   finished(register: number, begun: number, index: number, isWrite: boolean): void {
     if (index < begun || (isWrite && index === begun)) {
@@ -136,7 +135,7 @@ export class Witness {
     this.#leaders.set(term, id);
     this.elections++;
     for (let index = log.before.index; index <= this.committed; index++) {
-      // A term may be won late, when a newer one has gone on.
+      // An election may be won late, after a newer term has committed entries.
       const known = this.#terms[index];
       const late = (this.#committedIn[index] ?? term) >= term;
       if (known === undefined || log.termAt(index) === known || late) continue;
@@ -150,7 +149,7 @@ export class Witness {
     const { configuration } = replica!.core.state.log;
     const holders = configuration.voters.filter((voter) => {
       const volume = this.members.get(voter.id)!.volume;
-      // What a member held before it lost its volume was counted rightly.
+      // An entry that a member stored before losing its volume was correctly counted.
       return volume.voteWithheld || index <= volume.before.index || volume.termAt(index) === term;
     });
     if (holders.length * 2 <= configuration.voters.length) {
@@ -171,7 +170,7 @@ export class Witness {
     this.#voters = next;
   }
 
-  /** Log matching: the same index and term, the same entry and the same one before it. */
+  /** Log matching: entries with the same index and term are equal, as are their predecessors. */
   #checkMatching(volume: Volume, entry: Entry): void {
     const key = entry.term * 2 ** 32 + entry.index;
     const prevTerm = volume.termAt(entry.index - 1)!;

@@ -1,5 +1,5 @@
-// A whole group in simulated time: members, network, clients, and trouble until shortly before
-// the end; then everything works again and has to come right. Rule: one seed, one course of events.
+// A Raft group in simulated time, with its network and clients. Faults stop shortly before the end,
+// and the group must then recover. Deterministic for a seed.
 
 import { encodeConfiguration, EntryKind } from "@felix/raft";
 import type { JournalRecord, MemberId, Message, Outcome } from "@felix/raft";
@@ -17,7 +17,7 @@ import { Breach, Witness } from "./witness.ts";
 /** Clients that write and read. */
 const CLIENTS = 6;
 
-/** The end of a run is without trouble for this long, so that everything can come right. */
+/** Length of the fault-free period at the end of a run, in which the group must recover. */
 export const CALM_END_MS = 15_000;
 
 /** The simulated world. */
@@ -29,7 +29,7 @@ export class World implements Surroundings {
   readonly witness = new Witness(this.members);
   readonly network: Network;
   readonly #clients: Client[];
-  /** Told of every record that a member has kept and answered for. */
+  /** Called for every record that a member has persisted and acknowledged. */
   onKept: (member: SimulatedMember, record: JournalRecord) => void = () => {};
   #number = 0;
   #hash = 0x811C_9DC5;
@@ -56,8 +56,8 @@ export class World implements Surroundings {
   }
 
   /**
-   * Runs for `seconds` of simulated time, 20 or more, the last 15 without trouble; throws at the
-   * first breach.
+   * Runs for `seconds` of simulated time, 20 or more, the last 15 without faults; throws at the
+   * first violation.
    */
   async run(seconds: number): Promise<Report> {
     for (const member of this.members.values()) await member.start();
@@ -73,7 +73,7 @@ export class World implements Surroundings {
     return { seed, profile: profile.name, events: queue.count, acknowledged, elections, hash };
   }
 
-  /** Runs until somebody leads; how long that took, in milliseconds. */
+  /** Runs until a leader is elected; returns the milliseconds that took. */
   async untilLeader(): Promise<number> {
     for (const member of this.members.values()) await member.start();
     while (![...this.members.values()].some(({ replica }) => replica!.core.role === "leader")) {
@@ -82,7 +82,7 @@ export class World implements Surroundings {
     return this.queue.now;
   }
 
-  /** A member that knows nothing and belongs to nobody yet. */
+  /** Creates a member with an empty volume, not yet in the group. */
   newcomer(id: MemberId): SimulatedMember {
     const member = new SimulatedMember(id, [{ kind: "vote_withheld", withheld: true }], this);
     this.members.set(id, member);

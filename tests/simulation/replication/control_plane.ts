@@ -1,5 +1,5 @@
-// The control plane: the real state and the real plan of who leads, without consensus under them.
-// It is one instance that never fails; brokers can be cut off from it.
+// The control plane's real state machine and placement planner, without Raft. It is one instance
+// that never fails, but brokers can be partitioned from it.
 
 import {
   type Command,
@@ -60,25 +60,25 @@ export class ControlPlane {
     this.#run({ op: "create_resources", streams: [ledger], caches: [] });
   }
 
-  /** Who has the shard; `null` before its first placement. */
+  /** The shard's assignment; `null` before its first placement. */
   get assignment(): ShardAssignment | null {
     return [...this.#machine.state.assignments.values()][0] ?? null;
   }
 
-  /** Whether a majority is known to have what the present leader began with. */
+  /** Whether a majority is known to have the log that the current leader started with. */
   get isSettled(): boolean {
     const [report] = this.#machine.state.reports.values();
     const generation = this.assignment?.generation;
     return report?.generation === generation && report?.settled === true;
   }
 
-  /** Another number of copies is wanted. */
+  /** Changes the replication factor. */
   setCopies(replication_factor: number): void {
     const key = { tenant_id: "t1", namespace: "ns", stream: "ledger" };
     this.#run({ op: "patch_stream", key, patch: { replication_factor } });
   }
 
-  /** A broker starts, or says again that it is there. Whether it was taken in. */
+  /** Registers a broker; returns whether it was accepted. */
   register(node_id: string, store_id: string): boolean {
     const answer = this.#run({
       op: "register_node",
@@ -97,7 +97,9 @@ export class ControlPlane {
     return true;
   }
 
-  /** A broker is heard. False: it has to register, as every process with another directory does. */
+  /**
+   * Records a heartbeat. False if the broker must register, as it must with a new data directory.
+   */
   heartbeat(node_id: string, store_id: string): boolean {
     const status = this.#machine.state.nodes.get(node_id)?.status;
     if (status?.store_id !== store_id) return false;
@@ -105,12 +107,12 @@ export class ControlPlane {
     return status.lifecycle === "live";
   }
 
-  /** Takes what a leader says of its followers. */
+  /** Accepts a leader's report on its followers. */
   report(node_id: string, report: Omit<ReplicaReport, "reported_at_millis">): void {
     this.#run({ op: "record_replica_reports", node_id, reports: [report] });
   }
 
-  /** Gives up brokers that are silent, then plans and writes. */
+  /** Expires silent brokers, then plans and stores assignments. */
   pass(): void {
     const { state } = this.#machine;
     const silent = [...state.nodes.values()].filter(({ node_id, status }) =>

@@ -1,9 +1,9 @@
-// The safeguards of replication, each as the change of its source that takes it away. A safeguard
-// that nobody misses is a hole in the simulation.
+// Replication safeguards, each as the source change that removes it. A mutant that survives shows a
+// gap in the simulation.
 
 import type { Mutant } from "../mutant.ts";
 
-/** Every safeguard that the simulation has to miss. */
+/** Mutants that the simulation must detect. */
 export const MUTANTS: readonly Mutant[] = [
   {
     name: "a leader opens without a majority's promise",

@@ -1,21 +1,21 @@
-// What lies between brokers, and between them and the control plane: messages take their time, get
-// lost, and links can be cut in one direction or in both.
+// The simulated network among brokers and the control plane. It delays and drops messages, and
+// links can be cut in one or both directions.
 
 import type { Profile } from "./profile.ts";
 import type { Surroundings } from "./surroundings.ts";
 
-/** Name of the control plane among the ends of links. */
+/** Network name of the control plane. */
 export const CONTROL_PLANE = "control plane";
 
-/** Carries messages, or does not. */
+/** An unreliable network. */
 export class Network {
   readonly #cut = new Set<string>();
-  /** After this nothing goes wrong any more. */
+  /** Once set, no more faults are injected. */
   healed = false;
 
   constructor(readonly world: Surroundings, readonly profile: Profile) {}
 
-  /** Runs `deliver` where a message arrives, if it does. */
+  /** Runs `deliver` after a delay, unless the message is lost. */
   send(from: string, to: string, deliver: () => void): void {
     const { world, profile } = this;
     const { random } = world;
@@ -30,7 +30,7 @@ export class Network {
     return !this.#cut.has(`${from}>${to}`);
   }
 
-  /** Separates some from all others; with `oneWay` only they are not heard. */
+  /** Partitions `side` from `others`; with `oneWay`, only messages from `side` are dropped. */
   partition(side: readonly string[], others: readonly string[], oneWay: boolean): void {
     for (const a of side) {
       for (const b of others) {
@@ -40,7 +40,7 @@ export class Network {
     }
   }
 
-  /** Every link works again. */
+  /** Ends all partitions. */
   heal(): void {
     this.#cut.clear();
   }

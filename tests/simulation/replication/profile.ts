@@ -1,7 +1,7 @@
-// What goes wrong in a run, by name. A profile sets what and how often; the seed decides when and
-// to whom.
+// Named fault profiles. A profile sets the kinds and frequency of faults; the seed picks times and
+// targets.
 
-/** Something that is done to the cluster. */
+/** A kind of fault. */
 export type Trouble =
   | "kill"
   | "power"
@@ -18,21 +18,21 @@ export type Trouble =
 export interface Profile {
   readonly name: string;
   readonly troubles: readonly Trouble[];
-  /** At most this lies between two troubles. */
+  /** Maximum time between faults. */
   readonly pauseMs: number;
-  /** A broker that went is back after this at most. */
+  /** Maximum downtime of a broker. */
   readonly restartMs: number;
-  /** Share of messages between brokers that are lost, and that are late. */
+  /** Fractions of messages between brokers that are lost and delayed. */
   readonly lost: number;
   readonly late: number;
-  /** An assignment reaches a broker after this at most. */
+  /** Maximum delay until a broker learns of an assignment. */
   readonly newsMs: number;
-  /** Brokers, and copies of the shard. */
+  /** Numbers of brokers and of replicas. */
   readonly brokers: number;
   readonly copies: number;
-  /** Copies at the beginning, if they are others: the stream is patched while it is written to. */
+  /** Initial replication factor, if different: the stream is then patched under load. */
   readonly firstCopies?: number;
-  /** Retention removes what is older than the newest so many bytes; 0: nothing. */
+  /** Size limit for retention; 0 disables it. */
   readonly keptBytes: number;
   /** Clients write commits, trims and records with headers too. */
   readonly hasAllForms?: true;
@@ -51,7 +51,7 @@ const ROUGH: Profile = {
   keptBytes: 0,
 };
 
-/** Every profile; a run without one takes that of its seed. */
+/** All profiles; by default the seed selects one. */
 export const PROFILES: readonly Profile[] = [
   ROUGH,
   { ...ROUGH, name: "kill", troubles: ["kill"] },

@@ -1,5 +1,5 @@
-// What clients write: plain records, or every form that there is. Rule: the text of a record says
-// all that it holds, so that two are the same when their texts are.
+// The records that clients write: plain, or of every kind. A record's text encodes all its
+// contents, so records can be compared by their texts.
 
 import { encodeCommitBody, encodeExtensions, encodeTrimBody, RecordKind } from "@felix/storage";
 import type { NewRecord } from "@felix/storage";
@@ -26,7 +26,7 @@ export function anyRecord(text: string, tail: number, random: Random): NewRecord
   return { payload: new Uint8Array(0), extension: encodeExtensions("ann", [bytes])[0]! };
 }
 
-/** All that a record holds. */
+/** A text that encodes all contents of a record. */
 export function textOf({ kind, payload, extension }: Omit<NewRecord, "tag">): string {
   const text = kind ? `${kind.toString(16)}:${payload.toHex()}` : decoder.decode(payload);
   return extension === undefined ? text : `${text}+${decoder.decode(extension.subarray(1))}`;

@@ -6,14 +6,14 @@ import type { Profile } from "./profile.ts";
 import { makeTrouble } from "./trouble.ts";
 import { CALM_END_MS, World } from "./world.ts";
 
-/** Simulates a cluster for `seconds`; throws a `Breach` when a promise is not kept. */
+/** Simulates a cluster for `seconds`; throws a `Breach` when a guarantee is violated. */
 export function simulate(seed: number, seconds: number, profile?: Profile): Promise<Report> {
   const world = new World(seed, profile ?? PROFILES[seed % PROFILES.length]!);
   makeTrouble(world, seconds * 1000 - CALM_END_MS);
   return world.run(seconds);
 }
 
-/** The same with a profile by its name. */
+/** Runs `simulate` with a named profile. */
 export function simulateProfile(seed: number, seconds: number, profile?: string): Promise<Report> {
   return simulate(seed, seconds, PROFILES.find(({ name }) => name === profile));
 }

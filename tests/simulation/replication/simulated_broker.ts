@@ -1,5 +1,5 @@
-// One broker as a process: its disk outlives it, its memory does not. While it is frozen everything
-// that happens to it waits.
+// One broker as a simulated process: its disk survives a restart, its memory does not. While it is
+// frozen, its events are queued.
 
 import {
   type CrashShape,
@@ -37,19 +37,19 @@ const KEY = { kind: "stream", tenant: "t1", namespace: "ns", name: "ledger", sha
 /** One run of a broker. */
 class Process {
   isOver = false;
-  /** What waits while it is frozen; `null` when it is not. */
+  /** Events queued while it is frozen; `null` when it is not. */
   backlog: (() => void)[] | null = null;
   driver: ReplicationDriver | null = null;
   assigned: AssignedShard | null = null;
 
-  /** Does something in this process, now or when it wakes. */
+  /** Runs `work` in this process, now or when it is unfrozen. */
   run(work: () => void): void {
     if (this.isOver) return;
     if (this.backlog === null) work();
     else this.backlog.push(work);
   }
 
-  /** Does what has waited. */
+  /** Runs the queued events. */
   wake(): void {
     const backlog = this.backlog ?? [];
     this.backlog = null;
@@ -81,17 +81,17 @@ export class SimulatedBroker {
     return this.#process?.driver?.replicaOf(KEY)?.leader ?? null;
   }
 
-  /** The generation at which it takes writes; `null`: it takes none. */
+  /** The generation at which it accepts writes; `null` if it accepts none. */
   get serves(): number | null {
     return this.leader?.isServing ? this.leader.set.generation : null;
   }
 
-  /** The log of its copy. */
+  /** The log of its replica. */
   get log(): SegmentLog | null {
     return this.#process?.driver?.logOf(KEY) ?? null;
   }
 
-  /** What it has to say of the shard as its leader; `null`: nothing. */
+  /** Its report as the shard's leader; `null` if it has none. */
   get report(): ShardReport | null {
     return this.#process?.driver?.reports()[0]?.report ?? null;
   }
@@ -135,7 +135,7 @@ export class SimulatedBroker {
     });
   }
 
-  /** The process ends without a word; of what was not synced the disk keeps what `shape` says. */
+  /** Kills the process; `shape` decides which unsynced data survives. */
   crash(shape: CrashShape): void {
     const process = this.#process;
     if (process === null) return;
@@ -153,7 +153,7 @@ export class SimulatedBroker {
     this.store = `${this.id}/${++this.#wipes}`;
   }
 
-  /** The process stands still for a while. */
+  /** Freezes the process for `forMs`. */
   freeze(forMs: number): void {
     const process = this.#process;
     if (process === null || process.backlog !== null) return;
@@ -161,35 +161,35 @@ export class SimulatedBroker {
     this.world.after(forMs, () => process.wake());
   }
 
-  /** The process goes on, if it stands still. */
+  /** Resumes the process if it is frozen. */
   wake(): void {
     this.#process?.wake();
   }
 
-  /** Does something in the process that runs now. */
+  /** Runs `work` in the current process. */
   run(work: () => void): void {
     this.#process?.run(work);
   }
 
-  /** Hears of an assignment of the shard. */
+  /** Delivers an assignment of the shard. */
   assign(assignment: ShardAssignment): void {
     if (this.#process === null) return;
     this.#process.assigned = assignedShard(KEY, assignment, true);
     void this.#process.driver?.follow(KEY);
   }
 
-  /** Takes the records of a client. */
+  /** Appends a client's records. */
   async write(records: readonly NewRecord[]): Promise<StagedAppend> {
     return await writeTo(this.leader, records);
   }
 
-  /** Asks the others whether it leads. */
+  /** Confirms its leadership with the other replicas. */
   async confirm(): Promise<void> {
     if (this.leader === null) throw new NotLeadingError(false);
     await this.leader.confirm();
   }
 
-  /** Answers another broker. */
+  /** Handles a request from another broker. */
   async answer(sender: Leadership, request: ShardRequest): Promise<LogAnswer> {
     const driver = this.#process?.driver ?? null;
     if (driver === null) return refusal("unavailable", "this broker has just begun");
@@ -210,10 +210,10 @@ export class SimulatedBroker {
   }
 }
 
-/** Milliseconds after which a broker does not wait for an answer any more. */
+/** Timeout of a request between brokers. */
 const REQUEST_TIMEOUT_MS = 400;
 
-/** Whether an error only says that the process or its disk is gone. */
+/** Whether an error was caused only by a simulated crash. */
 export function isCrash(error: unknown): boolean {
   return error instanceof SimulatedCrash ||
     error instanceof StorageError && error.cause instanceof SimulatedCrash;

@@ -1,11 +1,11 @@
-// One seed of every profile, twice: nothing that was acknowledged is lost, and a seed is one course
-// of events. `deno task sim replication` runs more of them.
+// Runs one seed of every profile twice: no acknowledged record is lost, and the runs are identical.
+// `deno task sim replication` runs more seeds.
 
 import { assertEquals } from "@std/assert";
 import { simulateMany } from "../many_seeds.ts";
 import { PROFILES } from "./profile.ts";
 
-Deno.test("replication: a seed of every profile for 20 seconds, the same twice", async () => {
+Deno.test("replication: every profile passes for 20 s and replays exactly", async () => {
   const first = Math.floor(Math.random() * 1_000_000);
   const which = { first, count: PROFILES.length, seconds: 20, twice: true };
   const result = await simulateMany({ subject: "replication", ...which });

@@ -1,16 +1,16 @@
-// What brokers and links need of the simulated world.
+// The simulation services that brokers and links use.
 
 import type { Leadership, LogAnswer, LogRequest, ShardLogName } from "@felix/broker/replication";
 import type { Random } from "../random.ts";
 
-/** Time, chance and the others. */
+/** Time, randomness and the network. */
 export interface Surroundings {
   readonly random: Random;
   /** Simulated time. */
   readonly nowMs: number;
-  /** Runs something later. */
+  /** Schedules `run` for `delayMs` from now. */
   after(delayMs: number, run: () => void): void;
-  /** Carries a request to a broker and its answer back, if it can. */
+  /** Delivers a request to a broker and returns its response, unless either is lost. */
   carry(
     from: string,
     to: string,

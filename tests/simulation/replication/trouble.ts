@@ -1,5 +1,5 @@
-// Does to a cluster what its profile names, again and again, to brokers and at moments of the
-// seed's choosing. Rule: never more than the cluster promises to survive: one disk lost at a time.
+// Repeatedly injects the profile's faults, at times and brokers chosen by the seed. It stays within
+// what the cluster must tolerate: at most one disk is lost at a time.
 
 import { CRASH_SHAPES } from "@felix/storage";
 import { CONTROL_PLANE } from "./network.ts";
@@ -7,7 +7,7 @@ import type { Trouble } from "./profile.ts";
 import type { SimulatedBroker } from "./simulated_broker.ts";
 import type { World } from "./world.ts";
 
-/** Makes trouble until `untilMs`. */
+/** Injects faults until `untilMs`. */
 export function makeTrouble(world: World, untilMs: number): void {
   const { queue, random, profile } = world;
   if (profile.troubles.length === 0) return;
@@ -46,7 +46,7 @@ const TROUBLES: Readonly<Record<Trouble, (world: World, broker: SimulatedBroker)
     const mayLose = isWhole(world);
     broker.crash({ names: "kept", data: "kept" });
     const history = broker.disk.paths().find((path) => path.endsWith("/epochs"));
-    // One at a time: a copy whose history is damaged has no say until a leader has written to it.
+    // One at a time: a replica with a damaged history has no vote until a leader writes to it.
     const others = [...world.brokers.values()].filter((other) => other !== broker);
     if (
       mayLose && history !== undefined &&
@@ -76,8 +76,8 @@ const TROUBLES: Readonly<Record<Trouble, (world: World, broker: SimulatedBroker)
 };
 
 /**
- * Whether every copy is there and seated, so that one may be lost. What is left of a pair goes on
- * only where it is known to have had everything.
+ * Whether every replica is present and voting, so that one may be lost. The survivor of two
+ * replicas continues only if it is known to have been in sync.
  */
 function isWhole({ controlPlane, profile, brokers }: World): boolean {
   const { assignment, isSettled } = controlPlane;

@@ -1,24 +1,24 @@
-// Holds the cluster to what it promised (spec/cluster-tests.md §1.1). Rule: it knows only what
-// clients were told and what brokers have on their disks.
+// Checks the cluster's guarantees (spec/cluster-tests.md §1.1), using only the acks that clients
+// received and the contents of the brokers' disks.
 
 import type { SegmentLog } from "@felix/storage";
 import { readAll } from "../storage/history.ts";
 import { textOf } from "./records.ts";
 
-/** A promise that was not kept. */
+/** A violated guarantee. */
 export class Breach extends Error {
   override readonly name = "Breach";
 }
 
-/** What was acknowledged, and who led when. */
+/** Tracks acknowledged records and the leader of each generation. */
 export class Witness {
   /** Text by offset. */
   readonly acknowledged = new Map<number, string>();
   readonly #openedBy = new Map<number, string>();
-  /** Newest generation that has opened. */
+  /** Newest generation that has accepted writes. */
   newest = 0;
 
-  /** A client was told that a record is kept. */
+  /** Records an ack that a client received. */
   acked(offset: number, text: string): void {
     const known = this.acknowledged.get(offset);
     if (known !== undefined) {
@@ -27,7 +27,7 @@ export class Witness {
     this.acknowledged.set(offset, text);
   }
 
-  /** A broker takes writes at a generation. */
+  /** Checks a broker that has begun to accept writes at `generation`. */
   async opened(broker: string, generation: number, log: SegmentLog): Promise<void> {
     const other = this.#openedBy.get(generation);
     if (other !== undefined && other !== broker) {
@@ -39,13 +39,13 @@ export class Witness {
     await this.holdsAll(broker, log, new Map(this.acknowledged));
   }
 
-  /** A broker of `generation` is sure that it led, at a time when `newest` had opened. */
+  /** Checks a leadership confirmation at `generation`, requested when `newest` was the latest. */
   confirmed(broker: string, generation: number, newest: number): void {
     if (newest <= generation) return;
     throw new Breach(`I17: ${broker} spoke for generation ${generation} while ${newest} was open`);
   }
 
-  /** Everything that was acknowledged is in a log, but for what retention took. */
+  /** Checks that a log holds every acknowledged record that retention has not removed. */
   async holdsAll(
     broker: string,
     log: SegmentLog,

@@ -1,6 +1,5 @@
-// Brokers with real logs on simulated disks, the real plan of who leads, clients that write, and
-// trouble until shortly before the end; then everything works again and has to come right. Rule:
-// one seed, one course of events.
+// Brokers with real logs on simulated disks, the real placement planner, and writing clients.
+// Faults stop shortly before the end, and the cluster must then recover. Deterministic for a seed.
 
 import { StorageError } from "@felix/storage";
 import { NotLeadingError } from "@felix/broker/replication";
@@ -17,7 +16,7 @@ import { Breach, textsOf, Witness } from "./witness.ts";
 import type { ShardRequest, Surroundings } from "./surroundings.ts";
 
 const CLIENTS = 3;
-/** The end of a run is without trouble for this long. */
+/** Length of the fault-free period at the end of a run. */
 export const CALM_END_MS = 8000;
 
 /** The simulated cluster. */
@@ -47,7 +46,7 @@ export class World implements Surroundings {
     }
   }
 
-  /** Plans something, and lets all that follows from it at once happen before anything else. */
+  /** Schedules `run`, and lets its microtasks finish before the next event. */
   readonly after = (delayMs: number, run: () => void): void => {
     this.queue.after(delayMs, async () => {
       run();
@@ -78,7 +77,7 @@ export class World implements Surroundings {
     );
   }
 
-  /** For promises that nobody waits for: a process that is gone says nothing. */
+  /** Rejection handler for background promises: ignores errors caused by a crash. */
   readonly ignoreCrash = (error: unknown): void => {
     if (!isCrash(error)) this.#failure ??= error;
   };
@@ -106,18 +105,18 @@ export class World implements Surroundings {
     return { seed, profile: profile.name, events: queue.count, acknowledged, elections, hash };
   }
 
-  /** Starts a broker's process; it takes part once the control plane has taken it in. */
+  /** Starts a broker's process; it takes part once the control plane has registered it. */
   start(broker: SimulatedBroker): void {
     if (broker.isRunning) return;
     broker.start().catch((error) => {
-      // Nobody starts on a full disk; whoever looks after the broker tries again.
+      // A broker cannot start on a full disk; retry as a service manager would.
       if (!(error instanceof StorageError) || error.code !== "full") return this.ignoreCrash(error);
       broker.crash({ names: "kept", data: "kept" });
       this.after(500, () => this.start(broker));
     });
   }
 
-  /** Heartbeats, reports and the feed of assignments, over and over. */
+  /** The broker's loop of heartbeats, reports and assignment updates. */
   #beat(broker: SimulatedBroker): void {
     const { id } = broker;
     this.after(this.random.between(50, 200), () => {
@@ -175,7 +174,7 @@ export class World implements Surroundings {
     });
   }
 
-  /** A client writes to whoever takes it, one batch after the other. */
+  /** A client writes one batch at a time to any broker that accepts writes. */
   #write(client: number): void {
     const { random, witness } = this;
     this.after(random.between(5, 300), () => {
@@ -210,7 +209,7 @@ export class World implements Surroundings {
     });
   }
 
-  /** Whoever leads, or thinks so, is asked now and then whether what it says is the newest. */
+  /** Periodically asks each broker that considers itself the leader to confirm its leadership. */
   #read(): void {
     this.after(this.random.between(5, 300), () => {
       this.#read();
@@ -228,7 +227,7 @@ export class World implements Surroundings {
     });
   }
 
-  /** Looks whether somebody has begun to take writes. */
+  /** Checks whether a new leader has begun to accept writes. */
   async #observe(): Promise<void> {
     for (const [id, { serves, log }] of this.brokers) {
       if (this.#serving.get(id) === serves) continue;
@@ -259,7 +258,7 @@ export class World implements Surroundings {
     const { serves, leader: lead, log } = this.brokers.get(leader)!;
     const isWhole = replicas.length === this.profile.copies - 1 &&
       assignment!.joining === undefined;
-    // Who was frozen may have woken only just now.
+    // A frozen broker may have resumed only just now.
     if (!isWhole && !this.profile.troubles.includes("freeze")) {
       throw new Breach(`the shard has not all its copies at the end: ${replicas}`);
     }
@@ -284,7 +283,7 @@ export class World implements Surroundings {
     if (this.profile.hasAllForms) this.#checkLandmarks([leader, ...replicas]);
   }
 
-  /** Whoever came to lead would hide the same records, and has all the others. */
+  /** Any replica, if elected, would hide the same records and have all the others. */
   #checkLandmarks(ids: readonly string[]): void {
     const { trim, commit } = this.brokers.get(ids[0]!)!.log!.landmarks;
     const floor = trim?.before ?? 0;
@@ -300,5 +299,5 @@ export class World implements Surroundings {
   }
 }
 
-/** Turns of the microtask queue that one event gets; what needs more goes on beside the next. */
+/** Microtask turns per event; longer chains overlap with the next event. */
 const TURNS = 30;

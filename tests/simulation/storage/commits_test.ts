@@ -1,6 +1,6 @@
-// Commits, trims and extensions when the power goes, after every operation and again while the log
-// recovers: a record is there with all that it has or not at all, and state and floor are what the
-// records say, whatever became of the file that spares reading them (spec/storage.md §5.7).
+// Commits, trims and extensions under a power loss after every operation, and again during
+// recovery. Each record is complete or absent, and the state and trim floor match the records
+// regardless of the landmarks file that caches them (spec/storage.md §5.7).
 
 import { assert, assertEquals } from "@std/assert";
 import {
@@ -24,7 +24,7 @@ const LOST = { names: "lost", data: "lost" } as const;
 
 const bytes = (text: string | number) => new TextEncoder().encode(`${text}`);
 
-/** Each is made of its offset, so that whoever finds it knows all that it has to hold. */
+/** Each record is derived from its offset, so a check knows what it must contain. */
 const RECORDS = {
   [RecordKind.plain]: (at: number): NewRecord => {
     const [extension] = encodeExtensions("ann", [bytes(`block ${at}`)]);
@@ -72,7 +72,7 @@ async function check(log: SegmentLog): Promise<void> {
   assertEquals(await Promise.all(["a", "b"].map((key) => state.get(key, log.tail))), [held, held]);
 }
 
-/** Runs a scenario until its end or until the power goes; answers below where all was promised. */
+/** Runs a scenario until its end or a power loss; returns the end of the acknowledged records. */
 async function run(disk: SimulatedDisk, steps: Step[]): Promise<number> {
   let promised = 0;
   try {
@@ -108,7 +108,7 @@ for (const [name, steps] of Object.entries(SCENARIOS)) {
   });
 }
 
-Deno.test("the file of landmarks spares reading, and is made again when damaged", async () => {
+Deno.test("the landmarks file avoids a scan, and is rebuilt when damaged", async () => {
   const disk = new SimulatedDisk();
   await run(disk, [plain, plain, trim, commit, ...Array(20).fill(plain), roll]);
   const store = await openStore(disk.afterCrash(LOST));
@@ -136,7 +136,7 @@ Deno.test("a trim frees its segments when it is committed, and not before", asyn
   assertEquals([await baseAt(3), await baseAt(6), await baseAt(7)], [0, 2, 5]);
 });
 
-Deno.test("state ends where readers do, and goes with what retention takes", async () => {
+Deno.test("state is visible up to the read limit, and is removed by retention", async () => {
   const log = await openLog(new SimulatedDisk());
   for (const step of [commit, commit, roll]) await step(log);
   const state = new CommitState(log);

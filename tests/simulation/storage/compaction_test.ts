@@ -1,7 +1,7 @@
-// The power goes after every single operation while a cache and its counters are written and
-// compacted, in every shape of what may be left. What was acknowledged is there with its version,
-// nothing is invented, and what was deleted or has expired does not come back (storage/README.md
-// S15, spec/storage.md §14 and §20 I17, I18).
+// Simulates a power loss after every operation, in every crash shape, while a cache and its
+// counters are written and compacted. Acknowledged values survive with their versions, nothing is
+// invented, and deleted or expired keys do not return (storage/README.md S15, spec/storage.md §14
+// and §20 I17, I18).
 
 import { assert, assertEquals } from "@std/assert";
 import {
@@ -19,7 +19,7 @@ import { everyCrash } from "../crash_points.ts";
 const KEY = { tenant: "t", namespace: "n", name: "c", shard: 0 };
 const text = (value: string): Uint8Array => new TextEncoder().encode(value);
 
-/** What one key may hold: every value that was sent, and how far they were acknowledged. */
+/** The values that one key may hold: all that were sent, and how many were acknowledged. */
 class KeyHistory {
   readonly sent: (string | null)[] = [null];
   acked = 0;
@@ -79,7 +79,7 @@ class World {
     sum.acked = at;
   }
 
-  /** Its time has passed: whatever it held is gone, and its delete may or may not be written. */
+  /** The key has expired: its value is gone, whether or not its delete was written. */
   expire(key: string): void {
     const history = this.#history(key);
     history.acked = history.sent.push(null) - 1;
@@ -98,7 +98,7 @@ class World {
     await this.store.close();
   }
 
-  /** All that `checkRecovered` goes by. */
+  /** The state that `checkRecovered` depends on. */
   toJSON(): unknown {
     const open = <Sent>({ sent, acked }: { sent: Sent[]; acked: number }) =>
       sent.slice(acked).map(String);
@@ -116,7 +116,7 @@ class World {
   }
 }
 
-/** Several passes, each beside writes. */
+/** Several compaction passes, each concurrent with writes. */
 async function live(world: World): Promise<void> {
   for (let round = 0; round < 12; round++) {
     await Promise.all([
@@ -138,7 +138,7 @@ async function live(world: World): Promise<void> {
   await world.quiet();
 }
 
-/** Lives until its end or until the power goes. */
+/** Runs the scenario until its end or a power loss. */
 async function run(disk: SimulatedDisk): Promise<World> {
   const world = new World();
   try {
@@ -154,7 +154,7 @@ async function run(disk: SimulatedDisk): Promise<World> {
 /** Recoveries that started from an index snapshot. */
 let restores = 0;
 
-/** Opens what a crash left and holds it to what was sent and acknowledged; goes on writing. */
+/** Recovers, checks the contents against what was sent and acknowledged, and writes again. */
 async function checkRecovered(disk: SimulatedDisk, lived: World): Promise<void> {
   const world = new World();
   world.now = lived.now;
@@ -166,7 +166,7 @@ async function checkRecovered(disk: SimulatedDisk, lived: World): Promise<void> 
       const sum = world.counters.get(key) ?? 0n;
       assert(sent.indexOf(sum, acked) >= 0, `${key} is ${sum}, sent ${sent}, acked ${acked}`);
     }
-    // The second look is at what a compaction leaves that begins with the opening.
+    // Check again after the compaction that starts on opening.
     await world.quiet();
   }
   await world.put("after", "v");

@@ -1,6 +1,6 @@
-// The power goes after every single operation of a log's life, in every shape of what may be left,
-// and again after every operation of the recovery that follows. Nothing acknowledged is lost,
-// nothing is invented, and a second opening changes nothing (storage/README.md S3, S4, S5).
+// Simulates a power loss after every operation on a log, in every crash shape, and again after
+// every operation of the recovery. Nothing acknowledged is lost, nothing is invented, and a second
+// opening changes nothing (storage/README.md S3, S4, S5).
 
 import { assert, assertEquals } from "@std/assert";
 import {
@@ -32,7 +32,7 @@ function append(texts: string[], kind?: NewRecord["kind"]): Step {
   };
 }
 
-/** Several appends at once: one flush may serve many, a roll may stand between them. */
+/** Concurrent appends: they may share a flush, or be separated by a segment roll. */
 function appendTogether(texts: string[]): Step {
   return async (log, history) => {
     history.attempt(texts);
@@ -137,7 +137,7 @@ const SCENARIOS: Record<string, Step[]> = {
   ],
 };
 
-/** Runs a scenario until its end or until the power goes. */
+/** Runs a scenario until its end or a power loss. */
 async function run(disk: SimulatedDisk, steps: Step[], history: History): Promise<void> {
   try {
     const log = await openLog(disk);
@@ -152,7 +152,7 @@ async function run(disk: SimulatedDisk, steps: Step[], history: History): Promis
 const everyByte = (disk: SimulatedDisk) =>
   disk.paths().map((path) => `${path} ${disk.bytes(path).toHex()}`);
 
-/** Opens what a crash left, holds it to the history, opens it again, and goes on writing. */
+/** Recovers, checks the log against the history, reopens it, and writes again. */
 async function checkRecovered(disk: SimulatedDisk, history: History): Promise<void> {
   let log = await openLog(disk);
   const records = await readAll(log);

@@ -1,6 +1,6 @@
-// Damage to the files of a log: flipped bits, cuts, zeroes and garbage at the end. Opening either
-// refuses and names the place, or repairs what is provably an unfinished write; what it then reads
-// is a prefix of what was written, and never other data (spec/storage.md §20 I7-I9, §21).
+// Damage to the files of a log: flipped bits, truncation, and trailing zeroes or garbage. Opening
+// either fails and names the location, or repairs what is provably a torn write. The log then reads
+// as a prefix of what was written (spec/storage.md §20 I7-I9, §21).
 
 import { assert, assertEquals } from "@std/assert";
 import { CorruptionError, type LogRecord, LogStore, SimulatedDisk } from "@felix/storage";
@@ -22,7 +22,7 @@ interface Written {
   readonly newest: string;
 }
 
-/** A log of ten records, closed well; in one segment or in several. */
+/** A cleanly closed log of ten records, in one segment or several. */
 async function write(segmentBytes: number): Promise<Written> {
   const disk = new SimulatedDisk();
   const store = await openStore(disk, segmentBytes);
@@ -126,7 +126,7 @@ Deno.test("the newest segment cut at every byte is read up to the last whole rec
   }
 });
 
-Deno.test("zeroes from a sector in the last record on are an unfinished write", async () => {
+Deno.test("zeroes from a sector boundary in the last record are a torn write", async () => {
   const disk = new SimulatedDisk();
   let store = await openStore(disk, 10_000);
   let log = await store.openLog("streams", KEY);
@@ -144,7 +144,7 @@ Deno.test("zeroes from a sector in the last record on are an unfinished write", 
   }
 });
 
-Deno.test("garbage behind the last record is cut where the mark ends", async () => {
+Deno.test("garbage after the last record is truncated at the durable mark", async () => {
   const written = await write(10_000);
   const good = written.disk.bytes(written.newest);
   for (const tail of [[1], [1, 2, 3], Array(27).fill(9), Array(28).fill(9), Array(500).fill(255)]) {
@@ -155,7 +155,7 @@ Deno.test("garbage behind the last record is cut where the mark ends", async () 
       damaged(withoutMark(written), written.newest, bytes),
       10_000,
     );
-    // Without a mark it could be a record that was synced and rotted.
+    // Without a durable mark it could be a synced record that was corrupted.
     assertEquals(refusal === null, tail.length < 28);
   }
 });
@@ -175,7 +175,7 @@ Deno.test("a segment missing in the middle is refused, a missing head is a trim"
   assert(records.length > 0 && records.length < 10);
 });
 
-Deno.test("what would not open is known without opening it", async () => {
+Deno.test("a log that would fail to open is detected without opening it", async () => {
   const written = await write(10_000);
   const bytes = written.disk.bytes(written.newest);
   bytes[40]! ^= 1;

@@ -1,5 +1,5 @@
-// A disk that fails or fills up under an open log: what is refused, what goes on, and that one
-// flush serves many (spec/storage.md §7.2, §8, §16, §20 I13-I15).
+// A disk that fails or fills up under an open log: which operations fail and which continue, and
+// group commit (spec/storage.md §7.2, §8, §16, §20 I13-I15).
 
 import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { LogStore, type SegmentLog, SimulatedDisk, StorageError } from "@felix/storage";
@@ -17,7 +17,7 @@ async function open(disk: SimulatedDisk, settings: Partial<LogSettings> = {}) {
   return { store, log: await store.openLog("streams", KEY) };
 }
 
-Deno.test("a failed flush is final: nothing is taken, nothing undurable read [CD4]", async () => {
+Deno.test("a failed flush stops appends and hides unsynced records [CD4]", async () => {
   const disk = new SimulatedDisk();
   const { store, log } = await open(disk);
   await log.append([record("kept")]);
@@ -37,7 +37,7 @@ Deno.test("a failed flush is final: nothing is taken, nothing undurable read [CD
   assertEquals((await restarted.log.append([record("after")])).first, 3);
 });
 
-Deno.test("a full disk refuses appends, reads go on, with room appends too [CD2]", async () => {
+Deno.test("a full disk rejects appends until space is freed; reads work [CD2]", async () => {
   const disk = new SimulatedDisk();
   const { log } = await open(disk);
   await log.append([record("kept")]);
@@ -59,7 +59,7 @@ Deno.test("a roll that finds the disk full refuses the append and is tried again
     const disk = new SimulatedDisk();
     const { log } = await open(disk, { segmentBytes: 100 });
     await log.append([record("x".repeat(60))]);
-    // The first write of a roll is the mark's, which may fail.
+    // A roll first writes the durable mark, which is allowed to fail.
     if (operation === "write") disk.fail({ operation, code: "full" });
     disk.fail({ operation, code: "full" });
     const error = await assertRejects(() => log.append([record("y".repeat(60))]), StorageError);
@@ -85,7 +85,7 @@ Deno.test("a write that fails halfway leaves the log as it was, at every byte", 
   }
 });
 
-Deno.test("a write that cannot be taken back fails the log for good", async () => {
+Deno.test("a write that cannot be rolled back fails the log permanently", async () => {
   const disk = new SimulatedDisk();
   const { log } = await open(disk);
   await log.append([record("kept")]);
@@ -104,7 +104,7 @@ Deno.test("short writes are continued", async () => {
   assertEquals(await texts(log), ["a record longer than a write"]);
 });
 
-Deno.test("a slow flush serves everybody who came meanwhile, and no two run at once", async () => {
+Deno.test("appends during a slow flush share the next; flushes never overlap", async () => {
   const disk = new SimulatedDisk();
   const { store, log } = await open(disk);
   const { syncs } = store.counters;
@@ -132,7 +132,7 @@ Deno.test("a slow flush serves everybody who came meanwhile, and no two run at o
   assert(store.counters.syncs - syncs <= 2, `${store.counters.syncs - syncs} flushes`);
 });
 
-Deno.test("`periodic` and `none` acknowledge at once; nothing to flush costs no sync", async () => {
+Deno.test("`periodic` and `none` acknowledge at once; a clean log is not synced", async () => {
   for (const fsync of ["periodic", "none"] as const) {
     const disk = new SimulatedDisk();
     const { store, log } = await open(disk, { fsync });
@@ -147,7 +147,7 @@ Deno.test("`periodic` and `none` acknowledge at once; nothing to flush costs no 
   }
 });
 
-Deno.test("a root is one process's at a time, and the refusal says whose", async () => {
+Deno.test("one process locks a root at a time, and the error names the holder", async () => {
   const disk = new SimulatedDisk();
   const { store } = await open(disk);
   const error = await assertRejects(() => open(disk), StorageError, "test");
@@ -156,7 +156,7 @@ Deno.test("a root is one process's at a time, and the refusal says whose", async
   await (await open(disk)).store.close();
 });
 
-Deno.test("a second store of the process shares its root, and ends before the first", async () => {
+Deno.test("a second store in a process shares the root, and closes first", async () => {
   const disk = new SimulatedDisk();
   const { store, log } = await open(disk);
   await log.append([record("a")]);
@@ -173,7 +173,7 @@ Deno.test("a second store of the process shares its root, and ends before the fi
   await again.store.close();
 });
 
-Deno.test("two that open one log at once get the same one; a closed one opens anew", async () => {
+Deno.test("concurrent opens share one log; a closed log can be reopened", async () => {
   const { store, log } = await open(new SimulatedDisk());
   const again = await Promise.all([store.openLog("streams", KEY), store.openLog("streams", KEY)]);
   assert(again[0] === log && again[1] === log);
@@ -184,7 +184,7 @@ Deno.test("two that open one log at once get the same one; a closed one opens an
   await assertRejects(() => store.openLog("streams", KEY), StorageError, "closed");
 });
 
-Deno.test("the store's retention pass goes by each log's own policy", async () => {
+Deno.test("the store's retention pass applies each log's own policy", async () => {
   const { store, log } = await open(new SimulatedDisk(), { segmentBytes: 100 });
   for (let at = 0; at < 6; at++) await log.append([record("x".repeat(50))]);
   await store.retain();
@@ -194,7 +194,7 @@ Deno.test("the store's retention pass goes by each log's own policy", async () =
   assertEquals([log.base, log.segments], [4, 2]);
 });
 
-Deno.test("a log that was closed well is opened without a change to the disk", async () => {
+Deno.test("opening a cleanly closed log does not change the disk", async () => {
   const disk = new SimulatedDisk();
   const { store, log } = await open(disk);
   await log.append([record("kept")]);

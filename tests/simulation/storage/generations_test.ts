@@ -1,6 +1,6 @@
-// What a replicated log knows of its leadership generations and has promised, over every crash,
-// cut, retention and damage (spec/storage.md §5.2, §5.3, §5.6, §11, §20 I19): the history is what
-// the generation starts among the records say, and no promise is ever taken back.
+// A replicated log's generation history and persisted promises (accepted generation, leader and
+// commit offset) under crashes, truncation, retention and damage (spec/storage.md §5.2, §5.3, §5.6,
+// §11, §20 I19). The history matches the generation start records, and no promise regresses.
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import {
@@ -19,13 +19,13 @@ const { openLog, openStore } = logsOf(200);
 
 const KEPT = { names: "kept", data: "kept" } as const;
 
-/** What was promised to whoever asked. */
+/** The state that the log has acknowledged. */
 interface Promised {
   generation: number;
-  /** Who is obeyed at that generation, if that was said. */
+  /** The leader accepted at that generation, if one was named. */
   leader: string | null;
   commit: number;
-  /** What of `commit` a crash does not take back. */
+  /** The part of `commit` that must survive a crash. */
   saved: number;
   /** Whether retention waits for the commit. */
   holds: boolean;
@@ -121,7 +121,7 @@ const SCENARIOS: Record<string, Step[]> = {
   "reset": [begin(1), append(3), begin(2), append(3), (log) => log.reset(100), begin(3), append(2)],
 };
 
-/** Runs a scenario until its end or until the power goes. */
+/** Runs a scenario until its end or a power loss. */
 async function run(disk: SimulatedDisk, steps: Step[], promised: Promised): Promise<void> {
   try {
     const log = await openLog(disk);
@@ -136,7 +136,7 @@ async function run(disk: SimulatedDisk, steps: Step[], promised: Promised): Prom
   }
 }
 
-/** Holds the history to the records, and the promises to what was promised. */
+/** Checks the history against the records, and the persisted state against `promised`. */
 async function check(log: SegmentLog, promised: Promised, mayForget: boolean): Promise<void> {
   const { generations, base, tail } = log;
   const starts = (await readAll(log))
@@ -210,7 +210,7 @@ async function closedLog(): Promise<{ disk: SimulatedDisk; path(name: string): s
   return { disk, path: (name) => disk.paths().find((path) => path.endsWith(`/${name}`))! };
 }
 
-Deno.test("a damaged history is none, and changes nothing that is read", async () => {
+Deno.test("a damaged generation history is ignored, and does not affect reads", async () => {
   const { disk, path } = await closedLog();
   const good = disk.bytes(path("epochs"));
   const records = await readAll(await openLog(disk.afterCrash(KEPT)));
@@ -229,7 +229,7 @@ Deno.test("a damaged history is none, and changes nothing that is read", async (
   }
 });
 
-Deno.test("damaged promises refuse to open, at the start and later, unchanged", async () => {
+Deno.test("a damaged promises file fails every open, and is left unchanged", async () => {
   const { disk, path } = await closedLog();
   const good = disk.bytes(path("replica"));
   const damaged = Array.from(good, (byte, at) => good.with(at, byte ^ 0x15));
@@ -251,7 +251,7 @@ Deno.test("damaged promises refuse to open, at the start and later, unchanged", 
   }
 });
 
-Deno.test("committed records that are missing refuse to open", async () => {
+Deno.test("a log that lacks committed records fails to open", async () => {
   const disk = (await closedLog()).disk.afterCrash(KEPT);
   const segments = disk.paths().filter((path) => path.endsWith(".log"));
   for (const path of segments.slice(1).reverse()) disk.unlink(path);
@@ -261,7 +261,7 @@ Deno.test("committed records that are missing refuse to open", async () => {
   assert(error.code === "corruption" && error.message.includes("committed"), error.message);
 });
 
-Deno.test("a commit never falls, never passes the tail, and is no cut's to take", async () => {
+Deno.test("the commit offset is monotonic, at most the tail, and never truncated", async () => {
   const log = await openLog(new SimulatedDisk());
   await append(8)(log, nothing());
   await log.generations.advance(100);
@@ -275,12 +275,12 @@ Deno.test("a commit never falls, never passes the tail, and is no cut's to take"
   }
   await log.truncate(8);
   assertEquals(log.tail, 8);
-  // Whoever begins behind the commit says that what is before it was trimmed.
+  // A reset past the commit offset implies that the earlier records were trimmed.
   await log.reset(50);
   assertEquals([log.base, log.tail, log.generations.commit], [50, 50, 8]);
 });
 
-Deno.test("a generation begins once, and none begins behind a newer one", async () => {
+Deno.test("a generation starts once, and never after a newer one", async () => {
   const log = await openLog(new SimulatedDisk());
   await append(2)(log, nothing());
   assertEquals([await log.beginGeneration(3), await log.beginGeneration(3), log.tail], [2, 2, 3]);
@@ -296,7 +296,7 @@ Deno.test("a generation begins once, and none begins behind a newer one", async 
   assertEquals(log.generations.history.at(-1), { generation: 4, start: 4 });
 });
 
-Deno.test("a begin that finds the disk full leaves no trace of it in the history", async () => {
+Deno.test("a generation start that fails on a full disk is not in the history", async () => {
   const disk = new SimulatedDisk();
   const log = await openLog(disk);
   await append(1)(log, nothing());
@@ -308,7 +308,7 @@ Deno.test("a begin that finds the disk full leaves no trace of it in the history
   }
 });
 
-Deno.test("a begin that fits in part leaves no trace of it, whatever size is left", async () => {
+Deno.test("a partly written generation start is undone, at every size", async () => {
   let refused = 0;
   for (let room = 0; room < 200; room++) {
     const disk = new SimulatedDisk();
@@ -327,7 +327,7 @@ Deno.test("a begin that fits in part leaves no trace of it, whatever size is lef
   assert(refused > 60 && refused < 200, `${refused}`);
 });
 
-Deno.test("a commit is written once in a while, and never leads", async () => {
+Deno.test("the commit offset is saved periodically, never ahead of the log", async () => {
   for (const fsync of ["none", "on_commit"] as const) {
     const disk = new SimulatedDisk();
     let now = 1;
@@ -358,7 +358,7 @@ Deno.test("a commit is written once in a while, and never leads", async () => {
   }
 });
 
-Deno.test("one leader is obeyed at a generation, also after a restart", async () => {
+Deno.test("one leader is accepted per generation, also after a restart", async () => {
   const disk = new SimulatedDisk();
   const log = await openLog(disk);
   await log.generations.accept(3, "broker-a");
@@ -379,7 +379,7 @@ Deno.test("one leader is obeyed at a generation, also after a restart", async ()
   }
 });
 
-Deno.test("a copy keeps the time and the marks of its original", async () => {
+Deno.test("a replicated record keeps the leader's timestamp and producer marks", async () => {
   const log = await openLog(new SimulatedDisk());
   const tag = { producerId: 7n, sequence: 1n, length: 2 };
   const payload = new Uint8Array(3);
@@ -390,7 +390,7 @@ Deno.test("a copy keeps the time and the marks of its original", async () => {
   const records = await readAll(log);
   assertEquals(records.map(({ timestampMicros }) => timestampMicros), [1_000, 2_000]);
   assertEquals(records.map(({ tag }) => tag), [tag, null]);
-  // Retention goes by the same times: what was old on the leader is old here.
+  // Retention uses the leader's timestamps, so records expire alike on every replica.
   await log.roll();
   await log.retain({ maxAgeMicros: 500 }, 2_600);
   assertEquals([log.base, log.tail], [2, 2]);

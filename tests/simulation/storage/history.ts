@@ -1,5 +1,5 @@
-// What a log was asked to do, as a model: every history of records that it may legitimately hold,
-// and what it must hold. Compared with what a log holds after a crash.
+// A model of the operations on a log: every record sequence that it may hold after a crash, and the
+// records that it must hold.
 
 import { assert, assertEquals } from "@std/assert";
 import type { LogRecord, SegmentLog } from "@felix/storage";
@@ -8,7 +8,7 @@ import type { LogRecord, SegmentLog } from "@felix/storage";
 export class History {
   /** Payloads from offset `start` on. */
   #histories: { start: number; payloads: string[] }[] = [{ start: 0, payloads: [] }];
-  /** Below: acknowledged, and in the newest history. */
+  /** Offsets below this are acknowledged, and belong to the newest history. */
   acknowledged = 0;
   /** The highest offset that the log's head may have been trimmed to. */
   trimmed = 0;
@@ -17,7 +17,7 @@ export class History {
     return this.#histories.at(-1)!;
   }
 
-  /** All that `check` goes by. */
+  /** The state that `check` depends on. */
   toJSON(): unknown {
     return [this.#histories, this.acknowledged, this.trimmed];
   }
@@ -32,7 +32,7 @@ export class History {
     this.acknowledged = Math.max(this.acknowledged, next);
   }
 
-  /** The log is about to be cut to end at `offset`, and to begin at `start` if that is given. */
+  /** The log is about to be truncated at `offset`, and to begin at `start` if that is given. */
   cut(offset: number, start = this.#newest.start): void {
     const { start: was, payloads } = this.#newest;
     const kept = start === was ? payloads.slice(0, Math.max(0, offset - was)) : [];
@@ -40,7 +40,7 @@ export class History {
     this.acknowledged = Math.min(this.acknowledged, offset);
   }
 
-  /** The cut is done and durable: what was before is no longer a possible answer. */
+  /** The truncation is durable, so earlier histories are no longer valid. */
   cutDone(): void {
     this.#histories = [this.#newest];
   }
@@ -50,7 +50,7 @@ export class History {
     this.trimmed = Math.max(this.trimmed, offset);
   }
 
-  /** Holds `records`, which begin at `base`, against what may be there and what must be. */
+  /** Checks `records`, which begin at `base`, against the model. */
   check(base: number, records: readonly LogRecord[]): void {
     const texts = records.map(({ payload }) => new TextDecoder().decode(payload));
     records.forEach(({ offset }, at) => assertEquals(offset, base + at, "no hole"));

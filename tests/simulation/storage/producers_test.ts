@@ -1,6 +1,6 @@
-// What a log says of its idempotent producers is what its records say, whatever became of the file
-// that spares reading them: the power goes after every operation of a log's life and again while it
-// recovers, and the file is garbled in every way (spec/storage.md §5.4, §11).
+// A log's idempotent producer state must match its records, regardless of the snapshot file that
+// caches it. Tested with a power loss after every operation and again during recovery, and with
+// every corruption of the file (spec/storage.md §5.4, §11).
 
 import { assert, assertEquals } from "@std/assert";
 import {
@@ -20,7 +20,7 @@ const { openLog, openStore } = logsOf(250);
 
 const bytes = (text: string) => new TextEncoder().encode(text);
 
-/** Batch number `sequence` of a producer; of its records only the first `held`. */
+/** Batch number `sequence` of a producer, limited to its first `held` records. */
 function batch(producer: number, sequence: number, length: number, held = length): NewRecord[] {
   const tag = { producerId: BigInt(producer), sequence: BigInt(sequence), length };
   return Array.from({ length: held }, (_, at): NewRecord => {
@@ -82,7 +82,7 @@ const SCENARIOS: Record<string, Step[]> = {
   ],
 };
 
-/** Runs a scenario until its end or until the power goes. */
+/** Runs a scenario until its end or a power loss. */
 async function run(disk: SimulatedDisk, steps: Step[]): Promise<void> {
   try {
     const log = await openLog(disk);
@@ -97,7 +97,7 @@ async function run(disk: SimulatedDisk, steps: Step[]): Promise<void> {
   }
 }
 
-/** Holds what is known to what the records lead to. */
+/** Checks the producer state against a replay of the records. */
 async function check(log: SegmentLog): Promise<void> {
   const table = new ProducerTable();
   for (const record of await readAll(log)) table.observe(record.offset, record);
@@ -131,13 +131,13 @@ for (const [name, steps] of Object.entries(SCENARIOS)) {
   });
 }
 
-Deno.test("a file of producers that does not verify is told of and made again", async () => {
+Deno.test("a corrupt producer snapshot is reported and rebuilt", async () => {
   const disk = new SimulatedDisk();
   await run(disk, SCENARIOS["rolls"]!);
   const path = disk.paths().find((path) => path.endsWith("/producers"))!;
   const good = disk.bytes(path);
   for (let at = 0; at < good.length; at++) {
-    // Two bytes say nothing.
+    // These two bytes are unused.
     if (at === 6 || at === 7) continue;
     const damaged = disk.afterCrash({ names: "lost", data: "lost" });
     damaged.setBytes(path, good.with(at, good[at]! ^ 0x15));
@@ -148,7 +148,7 @@ Deno.test("a file of producers that does not verify is told of and made again", 
   }
 });
 
-Deno.test("the offset of the file is outside its checksum, and is not believed", async () => {
+Deno.test("a producer snapshot's offset is not checksummed, so it is verified", async () => {
   const disk = new SimulatedDisk();
   await run(disk, SCENARIOS["rolls"]!);
   const path = disk.paths().find((path) => path.endsWith("/producers"))!;
@@ -173,7 +173,7 @@ Deno.test("a log without producers is opened without reading its sealed segments
   assertEquals([store.counters.readRecords, store.counters.producerStateRebuilds], [0, 0]);
 });
 
-Deno.test("a full disk costs the file of producers and nothing else", async () => {
+Deno.test("a full disk loses only the producer snapshot", async () => {
   const disk = new SimulatedDisk();
   const store = await openStore(disk);
   const log = await store.openLog("streams", KEY);

@@ -1,6 +1,6 @@
-// The power goes after every operation while a log is removed, and again while the next start goes
-// on with it: the log is whole or it is gone, and what takes its place is empty
-// (spec/storage.md §2.1).
+// Simulates a power loss after every operation while a log is removed, and again while the next
+// start resumes the removal. The log is intact or gone, and its successor is empty (spec/storage.md
+// §2.1).
 
 import { assert, assertEquals } from "@std/assert";
 import { SimulatedCrash, SimulatedDisk, StorageError } from "@felix/storage";
@@ -11,7 +11,7 @@ import { KEY, logsOf } from "./simulated_log.ts";
 const { openStore } = logsOf(160);
 const RECORDS = 12;
 
-/** How far it got. */
+/** The last stage that the scenario reached. */
 type Stage = "filled" | "asked" | "removed" | "";
 
 async function live(disk: SimulatedDisk): Promise<Stage> {
@@ -33,7 +33,7 @@ async function live(disk: SimulatedDisk): Promise<Stage> {
   return stage;
 }
 
-Deno.test("crash points: a log that is removed is whole or gone", async () => {
+Deno.test("crash points: a removed log is either intact or gone", async () => {
   const { states } = await everyCrash({
     live,
     recover: (disk) => openStore(disk),
@@ -48,7 +48,7 @@ Deno.test("crash points: a log that is removed is whole or gone", async () => {
   assert(states > 100, `${states} states`);
 });
 
-Deno.test("two lives of one name are two logs, and one can go without the other", async () => {
+Deno.test("incarnations of one name are separate logs, removed independently", async () => {
   const store = await openStore(new SimulatedDisk());
   const first = { ...KEY, incarnation: 7 };
   const second = { ...KEY, incarnation: 2 ** 53 - 1 };
@@ -62,7 +62,7 @@ Deno.test("two lives of one name are two logs, and one can go without the other"
   await store.removeLog("streams", { ...KEY, name: "never there" });
 });
 
-Deno.test("the records of one life are the next one's by the name of their directory", async () => {
+Deno.test("renaming a directory hands its records to the next incarnation", async () => {
   const disk = new SimulatedDisk();
   const [before, after] = [{ ...KEY, incarnation: 7 }, { ...KEY, incarnation: 8 }];
   let store = await openStore(disk);

@@ -1,20 +1,20 @@
-// One log of a store on a simulated disk, opened again as often as a simulation wants. Its clock
-// moves on by a microsecond whenever it is read.
+// One log of a store on a simulated disk, which a simulation can reopen. Its clock advances by a
+// microsecond on each read.
 
 import { type LogSettings, LogStore, type SegmentLog, type SimulatedDisk } from "@felix/storage";
 
-/** The log of every simulation. */
+/** Key of the log in every storage simulation. */
 export const KEY = { tenant: "t", namespace: "n", name: "s", shard: 0 };
 
 /** How a simulation opens its store, and the log in it. */
 export interface Opening {
   /** Settings of this opening. */
   readonly settings?: Partial<LogSettings>;
-  /** Told what an operator would be told. */
+  /** Receives the warnings meant for an operator. */
   readonly warn?: (what: string) => void;
 }
 
-/** Ways to open a store, and its log, whose segments take `segmentBytes`. */
+/** Functions that open a store and its log, with segments of `segmentBytes`. */
 export function logsOf(segmentBytes: number) {
   async function openStore(disk: SimulatedDisk, opening: Opening = {}): Promise<LogStore> {
     let now = 1;

@@ -17,9 +17,9 @@ function cancelMove({ cluster, stream }: Scene): Promise<{ step: string }> {
   return cluster.plane.ask("DELETE", `/v1/shard-moves/t1/ns/${stream}/0`);
 }
 
-/** Waits until the leader has reported that `count` replicas store what it sends. */
+/** Waits until the leader reports `count` replicas that store its records. */
 async function areReached(scene: Scene, count: number): Promise<void> {
-  // No move but the test's own.
+  // Disable automatic moves.
   await scene.cluster.plane.ask("POST", "/v1/placement/pause");
   await poll(async () => {
     const { copies = [] } = await assignmentOf(scene);
@@ -27,7 +27,7 @@ async function areReached(scene: Scene, count: number): Promise<void> {
   }, { what: `a report of ${count} replicas` });
 }
 
-/** Stops the shard for a follower that is stalled before the leader hears of the move. */
+/** Fences the shard for a move to a follower that stalls before the leader learns of the move. */
 async function stopInVain(scene: Scene, stall: (broker: SimulatedBroker) => unknown) {
   const { cluster, stream, leader, followers: [destination] } = scene;
   await areReached(scene, 3);

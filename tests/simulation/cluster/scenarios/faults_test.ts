@@ -16,9 +16,9 @@ import {
 } from "./scene.ts";
 import { asSteps } from "./steps.ts";
 
-/** The added delay of a slow link. */
+/** Extra latency of a slow link. */
 const SLOW_MS = 250;
-/** In this time the control plane looks for silent brokers and plans, several times. */
+/** Long enough for several failure detection and placement passes of the control plane. */
 const PASSES_MS = 1500;
 /** Three times as long as the control plane waits for a heartbeat. */
 const AWAY_MS = 6000;
@@ -118,7 +118,7 @@ export const SCENARIOS = underLoad({
     const { disk } = leader.volume;
     const { beforeSync } = disk;
     const isFelt = async () => {
-      // The producer sends again, to the next leader, and reports no failure.
+      // The producer resends to the next leader, and reports no failure.
       if (load.failedSince(0).length > 0 || await cluster.leaderOf(stream) !== leader) return true;
       disk.beforeSync = () => {
         disk.beforeSync = beforeSync;

@@ -13,9 +13,9 @@ import { asSteps } from "./steps.ts";
 
 const SINGLE = { replicas: 1, consistency: "Leader" } as const;
 
-/** Has each broker lead a shard in turn. */
+/** Moves a shard to each broker in turn. */
 async function goRound(cluster: SimulatedCluster, name: string, calm: () => Promise<void>) {
-  // No move but the test's own.
+  // Disable automatic moves.
   await cluster.plane.ask("POST", "/v1/placement/pause");
   const first = await cluster.leaderOf(name);
   for (const broker of [...cluster.brokers.filter((broker) => broker !== first), first]) {
@@ -32,7 +32,7 @@ async function moveStream(cluster: SimulatedCluster): Promise<void> {
   assertEquals((await load.finish()).slice(0, 10), []);
 }
 
-/** One worker settles job after job while its shard moves: what it settled stays settled. */
+/** One worker settles jobs while its shard moves; no settled job is redelivered. */
 async function moveQueue(cluster: SimulatedCluster): Promise<void> {
   const name = "moved";
   await create(cluster, "stream", name);
@@ -58,7 +58,7 @@ async function moveQueue(cluster: SimulatedCluster): Promise<void> {
   assertEquals((await group.deadLetters()).map(({ offset }) => offset), dead);
 }
 
-/** The claim was one of the leader before. */
+/** The claim was granted by the previous leader. */
 function unlessStale(error: unknown): void {
   if (!(error instanceof StaleClaimError)) throw error;
 }
@@ -172,7 +172,7 @@ async function keepLastReplica(cluster: SimulatedCluster): Promise<void> {
   assertEquals((await cluster.assignment("ledger")).replicas.length, 2, "followers");
 }
 
-/** What a rolling restart relies on before it stops the next broker. */
+/** Checks the readiness that a rolling restart relies on before it stops the next broker. */
 async function restartBehind(cluster: SimulatedCluster): Promise<void> {
   const [leader, follower] = await create(cluster, "stream", "ledger");
   await follower.stop();

@@ -12,7 +12,7 @@ import { TENANT } from "../control_plane.ts";
 import type { Scenario, Scenarios, Setup } from "../scenario.ts";
 import { currentProcess } from "../scheduler.ts";
 
-/** What a fault happens to. The roles are those before the fault. */
+/** The context of a fault. Leader and followers are those before the fault. */
 export interface Scene {
   readonly cluster: SimulatedCluster;
   readonly stream: string;
@@ -21,7 +21,7 @@ export interface Scene {
   readonly followers: readonly [SimulatedBroker, SimulatedBroker];
 }
 
-/** Breaks something; what is still broken when it resolves is healed. */
+/** Injects a fault; anything still broken when it resolves is healed. */
 export type Fault = (scene: Scene) => Promise<void> | void;
 
 /** Starts a load whose calls are retried until they time out. */
