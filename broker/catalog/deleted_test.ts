@@ -58,7 +58,7 @@ for (
     ["without any", undefined, undefined],
   ] as const
 ) {
-  Deno.test(`deleted and made again, ${what}: all that was there is gone`, async () => {
+  Deno.test(`deleted and recreated, ${what}: none of the old data remains`, async () => {
     const disk = new SimulatedDisk();
     const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: "test" });
     const catalog = freshCatalog(store);

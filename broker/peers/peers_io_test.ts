@@ -147,7 +147,7 @@ clusterTest("a broker that died silently is reachable after a restart", async (c
   assert(dialled > 1);
 });
 
-clusterTest("a broker that cannot be reached is not tried at every request", async (cluster) => {
+clusterTest("an unreachable broker is not redialled for every request", async (cluster) => {
   const settings = { handshakeTimeoutMs: 1500, reconnectBaseMs: 60_000, reconnectMaxMs: 60_000 };
   const a = await cluster.start("broker-a", { settings });
   const silent = Deno.listenDatagram({ transport: "udp", hostname: "127.0.0.1", port: 0 });

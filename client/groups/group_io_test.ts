@@ -59,7 +59,7 @@ networkTest("poll, ack, nothing again [queue.poll_returns_claimed, acknowledged_
   assert(client.supports("consumerGroup") && client.supports("groupAdmin"));
 });
 
-networkTest("a held poll gets what is published meanwhile", async () => {
+networkTest("a long poll returns records published while it waits", async () => {
   await using broker = await brokerWith([]);
   await using client = await connectTo(broker);
   const polled = client.stream("orders").group("g").poll({ waitMs: 20_000 });
@@ -69,7 +69,7 @@ networkTest("a held poll gets what is published meanwhile", async () => {
   assertEquals(claim!.json(), { n: 1 });
 });
 
-networkTest("nacked and lapsed records come again [queue.unacknowledged]", async () => {
+networkTest("nacked and expired records are redelivered [queue.unacknowledged]", async () => {
   await using broker = await brokerWith(["a"]);
   await using client = await connectTo(broker);
   const group = client.namespace("default").group("orders", "g");
@@ -100,7 +100,7 @@ networkTest("a claim is extended", async () => {
   await assertRejects(() => claim!.extend(0), InvalidArgumentError);
 });
 
-networkTest("dead letters: set aside, list, redrive, discard [queue.dead_letters]", async () => {
+networkTest("dead letters: add, list, redrive, discard [queue.dead_letters]", async () => {
   await using broker = await brokerWith(["a", "b"]);
   await using client = await connectTo(broker);
   const group = client.group("orders", "g");
@@ -146,7 +146,7 @@ networkTest("seek, describe and delete over all shards", async () => {
 });
 
 networkTest(
-  "settles of all groups share one stream, polls use theirs again",
+  "settles of all groups share one stream; polls reuse theirs",
   async () => {
     const streams = new Set<BrokerStream>();
     const polls = new Set<BrokerStream>();
@@ -228,7 +228,7 @@ networkTest("acks survive a cut connection, whether they arrived or not", async 
   assertEquals([cuts, broker.memory.groups.group("orders", "g").committed], [2, 2]);
 });
 
-networkTest("a repeated nack or dead letter that finds its work done is done", async () => {
+networkTest("a retried nack or dead letter succeeds if the first was applied", async () => {
   let cut = false;
   await using broker = await brokerWith(["a", "b"], {}, {
     async message(stream, message): Promise<boolean> {
@@ -268,7 +268,7 @@ networkTest("an ack that is refused as stale is tried again, then surfaced", asy
   assertEquals([error.code, error.attempts, second!.settled], ["stale_claim", 3, false]);
 });
 
-networkTest("a poll that was given up: late records go back at once", async () => {
+networkTest("records that arrive for an abandoned poll are released at once", async () => {
   await using broker = await brokerWith([]);
   await using client = await connectTo(broker);
   const group = client.group("orders", "g");
@@ -299,7 +299,7 @@ networkTest("a poll survives a cut connection", async () => {
   assertEquals(texts(await polled), ["a"]);
 });
 
-networkTest("a consumer takes back what its earlier connection held", async () => {
+networkTest("a consumer reclaims the records of its earlier connection", async () => {
   await using broker = await brokerWith(["a"]);
   await using first = await connectTo(broker);
   await first.group("orders", "g", { consumer: "me" }).poll();
@@ -309,7 +309,7 @@ networkTest("a consumer takes back what its earlier connection held", async () =
   assertEquals(texts(mine), ["a"]);
 });
 
-networkTest("nothing is asked that the broker does not serve", async () => {
+networkTest("no request is sent for a feature that the broker lacks", async () => {
   await using none = await brokerWith(["a"], { features: FEATURE_ERROR_CODES });
   await using client = await connectTo(none);
   const group = client.group("orders", "g", { shards: 0 });

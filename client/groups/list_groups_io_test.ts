@@ -32,7 +32,7 @@ function onePerPage(stream: BrokerStream, message: Message): boolean {
   return true;
 }
 
-networkTest("the groups of a stream come in pages", async () => {
+networkTest("the groups of a stream are listed in pages", async () => {
   await using broker = await ScriptedBroker.start({ message: onePerPage });
   await using client = await connectTo(broker);
   const [first, second] = await client.stream("orders").groups();
@@ -55,7 +55,7 @@ networkTest("the groups of a stream come in pages", async () => {
   await assertRejects(() => client.stream("nobody").groups(quick), NotFoundError);
 });
 
-networkTest("a broker without the list says so", async () => {
+networkTest("listing groups fails as unsupported on an older broker", async () => {
   await using broker = await ScriptedBroker.start({
     message(stream, message): boolean {
       if (message.type !== "extension") return false;
@@ -69,7 +69,7 @@ networkTest("a broker without the list says so", async () => {
   assertEquals(error.feature, GROUP_LIST);
 });
 
-networkTest("a claim of another process is settled by its name", async () => {
+networkTest("another process's claim is settled by shard and offset", async () => {
   const memory = new MemoryBroker();
   memory.fill("orders", ["a", "b"]);
   await using broker = await ScriptedBroker.start({}, { memory });

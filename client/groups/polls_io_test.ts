@@ -7,7 +7,7 @@ import { connectTo, networkTest } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
 
-networkTest("polls where there is something share a stream, others wait on theirs", async () => {
+networkTest("polls of busy shards share a stream; long polls use their own", async () => {
   const streams = new Map<BrokerStream, bigint[]>();
   const memory = new MemoryBroker();
   memory.fill("orders", Array.from({ length: 20 }, (_, n) => `${n}`));
@@ -36,7 +36,7 @@ networkTest("polls where there is something share a stream, others wait on their
   assertEquals(await take(), ["late"]);
 });
 
-networkTest("an ack and the next poll leave on one stream, as they were asked for", async () => {
+networkTest("an ack and the next poll are sent in order on one stream", async () => {
   const asked: [string, BrokerStream][] = [];
   const memory = new MemoryBroker();
   memory.fill("orders", ["a", "b", "c"]);

@@ -77,7 +77,7 @@ for (const [name, make] of Object.entries(DISKS)) {
     assertEquals(disk.list(directory), []);
   });
 
-  contract("what is not there, and what is there already, is `io`", async (disk, directory) => {
+  contract("a missing or already existing file fails with `io`", async (disk, directory) => {
     const path = `${directory}/file`;
     failsWith("io", () => disk.open(path, "read"));
     failsWith("io", () => disk.open(path, "write"));
@@ -92,7 +92,7 @@ for (const [name, make] of Object.entries(DISKS)) {
     failsWith("io", () => file.write(bytes("a"), 0, 1, 0));
   });
 
-  contract("a lock has one holder at a time, who is named", (disk, directory) => {
+  contract("a lock has one holder at a time, and the error names it", (disk, directory) => {
     const path = `${directory}/LOCK`;
     const lock = disk.lock(path, "pid 1")!;
     assertEquals(disk.lock(path, "pid 2"), null);

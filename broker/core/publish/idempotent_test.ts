@@ -18,7 +18,7 @@ function both(name: string, body: (world: World) => Promise<void>): void {
   Deno.test(`${name}, in memory`, async () => await body(worldOf(new SimulatedDisk(), null)));
 }
 
-both("ID1: a batch sent again is appended once and answered alike", async ({ shard, send }) => {
+both("ID1: a resent batch is appended once and gets the same response", async ({ shard, send }) => {
   assertEquals(await send(7, 0, "a", "b"), "at 0");
   assertEquals(await send(7, 1, "c"), "at 2");
   assertEquals(await send(7, 0, "a", "b"), "at 0");
@@ -26,7 +26,7 @@ both("ID1: a batch sent again is appended once and answered alike", async ({ sha
   assertEquals(await everything(shard), ["0:a", "1:b", "2:c"]);
 });
 
-both("ID2: a batch too far ahead is told what is next", async ({ shard, send }) => {
+both("ID2: a sequence gap is rejected with the expected sequence", async ({ shard, send }) => {
   assertEquals(await send(7, 0, "a"), "at 0");
   assertEquals(await send(7, 2, "c"), "sequence_gap 1");
   assertEquals(await send(7, 1, "b"), "at 1");
@@ -45,21 +45,24 @@ both("ID4: 64 batches are remembered", async ({ shard, send }) => {
   assertEquals(shard.tail, 71);
 });
 
-both("ID5: a sequence used for other payloads is seen", async ({ shard, send }) => {
+both("ID5: a sequence reused with other payloads is detected", async ({ shard, send }) => {
   for (let at = 0; at <= 5; at++) await send(7, at, "same");
   assertEquals(await send(7, 5, "other"), "sequence_reused at 5");
   assertEquals(await send(7, 5, "same", "more"), "sequence_reused at 5");
   assertEquals(shard.tail, 6);
 });
 
-both("ID6: two at once are one append and get equal answers", async ({ shard, queue, run }) => {
-  const outcomes = [queue([7, 0], "a"), queue([7, 0], "a"), queue([7, 1], "b")];
-  run();
-  assertEquals(await Promise.all(outcomes), ["at 0", "at 0", "at 1"]);
-  assertEquals(await everything(shard), ["0:a", "1:b"]);
-});
+both(
+  "ID6: concurrent duplicates are appended once, with equal responses",
+  async ({ shard, queue, run }) => {
+    const outcomes = [queue([7, 0], "a"), queue([7, 0], "a"), queue([7, 1], "b")];
+    run();
+    assertEquals(await Promise.all(outcomes), ["at 0", "at 0", "at 1"]);
+    assertEquals(await everything(shard), ["0:a", "1:b"]);
+  },
+);
 
-both("ID9: of 4097 producers the one with the oldest newest batch goes", async (world) => {
+both("ID9: the 4097th producer evicts the least recently active one", async (world) => {
   const { queue, run, send } = world;
   const outcomes = Array.from({ length: 4096 }, (_, at) => queue([at + 1, 0], "x"));
   run();
@@ -70,7 +73,7 @@ both("ID9: of 4097 producers the one with the oldest newest batch goes", async (
   assertEquals(await send(2, 1, "forgotten"), "unknown_producer");
 });
 
-both("ST27: [plain, idempotent, plain] are appends of their own, in order", async (world) => {
+both("ST27: [plain, idempotent, plain] are separate appends, in order", async (world) => {
   const { shard, counters, queue, run } = world;
   const outcomes = [
     queue(null, "a"),
@@ -129,7 +132,7 @@ Deno.test("ID8: retention that removes all batches of a producer forgets it [IP3
   assertEquals(await send(7, 0, "anew"), "at 22");
 });
 
-Deno.test("ID10: of a batch half in the log the missing part is appended", async () => {
+Deno.test("ID10: resending a partly stored batch appends only the rest", async () => {
   const first = await durable();
   await first.send(7, 0, "a");
   const encoder = new TextEncoder();

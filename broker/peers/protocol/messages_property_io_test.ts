@@ -129,7 +129,7 @@ Deno.test("the generators cover every message kind", () => {
 });
 
 for (const [kinds, members] of MEMBERS) {
-  Deno.test(`messages of kind ${kinds.join(", ")} are read as they were written`, () => {
+  Deno.test(`messages of kind ${kinds.join(", ")} survive a round trip`, () => {
     const messages = object({ kind: fc.constantFrom(...kinds), ...members });
     fc.assert(fc.property(safe, fc.option(safe), messages, (correlation, life, written) => {
       const message = written as unknown as PeerMessage;

@@ -49,7 +49,7 @@ function cutter(broker: () => ScriptedBroker): { cuts: number; message: typeof m
   return script;
 }
 
-networkTest(`${CUTS} cuts at random points leave nothing undone (seed ${seed})`, async () => {
+networkTest(`${CUTS} random disconnects leave no record unhandled (seed ${seed})`, async () => {
   const memory = new MemoryBroker({ orders: SHARDS });
   memory.groups.visibilityMs = 150;
   memory.groups.maxAttempts = Infinity;

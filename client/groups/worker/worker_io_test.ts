@@ -47,7 +47,7 @@ networkTest("works through a backlog, then waits for more", async () => {
   assertEquals([stats.handled, stats.failed, stats.running, stats.held], [201n, 0n, 0, 0]);
 });
 
-networkTest("all shards are worked on, also when there are more than handlers", async () => {
+networkTest("all shards are consumed, even with more shards than handlers", async () => {
   const memory = new MemoryBroker({ orders: 5 });
   for (let shard = 0; shard < 5; shard++) memory.fill("orders", numbers(20), shard);
   await using broker = await ScriptedBroker.start({}, { memory });
@@ -61,7 +61,7 @@ networkTest("all shards are worked on, also when there are more than handlers", 
   await until(() => [0, 1, 2, 3, 4].every(done));
 });
 
-networkTest("a handler that throws: again after a while, at last a dead letter", async () => {
+networkTest("a failing record is retried after a delay, then dead-lettered", async () => {
   const { broker, group } = await start(["bad", "good", "odd"]);
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -104,7 +104,7 @@ networkTest("claims are kept alive while their handlers run", async () => {
   assertEquals(runs, 1);
 });
 
-networkTest("a broker that lets go of claims early is asked to hold them in time", async () => {
+networkTest("claims are extended in time if the broker's default is short", async () => {
   const { broker, group } = await start(["slow", "next"]);
   await using _broker = broker;
   broker.memory.groups.visibilityMs = 2000;
@@ -121,7 +121,7 @@ networkTest("a broker that lets go of claims early is asked to hold them in time
   await until(() => group.committed === 2);
 });
 
-networkTest("a broker that grants less than was asked for is asked again in time", async () => {
+networkTest("claims are extended in time if the broker grants less than asked", async () => {
   const { broker, group } = await start(["slow"]);
   await using _broker = broker;
   broker.memory.groups.maxVisibilityMs = 1500;
@@ -136,7 +136,7 @@ networkTest("a broker that grants less than was asked for is asked again in time
   await until(() => group.committed === 1);
 });
 
-networkTest("a clock that is set back keeps no claim from being extended", async () => {
+networkTest("claims are still extended after the wall clock is set back", async () => {
   const { broker, group } = await start(["slow"]);
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -175,7 +175,7 @@ networkTest("a lost claim aborts the handler's signal and settles nothing", asyn
   assertEquals([worker.stats().staleClaims, broker.of("group_ack").length], [1n, 1]);
 });
 
-networkTest("stop waits for handlers and gives back the rest", async () => {
+networkTest("stop waits for handlers and releases unstarted records", async () => {
   const { broker, group } = await start(numbers(10));
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -197,7 +197,7 @@ networkTest("stop waits for handlers and gives back the rest", async () => {
   assertEquals(polled.map((claim) => claim.text()), numbers(10).slice(2));
 });
 
-networkTest("a handler that does not end is given up after drainMs", async () => {
+networkTest("a handler that does not end is abandoned after drainMs", async () => {
   const { broker } = await start(["a"]);
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -212,7 +212,7 @@ networkTest("a handler that does not end is given up after drainMs", async () =>
   assertEquals(broker.of("group_nack").length, 1);
 });
 
-networkTest("closing the client stops its workers and keeps what they did", async () => {
+networkTest("closing the client stops its workers and settles their work", async () => {
   const { broker, group } = await start(["a"]);
   await using _broker = broker;
   const client = await connectTo(broker);
@@ -227,7 +227,7 @@ networkTest("closing the client stops its workers and keeps what they did", asyn
   assertEquals(group.committed, 1);
 });
 
-networkTest("closing gives back what a handler does not finish in time", async () => {
+networkTest("closing releases records whose handlers do not finish in time", async () => {
   const { broker } = await start(["a"]);
   await using _broker = broker;
   const client = await connectTo(broker);
@@ -238,7 +238,7 @@ networkTest("closing gives back what a handler does not finish in time", async (
   assertEquals(broker.of("group_nack").length, 1);
 });
 
-networkTest("what cannot go on says so by `done`", async () => {
+networkTest("a permanent failure rejects `done`", async () => {
   const { broker } = await start([]);
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -256,7 +256,7 @@ networkTest("what cannot go on says so by `done`", async () => {
   await assertRejects(() => refused.done, UnsupportedError);
 });
 
-networkTest("a group that is removed under its worker is not handled again", async () => {
+networkTest("a worker does not reprocess a group that was deleted under it", async () => {
   const { broker, group } = await start(numbers(20));
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -275,7 +275,7 @@ networkTest("a group that is removed under its worker is not handled again", asy
   assertEquals([(await ended).code, runs], ["group_removed", 19]);
 });
 
-networkTest("an older broker: plain nacks after a wait on this side", async () => {
+networkTest("with an older broker the client waits, then nacks without a delay", async () => {
   const features = FEATURE_ERROR_CODES | FEATURE_CONSUMER_GROUP | FEATURE_STREAM_SHARDS;
   const { broker, group } = await start(["a"], { features });
   await using _broker = broker;
@@ -287,7 +287,7 @@ networkTest("an older broker: plain nacks after a wait on this side", async () =
   assertEquals(broker.of("group_nack").length, 2);
 });
 
-networkTest("a record that comes again while it is in hand is not run twice", async () => {
+networkTest("a record redelivered while it is still held is not run twice", async () => {
   const { broker, group } = await start(["a"]);
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -308,7 +308,7 @@ networkTest("a record that comes again while it is in hand is not run twice", as
   assertEquals(runs, 1);
 });
 
-networkTest("a connection that falls silent is left behind, its acks are sent again", async () => {
+networkTest("a silent connection is replaced, and its acks are resent", async () => {
   const { broker, group } = await start(numbers(40));
   await using _broker = broker;
   await using client = await connectTo(broker);

@@ -91,7 +91,7 @@ async function run(disk: SimulatedDisk, steps: Step[]): Promise<number> {
 }
 
 for (const [name, steps] of Object.entries(SCENARIOS)) {
-  Deno.test(`${name} at crash points: all of a record or nothing`, async () => {
+  Deno.test(`${name} at crash points: each record is complete or absent`, async () => {
     let promised = 0;
     const { states } = await everyCrash({
       live: async (disk) => void (promised = await run(disk, steps)),

@@ -110,7 +110,7 @@ const SCENARIOS: Record<string, Step[]> = {
     truncate(0),
     append(["from nothing"]),
   ],
-  "cuts behind a segment that was left empty": [
+  "truncations after a segment that was left empty": [
     append(words(0, 2)),
     roll,
     append(["generation"], RecordKind.generationStart),

@@ -78,7 +78,7 @@ const withoutMark = (written: Written): Written => {
 };
 
 for (const [name, segmentBytes] of [["one segment", 10_000], ["several segments", 300]] as const) {
-  Deno.test(`every flipped bit is refused by place or read right: ${name}`, async () => {
+  Deno.test(`every flipped bit is located or harmless: ${name}`, async () => {
     const written = await write(segmentBytes);
     let refused = 0;
     for (const path of written.disk.paths().filter((path) => path.startsWith(written.directory))) {

@@ -53,7 +53,7 @@ async function beginStalledMove(scene: Scene): Promise<SimulatedBroker> {
 }
 
 const TO_A_FOLLOWER = underLoad({
-  "F42 a stopped shard answers no worker, until its move is cancelled [MO10]": async (scene) => {
+  "F42 a fenced shard answers no worker until its move is cancelled [MO10]": async (scene) => {
     const { cluster, stream, leader, load } = scene;
     const ask = await connectRaw(cluster, leader);
     const ack = () => ask("group_ack", { stream, shard: 0, group: "load", offset: 0 });
@@ -64,12 +64,12 @@ const TO_A_FOLLOWER = underLoad({
     await load.flows();
     assertEquals(await ack(), "cache_ok");
   },
-  "F41 the destination of a stopped shard is killed [MO8]": async (scene) => {
+  "F41 the destination of a fenced shard is killed [MO8]": async (scene) => {
     await stopInVain(scene, hangDisk);
     scene.followers[0].kill();
     await scene.load.flows();
   },
-  "F20 the destination of a stopped shard stores nothing": async (scene) => {
+  "F20 the destination of a fenced shard stores nothing": async (scene) => {
     await stopInVain(scene, fill);
     await scene.load.flows();
   },

@@ -82,7 +82,7 @@ export const SCENARIOS = underLoad({
     await isMissed(cluster, leader);
     await isLedByAnother(scene);
   },
-  "F12 the control plane is with one follower, and apart from the rest [FO15]": async (scene) => {
+  "F12 a partition leaves the control plane with only one follower [FO15]": async (scene) => {
     const { cluster, stream, leader, followers: [follower, alone] } = scene;
     for (const broker of [leader, follower]) cluster.cut(broker, cluster.plane, alone);
     for (const broker of [leader, follower]) await isMissed(cluster, broker);
@@ -183,7 +183,7 @@ export const SCENARIOS = underLoad({
     }
     assertEquals(load.failedSince(0), []);
   },
-  "F34 the control plane is away, and then the leader is killed [CP1]": async (scene) => {
+  "F34 the control plane is down, and then the leader is killed [CP1]": async (scene) => {
     const { cluster, stream, leader, load } = scene;
     await cluster.plane.ask("POST", "/v1/placement/pause");
     await create(cluster, "cache", "cache");
@@ -221,7 +221,7 @@ export const SCENARIOS = underLoad({
     scene.leader.kill();
     (await nextLeader(scene.cluster, scene.stream, scene.leader)).kill();
   },
-  "FE1 a leader whose lease never ends is cut off, and finds the others again": async (scene) => {
+  "FE1 a leader whose lease never ends is partitioned, then rejoins": async (scene) => {
     const { cluster, leader, followers, load } = scene;
     leader.process.setClockRate(0.01);
     cluster.cut(leader, cluster.plane);

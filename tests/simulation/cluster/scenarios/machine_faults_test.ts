@@ -275,7 +275,7 @@ export const SCENARIOS: Scenarios = {
     profile: SINGLE,
     run: startFirst,
   },
-  "a wiped broker that is back is rebuilt at once": { run: wipe },
+  "a wiped broker is rebuilt as soon as it returns": { run: wipe },
 };
 
 Deno.test("one bad machine does not stop the cluster", asSteps(import.meta.url, SCENARIOS));
