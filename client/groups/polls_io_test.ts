@@ -1,4 +1,4 @@
-// Which streams polls take: one that all share, or one that the broker may hold open.
+// Whether a poll uses the shared stream or a dedicated one that the broker may hold open.
 
 import { assert, assertEquals } from "@std/assert";
 import type { Message } from "@felix/wire";
@@ -7,7 +7,7 @@ import { connectTo, networkTest } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
 
-networkTest("polls where there is something share a stream, others wait on theirs", async () => {
+networkTest("polls of busy shards share a stream; long polls use their own", async () => {
   const streams = new Map<BrokerStream, bigint[]>();
   const memory = new MemoryBroker();
   memory.fill("orders", Array.from({ length: 20 }, (_, n) => `${n}`));
@@ -27,7 +27,7 @@ networkTest("polls where there is something share a stream, others wait on their
   seen.push(...(await Promise.all(Array.from({ length: 19 }, take))).flat());
   assertEquals(new Set(seen).size, 20);
   assertEquals([...streams.values()].map((waits) => waits.length), [1, 19]);
-  // It finds out that there is nothing, then waits; the next one waits at once.
+  // The first poll finds nothing and then long-polls; the next long-polls at once.
   assertEquals([await take(), await take()], [[], []]);
   const [waiting, shared] = [...streams.values()];
   assertEquals([waiting!.length, shared!.length], [3, 20]);
@@ -36,7 +36,7 @@ networkTest("polls where there is something share a stream, others wait on their
   assertEquals(await take(), ["late"]);
 });
 
-networkTest("an ack and the next poll leave on one stream, as they were asked for", async () => {
+networkTest("an ack and the next poll are sent in order on one stream", async () => {
   const asked: [string, BrokerStream][] = [];
   const memory = new MemoryBroker();
   memory.fill("orders", ["a", "b", "c"]);
