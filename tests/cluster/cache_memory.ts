@@ -5,7 +5,8 @@
 import { parseArgs } from "node:util";
 import type { FelixClient } from "@felix/client";
 import { connectTo } from "../support/dev_client.ts";
-import { poll, sleep } from "../support/poll.ts";
+import { probeMemory } from "../support/memory_usage.ts";
+import { sleep } from "../support/poll.ts";
 import { print } from "../support/print.ts";
 import { DevBroker } from "../support/servers.ts";
 import type { ClusterBroker } from "./replication/cluster_broker.ts";
@@ -27,11 +28,7 @@ const SETTLE_MS = 5000;
 const env = { TEST_MEMORY_PROBE: "1", FELIX_CACHE_MEMORY_BYTES: String(2 ** 32) };
 
 function usageOf(broker: DevBroker | ClusterBroker): Promise<Deno.MemoryUsage> {
-  const output = (): string => broker instanceof DevBroker ? broker.stderr : broker.output;
-  const latest = (): string | undefined => output().match(/(?<=^memory: ).*(?=\n)/gm)?.at(-1);
-  const before = latest();
-  Deno.kill(broker.pid, "SIGUSR2");
-  return poll(() => latest() !== before && JSON.parse(latest()!), { what: "a memory report" });
+  return probeMemory(broker.pid, () => broker instanceof DevBroker ? broker.stderr : broker.output);
 }
 
 async function forKeys(count: number, call: (key: string) => Promise<unknown>): Promise<void> {

@@ -5,6 +5,7 @@
 import type { Job } from "@felix/client";
 import { FlowProducer, Worker } from "bullmq";
 import { connectTo } from "../../support/dev_client.ts";
+import { probeMemory } from "../../support/memory_usage.ts";
 import { poll, sleep } from "../../support/poll.ts";
 import { DevBroker } from "../../support/servers.ts";
 import { temporaryFolder } from "../../support/temporary_folder.ts";
@@ -15,8 +16,8 @@ const [CHILDREN = 10_000, PARKED = 100_000] = Deno.args.map(Number);
 const TRIALS = 5;
 const CONCURRENCY = 64;
 const DAY_MS = 86_400_000;
-/** Long enough for the runtime to return what it no longer needs. */
-const REST_MS = 30_000;
+/** Long enough for sweeps and compaction to finish. */
+const REST_MS = 15_000;
 const ITEMS = Array.from({ length: CHILDREN }, (_, at) => at);
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((one, other) => one + other, 0);
@@ -68,39 +69,45 @@ async function bullmqFlow(fsync: "always" | "everysec"): Promise<number[] | null
   return times;
 }
 
-async function parkedJobs(): Promise<void> {
-  await using broker = await DevBroker.start({ durable: true });
-  const measure = async (): Promise<[mebibytes: number, percent: number]> => {
-    const cpuSeconds = async (): Promise<number> => {
-      const fields = (await Deno.readTextFile(`/proc/${broker.pid}/stat`)).split(") ")[1]!.split(
-        " ",
-      );
-      return (Number(fields[11]) + Number(fields[12])) / 100;
-    };
-    await sleep(REST_MS / 2);
-    const before = await cpuSeconds();
-    await sleep(REST_MS / 2);
-    const percent = (await cpuSeconds() - before) / (REST_MS / 2000) * 100;
-    return [Math.round(await broker.residentBytes() / 2 ** 20), percent];
+/** Memory after a garbage collection, and the share of a core that an idle broker uses. */
+async function usageOf(broker: DevBroker) {
+  const cpuSeconds = async (): Promise<number> => {
+    const fields = (await Deno.readTextFile(`/proc/${broker.pid}/stat`)).split(") ")[1]!.split(" ");
+    return (Number(fields[11]) + Number(fields[12])) / 100;
   };
-  const [emptyMebibytes, emptyPercent] = await measure();
-  for (const when of ["after parking them", "after a restart"]) {
-    if (when === "after a restart") await broker.restart();
+  await sleep(REST_MS);
+  const { heapUsed, external, rss } = await probeMemory(broker.pid, () => broker.stderr);
+  const before = await cpuSeconds();
+  await sleep(REST_MS);
+  const percent = ((await cpuSeconds() - before) / REST_MS * 100_000).toFixed(1);
+  return { live: (heapUsed + external) / 2 ** 20, resident: rss / 2 ** 20, percent };
+}
+
+/** The baseline is the same broker after as many jobs with a step have run to their end. */
+async function parkedJobs(): Promise<void> {
+  await using broker = await DevBroker.start({ durable: true, env: { TEST_MEMORY_PROBE: "1" } });
+  const run = async (jobs: number, sleepMs: number, parked: number) => {
     await using client = await connectTo(broker, { transport: "tcp" });
-    const queue = client.queue("events");
-    const handler = (job: Job) => job.sleep("wait", DAY_MS * (1 + Math.random()));
+    const queue = client.queue<unknown>("events");
+    const handler = (job: Job) => job.sleep("wait", sleepMs * (1 + Math.random()));
     await using _ = queue.work(handler, { concurrency: CONCURRENCY });
-    for (const bulk of when === "after a restart" ? [] : bulks(0, PARKED)) {
-      await queue.addMany(bulk.map((data) => ({ data })));
-    }
-    const isParked = async () => (await queue.counts()).parked === PARKED;
-    await poll(isParked, { everyMs: 1000, deadlineMs: 600_000 });
-    const [mebibytes, percent] = await measure();
+    for (const bulk of bulks(0, jobs)) await queue.addMany(bulk.map((data) => ({ data })));
+    await poll(async () => {
+      const counts = await queue.counts();
+      return counts.waiting + counts.active === 0 && (counts.parked ?? 0) === parked;
+    }, { everyMs: 1000, deadlineMs: 600_000 });
+    return await usageOf(broker);
+  };
+  const none = await run(PARKED, 0, 0);
+  const report = (when: string, { live, resident, percent }: typeof none): void =>
     console.log(
-      `${PARKED} parked jobs, ${when}: ${mebibytes - emptyMebibytes} MiB more than an empty ` +
-        `broker; ${percent.toFixed(1)} % of a core (empty: ${emptyPercent.toFixed(1)} %)`,
+      `${PARKED} parked jobs, ${when}: ${Math.round(live - none.live)} MiB of heap and buffers, ` +
+        `${Math.round(resident - none.resident)} MiB resident (on top of ` +
+        `${Math.round(none.resident)}); ${percent} % of a core (without: ${none.percent} %)`,
     );
-  }
+  report("after parking them", await run(PARKED, DAY_MS, PARKED));
+  await broker.restart();
+  report("after a restart", await run(0, DAY_MS, PARKED));
 }
 
 if (CHILDREN > 0) {

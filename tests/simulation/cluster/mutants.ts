@@ -94,6 +94,13 @@ export const MUTANTS: readonly Mutant[] = [
     profile: "kills its workers",
   },
   {
+    name: "a step overwrites the job's previous one",
+    file: "core/queue/jobs/job_steps.ts",
+    from: "Math.max(sizes.length, PROGRESS_SLOT + 1)",
+    to: "PROGRESS_SLOT + 1",
+    profile: "steps and children",
+  },
+  {
     name: "a group forgets the jobs that were moved into the journal",
     file: "core/queue/group/group.ts",
     from: "this.policy.settings.keep ? moved :",

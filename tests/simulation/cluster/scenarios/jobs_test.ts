@@ -3,8 +3,9 @@
 import { assertEquals } from "@std/assert";
 import { poll, sleep } from "../../../support/poll.ts";
 import type { SimulatedBroker } from "../broker.ts";
-import { LIMITED, type SimulatedCluster, TIMED, WORKED } from "../cluster.ts";
-import type { JobKind } from "../job_workers.ts";
+import { FLOWS, LIMITED, type SimulatedCluster, TIMED, WORKED } from "../cluster.ts";
+import { FlowJobs } from "../flow_jobs.ts";
+import { type JobKind, JobWorkers } from "../job_workers.ts";
 import { LimitedJobs } from "../limited_jobs.ts";
 import type { Scenario, Scenarios } from "../scenario.ts";
 import { TimedJobs } from "../timed_jobs.ts";
@@ -169,6 +170,20 @@ export const SCENARIOS: Scenarios = {
       assertEquals((await client.queue("mail").job(old.id).info())?.data, "new");
       assertEquals([await old.info(), await old.cancel()], [null, false]);
       assertEquals(await old.result().catch(({ code }) => code), "job_unknown");
+    },
+  },
+  "steps and children through failovers and faults of workers": {
+    async run(cluster) {
+      for (const stream of [FLOWS, WORKED]) await create(cluster, "stream", stream);
+      const flows = new FlowJobs(cluster, await cluster.connect());
+      const workers = new JobWorkers(cluster, (problem) => flows.problems.push(problem));
+      workers.alsoWork = (client, host) => flows.work(client, host);
+      await flows.start();
+      const disturb = () => workers.disturb().then(() => sleep(1000));
+      await throughFailovers(cluster, FLOWS, [() => flows.step(), disturb]);
+      await flows.finish();
+      workers.close();
+      assertEquals(flows.problems, []);
     },
   },
   "schedules when summer time begins": acrossChange("2025-03-30", {

@@ -1,0 +1,11 @@
+// Asks a broker that runs with `TEST_MEMORY_PROBE=1` for its memory after a garbage collection.
+
+import { poll } from "./poll.ts";
+
+/** The usage of process `pid`, whose standard error so far `output` returns. */
+export function probeMemory(pid: number, output: () => string): Promise<Deno.MemoryUsage> {
+  const latest = (): string | undefined => output().match(/(?<=^memory: ).*(?=\n)/gm)?.at(-1);
+  const before = latest();
+  Deno.kill(pid, "SIGUSR2");
+  return poll(() => latest() !== before && JSON.parse(latest()!), { what: "a memory report" });
+}
