@@ -128,7 +128,9 @@ export type {
   Transport,
 } from "@felix/transport";
 export type {
+  InspectBrokerOptions,
   InspectedBroker,
+  InspectedConnection,
   InspectedReplica,
   InspectedShard,
   InspectedSubscription,

@@ -105,7 +105,7 @@ Deno.test("every shared object shape has an interface with the same members", ()
     assert(declared !== undefined, `no interface ${name}`);
     assertEquals(declared, shape.members.map(memberText), name);
   }
-  assertEquals(objects, 29);
+  assertEquals(objects, 31);
 });
 
 Deno.test("every message is in the union and every interface of a message has a table", () => {

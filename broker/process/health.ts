@@ -1,9 +1,10 @@
-// The health of a broker's storage and certificates, read on an operator's request. Values that
-// cannot be read are omitted and never fail the request.
+// The health of a broker's process, storage and certificates, read on an operator's request. Values
+// that cannot be read are omitted and never fail the request.
 
 import type { CertificateWatch } from "@felix/service";
 import type { LogStore } from "@felix/storage";
 import type { BrokerHealth } from "../server/context.ts";
+import { VERSION } from "./version.ts";
 
 /** Reads the current health. */
 export function readHealth(
@@ -11,10 +12,11 @@ export function readHealth(
   certificates: CertificateWatch | null,
 ): BrokerHealth {
   const certificate = certificates?.firstToExpire;
-  if (store === null) return { certificate };
+  const process = { version: VERSION, memoryBytes: Deno.memoryUsage().rss, certificate };
+  if (store === null) return process;
   const disk = store.reserve.measure();
   return {
-    certificate,
+    ...process,
     fullWrites: store.counters.fullWrites,
     failedLogs: store.logs.filter(({ failure }) => failure !== null).length,
     damagedLogs: store.damagedLogs,

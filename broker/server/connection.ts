@@ -12,6 +12,7 @@ import type {
 import type { ConnectionBudget } from "../core/mod.ts";
 import { AuthRefused, hasExpired } from "../auth/grants.ts";
 import type { Grants } from "../auth/grants.ts";
+import { ConnectionActivity } from "./admin/connection_activity.ts";
 import { AnswerBudget } from "./output/answer_budget.ts";
 import type { BrokerContext } from "./context.ts";
 import { clientInfoOf } from "./negotiation.ts";
@@ -103,6 +104,7 @@ export class ClientConnection {
   readonly answers: AnswerBudget = new AnswerBudget();
   /** Event streams by subscription id. */
   readonly subscriptions = new Map<bigint, Feed>();
+  readonly activity: ConnectionActivity;
   readonly closed: Promise<CloseInfo>;
   readonly #context: BrokerContext;
   readonly #connection: Connection;
@@ -136,6 +138,7 @@ export class ClientConnection {
     this.#connection = connection;
     this.preauth = new PreauthGate(settings.preauthMaxStreamsPerConn, this.#onExcess);
     this.budget = pipeline.createBudget();
+    this.activity = new ConnectionActivity(context.nowMs());
     this.closed = connection.closed;
     if (settings.authTimeoutMs > 0) {
       this.#authTimer = setTimeout(this.#authTimeout, settings.authTimeoutMs);
@@ -199,6 +202,7 @@ export class ClientConnection {
     const overQuota = this.#takeSeat(grants);
     if (overQuota !== null) return overQuota;
     this.preauth.accepted();
+    this.activity.identity = grants;
     clearTimeout(this.#authTimer);
     this.#authTimer = undefined;
     this.#context.metrics.auth.ok++;

@@ -1,7 +1,7 @@
 // What every connection and stream of one broker shares. Built once by `startBroker`.
 
 import type { Logger } from "@felix/service";
-import type { SubscriptionInfo } from "@felix/wire";
+import type { ConnectionEntry, SubscriptionInfo } from "@felix/wire";
 import type { BrokerSettings } from "../config/settings.ts";
 import type { Catalog } from "../catalog/catalog.ts";
 import type { AuthRefusal, TokenVerifier } from "../auth/grants.ts";
@@ -14,8 +14,12 @@ import type { QuickRequest } from "./caches/cache_fast_path.ts";
 import type { Quotas } from "./quotas/quotas.ts";
 import type { TurnQueue } from "./output/turn.ts";
 
-/** What a broker's process knows of its storage and certificates; absent: unknown. */
+/** What a broker's process knows of itself, its storage and certificates; absent: unknown. */
 export interface BrokerHealth {
+  /** Its release. */
+  readonly version?: string;
+  /** Its resident memory. */
+  readonly memoryBytes?: number;
   /** Writes refused because the disk was full. */
   readonly fullWrites?: number;
   /** Open logs that refuse writes after an I/O error. */
@@ -56,6 +60,8 @@ export interface BrokerContext {
   nextSubscriptionId(): bigint;
   /** The subscriptions of all connections, as they are now. */
   subscriptions(): Iterable<SubscriptionInfo>;
+  /** The client connections, bounded in size. */
+  connections(): ConnectionEntry[];
   /** The state of storage and certificates now. */
   health(): BrokerHealth;
   /** `true` once shutdown began. */

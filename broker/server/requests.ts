@@ -97,9 +97,9 @@ export class Requests {
   }
 
   #groupRequests(client: ClientInfo): GroupRequests {
-    const { number } = this.#connection;
+    const connection = this.#connection;
     const answers = this.#ordered();
-    this.#groups ??= new GroupRequests(this.#context, client, number, this.#outbox, answers);
+    this.#groups ??= new GroupRequests(this.#context, client, connection, this.#outbox, answers);
     if (this.#isGone) this.#groups.abandon();
     return this.#groups;
   }

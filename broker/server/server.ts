@@ -12,6 +12,7 @@ import { ClientConnection, CLOSE_SHUTDOWN } from "./connection.ts";
 import type { SessionMaker } from "./connection.ts";
 import { PublishOnlySession } from "./streams/publish_only_session.ts";
 import { Session } from "./session.ts";
+import { listConnections } from "./admin/connection_activity.ts";
 import { atDistance } from "./alpn_addresses.ts";
 import type { BrokerContext, BrokerHealth } from "./context.ts";
 import type { ClusterView } from "./cluster_view.ts";
@@ -171,6 +172,7 @@ class BrokerServer implements RunningBroker {
       onAuthRefused: (reason, remoteAddress) => this.#authRefused(reason, remoteAddress),
       nextSubscriptionId: () => ++this.#subscriptionId,
       subscriptions: () => subscriptionsOf(this.#connections, nowMs()),
+      connections: () => listConnections(this.#connections, nowMs()),
       health: this.#options.health ?? (() => ({})),
       draining: () => this.#draining,
       advertisedAddress: settings.clientAdvertiseAddr,

@@ -65,6 +65,10 @@ export interface InspectedShard {
   readonly committed: bigint | null;
   /** The other replicas, if this broker leads. */
   readonly copies: readonly InspectedReplica[];
+  /** Oldest retained offset of a durable stream's shard; absent if not reported. */
+  readonly oldest?: bigint;
+  /** Bytes of its retained records on this broker's disk; absent if not reported. */
+  readonly storedBytes?: number;
 }
 
 /** A subscription to one shard of a stream. */
@@ -97,6 +101,33 @@ export interface InspectedSubscription {
   readonly ageMs: number;
 }
 
+/** A client's connection to a broker. A client may have several. */
+export interface InspectedConnection {
+  /** The client's remote address. */
+  readonly address: string;
+  /** Tenant of its latest token. */
+  readonly tenant: string;
+  /** Subject of its latest token. */
+  readonly principal: string;
+  /** Milliseconds since it was accepted. */
+  readonly ageMs: number;
+  /** Its open subscriptions and cache watches. */
+  readonly subscriptions: number;
+  /** The last 32 queues or groups that it has polled, each with the time since its latest poll. */
+  readonly groups: readonly {
+    readonly namespace: string;
+    readonly stream: string;
+    readonly group: string;
+    readonly idleMs: number;
+  }[];
+}
+
+/** Options of `inspect.broker`. */
+export interface InspectBrokerOptions extends Omit<InspectOptions, "tenant" | "namespace"> {
+  /** Also lists the client connections. */
+  readonly connections?: boolean;
+}
+
 /** Traffic and health of one broker or worker. Counts are over all tenants, since it started. */
 export interface InspectedBroker {
   /** The broker that answered; empty outside a cluster. */
@@ -121,12 +152,20 @@ export interface InspectedBroker {
   readonly disk: { readonly bytes: number; readonly freeBytes: number } | null;
   /** Its certificate that expires first; `null` if not reported. */
   readonly certificate: { readonly listener: string; readonly expiresAt: Date } | null;
+  /** Its release; absent if not reported. */
+  readonly version?: string;
+  /** Resident memory of its process; absent if not reported. */
+  readonly memoryBytes?: number;
+  /** Open client connections; absent if not reported. */
+  readonly connectionCount?: number;
+  /** On request, as many connections as fit into a response, consumers first. */
+  readonly connections?: readonly InspectedConnection[];
 }
 
 /** Diagnostic queries to one broker. They need the permission `node.view:cluster:*`. */
 export interface Inspector {
   /** The broker's traffic and health. @throws {AuthError} @throws {UnsupportedError} */
-  broker(options?: Omit<InspectOptions, "tenant" | "namespace">): Promise<InspectedBroker>;
+  broker(options?: InspectBrokerOptions): Promise<InspectedBroker>;
   /** A shard's status. @throws {AuthError} @throws {NotFoundError} @throws {UnsupportedError} */
   shard(
     kind: "stream" | "cache",

@@ -3,6 +3,7 @@
 
 import type {
   BrokerStatsInfoMessage,
+  ConnectionEntry,
   ShardView,
   SubscriptionCursor,
   SubscriptionInfo,
@@ -15,6 +16,7 @@ import type { BrokerSet } from "../connection/broker_set.ts";
 import type { Queries } from "../routing/queries.ts";
 import type {
   InspectedBroker,
+  InspectedConnection,
   InspectedShard,
   InspectedSubscription,
   InspectOptions,
@@ -44,7 +46,8 @@ export function inspectorOf(
     broker: (options = {}) =>
       guarded(operation, undefined, options, async () => {
         const context = { operation, resource: "broker" };
-        const request = { type: "deno.broker_stats", ...numbered() } as const;
+        const wanted = options.connections && { with_connections: true };
+        const request = { type: "deno.broker_stats", ...wanted, ...numbered() } as const;
         const broker = await whom(options);
         return brokerOf(
           await queries.ask("unsupported", "deno.broker_stats_info", context, request, broker),
@@ -113,7 +116,20 @@ function brokerOf(stats: BrokerStatsInfoMessage): InspectedBroker {
     certificate: listener === undefined || expiresAtMs === undefined
       ? null
       : { listener, expiresAt: new Date(Number(expiresAtMs)) },
+    ...stats.version !== undefined && { version: stats.version },
+    ...stats.memory_bytes !== undefined && { memoryBytes: Number(stats.memory_bytes) },
+    ...stats.connection_count !== undefined && { connectionCount: stats.connection_count },
+    ...stats.connections && { connections: stats.connections.map(connectionOf) },
   };
+}
+
+function connectionOf(entry: ConnectionEntry): InspectedConnection {
+  const { peer: address, tenant_id: tenant, principal, subscriptions } = entry;
+  const groups = entry.groups.map(({ idle_ms, ...names }) => ({
+    ...names,
+    idleMs: Number(idle_ms),
+  }));
+  return { address, tenant, principal, ageMs: Number(entry.age_ms), subscriptions, groups };
 }
 
 function shardOf(view: ShardView): InspectedShard {
@@ -132,6 +148,8 @@ function shardOf(view: ShardView): InspectedShard {
     copies: view.replicas.map(({ node_id: nodeId, role, state, lag = null, halted = null }) => {
       return { nodeId, role, state, lag, halted };
     }),
+    ...view.oldest !== undefined && { oldest: view.oldest },
+    ...view.stored_bytes !== undefined && { storedBytes: Number(view.stored_bytes) },
   };
 }
 

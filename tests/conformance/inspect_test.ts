@@ -38,7 +38,9 @@ async function shards(broker: DevBroker, namespace: string): Promise<void> {
   assertEquals((await ask({ shard: 1 }))["code"], "invalid_request");
   assertEquals((await ask({ tenant_id: "other" }))["code"], "not_found");
   const view = { node_id: "", shards: 1, role: "leader", phase: "active", serving: true };
-  assertEquals((await ask({}))["view"], { ...view, tail: 2, committed: 2 });
+  const { oldest, stored_bytes, ...rest } = (await ask({}))["view"] as Told;
+  assertEquals(rest, { ...view, tail: 2, committed: 2 });
+  assert(oldest === undefined ? stored_bytes === undefined : Number(stored_bytes) > 2);
   assertEquals((await ask({ kind: "cache", name: "sessions" }))["view"], view);
 }
 
@@ -137,4 +139,20 @@ testWithPermissions("inspection: of several workers, one serves a shard", async 
   const said = await done(felixAt(broker), "shard inspect events/0");
   assertMatch(said, /worker-\d +leader .*serving/);
   assertMatch(said, /worker-\d +none .*not_assigned_here/);
+});
+
+testWithPermissions("inspection: a broker reports its process, workers and log sizes", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  const queue = client.queue<string, string>("events");
+  await using _worker = queue.work(() => "done");
+  await (await queue.add("x".repeat(5000))).result();
+  const { oldest, storedBytes } = await client.inspect.shard("stream", "events", 0);
+  assert(oldest === 0n && storedBytes! > 5000);
+  const { version, memoryBytes, connectionCount, connections } = await client.inspect.broker();
+  assertMatch(version!, /^\d+\.\d+\.\d+/);
+  assert(memoryBytes! > 2 ** 20 && connectionCount! > 0 && connections === undefined);
+  const [first] = (await client.inspect.broker({ connections: true })).connections!;
+  const groups = first!.groups.map(({ stream, group }) => `${stream}/${group}`);
+  assertEquals([first!.tenant, groups], ["t1", ["events/workers"]]);
 });

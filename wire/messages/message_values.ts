@@ -195,6 +195,10 @@ export interface ShardView {
   readonly accepted_generation?: bigint;
   /** Replicas. */
   readonly replicas: readonly ShardReplica[];
+  /** Oldest retained offset of a durable stream's shard. */
+  readonly oldest?: bigint;
+  /** Bytes of its retained records on this broker's disk. */
+  readonly stored_bytes?: bigint;
 }
 
 /** Which subscriptions to list. */

@@ -6,6 +6,36 @@ export interface BrokerStatsMessage {
   readonly type: "deno.broker_stats";
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
+  /** Asks for the list of client connections too. */
+  readonly with_connections?: boolean;
+}
+
+/** A consumer group that a connection has polled. */
+export interface PolledGroup {
+  /** Namespace of the stream. */
+  readonly namespace: string;
+  /** Name of the stream. */
+  readonly stream: string;
+  /** Name of the group. */
+  readonly group: string;
+  /** Milliseconds since the latest poll arrived. */
+  readonly idle_ms: bigint;
+}
+
+/** An authenticated client connection. */
+export interface ConnectionEntry {
+  /** The client's address. */
+  readonly peer: string;
+  /** Tenant of its latest token. */
+  readonly tenant_id: string;
+  /** Subject of its latest token. */
+  readonly principal: string;
+  /** Milliseconds since it was accepted. */
+  readonly age_ms: bigint;
+  /** Its open subscriptions and cache watches. */
+  readonly subscriptions: number;
+  /** The groups of that tenant that it polled most recently. */
+  readonly groups: readonly PolledGroup[];
 }
 
 /** Statistics of one broker or worker. Counts cover all tenants since it started. */
@@ -40,4 +70,12 @@ export interface BrokerStatsInfoMessage {
   readonly certificate_listener?: string;
   /** When that certificate expires, in milliseconds since the Unix epoch. */
   readonly certificate_expires_at_ms?: bigint;
+  /** The broker's release. */
+  readonly version?: string;
+  /** Resident memory of its process. */
+  readonly memory_bytes?: bigint;
+  /** Open client connections. */
+  readonly connection_count?: number;
+  /** With `with_connections`: as many as fit, those that have polled a group first. */
+  readonly connections?: readonly ConnectionEntry[];
 }

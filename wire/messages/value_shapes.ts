@@ -157,6 +157,8 @@ export const SHARD_VIEW: JsonShape = object(
   optional("committed", U64),
   optional("accepted_generation", U64),
   omitted("replicas", list(SHARD_REPLICA), NONE),
+  optional("oldest", U64),
+  optional("stored_bytes", U64),
 );
 /** JSON shape of `SubscriptionFilter`. */
 export const SUBSCRIPTION_FILTER: JsonShape = object(
@@ -342,4 +344,20 @@ export const JOB_CHANGE: JsonShape = object(
   required("at_ms", U64),
   optional("offset", U64),
   optional("id", TEXT),
+);
+/** JSON shape of `PolledGroup`. */
+export const POLLED_GROUP: JsonShape = object(
+  required("namespace", TEXT),
+  required("stream", TEXT),
+  required("group", TEXT),
+  required("idle_ms", U64),
+);
+/** JSON shape of `ConnectionEntry`. */
+export const CONNECTION_ENTRY: JsonShape = object(
+  required("peer", TEXT),
+  required("tenant_id", TEXT),
+  required("principal", TEXT),
+  required("age_ms", U64),
+  required("subscriptions", U32),
+  required("groups", list(POLLED_GROUP)),
 );

@@ -1,11 +1,12 @@
 // Broker statistics (spec/wire.md §4.11), with members in encoding order.
 
-import { message, optional, required, TEXT, U32, U64 } from "./json_schema.ts";
+import { BOOL, list, message, optional, required, TEXT, U32, U64 } from "./json_schema.ts";
 import type { MessageSchema } from "./json_schema.ts";
+import { CONNECTION_ENTRY } from "../messages/value_shapes.ts";
 
 /** Tables of the messages in messages_stats.ts. */
 export const STATS_MESSAGES: readonly MessageSchema[] = [
-  message("deno.broker_stats", required("request_id", U64)),
+  message("deno.broker_stats", required("request_id", U64), optional("with_connections", BOOL)),
   message(
     "deno.broker_stats_info",
     required("request_id", U64),
@@ -22,5 +23,9 @@ export const STATS_MESSAGES: readonly MessageSchema[] = [
     optional("disk_free_bytes", U64),
     optional("certificate_listener", TEXT),
     optional("certificate_expires_at_ms", U64),
+    optional("version", TEXT),
+    optional("memory_bytes", U64),
+    optional("connection_count", U32),
+    optional("connections", list(CONNECTION_ENTRY)),
   ),
 ];

@@ -7,11 +7,12 @@ import type { BrokerContext } from "../context.ts";
 /** Answers `deno.broker_stats`. */
 export function brokerStats(
   context: BrokerContext,
-  { request_id }: BrokerStatsMessage,
+  { request_id, with_connections }: BrokerStatsMessage,
 ): BrokerStatsInfoMessage {
-  const { tenants, groups, cache } = context.metrics;
+  const { tenants, groups, cache, connections } = context.metrics;
   const rows = [...tenants.entries()].map(([, row]) => row);
-  const { fullWrites = 0, failedLogs = 0, damagedLogs = 0, disk, certificate } = context.health();
+  const { version, memoryBytes, ...health } = context.health();
+  const { fullWrites = 0, failedLogs = 0, damagedLogs = 0, disk, certificate } = health;
   return {
     type: "deno.broker_stats_info",
     request_id,
@@ -31,5 +32,9 @@ export function brokerStats(
       certificate_listener: certificate.listener,
       certificate_expires_at_ms: BigInt(certificate.endMs),
     },
+    ...version !== undefined && { version },
+    ...memoryBytes !== undefined && { memory_bytes: BigInt(memoryBytes) },
+    connection_count: connections.open,
+    ...with_connections && { connections: context.connections() },
   };
 }

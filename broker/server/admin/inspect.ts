@@ -25,8 +25,8 @@ const FORBIDDEN: Refusal = {
 /** A shard as the catalog has it. */
 interface Listed {
   readonly shards: number;
-  /** The log's end offset and its committed end; `null` if the shard is not served. */
-  readonly ends: Pick<ShardView, "tail" | "committed"> | null;
+  /** The log's offsets and size; `null` if the shard is not served. */
+  readonly ends: Pick<ShardView, "tail" | "committed" | "oldest" | "stored_bytes"> | null;
   /** The error that stopped writes to its log. */
   readonly failure: Error | null;
 }
@@ -66,8 +66,13 @@ function find({ catalog }: BrokerContext, named: NamedShard): Listed | null {
   const { shards } = stream.definition;
   const shard = stream.shards[index];
   if (shard?.active !== true) return { shards, ends: null, failure: null };
-  const ends = { tail: BigInt(shard.log?.tail ?? shard.tail), committed: BigInt(shard.tail) };
-  return { shards, ends, failure: shard.log?.failure ?? null };
+  const { log, tail } = shard;
+  const ends = {
+    tail: BigInt(log?.tail ?? tail),
+    committed: BigInt(tail),
+    ...log && { oldest: BigInt(log.base), stored_bytes: BigInt(log.storedBytes) },
+  };
+  return { shards, ends, failure: log?.failure ?? null };
 }
 
 function viewOf(context: BrokerContext, named: NamedShard, listed: Listed): ShardView {

@@ -9,6 +9,7 @@ import { objectPath } from "../../auth/object_path.ts";
 import { isGroupName } from "../../core/mod.ts";
 import type { StreamShard } from "../../core/mod.ts";
 import { confirmed } from "../confirmed.ts";
+import type { ClientConnection } from "../connection.ts";
 import type { BrokerContext } from "../context.ts";
 import { encodeRedirect, namesOf, notServed } from "../redirect.ts";
 import { LogIdentity } from "../log_identity.ts";
@@ -60,8 +61,7 @@ interface Target {
 export class GroupRequests {
   readonly #context: BrokerContext;
   readonly #client: ClientInfo;
-  /** Number of the connection; newer ones have higher ones. */
-  readonly #connection: number;
+  readonly #connection: ClientConnection;
   readonly #outbox: Outbox;
   readonly #answers: OrderedAnswers;
   #last: Target | null = null;
@@ -71,7 +71,7 @@ export class GroupRequests {
   constructor(
     context: BrokerContext,
     client: ClientInfo,
-    connection: number,
+    connection: ClientConnection,
     outbox: Outbox,
     answers: OrderedAnswers,
   ) {
@@ -236,7 +236,7 @@ export class GroupRequests {
       client: this.#client,
       shard,
       groups: await this.#context.catalog.groups!.of(shard),
-      connection: this.#connection,
+      connection: this.#connection.number,
       hurry: this.#hurry.signal,
       gone: this.#gone.signal,
     };
@@ -244,6 +244,9 @@ export class GroupRequests {
     if (quota && request.group !== undefined && !row.createsNoGroup) {
       const refusal = quota.useGroup(shard, target.call.groups, request.group);
       if (refusal !== null) return refusal;
+    }
+    if (request.type === "group_poll") {
+      this.#connection.activity.polled(request, this.#context.nowMs());
     }
     return await row.handle(request, target.call);
   }
