@@ -72,6 +72,11 @@ const JOB = {
   ref: HOSTILE,
   formerId: HOSTILE,
   resultError: HOSTILE,
+  name: HOSTILE,
+  parent: { namespace: HOSTILE, queue: HOSTILE, group: HOSTILE, id: HOSTILE },
+  progress: HOSTILE,
+  logs: [{ at: new Date(0), attempt: 1, text: HOSTILE }],
+  steps: [{ kind: "step", name: HOSTILE, at: new Date(0) }],
   errors: [{ attempt: 1, at: new Date(0), message: HOSTILE, stack: HOSTILE }],
   data: new TextEncoder().encode(HOSTILE),
 };

@@ -79,7 +79,9 @@ Deno.test("the gauges of a queue sum over its shards", async () => {
   const { text } = await broker.page("/metrics");
   assertEquals(
     text.match(/^felix_queue_jobs\{.*/gm)!.toSorted(),
-    Object.entries(counts).map(([state, n]) => `felix_queue_jobs{${labels},state="${state}"} ${n}`)
+    Object.entries({ ...counts, parked: 0 }).map(([state, n]) =>
+      `felix_queue_jobs{${labels},state="${state}"} ${n}`
+    )
       .sort(),
   );
   await poll(async () => await broker.metric("felix_queue_oldest_waiting_seconds", labels) > 0);
@@ -120,8 +122,8 @@ testWithPermissions("felix lists, drains and promotes, and shows a job's record"
   for (const id of ["c", "d"]) await done(felix, `job add events 1 --id ${id} --delay-ms 900000`);
   assertEquals(
     await done(felix, "queue list"),
-    "QUEUE   GROUP    WAITING  ACTIVE  RETRYING  DELAYED  DEAD\n" +
-      "events  workers        2       0         0        2     0\n",
+    "QUEUE   GROUP    WAITING  ACTIVE  RETRYING  PARKED  DELAYED  DEAD\n" +
+      "events  workers        2       0         0       0        2     0\n",
   );
   assertEquals((await json("job list events --newest --max 1")).jobs[0].id, "b");
   assertMatch(await fails(felix, 1, "job promote events a"), /is waiting/);
@@ -158,4 +160,55 @@ testWithPermissions("felix lists, drains and promotes, and shows a job's record"
     /^attempt 1 failed at .*\n {2}Error: bad\\x1b\[2J\n +at [^]*^ {2}Caused by: Error: root/m,
   );
   assertEquals((await json("job show events 0@0")).former_id, "a");
+});
+
+testWithPermissions("felix shows steps and parked jobs, and cancels an active job", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using folder = await temporaryFolder();
+  await Deno.symlink(broker.state, `${folder.path}/.felix`);
+  const felix = felixIn(folder.path);
+  const json = async (line: string) => JSON.parse(await done(felix, `${line} --json`));
+  await using client = await connectTo(broker);
+  const [queue, parts] = [client.queue("events"), client.queue("wide")];
+  await using _worker = queue.work(async (job) => {
+    if (job.name !== "report") {
+      return await new Promise((resolve) => job.signal.addEventListener("abort", resolve));
+    }
+    await job.step("load", () => ({ rows: 2 }));
+    await job.progress({ done: 1 });
+    await job.log("loaded");
+    await job.children("parts", parts, [1, 2]);
+  });
+
+  await done(felix, "job create events 1 --id a --job-name report");
+  await poll(async () => (await queue.counts()).parked === 1);
+  assertEquals((await json("queue show events")).parked, 1);
+  assertEquals((await json("queue list")).queues[0].parked, 1);
+  assertMatch(await done(felix, "job list events"), /^a +parked/m);
+  const text = await done(felix, "job show events a");
+  assertMatch(text, /^name +report$[^]*^progress +\{"done":1\}$/m);
+  assertMatch(text, /load +step +\{"rows":2\}\n.*parts +children +2 awaited in default\/wide/);
+  assertMatch(text, /Z +1 +loaded\n/);
+  const { steps, logs, progress } = await json("job show events a");
+  assertEquals([steps[0].result, logs[0].text, progress], ['{"rows":2}', "loaded", { done: 1 }]);
+  const child = await done(felix, `job show wide ${steps[1].id_prefix}1`);
+  assertMatch(child, /^parent +0@0 in default\/events \(workers\)$/m);
+
+  const rule = "--every-ms 900000 --start-at 2090-01-01T00:00Z --end-at 2091-01-01T00:00Z";
+  await done(felix, `schedule create events digest 7 ${rule} --count 3 --overlap skip`);
+  assertMatch(
+    await done(felix, "schedule list events"),
+    /from 2090-\S+, until 2091-\S+, 0 of 3 runs, no overlap/,
+  );
+  await fails(felix, 5, "schedule run events missing");
+  const { id } = await json("schedule run events digest");
+  await poll(async () => (await queue.counts()).active === 1);
+  assertMatch(await fails(felix, 1, `job cancel events ${id}`), /without --force/);
+  assertEquals(await done(felix, `job cancel events ${id} --force`), `cancelled ${id}\n`);
+
+  const set = await json("queue update events --key-rate 5/1000 --backoff 200");
+  assertEquals([set.key_rate, set.backoff], ["5/1000", "200/300000"]);
+  const reset = await json("queue update events --key-rate 0 --backoff 0");
+  assertEquals([reset.key_rate, reset.backoff], [null, null]);
+  await fails(felix, 2, "queue update events --backoff soon");
 });

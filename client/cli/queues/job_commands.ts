@@ -6,7 +6,7 @@ import type { FelixClient } from "../../client_types.ts";
 import { NotFoundError } from "../../errors/classes.ts";
 import { FelixError } from "../../errors/felix_error.ts";
 import { JOB_STATES } from "../../jobs/queue_handle.ts";
-import type { JobFields, JobInfo, JobState, QueueHandle } from "../../jobs/queue_types.ts";
+import type { JobFields, JobInfo, JobState, JobStep, QueueHandle } from "../../jobs/queue_types.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { type FlagTable, misused } from "../flags.ts";
@@ -25,6 +25,7 @@ export const GROUP: FlagTable = {
 
 /** The flags that `jobData` and `jobFields` read. */
 export const JOB_FLAGS: FlagTable = {
+  "job-name": { takes: "NAME", summary: "the kind of job, for the handler and the console" },
   key: { takes: "KEY", summary: "jobs with one key share a shard and `--key-concurrency`" },
   priority: { takes: "N", summary: "0 (default) to 7; higher runs first" },
   attempts: { takes: "N", summary: "deliveries before a job becomes a dead letter" },
@@ -57,7 +58,7 @@ export async function jobData(call: Call, text: string | undefined): Promise<Uin
 /** What the flags say about a job. */
 export function jobFields({ flags }: Call): JobFields {
   const [priority, attempts] = [flags.count("priority"), flags.count("attempts")];
-  return { key: flags.text("key"), priority, attempts };
+  return { name: flags.text("job-name"), key: flags.text("key"), priority, attempts };
 }
 
 /** The start of a payload, for a table. */
@@ -72,8 +73,10 @@ function objectOf(job: RawJob) {
     id,
     ref: job.ref ?? null,
     former_id: job.formerId ?? null,
+    name: job.name ?? null,
     state,
     key: key ?? null,
+    parent: job.parent ?? null,
     priority,
     attempts,
     due_at: dueAt?.toISOString() ?? null,
@@ -88,18 +91,41 @@ function objectOf(job: RawJob) {
   };
 }
 
+/** A time flag's value. @throws {InvalidArgumentError} it is not a time with a zone */
+export function timeFlag({ flags }: Call, name: string): number | undefined {
+  const time = flags.text(name);
+  if (time === undefined) return undefined;
+  // `Date.parse` also takes "5", and reads a time without a zone as this machine's.
+  const ms = /^\d{4}-.+T.+(Z|[+-]\d\d:\d\d)$/.test(time) ? Date.parse(time) : NaN;
+  if (Number.isNaN(ms)) misused(`--${name} takes a time with a zone, such as 2030-01-31T09:00Z`);
+  return ms;
+}
+
+function stepObject(step: JobStep): object {
+  if (step.kind === "sleep") return step;
+  if (step.kind === "step") {
+    const { result, ...rest } = step;
+    return { ...rest, ...result instanceof Uint8Array && bytesMember("result", result) };
+  }
+  const { idPrefix, ...rest } = step;
+  return { ...rest, id_prefix: idPrefix };
+}
+
+function stepDetail(step: JobStep): string {
+  if (step.kind === "step") return preview(step.result as Uint8Array | undefined);
+  if (step.kind === "sleep") return `until ${step.until.toISOString()}`;
+  const { count, namespace, queue, group, idPrefix, done } = step;
+  const state = done ? "completed" : "awaited";
+  return `${count} ${state} in ${namespace}/${queue} (${group}), ids ${idPrefix}N`;
+}
+
 function unknownJob(call: Call, id: string): NotFoundError {
   return new NotFoundError({ message: `no job ${id} in ${call.args[0]}`, operation: "job" });
 }
 
 async function add(call: Call): Promise<void> {
   const { flags } = call;
-  const [delayMs, time] = [flags.count("delay-ms"), flags.text("at")];
-  const at = time === undefined ? undefined : Date.parse(time);
-  // `Date.parse` also takes "5", and reads a time without a zone as this machine's.
-  if (time !== undefined && (Number.isNaN(at) || !/^\d{4}-.+T.+(Z|[+-]\d\d:\d\d)$/.test(time))) {
-    misused("--at takes a time with a zone, such as 2030-01-31T09:00Z");
-  }
+  const [delayMs, at] = [flags.count("delay-ms"), timeFlag(call, "at")];
   const options = { ...jobFields(call), id: flags.text("id"), delayMs, at };
   const data = await jobData(call, call.args[1]);
   await using client = await call.connect();
@@ -114,7 +140,7 @@ async function list(call: Call): Promise<void> {
   }
   const max = call.flags.count("max") ?? DEFAULT_LISTED;
   const order = { newestFirst: call.flags.has("newest") };
-  const unfinished = ["active", "retrying", "dead", "waiting", "delayed"] as const;
+  const unfinished = ["active", "retrying", "dead", "waiting", "parked", "delayed"] as const;
   await using client = await call.connect();
   const jobs: RawJob[] = [];
   for (const each of state === undefined ? unfinished : [state]) {
@@ -133,11 +159,17 @@ async function list(call: Call): Promise<void> {
 
 async function show(call: Call): Promise<void> {
   await using client = await call.connect();
-  const job = await queueOf(client, call).job(call.args[1]!).info();
+  const job = await queueOf(client, call).job(call.args[1]!).info({ steps: true });
   if (job === null) throw unknownJob(call, call.args[1]!);
-  const { data, result, ...facts } = job;
+  const { data, result, parent, progress = null, logs = [], steps = [], ...facts } = job;
   const { errors, ...fields } = objectOf(facts);
-  const lines = Object.entries({ ...fields, data, result }).map(([name, value]) => {
+  const lines = Object.entries({
+    ...fields,
+    parent: parent && `${parent.id} in ${parent.namespace}/${parent.queue} (${parent.group})`,
+    progress: progress === null ? null : JSON.stringify(progress),
+    data,
+    result,
+  }).map(([name, value]) => {
     if (value === null || value === undefined) return "";
     const text = value instanceof Uint8Array ? printable(value, true) : visible(`${value}`);
     return `${name.padEnd(14)}${text}\n`;
@@ -146,7 +178,22 @@ async function show(call: Call): Promise<void> {
   const failures = errors.map(({ attempt, at, stack }) =>
     `\nattempt ${attempt} failed at ${at}\n  ${visible(stack, "\n").replaceAll("\n", "\n  ")}\n`
   );
-  call.print(objectOf(job), [...lines, ...failures].join(""));
+  const section = (head: string[], rows: string[][]) =>
+    rows.length > 0 ? `\n${table(head, rows)}` : "";
+  const sections = [
+    section(
+      ["STORED", "STEP", "KIND", "DETAIL"],
+      steps.map((step) => [step.at.toISOString(), step.name, step.kind, stepDetail(step)]),
+    ),
+    section(
+      ["LOGGED", "ATTEMPT", "TEXT"],
+      logs.map(({ at, attempt, text }) => [at.toISOString(), `${attempt}`, text]),
+    ),
+  ];
+  call.print(
+    { ...objectOf(job), progress, steps: steps.map(stepObject), logs },
+    [...lines, ...sections, ...failures].join(""),
+  );
 }
 
 async function result(call: Call): Promise<void> {
@@ -164,10 +211,11 @@ async function change(
   await using client = await call.connect();
   for (const id of call.args.slice(1)) {
     const job = queueOf(client, call).job(id);
-    if (!await job[verb]()) {
+    if (!await (call.flags.has("force") ? job.cancel({ force: true }) : job[verb]())) {
       const info = await job.info();
       if (info === null) throw unknownJob(call, id);
-      const message = `job ${id} is ${info.state}, so it cannot be ${done}`;
+      const hint = verb === "cancel" && info.state === "active" ? " without --force" : "";
+      const message = `job ${id} is ${info.state}, so it cannot be ${done}${hint}`;
       throw new FelixError("invalid_request", { message, operation: `job.${verb}` });
     }
     call.printLine({ id, done }, `${done} ${id}`);
@@ -203,7 +251,7 @@ export const JOB_COMMANDS: readonly Command[] = [
     takes: "QUEUE",
     summary: "list unfinished and dead jobs, or those in one state",
     flags: {
-      state: { takes: "STATE", summary: "for example delayed, dead or completed" },
+      state: { takes: "STATE", summary: "for example delayed, parked, dead or completed" },
       newest: { summary: "start at the newest job of each state" },
       max: { takes: "N", summary: `maximum number of jobs; default ${DEFAULT_LISTED}` },
       ...GROUP,
@@ -218,7 +266,7 @@ export const JOB_COMMANDS: readonly Command[] = [
   {
     name: "job show",
     takes: "QUEUE ID",
-    summary: "show a job with its data, times, result and recent errors",
+    summary: "show a job with its data, times, result, progress, steps, log and recent errors",
     flags: GROUP,
     examples: ["job show events welcome-ada"],
     run: show,
@@ -234,9 +282,9 @@ export const JOB_COMMANDS: readonly Command[] = [
   {
     name: "job cancel",
     takes: "QUEUE ID...",
-    summary: "cancel jobs that are delayed, waiting, retrying or dead",
-    flags: GROUP,
-    examples: ["job cancel events welcome-ada"],
+    summary: "cancel delayed, waiting, retrying, parked or dead jobs, and their children",
+    flags: { force: { summary: "also cancel active jobs, and abort their handlers" }, ...GROUP },
+    examples: ["job cancel events welcome-ada", "job cancel events welcome-ada --force"],
     run: (call) => change(call, "cancel", "cancelled"),
   },
   {

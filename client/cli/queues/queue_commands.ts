@@ -6,7 +6,15 @@ import { YES } from "../arguments.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { type FlagValues, misused } from "../flags.ts";
-import { GROUP, JOB_FLAGS, jobData, jobFields, preview, queueOf } from "./job_commands.ts";
+import {
+  GROUP,
+  JOB_FLAGS,
+  jobData,
+  jobFields,
+  preview,
+  queueOf,
+  timeFlag,
+} from "./job_commands.ts";
 import { bytesMember, duration, table } from "../output/text.ts";
 
 /** The flag of each numeric setting. */
@@ -19,11 +27,15 @@ const LIMITS = {
   deadRetentionMs: "dead-retention-ms",
 } as const;
 
-const COUNTED = ["waiting", "active", "retrying", "delayed", "dead"] as const;
+const COUNTED = ["waiting", "active", "retrying", "parked", "delayed", "dead"] as const;
 
 async function list(call: Call): Promise<void> {
   await using client = await call.connect();
-  const queues = (await client.queues()).map(({ counts, ...names }) => ({ ...names, ...counts }));
+  const queues = (await client.queues()).map(({ counts, ...names }) => ({
+    ...names,
+    parked: 0,
+    ...counts,
+  }));
   const head = ["QUEUE", "GROUP", ...COUNTED.map((state) => state.toUpperCase())];
   const rows = queues.map((each) => [each.name, each.group, ...COUNTED.map((at) => `${each[at]}`)]);
   call.print({ queues }, table(head, rows));
@@ -44,13 +56,18 @@ async function show(call: Call, change?: Partial<QueueSettings>): Promise<void> 
   const queue = queueOf(client, call);
   const settings = await (change === undefined ? queue.settings() : queue.configure(change));
   const { paused, concurrency, keyConcurrency, rate, attempts, resultTtlMs, claims } = settings;
+  const { keyRate, backoff } = settings;
+  const { parked = 0, ...counts } = await queue.counts();
   const state = {
-    ...await queue.counts(),
+    ...counts,
+    parked,
     paused,
     concurrency,
     key_concurrency: keyConcurrency,
     rate: rate && `${rate.max}/${rate.perMs}`,
+    key_rate: keyRate && `${keyRate.max}/${keyRate.perMs}`,
     attempts,
+    backoff: backoff && `${backoff.baseMs}/${backoff.maxMs}`,
     result_ttl_ms: resultTtlMs,
     retention_ms: settings.retentionMs,
     dead_retention_ms: settings.deadRetentionMs,
@@ -66,11 +83,18 @@ function changeOf(flags: FlagValues): Partial<QueueSettings> {
   for (const name of Object.keys(LIMITS) as (keyof typeof LIMITS)[]) {
     if (flags.has(LIMITS[name])) change[name] = flags.count(LIMITS[name]) || null;
   }
-  const [rate, claims, keep] = [flags.text("rate"), flags.text("claims"), flags.text("keep")];
-  if (rate !== undefined) {
-    const [, max, perMs] = /^0$|^(\d+)\/(\d+)$/.exec(rate) ?? misused("--rate takes MAX/MS, or 0");
-    change.rate = max === undefined ? null : { max: Number(max), perMs: Number(perMs) };
+  for (const [name, flag] of [["rate", "rate"], ["keyRate", "key-rate"]] as const) {
+    if (!flags.has(flag)) continue;
+    const [, max, perMs] = /^0$|^(\d+)\/(\d+)$/.exec(flags.text(flag)!) ??
+      misused(`--${flag} takes MAX/MS, or 0`);
+    change[name] = max === undefined ? null : { max: Number(max), perMs: Number(perMs) };
   }
+  if (flags.has("backoff")) {
+    const [, base, max] = /^0$|^(\d+)(?:\/(\d+))?$/.exec(flags.text("backoff")!) ??
+      misused("--backoff takes BASE or BASE/MAX in milliseconds, or 0");
+    change.backoff = base ? { baseMs: Number(base), ...max && { maxMs: Number(max) } } : null;
+  }
+  const [claims, keep] = [flags.text("claims"), flags.text("keep")];
   if (claims !== undefined) change.claims = claims as QueueSettings["claims"];
   if (keep !== undefined && keep !== "true" && keep !== "false") misused("--keep is true or false");
   if (keep !== undefined) change.keep = keep === "true";
@@ -85,6 +109,10 @@ async function putSchedule(call: Call): Promise<void> {
     timeZone: flags.text("time-zone"),
     everyMs: flags.count("every-ms"),
     missed: flags.text("missed") as ScheduleRule["missed"],
+    startAt: timeFlag(call, "start-at"),
+    endAt: timeFlag(call, "end-at"),
+    count: flags.count("count"),
+    overlap: flags.text("overlap") as ScheduleRule["overlap"],
   };
   const [fields, data] = [jobFields(call), await jobData(call, text ?? "")];
   await using client = await call.connect();
@@ -95,20 +123,46 @@ async function putSchedule(call: Call): Promise<void> {
 async function listSchedules(call: Call): Promise<void> {
   await using client = await call.connect();
   const all = await queueOf(client, call).schedules();
-  const schedules = all.map(({ name, cron, timeZone, everyMs, missed, nextAt, data }) => ({
+  const schedules = all.map(({ name, cron, timeZone, everyMs, missed, nextAt, data, ...rest }) => ({
     name,
     cron: cron ?? null,
     time_zone: cron === undefined ? null : timeZone ?? "UTC",
     every_ms: everyMs ?? null,
     missed: missed ?? "one",
+    start_at: isoOf(rest.startAt),
+    end_at: isoOf(rest.endAt),
+    count: rest.count ?? null,
+    fired: rest.fired ?? null,
+    overlap: rest.overlap ?? "allow",
     next_at: nextAt?.toISOString() ?? null,
     ...data && bytesMember("data", data),
   }));
-  const rows = schedules.map(({ name, cron, time_zone, every_ms, next_at }, at) => {
+  const rows = schedules.map(({ name, cron, time_zone, every_ms, next_at, ...rest }, at) => {
     const when = cron === null ? `every ${duration(every_ms!)}` : `${cron} (${time_zone})`;
-    return [name, when, next_at ?? "never", preview(all[at]!.data)];
+    const bounds = [
+      rest.start_at && `from ${rest.start_at}`,
+      rest.end_at && `until ${rest.end_at}`,
+      rest.count && `${rest.fired ?? 0} of ${rest.count} runs`,
+      rest.overlap === "skip" && "no overlap",
+    ];
+    return [
+      name,
+      [when, ...bounds].filter(Boolean).join(", "),
+      next_at ?? "never",
+      preview(all[at]!.data),
+    ];
   });
   call.print({ schedules }, table(["NAME", "WHEN", "NEXT", "DATA"], rows));
+}
+
+function isoOf(time: Date | number | undefined): string | null {
+  return time === undefined ? null : new Date(time).toISOString();
+}
+
+async function runSchedule(call: Call): Promise<void> {
+  await using client = await call.connect();
+  const { id } = await queueOf(client, call).runSchedule(call.args[1]!);
+  call.printLine({ id }, id);
 }
 
 async function deleteSchedule(call: Call): Promise<void> {
@@ -145,7 +199,12 @@ export const QUEUE_COMMANDS: readonly Command[] = [
       concurrency: { takes: "N", summary: "maximum active jobs, across all workers" },
       "key-concurrency": { takes: "N", summary: "started jobs per key; 1 keeps a key in order" },
       rate: { takes: "MAX/MS", summary: "rate limit: at most MAX deliveries per MS milliseconds" },
+      "key-rate": { takes: "MAX/MS", summary: "rate limit of each key" },
       attempts: JOB_FLAGS["attempts"]!,
+      backoff: {
+        takes: "BASE[/MAX]",
+        summary: "first and highest bound of the delay between attempts, in milliseconds",
+      },
       "result-ttl-ms": { takes: "MS", summary: "how long results are stored" },
       "retention-ms": {
         takes: "MS",
@@ -158,6 +217,7 @@ export const QUEUE_COMMANDS: readonly Command[] = [
     },
     examples: [
       "queue update events --key-concurrency 1 --rate 100/1000",
+      "queue update events --key-rate 10/60000 --backoff 1000/60000",
       "queue update events --retention-ms 86400000",
     ],
     run: (call) => show(call, changeOf(call.flags)),
@@ -199,6 +259,10 @@ export const QUEUE_COMMANDS: readonly Command[] = [
         takes: "MODE",
         summary: "missed runs to catch up after an outage: one, none or all",
       },
+      "start-at": { takes: "TIME", summary: "no run before this time (ISO 8601)" },
+      "end-at": { takes: "TIME", summary: "no run after this time (ISO 8601)" },
+      count: { takes: "N", summary: "end after this many jobs" },
+      overlap: { takes: "MODE", summary: "allow, or skip a run while the last job is unfinished" },
       ...JOB_FLAGS,
     },
     examples: ["schedule create events digest --cron '0 3 * * *' --time-zone Europe/Berlin"],
@@ -211,6 +275,14 @@ export const QUEUE_COMMANDS: readonly Command[] = [
     flags: GROUP,
     examples: ["schedule list events"],
     run: listSchedules,
+  },
+  {
+    name: "schedule run",
+    takes: "QUEUE NAME",
+    summary: "add a schedule's job now and print its id; the next runs do not change",
+    flags: GROUP,
+    examples: ["schedule run events digest"],
+    run: runSchedule,
   },
   {
     name: "schedule delete",
