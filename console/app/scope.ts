@@ -4,6 +4,7 @@ import type { FelixClient, NamespaceView } from "@felix/client";
 import type { AdminClient } from "@felix/client/admin";
 import { type Context, createContext } from "preact";
 import { useContext } from "preact/hooks";
+import type { Need } from "./session/permissions.ts";
 
 /** One namespace, as the user sees it. */
 export interface Scope {
@@ -17,6 +18,8 @@ export interface Scope {
   readonly link: (...parts: readonly string[]) => string;
   /** The `felix` command with these arguments, for this namespace. */
   readonly command: (...words: readonly string[]) => string;
+  /** Whether the user has a permission here; `false` until the tokens are known. */
+  readonly can: (need: Need) => boolean;
   /** Shows a short message. */
   readonly notify: (message: string) => void;
 }

@@ -6,6 +6,7 @@ import { useEffect, useMemo, useState } from "preact/hooks";
 import { PAGES } from "./pages.ts";
 import { href, parseRoute, type Route } from "./route.ts";
 import { type Scope, ScopeContext, useScope } from "./scope.ts";
+import { allows } from "./session/permissions.ts";
 import type { Session } from "./session/session.ts";
 import { diagnose } from "./ui/diagnosis.ts";
 import { commandLine } from "./ui/format.ts";
@@ -23,7 +24,8 @@ export function Shell(
   const route = useRoute(session.namespace);
   const [messages, setMessages] = useState<readonly string[]>([]);
   const { namespace } = route;
-  const scope = useMemo((): Scope => {
+  const granted = useQuery(() => session.granted(), [session], 60_000).data;
+  const clients = useMemo((): Omit<Scope, "can"> => {
     const notify = (message: string): void => {
       setMessages((shown) => [...shown, message]);
       setTimeout(() => setMessages((shown) => shown.slice(1)), MESSAGE_MS);
@@ -39,6 +41,10 @@ export function Shell(
       notify,
     };
   }, [session, namespace]);
+  const scope = useMemo((): Scope => ({
+    ...clients,
+    can: (need) => granted !== undefined && allows(granted, clients, need),
+  }), [clients, granted]);
   const connection = useQuery(() => checkConnection(session), [session], 3000);
   const isDisconnected = connection.error && diagnose(connection.error).kind !== "forbidden";
   const page = PAGES.find(({ path }) => path === route.page);

@@ -38,6 +38,9 @@ testWith("chromium", "the console of a cluster", async (test) => {
     await tab.act("Create stream", "felix stream create", { fields: { Name: "orders" } });
     await tab.go("streams/orders/shards");
     await tab.sees("node-1", tab.row("serving"));
+    await tab.sees(/^0 B$/, tab.row("serving"));
+    await tab.go("cluster/connections");
+    await tab.sees("node-1", tab.table("Connections"));
   });
 
   await test.step("felix console relays for its own page, and only to brokers", async () => {

@@ -79,9 +79,14 @@ export class ConsoleTab implements AsyncDisposable {
     return this.page.locator("tbody tr").filter({ hasText: text });
   }
 
+  /** The table with this label. */
+  table(name: string): Locator {
+    return this.page.getByRole("table", { name, exact: true });
+  }
+
   /** Waits until the first cells of the table's rows are `expected`. */
-  async lists(expected: readonly string[]): Promise<void> {
-    const cells = this.page.locator("tbody td:first-child");
+  async lists(expected: readonly string[], within: Page | Locator = this.page): Promise<void> {
+    const cells = within.locator("tbody td:first-child");
     await eventually(
       async () => assertEquals(await cells.allTextContents(), expected) ?? true,
       "the rows",

@@ -51,7 +51,9 @@ async function streams({ tab, client }: Setting): Promise<void> {
   await tab.sees('"order": 27');
   await tab.audit();
   await tab.click("Older");
-  await tab.lists(offsets(24, 0));
+  await tab.lists(offsets(4, 0));
+  await tab.click("Newer");
+  await tab.lists(offsets(29, 5));
   await tab.enter("From offset", "28");
   await tab.lists(offsets(29, 28));
   await tab.page.getByLabel("From time").fill("2001-01-01T00:00");
@@ -207,11 +209,9 @@ async function readOnlyToken({ browser, broker, client, address }: Setting): Pro
   await tab.sees("without a token for the control plane");
   await tab.enter("Name", "events");
   await tab.sees("for readers");
-  const dialog = await tab.attempt("Publish", "felix pub", { fields: { Payload: "refused" } });
-  await tab.sees("Not allowed", dialog);
+  assertEquals(await tab.page.getByRole("button", { name: "Publish" }).count(), 0);
   await tab.page.emulateMedia({ colorScheme: "dark" });
   await tab.audit();
-  await tab.click("Close");
   await tab.go("caches/sessions");
   await tab.sees("your permissions");
   await tab.go("overview");

@@ -284,6 +284,12 @@ export class DevBroker implements AsyncDisposable {
     return this.#machine?.sign(request) ?? mintDevelopmentToken(this.state, request);
   }
 
+  /** A token for the launcher's admin API. */
+  mintAdminToken(permissions: readonly string[]): Promise<string> {
+    const request = { tenant: this.tenant, principal: "p:test", permissions, ttlSeconds: 3600 };
+    return mintDevelopmentToken(this.state, { ...request, audience: "felix-controlplane" });
+  }
+
   /** A token that may do everything in a tenant, by default the development one. */
   mintFullToken(principal: string, tenant = this.tenant): Promise<string> {
     const permissions = developmentPermissions(tenant);

@@ -8,10 +8,11 @@ import { Action, flag } from "../ui/action.tsx";
 import { ifOffered } from "../ui/diagnosis.ts";
 import { type Feed, useFeed } from "../ui/feed.ts";
 import { duration } from "../ui/format.ts";
-import { Badge, Card, Heading } from "../ui/layout.tsx";
+import { Badge, Card, Clipped, Heading } from "../ui/layout.tsx";
 import { Payload, useFormat } from "../ui/payload.tsx";
 import { Empty, Loading, Problem } from "../ui/states.tsx";
-import { PAGE_ROWS, Pager, Table } from "../ui/table.tsx";
+import { PAGE_ROWS } from "../ui/page_size.ts";
+import { Pager, Table } from "../ui/table.tsx";
 import { type Entry, KeyPage } from "./key_page.ts";
 
 /** Loads `page` and returns a feed of its changes, which is empty if watches are unavailable. */
@@ -62,6 +63,7 @@ export function CachePage({ name }: { name: string }): JSX.Element {
   const remove = ({ key }: Entry) => (
     <Action
       label="Delete"
+      needs={[["cache.write", name, key]]}
       title={`Delete ${key}?`}
       tone="danger"
       command={() => command("cache", "del", name, key)}
@@ -86,6 +88,7 @@ export function CachePage({ name }: { name: string }): JSX.Element {
       <Heading title={name} parent={{ title: "Caches", href: link("caches") }}>
         <Action
           label="Put"
+          needs={[["cache.write", name]]}
           title={`Put a key in ${name}`}
           tone="primary"
           effect="An existing value is replaced."
@@ -119,7 +122,7 @@ export function CachePage({ name }: { name: string }): JSX.Element {
             rowKey={({ key }) => key}
             empty={<Empty title="No keys here" advice="Put one, or change the prefix." />}
             columns={[
-              ["Key", ({ key }) => <pre>{key}</pre>, "text"],
+              ["Key", ({ key }) => <Clipped text={key} />],
               ["Value", ({ value }) => <Payload bytes={value!} format={format} />, "wide"],
               ["Time left", timeLeft, "number"],
               ["Actions", remove, "actions"],

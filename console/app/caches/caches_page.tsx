@@ -21,6 +21,7 @@ function CacheList(): JSX.Element {
   const remove = ({ name }: { name: string }) => (
     <Action
       label="Delete"
+      needs={[["cache.manage", name]]}
       title={`Delete ${name}?`}
       tone="danger"
       effect="Its keys and counters are deleted permanently."
@@ -34,6 +35,7 @@ function CacheList(): JSX.Element {
       <Heading title="Caches">
         <Action
           label="Create cache"
+          needs={[["cache.manage"]]}
           title="Create a cache"
           tone="primary"
           fields={{

@@ -3,6 +3,10 @@
 
 import type { CacheHandle } from "@felix/client";
 import { ifOffered } from "../ui/diagnosis.ts";
+import { PAGE_BYTES } from "../ui/page_size.ts";
+
+/** Values that are fetched at a time. */
+const READ_BATCH = 5;
 
 /** A cache entry. */
 export interface Entry {
@@ -53,9 +57,14 @@ export class KeyPage {
   /** Replaces the entries with what the cache holds now. */
   async load(cache: CacheHandle, prefix: string): Promise<void> {
     const { keys, next } = await cache.keys({ prefix, after: this.#after, limit: this.#limit });
-    const entries = await Promise.all(keys.map((key) => readEntry(cache, key)));
+    const entries: Entry[] = [];
+    for (let bytes = 0; entries.length < keys.length && bytes < PAGE_BYTES;) {
+      const batch = keys.slice(entries.length, entries.length + READ_BATCH);
+      entries.push(...await Promise.all(batch.map((key) => readEntry(cache, key))));
+      bytes = entries.reduce((sum, { value }) => sum + (value?.length ?? 0), 0);
+    }
     this.#entries.clear();
-    this.next = next;
+    this.next = entries.length < keys.length ? keys[entries.length - 1] : next;
     this.isLoaded = true;
     for (const entry of entries) this.apply(entry);
   }

@@ -32,6 +32,7 @@ function Policies(): JSX.Element {
   const add = all.data && (
     <Action
       label="Add policy"
+      needs={[["rbac.policy.manage"]]}
       title="Add a policy"
       fields={{
         subject: { label: "Subject", hint: "For example role:app" },
@@ -46,6 +47,7 @@ function Policies(): JSX.Element {
   const remove = ({ subject, action, object }: Policy) => (
     <Action
       label="Remove"
+      needs={[["rbac.policy.manage"]]}
       title={`Remove ${action} from ${subject}?`}
       tone="danger"
       effect={TOKENS_LAST}
@@ -62,6 +64,7 @@ function Policies(): JSX.Element {
             label="Policies"
             rows={rows}
             rowKey={(policy) => JSON.stringify(policy)}
+            textOf={({ subject, action, object }) => `${subject} ${action} ${object}`}
             empty={<Empty title="No policies" advice="Add one to give a role a permission." />}
             columns={[
               ["Subject", ({ subject }) => subject, "text"],
@@ -84,6 +87,7 @@ function Roles(): JSX.Element {
   const add = all.data && (
     <Action
       label="Assign role"
+      needs={[["rbac.assignment.manage"]]}
       title="Assign a role"
       fields={{
         user: { label: "Principal" },
@@ -97,6 +101,7 @@ function Roles(): JSX.Element {
   const remove = ({ user, role }: Grouping) => (
     <Action
       label="Remove"
+      needs={[["rbac.assignment.manage"]]}
       title={`Remove ${role} from ${user}?`}
       tone="danger"
       effect={TOKENS_LAST}
@@ -113,6 +118,7 @@ function Roles(): JSX.Element {
             label="Roles"
             rows={rows}
             rowKey={(grouping) => JSON.stringify(grouping)}
+            textOf={({ user, role }) => `${user} ${role}`}
             empty={<Empty title="No roles are assigned" advice="Assign one to a principal." />}
             columns={[
               ["Principal", ({ user }) => user, "text"],

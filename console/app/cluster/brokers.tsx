@@ -75,6 +75,7 @@ function BrokerAction({ info, onDone }: { info: NodeInfo; onDone: () => void }):
       {lifecycle === "live" && (
         <Action
           label="Drain"
+          needs={[["node.manage", nodeId]]}
           title={`Drain ${nodeId}?`}
           tone="danger"
           effect="Its shards move to other brokers. It serves them until they have moved."
@@ -86,6 +87,7 @@ function BrokerAction({ info, onDone }: { info: NodeInfo; onDone: () => void }):
       {lifecycle === "draining" && (
         <Action
           label="Activate"
+          needs={[["node.manage", nodeId]]}
           title={`Activate ${nodeId}?`}
           effect="The drain ends, and the broker is given shards again."
           command={() => commandLine(["node", "activate", nodeId])}

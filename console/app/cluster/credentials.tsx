@@ -28,6 +28,7 @@ export function Credentials(): JSX.Element {
   const create = all.data && (
     <Action
       label="Create credential"
+      needs={[["rbac.policy.manage"]]}
       title="Create a credential"
       fields={{
         name: { label: "Name" },
@@ -55,6 +56,7 @@ export function Credentials(): JSX.Element {
     <>
       <Action
         label="Rotate"
+        needs={[["rbac.policy.manage"]]}
         title={`Rotate the secret of ${name}?`}
         effect={`The old secret stops working after the grace period. ${TOKENS_LAST}`}
         fields={{ grace: { label: "Grace period in seconds", kind: "whole", initial: 3600 } }}
@@ -68,6 +70,7 @@ export function Credentials(): JSX.Element {
       />
       <Action
         label="Revoke"
+        needs={[["rbac.policy.manage"]]}
         title={`Revoke ${name}?`}
         tone="danger"
         effect={`Its secret stops working. ${TOKENS_LAST}`}
@@ -103,6 +106,7 @@ export function Credentials(): JSX.Element {
               label="Credentials"
               rows={rows}
               rowKey={({ name }) => name}
+              textOf={({ name, permissions }) => [name, ...permissions].join(" ")}
               empty={empty}
               columns={[
                 ["Name", ({ name }) => name],

@@ -57,6 +57,7 @@ function StartMove({ onDone }: { onDone: () => void }): JSX.Element {
   return (
     <Action
       label="Move shard"
+      needs={[["node.manage"]]}
       title={`Move a shard in namespace ${namespace}`}
       effect="The broker copies the shard, then becomes its leader. Writes pause briefly."
       fields={{
@@ -83,6 +84,7 @@ function CancelMove({ move, onDone }: { move: Move; onDone: () => void }): JSX.E
   return (
     <Action
       label="Cancel move"
+      needs={[["node.manage"]]}
       title={`Cancel the move of ${name}/${shard}?`}
       tone="danger"
       effect={`The shard stays on ${leader}. Placement may start another move later.`}

@@ -1,10 +1,26 @@
 // Samples broker statistics, with one request per broker, so that an unresponsive broker never
 // hides the others.
 
-import type { FelixClient } from "@felix/client";
+import type { FelixClient, InspectedBroker } from "@felix/client";
 import { ifOffered } from "../ui/diagnosis.ts";
 import { extended, type Point } from "./history.ts";
 import { type Figure, Traffic } from "./traffic.ts";
+
+/** The statistics of the brokers that respond, and the errors of the others. */
+export async function askBrokers(
+  client: FelixClient,
+  connections = false,
+): Promise<{ answers: InspectedBroker[]; failures: Error[] }> {
+  const known = await ifOffered(client.refreshTopology()) ?? [];
+  const targets = known.length === 0 ? [{}] : known.map(({ addr }) => ({ broker: addr }));
+  const outcomes = await Promise.allSettled(
+    targets.map((each) => client.inspect.broker({ ...each, connections })),
+  );
+  return {
+    answers: outcomes.flatMap((each) => each.status === "fulfilled" ? each.value : []),
+    failures: outcomes.flatMap((each) => each.status === "rejected" ? each.reason : []),
+  };
+}
 
 /** The traffic of all brokers, since the page was opened. */
 export class BrokerSampler {
@@ -16,11 +32,8 @@ export class BrokerSampler {
 
   /** Asks every broker. Throws the first failure if none answers. */
   async round(client: FelixClient): Promise<true> {
-    const known = await ifOffered(client.refreshTopology()) ?? [];
-    const targets = known.length === 0 ? [{}] : known.map(({ addr }) => ({ broker: addr }));
-    const outcomes = await Promise.allSettled(targets.map((each) => client.inspect.broker(each)));
-    const answers = outcomes.flatMap((each) => each.status === "fulfilled" ? each.value : []);
-    this.failures = outcomes.flatMap((each) => each.status === "rejected" ? each.reason : []);
+    const { answers, failures } = await askBrokers(client);
+    this.failures = failures;
     const { traffic } = this;
     traffic.record(answers);
     this.points = extended(this.points, {

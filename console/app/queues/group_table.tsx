@@ -1,21 +1,26 @@
 // A table of consumer groups, each with a link to its jobs.
 
+import type { JobCounts } from "@felix/client";
 import type { ComponentChildren, JSX } from "preact";
 import { useScope } from "../scope.ts";
 import { count } from "../ui/format.ts";
 import { Badge } from "../ui/layout.tsx";
 import { Table } from "../ui/table.tsx";
-import type { GroupSummary } from "./groups.ts";
+import type { RatedGroup } from "./rates.ts";
+
+const jobs = (state: keyof JobCounts) => ({ counts }: RatedGroup) =>
+  counts ? count(counts[state] ?? 0) : "–";
+const rate = (perSecond: number | null) => perSecond === null ? "–" : count(perSecond);
 
 /** `empty` is shown if there are no rows. */
 export function GroupTable(
-  { rows, empty }: { rows: readonly GroupSummary[]; empty: ComponentChildren },
+  { rows, empty }: { rows: readonly RatedGroup[]; empty: ComponentChildren },
 ): JSX.Element {
   const { link } = useScope();
-  const name = ({ stream, group }: GroupSummary) => (
+  const name = ({ stream, group }: RatedGroup) => (
     <a href={link("queues", stream, group)}>{stream} / {group}</a>
   );
-  const dead = ({ deadLetters }: GroupSummary) =>
+  const dead = ({ deadLetters }: RatedGroup) =>
     deadLetters > 0 ? <Badge tone="bad">{count(deadLetters)}</Badge> : 0;
   return (
     <Table
@@ -25,8 +30,14 @@ export function GroupTable(
       empty={empty}
       columns={[
         ["Stream / group", name, "text"],
+        ["Added/s", ({ addedPerSecond }) => rate(addedPerSecond), "number"],
+        ["Finished/s", ({ finishedPerSecond }) => rate(finishedPerSecond), "number"],
         ["Unfinished", ({ lag }) => count(lag), "number"],
-        ["Active", ({ inFlight }) => count(inFlight), "number"],
+        ["Waiting", jobs("waiting"), "number"],
+        ["Active", jobs("active"), "number"],
+        ["Parked", jobs("parked"), "number"],
+        ["Retrying", jobs("retrying"), "number"],
+        ["Delayed", jobs("delayed"), "number"],
         ["Dead", dead, "number"],
       ]}
     />

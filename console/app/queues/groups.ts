@@ -1,6 +1,7 @@
 // Consumer groups, summed over their shards. A queue is a stream and one of its groups.
 
-import type { NamespaceView } from "@felix/client";
+import type { JobCounts, NamespaceView } from "@felix/client";
+import { ifOffered } from "../ui/diagnosis.ts";
 
 /** One group of one stream. */
 export interface GroupSummary {
@@ -12,6 +13,8 @@ export interface GroupSummary {
   readonly finished: number;
   readonly inFlight: number;
   readonly deadLetters: number;
+  /** Its jobs by state, if they were asked for and the brokers have queues. */
+  readonly counts?: JobCounts | null;
 }
 
 /** The groups of a stream, by name. */
@@ -29,4 +32,14 @@ export async function groupsOf(view: NamespaceView, stream: string): Promise<Gro
       deadLetters: sum(({ deadLetters }) => deadLetters),
     };
   });
+}
+
+/** The groups of a stream, with their `counts`. */
+export async function countedGroupsOf(
+  view: NamespaceView,
+  stream: string,
+): Promise<GroupSummary[]> {
+  return await Promise.all((await groupsOf(view, stream)).map(async (each) => (
+    { ...each, counts: await ifOffered(view.queue(stream, { group: each.group }).counts()) }
+  )));
 }

@@ -1,63 +1,69 @@
-// Lists a queue's jobs in one state, with their actions.
+// Lists a queue's jobs in one state. Rule: it fetches only the start of their data and results.
 
-import type { JobInfo, JobState } from "@felix/client";
+import type { JobState } from "@felix/client";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import { useScope } from "../scope.ts";
-import { Action } from "../ui/action.tsx";
-import { plural, time } from "../ui/format.ts";
-import { Card } from "../ui/layout.tsx";
+import { count, includes, time } from "../ui/format.ts";
+import { Card, Clipped } from "../ui/layout.tsx";
+import { MAX_SCANNED, PAGE_ROWS } from "../ui/page_size.ts";
 import { Payload, useFormat } from "../ui/payload.tsx";
 import { useQuery } from "../ui/query.ts";
 import { Empty, Loaded } from "../ui/states.tsx";
-import { type Column, PAGE_ROWS, Pager, Table } from "../ui/table.tsx";
-import type { Queue } from "./queue.ts";
+import { type Column, Pager, Table } from "../ui/table.tsx";
+import { DeadActions, JobActions } from "./job_actions.tsx";
+import { type Job, nameOf, type Queue, refOf } from "./queue.ts";
 
-type Job = JobInfo<Uint8Array, Uint8Array>;
+const PREVIEW_BYTES = 512;
 
-/** Batch size for discarding dead jobs. */
-const DISCARD_BATCH = 64;
-
-/** A stable reference to this job: by the time of a click, a newer job may have its id. */
-function refOf({ ref, id }: Job): string {
-  return ref ?? id;
-}
-
-/** The id that a job was added with, and its `ref` if a newer job has that id. */
-function nameOf({ id, formerId }: Job): string {
-  return formerId === undefined ? id : `${formerId} (${id})`;
-}
-
-/** One page, and one job more if another page follows. */
-async function readJobs(queue: Queue, state: JobState, page: number): Promise<Job[]> {
-  const jobs: Job[] = [];
-  let skipped = 0;
+/** One page, and one job more if another page follows. `isPartial`: the filter gave up. */
+async function readJobs(
+  queue: Queue,
+  state: JobState,
+  page: number,
+  filter: string,
+): Promise<{ rows: Job[]; isPartial: boolean }> {
+  const rows: Job[] = [];
+  let [scanned, matched] = [0, 0];
   const newestFirst = state === "completed" || state === "cancelled";
-  for await (const job of (await queue.handle()).jobs(state, { newestFirst })) {
-    if (skipped++ >= page * PAGE_ROWS && jobs.push(job) > PAGE_ROWS) break;
+  const options = { newestFirst, previewBytes: PREVIEW_BYTES };
+  for await (const job of (await queue.handle()).jobs(state, options)) {
+    if (filter !== "" && ++scanned > MAX_SCANNED) return { rows, isPartial: true };
+    const text = [nameOf(job), job.name, job.key, job.error, new TextDecoder().decode(job.data)];
+    if (!includes(text.join("\n"), filter)) continue;
+    if (matched++ >= page * PAGE_ROWS && rows.push(job) > PAGE_ROWS) break;
   }
-  return jobs;
+  return { rows, isPartial: false };
 }
 
-/** `onChange` is called when the user has changed a job. */
-export function Jobs(
-  { queue, state, onChange }: { queue: Queue; state: JobState; onChange: () => void },
-): JSX.Element {
-  const [page, setPage] = useState(0);
+/** `onChange` is called when the user has changed a job. `added` changes when one was added. */
+export function Jobs({ queue, state, added, onChange }: {
+  queue: Queue;
+  state: JobState;
+  added: number;
+  onChange: () => void;
+}): JSX.Element {
+  const [{ page, filter }, setPlace] = useState({ page: 0, filter: "" });
   const [format, formatControl] = useFormat();
-  const jobs = useQuery(() => readJobs(queue, state, page), [page]);
+  const jobs = useQuery(() => readJobs(queue, state, page, filter), [page, filter, added]);
   const onDone = (): void => {
     jobs.reload();
     onChange();
   };
-  const result: Column<Job> = [
-    "Result",
-    (job) => <Payload bytes={job.result} format={format} />,
-    "text",
-  ];
+  const payload = (member: "data" | "result") => (job: Job) => (
+    <Payload
+      bytes={job[member]}
+      format={format}
+      isPreview={job.preview !== undefined && job[member]?.length === PREVIEW_BYTES}
+    />
+  );
   const attempts: Column<Job> = ["Attempts", (job) => job.attempts, "number"];
-  const error: Column<Job> = ["Error", (job) => job.error ?? "–", "text"];
+  const error: Column<Job> = [
+    "Error",
+    (job) => <div class="clamped">{job.error ?? "–"}</div>,
+    "wide",
+  ];
   const due: Column<Job> = ["Due", (job) => time(job.dueAt)];
+  const finished: Column<Job> = ["Finished", (job) => time(job.finishedAt)];
   const actions: Column<Job> = [
     "Actions",
     (job) => <JobActions queue={queue} job={job} onDone={onDone} />,
@@ -65,132 +71,71 @@ export function Jobs(
   ];
   const columns: Partial<Record<JobState, Column<Job>[]>> = {
     waiting: [["Priority", (job) => job.priority, "number"], actions],
-    active: [attempts],
+    active: [attempts, ["Started", (job) => time(job.startedAt)], actions],
     delayed: [due, actions],
+    parked: [["Wakes by", (job) => time(job.dueAt)], actions],
     retrying: [error, attempts, due, actions],
     dead: [error, attempts, actions],
-    completed: [result],
+    completed: [["Result", payload("result"), "wide"], finished],
+    cancelled: [finished],
   };
+  const identity = (job: Job) => (
+    <>
+      <Clipped text={nameOf(job)} href={queue.link("job", refOf(job))} />
+      {job.name !== undefined && <Clipped text={job.name} />}
+      {job.key !== undefined && (
+        <small>
+          <Clipped text={`key ${job.key}`} />
+        </small>
+      )}
+    </>
+  );
   const tools = (
     <>
-      {state === "dead" && Boolean(jobs.data?.length) && (
+      {state === "dead" && filter === "" && Boolean(jobs.data?.rows.length) && (
         <DeadActions queue={queue} onDone={onDone} />
       )}
+      <input
+        type="search"
+        aria-label="Filter jobs"
+        placeholder="Filter, then Enter"
+        onChange={({ currentTarget }) => setPlace({ page: 0, filter: currentTarget.value.trim() })}
+      />
       {formatControl}
     </>
   );
+  const empty = filter === ""
+    ? <Empty title={`No ${state} jobs`} advice="This list updates by itself." />
+    : <Empty title="Nothing matches" advice="Change the filter, or open a job by its ID." />;
   return (
     <Card title="Jobs" tools={tools}>
       <Loaded query={jobs}>
-        {(rows) => (
+        {({ rows, isPartial }) => (
           <>
             <Table
               label="Jobs"
               rows={rows.slice(0, PAGE_ROWS)}
               rowKey={refOf}
-              empty={<Empty title={`No ${state} jobs`} advice="This list updates by itself." />}
+              empty={empty}
               columns={[
-                ["ID", (job) => <span class="mono">{nameOf(job)}</span>],
-                ["Data", ({ data }) => <Payload bytes={data} format={format} />, "wide"],
-                ["Key", ({ key }) => key ?? "–"],
+                ["Job", identity],
+                ["Data", payload("data"), "wide"],
                 ...columns[state] ?? [],
               ]}
             />
+            {isPartial && (
+              <p class="note muted">Only the first {count(MAX_SCANNED)} jobs were searched.</p>
+            )}
             {(page > 0 || rows.length > PAGE_ROWS) && (
               <Pager
                 text={`Page ${page + 1}`}
-                previous={page > 0 && (() => setPage(page - 1))}
-                next={rows.length > PAGE_ROWS && (() => setPage(page + 1))}
+                previous={page > 0 && (() => setPlace({ page: page - 1, filter }))}
+                next={rows.length > PAGE_ROWS && (() => setPlace({ page: page + 1, filter }))}
               />
             )}
           </>
         )}
       </Loaded>
     </Card>
-  );
-}
-
-function JobActions(
-  { queue, job, onDone }: { queue: Queue; job: Job; onDone: () => void },
-): JSX.Element {
-  const [id, ref, { state }] = [nameOf(job), refOf(job), job];
-  const change = async (verb: "retry" | "promote" | "cancel", done: string): Promise<string> =>
-    await (await queue.handle()).job(ref)[verb]()
-      ? `${done} ${id}`
-      : `Nothing was changed: ${id} is no longer ${state}`;
-  return (
-    <>
-      {state === "dead" && (
-        <Action
-          label="Retry"
-          title={`Retry ${id}?`}
-          effect="It gets all its attempts again."
-          command={() => queue.command("job", "retry", ref)}
-          run={() => change("retry", "Retried")}
-          onDone={onDone}
-        />
-      )}
-      {(state === "delayed" || state === "retrying") && (
-        <Action
-          label="Run now"
-          title={`Run ${id} now?`}
-          effect="It is due at once, and runs when a worker is free."
-          command={() => queue.command("job", "promote", ref)}
-          run={() => change("promote", "Promoted")}
-          onDone={onDone}
-        />
-      )}
-      <Action
-        label="Discard"
-        title={`Discard ${id}?`}
-        tone="danger"
-        effect="It is cancelled and will never run."
-        command={() => queue.command("job", "cancel", ref)}
-        run={() => change("cancel", "Discarded")}
-        onDone={onDone}
-      />
-    </>
-  );
-}
-
-function DeadActions({ queue, onDone }: { queue: Queue; onDone: () => void }): JSX.Element {
-  const { command } = useScope();
-  const discardAll = async (): Promise<string> => {
-    const group = await queue.groupHandle();
-    const dead = await group.deadLetters();
-    for (let at = 0; at < dead.length; at += DISCARD_BATCH) {
-      await Promise.all(dead.slice(at, at + DISCARD_BATCH).map((job) => group.discard(job)));
-    }
-    return `Discarded ${plural(dead.length, "job")}`;
-  };
-  return (
-    <>
-      <Action
-        label="Retry all"
-        title="Retry all dead jobs?"
-        effect="Each gets all its attempts again."
-        command={() => queue.command("job", "retry", "--all")}
-        run={async () => `Retried ${plural(await (await queue.handle()).retryDead(), "job")}`}
-        onDone={onDone}
-      />
-      <Action
-        label="Discard all"
-        title="Discard all dead jobs?"
-        tone="danger"
-        effect="They will never run. The command discards one job, and is repeated for each."
-        command={() =>
-          command(
-            "group",
-            "dead-letters",
-            "delete",
-            queue.name,
-            queue.group,
-            "SHARD:OFFSET",
-            "--yes",
-          )}
-        run={discardAll}
-        onDone={onDone}
-      />
-    </>
   );
 }

@@ -1,38 +1,48 @@
-// One queue: its counts, its jobs by state, and its schedules.
+// One queue: its counts and rates, its jobs by state, its schedules, workers and settings.
 
 import type { JobCounts, JobState } from "@felix/client";
 import type { JSX } from "preact";
+import { useMemo, useState } from "preact/hooks";
+import { Workers } from "../cluster/connections.tsx";
+import { Chart } from "../overview/chart.tsx";
+import { extended, type Point } from "../overview/history.ts";
 import { useScope } from "../scope.ts";
 import { Action } from "../ui/action.tsx";
 import { count } from "../ui/format.ts";
 import { Badge, Heading, Tabs } from "../ui/layout.tsx";
 import { useQuery } from "../ui/query.ts";
 import { Loaded } from "../ui/states.tsx";
+import { groupsOf } from "./groups.ts";
+import { AddJob } from "./job_actions.tsx";
 import { Jobs } from "./jobs.tsx";
-import { queueIn } from "./queue.ts";
+import { type Queue, queueIn } from "./queue.ts";
+import { GroupRates } from "./rates.ts";
 import { Schedules } from "./schedules.tsx";
+import { Settings } from "./settings.tsx";
 
-const TABS = {
+const REFRESH_MS = 3000;
+const STATES = {
   waiting: "Waiting",
   active: "Active",
   delayed: "Delayed",
+  parked: "Parked",
   retrying: "Retrying",
   dead: "Dead",
   completed: "Completed",
   cancelled: "Cancelled",
-  schedules: "Schedules",
 };
+const TABS = { ...STATES, schedules: "Schedules", workers: "Workers", settings: "Settings" };
 
-function labels(counts: Partial<JobCounts>): Record<string, string> {
+function labels(counts: JobCounts, hasWorkers: boolean): Record<string, string> {
   return Object.fromEntries(
-    Object.entries(TABS).map(([tab, label]) => {
-      const jobs = counts[tab as keyof JobCounts];
+    Object.entries(TABS).filter(([tab]) => hasWorkers || tab !== "workers").map(([tab, label]) => {
+      const jobs = { parked: 0, ...counts }[tab as keyof JobCounts];
       return [tab, jobs === undefined ? label : `${label} (${count(jobs)})`];
     }),
   );
 }
 
-/** `tab`: a state of jobs, or `schedules`. */
+/** `tab`: a state of jobs, or another view. */
 export function QueuePage(
   { name, group, tab = "" }: { name: string; group: string; tab: string | undefined },
 ): JSX.Element {
@@ -45,8 +55,9 @@ export function QueuePage(
       return { counts, paused };
     },
     [],
-    3000,
+    REFRESH_MS,
   );
+  const [added, setAdded] = useState(0);
   const current = Object.hasOwn(TABS, tab) ? tab : "waiting";
   const isPaused = state.data?.paused;
   const [label, verb] = isPaused ? ["Resume", "resume"] as const : ["Pause", "pause"] as const;
@@ -57,10 +68,12 @@ export function QueuePage(
         parent={{ title: "Queues", href: scope.link("queues") }}
       >
         {isPaused && <Badge tone="warn">Paused</Badge>}
+        <FindJob queue={queue} />
         {state.data && (
           <Action
             key={verb}
             label={label}
+            needs={queue.needs.manage}
             title={`${label} ${name}?`}
             effect={isPaused
               ? "Workers get jobs again."
@@ -70,20 +83,32 @@ export function QueuePage(
             onDone={state.reload}
           />
         )}
+        <AddJob
+          queue={queue}
+          onDone={() => {
+            setAdded(added + 1);
+            state.reload();
+          }}
+        />
       </Heading>
+      {state.data && <Rates queue={queue} />}
       <Loaded query={state}>
         {({ counts }) => (
           <>
             <Tabs
-              tabs={labels(counts)}
+              tabs={labels(counts, scope.can(["node.view"]))}
               current={current}
-              link={(to) => scope.link("queues", name, group, to)}
+              link={queue.link}
             />
-            {current === "schedules" ? <Schedules queue={queue} /> : (
+            {current === "schedules" && <Schedules queue={queue} onChange={state.reload} />}
+            {current === "workers" && <Workers name={name} group={group} />}
+            {current === "settings" && <Settings queue={queue} />}
+            {current in STATES && (
               <Jobs
                 key={current}
                 queue={queue}
                 state={current as JobState}
+                added={added}
                 onChange={state.reload}
               />
             )}
@@ -91,5 +116,48 @@ export function QueuePage(
         )}
       </Loaded>
     </>
+  );
+}
+
+function FindJob({ queue }: { queue: Queue }): JSX.Element {
+  const [id, setId] = useState("");
+  const open = (event: Event): void => {
+    event.preventDefault();
+    location.hash = queue.link("job", id);
+  };
+  return (
+    <form class="row" onSubmit={open}>
+      <input
+        type="search"
+        aria-label="Job ID"
+        placeholder="Job ID"
+        onInput={({ currentTarget }) => setId(currentTarget.value.trim())}
+      />
+      <button type="submit" disabled={id === ""}>Find</button>
+    </form>
+  );
+}
+
+function Rates({ queue: { name, group } }: { queue: Queue }): JSX.Element {
+  const { data } = useScope();
+  const rates = useMemo(() => new GroupRates(), []);
+  const [points, setPoints] = useState<readonly Point<"added" | "finished" | "unfinished">[]>([]);
+  useQuery(
+    async () => {
+      const rated = rates.of(await groupsOf(await data(), name), performance.now());
+      const own = rated.find((each) => each.group === group);
+      const { addedPerSecond: added = null, finishedPerSecond: finished = null, lag = 0 } = own ??
+        {};
+      setPoints((last) => extended(last, { atMs: Date.now(), added, finished, unfinished: lag }));
+    },
+    [],
+    REFRESH_MS,
+  );
+  return (
+    <div class="charts">
+      <Chart title="Added per second" points={points} figure="added" />
+      <Chart title="Finished per second" points={points} figure="finished" />
+      <Chart title="Unfinished, without delayed" points={points} figure="unfinished" />
+    </div>
   );
 }

@@ -2,6 +2,7 @@
 // at a time.
 
 import type { JSX } from "preact";
+import { useMemo } from "preact/hooks";
 import { useScope } from "../scope.ts";
 import { Catalog, CATALOG_REFRESH_MS } from "../ui/catalog.tsx";
 import { Heading } from "../ui/layout.tsx";
@@ -9,12 +10,19 @@ import { useQuery } from "../ui/query.ts";
 import { Empty, Loaded, Problem } from "../ui/states.tsx";
 import { usePage } from "../ui/table.tsx";
 import { GroupTable } from "./group_table.tsx";
-import { groupsOf } from "./groups.ts";
+import { countedGroupsOf } from "./groups.ts";
+import { JobPage } from "./job_page.tsx";
 import { QueuePage } from "./queue_page.tsx";
+import { GroupRates } from "./rates.ts";
 
-/** The list, or the queue that the URL names. */
-export function QueuesPage({ rest: [name, group, tab] }: { rest: readonly string[] }): JSX.Element {
+/** The list, or the queue or job that the URL names. */
+export function QueuesPage(
+  { rest: [name, group, tab, id] }: { rest: readonly string[] },
+): JSX.Element {
   if (!name) return <QueueList />;
+  if (group && tab === "job" && id) {
+    return <JobPage key={`${group}/${id}`} name={name} group={group} id={id} />;
+  }
   return <QueuePage key={group} name={name} group={group || "workers"} tab={tab} />;
 }
 
@@ -46,12 +54,14 @@ function QueueList(): JSX.Element {
 function Groups({ streams }: { streams: readonly string[] }): JSX.Element {
   const { data, command } = useScope();
   const [page, pager] = usePage(streams, "streams");
+  const rates = useMemo(() => new GroupRates(), []);
   const query = useQuery(async () => {
     const view = await data();
     // One stream without a leader must not hide the others.
-    const answers = await Promise.allSettled(page.map((name) => groupsOf(view, name)));
+    const answers = await Promise.allSettled(page.map((name) => countedGroupsOf(view, name)));
+    const groups = answers.flatMap((answer) => answer.status === "fulfilled" ? answer.value : []);
     return {
-      rows: answers.flatMap((answer) => answer.status === "fulfilled" ? answer.value : []),
+      rows: rates.of(groups, performance.now()),
       failure: answers.find((answer) => answer.status === "rejected")?.reason as Error | undefined,
     };
   }, [page.join("/")]);

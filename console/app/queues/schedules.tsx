@@ -4,8 +4,8 @@ import type { ScheduleInfo } from "@felix/client";
 import type { JSX } from "preact";
 import { useScope } from "../scope.ts";
 import { Action } from "../ui/action.tsx";
-import { duration, time } from "../ui/format.ts";
-import { Card } from "../ui/layout.tsx";
+import { count, duration, time } from "../ui/format.ts";
+import { Card, Clipped } from "../ui/layout.tsx";
 import { Payload } from "../ui/payload.tsx";
 import { useQuery } from "../ui/query.ts";
 import { Empty, Loaded } from "../ui/states.tsx";
@@ -16,20 +16,54 @@ function ruleText({ cron, timeZone = "UTC", everyMs }: ScheduleInfo): string {
   return cron === undefined ? `every ${duration(everyMs!)}` : `${cron} (${timeZone})`;
 }
 
-/** All schedules, by name. */
-export function Schedules({ queue }: { queue: Queue }): JSX.Element {
+/** What restricts a schedule, if anything does. */
+function limitsText(
+  { startAt, endAt, count: runs, fired = 0, overlap, missed }: ScheduleInfo,
+): string[] {
+  return [
+    startAt !== undefined && `from ${time(new Date(startAt))}`,
+    endAt !== undefined && `until ${time(new Date(endAt))}`,
+    runs !== undefined && `${count(fired)} of ${count(runs)} runs`,
+    overlap === "skip" && "no overlap",
+    missed === "all" && "makes up all missed runs",
+    missed === "none" && "skips missed runs",
+  ].filter((text) => text !== false);
+}
+
+/** All schedules, by name. `onChange` is called when the user has added a job. */
+export function Schedules(
+  { queue, onChange }: { queue: Queue; onChange: () => void },
+): JSX.Element {
   const { command } = useScope();
   const schedules = useQuery(async () => (await queue.handle()).schedules(), []);
-  const remove = ({ name }: ScheduleInfo) => (
-    <Action
-      label="Delete"
-      title={`Delete the schedule ${name}?`}
-      tone="danger"
-      effect="It adds no more jobs. Those that it has added stay."
-      command={() => command("schedule", "delete", queue.name, name)}
-      run={async () => (await queue.handle()).unschedule(name).then(() => `Deleted ${name}`)}
-      onDone={schedules.reload}
-    />
+  const when = (schedule: ScheduleInfo) => (
+    <>
+      <span class="mono">{ruleText(schedule)}</span>
+      {limitsText(schedule).map((text) => <div key={text} class="muted">{text}</div>)}
+    </>
+  );
+  const actions = ({ name }: ScheduleInfo) => (
+    <>
+      <Action
+        label="Run now"
+        title={`Run ${name} now?`}
+        needs={queue.needs.add}
+        effect="Its job is added once. The next runs do not change."
+        command={() => queue.command("schedule", "run", name)}
+        run={async () => `Added ${(await (await queue.handle()).runSchedule(name)).id}`}
+        onDone={onChange}
+      />
+      <Action
+        label="Delete"
+        needs={queue.needs.add}
+        title={`Delete the schedule ${name}?`}
+        tone="danger"
+        effect="It adds no more jobs. Those that it has added stay."
+        command={() => command("schedule", "delete", queue.name, name)}
+        run={async () => (await queue.handle()).unschedule(name).then(() => `Deleted ${name}`)}
+        onDone={schedules.reload}
+      />
+    </>
   );
   const example = queue.command("schedule", "create", "NAME", "{}", "--cron", "0 3 * * *");
   return (
@@ -40,6 +74,7 @@ export function Schedules({ queue }: { queue: Queue }): JSX.Element {
             label="Schedules"
             rows={rows}
             rowKey={({ name }) => name}
+            textOf={({ name }) => name}
             empty={
               <Empty
                 title="No schedules"
@@ -48,11 +83,11 @@ export function Schedules({ queue }: { queue: Queue }): JSX.Element {
               />
             }
             columns={[
-              ["Name", ({ name }) => name],
-              ["When", (schedule) => <span class="mono">{ruleText(schedule)}</span>],
+              ["Name", ({ name }) => <Clipped text={name} />],
+              ["When", when],
               ["Next run", ({ nextAt }) => nextAt ? time(nextAt) : "never"],
-              ["Data", ({ data }) => <Payload bytes={data} format="text" />, "wide"],
-              ["Actions", remove, "actions"],
+              ["Data", ({ data }) => <Payload bytes={data} />, "wide"],
+              ["Actions", actions, "actions"],
             ]}
           />
         )}

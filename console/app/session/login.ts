@@ -24,6 +24,7 @@ export interface Claims {
   readonly sub: string;
   readonly aud: string | readonly string[];
   readonly exp: number;
+  readonly perms?: readonly string[];
 }
 
 /** Decodes a token. @throws {SignInError} */

@@ -6,7 +6,9 @@ import { AdminClient } from "@felix/client/admin";
 import { AuthError, ConnectionError } from "@felix/client/errors";
 import { refreshingToken, staticToken } from "@felix/client/tokens";
 import type { Audience, ConsoleConfig } from "../../server/contract.ts";
+import { ifOffered } from "../ui/diagnosis.ts";
 import { claimsOf, type Login } from "./login.ts";
+import type { Granted } from "./permissions.ts";
 import { request, SignInError } from "./request.ts";
 
 const TIMEOUT_MS = 10_000;
@@ -51,6 +53,19 @@ export class Session {
       this.#client = null;
       throw error;
     });
+  }
+
+  /** The permissions of the current tokens; none for a server without a token. */
+  async granted(): Promise<Granted> {
+    const of = async (audience: Audience) => {
+      const token = await ifOffered(this.#tokens[audience].token());
+      return token === null ? [] : claimsOf(token).perms ?? [];
+    };
+    const [broker, controlPlane] = await Promise.all([
+      of("felix-broker"),
+      of("felix-controlplane"),
+    ]);
+    return { "felix-broker": broker, "felix-controlplane": controlPlane };
   }
 
   /** Closes the connections. */

@@ -1,59 +1,45 @@
-// A stream's records: a page of one shard's log, or the newest of all shards as they arrive.
+// A stream's records: a page of one shard or of all, or the newest as they arrive.
 
-import type { FelixEvent, StreamHandle } from "@felix/client";
+import type { FelixEvent } from "@felix/client";
 import type { ComponentChildren, JSX } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { useScope } from "../scope.ts";
 import { useFeed } from "../ui/feed.ts";
-import { count, type PayloadFormat, payloadText, time } from "../ui/format.ts";
-import { Badge, Card } from "../ui/layout.tsx";
+import { count, type PayloadFormat, payloadText, plural, time } from "../ui/format.ts";
+import { Badge, Card, Clipped } from "../ui/layout.tsx";
+import { MAX_SHARDS } from "../ui/page_size.ts";
 import { Payload, useFormat } from "../ui/payload.tsx";
 import { useQuery } from "../ui/query.ts";
 import { Empty, Loaded, Problem } from "../ui/states.tsx";
-import { PAGE_ROWS, Pager, Table } from "../ui/table.tsx";
-import { boundsOf } from "./offsets.ts";
+import { Pager, Table } from "../ui/table.tsx";
+import { type Position, readPage, type RecordPage } from "./record_page.ts";
 
-const PAGE = BigInt(PAGE_ROWS);
 const LIVE_ROWS = 50;
-
-/** Where a page starts; `null`: it ends at the tail. */
-type Position = bigint | Date | null;
-
-interface RecordPage {
-  readonly records: readonly FelixEvent[];
-  readonly start: bigint;
-  readonly end: bigint;
-  readonly oldest: bigint;
-  readonly tail: bigint;
-}
-
-async function readPage(stream: StreamHandle, shard: number, from: Position): Promise<RecordPage> {
-  const { oldest, tail } = await boundsOf(stream, shard);
-  const wanted = from instanceof Date ? await stream.offsetAt(from, { shard }) ?? tail : from;
-  const within = (offset: bigint) => offset < oldest ? oldest : offset > tail ? tail : offset;
-  const start = within(wanted ?? tail - PAGE);
-  const end = within(start + PAGE);
-  // Unlike a read, a subscription has the keys and headers of records.
-  const records = start < end
-    ? await Array.fromAsync(await stream.subscribe({ shard, start, end }))
-    : [];
-  return { records: records.reverse(), start, end, oldest, tail };
-}
 
 /** Pages of the log, newest first. `published` changes when the user has published. */
 export function Records(
   { name, shards, published }: { name: string; shards: number; published: number },
 ): JSX.Element {
   const { data } = useScope();
-  const [shard, setShard] = useState(0);
-  const [from, setFrom] = useState<Position>(null);
+  const [shard, setShard] = useState(shards > MAX_SHARDS ? "0" : "all");
+  const [position, setPosition] = useState<Position>(null);
+  const [filter, setFilter] = useState("");
   const [format, formatControl] = useFormat();
-  const page = useQuery(async () => readPage((await data()).stream(name), shard, from), [
-    shard,
-    from,
-  ], null);
+  const all = Array.from({ length: shards }, (_, at) => at);
+  const chosen = shard === "all" ? all : [Number(shard)];
+  const page = useQuery(
+    async () => readPage((await data()).stream(name), chosen, position, filter),
+    [shard, position, filter],
+    null,
+  );
   useEffect(() => void (published > 0 && page.reload()), [published]);
-  const newest = (): void => from === null ? page.reload() : setFrom(null);
+  const newest = (): void => position === null ? page.reload() : setPosition(null);
+  const summary = ({ bounds, scanned }: RecordPage): string => {
+    const retained = bounds.reduce((sum, { oldest, tail }) => sum + tail - oldest, 0n);
+    if (filter !== "") return `Searched ${count(scanned)} of ${plural(retained, "record")}`;
+    if (bounds.length > 1) return `${plural(retained, "record")} in ${bounds.length} shards`;
+    return `Offsets ${count(bounds[0]!.oldest)} to ${count(bounds[0]!.tail - 1n)} are retained`;
+  };
   return (
     <Card title="Records" tools={formatControl}>
       <div class="toolbar">
@@ -61,44 +47,54 @@ export function Records(
           <select
             aria-label="Shard"
             value={shard}
-            onChange={({ currentTarget }) => setShard(Number(currentTarget.value))}
+            onChange={({ currentTarget }) => {
+              setShard(currentTarget.value);
+              setPosition(null);
+            }}
           >
-            {Array.from(
-              { length: shards },
-              (_, at) => <option key={at} value={at}>Shard {at}</option>,
-            )}
+            <option value="all">All shards</option>
+            {all.map((at) => <option key={at} value={at}>Shard {at}</option>)}
           </select>
         )}
-        <input
-          aria-label="From offset"
-          placeholder="From offset"
-          type="number"
-          min={0}
-          onChange={({ currentTarget: { value } }) =>
-            setFrom(/^\d+$/.test(value) ? BigInt(value) : null)}
-        />
+        {chosen.length === 1 && (
+          <input
+            aria-label="From offset"
+            placeholder="From offset"
+            type="number"
+            min={0}
+            onChange={({ currentTarget: { value } }) =>
+              setPosition(/^\d+$/.test(value) ? { from: [BigInt(value)] } : null)}
+          />
+        )}
         <input
           aria-label="From time"
           type="datetime-local"
-          onChange={({ currentTarget: { value } }) => setFrom(value ? new Date(value) : null)}
+          onChange={({ currentTarget: { value } }) =>
+            setPosition(value ? { from: new Date(value) } : null)}
+        />
+        <input
+          type="search"
+          aria-label="Filter records"
+          placeholder="Filter, then Enter"
+          onChange={({ currentTarget }) => setFilter(currentTarget.value.trim())}
         />
         <button type="button" onClick={newest}>Newest</button>
       </div>
       <Loaded query={page}>
-        {({ records, start, end, oldest, tail }) => (
+        {(found) => (
           <>
-            <RecordTable records={records} format={format}>
+            <RecordTable records={found.records} format={format}>
               <Empty
                 title="No records here"
-                advice="Publish one, or choose another shard or position."
+                advice="Publish one, or choose another shard, position or filter."
               />
             </RecordTable>
-            {oldest < tail && (
+            {found.bounds.some(({ oldest, tail }) => oldest < tail) && (
               <Pager
-                text={`Offsets ${count(oldest)} to ${count(tail - 1n)} are retained`}
+                text={summary(found)}
                 labels={["Newer", "Older"]}
-                previous={end < tail && (() => setFrom(end))}
-                next={start > oldest && (() => setFrom(start - PAGE))}
+                previous={found.newer !== undefined && (() => setPosition(found.newer!))}
+                next={found.older !== undefined && (() => setPosition(found.older!))}
               />
             )}
           </>
@@ -151,7 +147,7 @@ function RecordTable({ records, format, children }: {
     <>
       <Payload bytes={payload} format={format} />
       {headers.map(([name, value], at) => (
-        <pre key={at} class="muted">{name}: {payloadText(value, "text")}</pre>
+        <pre key={at} class="muted clamped">{name}: {payloadText(value, "text")}</pre>
       ))}
     </>
   );
@@ -164,7 +160,7 @@ function RecordTable({ records, format, children }: {
       columns={[
         ["Offset", ({ shard, offset }) => <span class="mono">{`${shard}:${offset ?? "–"}`}</span>],
         ["Payload", payload, "wide"],
-        ["Key", ({ recordKey }) => <Payload bytes={recordKey} format="text" />, "text"],
+        ["Key", ({ recordKey }) => <Clipped text={recordKey && payloadText(recordKey, "text")} />],
         ["Time", (record) => time(record.time)],
       ]}
     />

@@ -1,9 +1,9 @@
-// The shards of a stream, with their leaders, replicas and offsets.
+// The shards of a stream, with their leaders, replicas, offsets and sizes.
 
-import type { FelixClient, InspectedReplica } from "@felix/client";
+import type { InspectedReplica } from "@felix/client";
 import type { JSX } from "preact";
-import { useScope } from "../scope.ts";
-import { count } from "../ui/format.ts";
+import { type Scope, useScope } from "../scope.ts";
+import { count, size } from "../ui/format.ts";
 import { Badge, Card } from "../ui/layout.tsx";
 import { useQuery } from "../ui/query.ts";
 import { Loaded } from "../ui/states.tsx";
@@ -15,38 +15,67 @@ interface ShardRow {
   readonly leader: string;
   /** `null` without `node.view`. */
   readonly followers: readonly InspectedReplica[] | null;
+  /** Bytes on the leader's disk; unknown without `node.view`. */
+  readonly bytes: number | undefined;
   /** The shard's offset range, or the error from reading it. */
   readonly bounds: { readonly oldest: bigint; readonly tail: bigint } | Error;
 }
 
 async function readShards(
-  client: FelixClient,
-  namespace: string,
+  scope: Scope,
   name: string,
   shards: readonly number[],
 ): Promise<ShardRow[]> {
+  const [client, { namespace }] = [await scope.client(), scope];
   const isCluster = client.supports("topology") && client.supports("shardOwners");
   const owners = isCluster ? await client.shardOwners("stream", name, { namespace }) : [];
   return await Promise.all(shards.map(async (shard) => {
     const owner = owners.find((each) => each.shard === shard);
-    const [view, bounds] = await Promise.all([
-      owner?.addr
-        ? client.inspect.shard("stream", name, shard, { namespace, broker: owner.addr }).catch(() =>
-          null
-        )
-        : null,
-      boundsOf(client.stream(name, { namespace }), shard).catch((error: Error) => error),
-    ]);
+    const options = { namespace, ...owner?.addr && { broker: owner.addr } };
+    const view = scope.can(["node.view"])
+      ? await client.inspect.shard("stream", name, shard, options).catch(() => null)
+      : null;
+    const bounds = view?.serving && view.oldest !== undefined && view.committed !== null
+      ? { oldest: view.oldest, tail: view.committed }
+      : await boundsOf(client.stream(name, { namespace }), shard).catch((error: Error) => error);
     const leader = isCluster ? owner?.nodeId || "none" : client.endpoints()[0]!;
-    return { shard, leader, followers: view?.copies ?? null, bounds };
+    return { shard, leader, followers: view?.copies ?? null, bytes: view?.storedBytes, bounds };
   }));
+}
+
+/** The retained records of a stream and the size of one replica, as text. */
+export interface StreamTotals {
+  readonly records: string;
+  readonly size: string;
+}
+
+/** How often totals are loaded again. They cost a request for each shard. */
+export const TOTALS_REFRESH_MS = 15_000;
+
+/** Sums over all shards of a durable stream. */
+export async function readTotals(
+  scope: Scope,
+  name: string,
+  shards: number,
+): Promise<StreamTotals> {
+  return totalsOf(await readShards(scope, name, Array.from({ length: shards }, (_, at) => at)));
+}
+
+/** A sum is unknown if one of its parts is. */
+function totalsOf(rows: readonly ShardRow[]): StreamTotals {
+  let [records, bytes] = [0, 0];
+  for (const row of rows) {
+    records += row.bounds instanceof Error ? NaN : Number(row.bounds.tail - row.bounds.oldest);
+    bytes += row.bytes ?? NaN;
+  }
+  return { records: isNaN(records) ? "–" : count(records), size: isNaN(bytes) ? "–" : size(bytes) };
 }
 
 /** A page of the shards. */
 export function Shards({ name, shards }: { name: string; shards: number }): JSX.Element {
-  const { client, namespace } = useScope();
+  const scope = useScope();
   const [page, pager] = usePage(Array.from({ length: shards }, (_, shard) => shard));
-  const query = useQuery(async () => readShards(await client(), namespace, name, page), [page[0]]);
+  const query = useQuery(() => readShards(scope, name, page), [page[0], scope.can(["node.view"])]);
   const offset = (which: "oldest" | "tail") => ({ bounds }: ShardRow) =>
     bounds instanceof Error ? "–" : count(bounds[which]);
   const state = ({ bounds }: ShardRow) =>
@@ -66,6 +95,8 @@ export function Shards({ name, shards }: { name: string; shards: number }): JSX.
               ["State", state, "text"],
               ["Oldest offset", offset("oldest"), "number"],
               ["Next offset", offset("tail"), "number"],
+              ["Records", (row) => totalsOf([row]).records, "number"],
+              ["Size", (row) => totalsOf([row]).size, "number"],
             ]}
           />
         )}

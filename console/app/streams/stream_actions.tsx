@@ -13,6 +13,7 @@ export function CreateStream({ onDone }: { onDone: () => void }): JSX.Element {
   return (
     <Action
       label="Create stream"
+      needs={[["stream.manage"]]}
       title="Create a stream"
       tone="primary"
       fields={{
@@ -64,6 +65,7 @@ export function EditStream(
   return (
     <Action
       label="Edit"
+      needs={[["stream.manage", name]]}
       title={`Edit ${name}`}
       effect="Records beyond a lower retention limit are deleted permanently."
       fields={{
@@ -99,6 +101,7 @@ export function DeleteStream({ name, onDone }: { name: string; onDone: () => voi
   return (
     <Action
       label="Delete"
+      needs={[["stream.manage", name]]}
       title={`Delete ${name}?`}
       tone="danger"
       effect="Its records, consumer groups and jobs are deleted permanently."
@@ -115,6 +118,7 @@ export function Publish({ name, onDone }: { name: string; onDone: () => void }):
   return (
     <Action
       label="Publish"
+      needs={[["stream.append", name]]}
       title={`Publish to ${name}`}
       tone="primary"
       fields={{

@@ -2,9 +2,10 @@
 
 import type { StreamInfo } from "@felix/client/admin";
 import type { JSX } from "preact";
-import { useState } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
 import { GroupTable } from "../queues/group_table.tsx";
-import { groupsOf } from "../queues/groups.ts";
+import { countedGroupsOf } from "../queues/groups.ts";
+import { GroupRates } from "../queues/rates.ts";
 import { useScope } from "../scope.ts";
 import { CATALOG_REFRESH_MS } from "../ui/catalog.tsx";
 import { count, duration, size } from "../ui/format.ts";
@@ -12,7 +13,7 @@ import { Card, Facts, Heading, Tabs } from "../ui/layout.tsx";
 import { useQuery } from "../ui/query.ts";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { LiveTail, Records } from "./records.tsx";
-import { Shards } from "./shards.tsx";
+import { readTotals, Shards, TOTALS_REFRESH_MS } from "./shards.tsx";
 import { DeleteStream, EditStream, Publish } from "./stream_actions.tsx";
 
 const TABS = { records: "Records", live: "Live tail", shards: "Shards", groups: "Groups" };
@@ -33,12 +34,18 @@ export function retentionText({ durable, retention }: StreamInfo): string {
 export function StreamPage(
   { name, tab = "" }: { name: string; tab: string | undefined },
 ): JSX.Element {
-  const { admin, data, link } = useScope();
+  const scope = useScope();
+  const { admin, data, link } = scope;
   // Without a manage permission there are no settings, and the rest still works.
   const settings = useQuery(() => admin.streams.get(name), [], CATALOG_REFRESH_MS);
   const routing = useQuery(async () => (await data()).stream(name).routing(), [], null);
   const [published, setPublished] = useState(0);
   const info = settings.data;
+  const totals = useQuery(
+    async () => info?.durable ? await readTotals(scope, name, info.shards) : null,
+    [scope.can(["node.view"]), info?.shards, published],
+    TOTALS_REFRESH_MS,
+  ).data;
   const tabs = info?.durable === false ? IN_MEMORY_TABS : TABS;
   const current = Object.hasOwn(tabs, tab) ? tab : Object.keys(tabs)[0]!;
   return (
@@ -51,6 +58,7 @@ export function StreamPage(
       {info && (
         <Facts
           facts={{
+            ...info.durable && { Records: totals?.records ?? "–", Size: totals?.size ?? "–" },
             Shards: count(info.shards),
             Replicas: count(info.replicationFactor),
             Consistency: info.consistency,
@@ -75,7 +83,11 @@ export function StreamPage(
 
 function Groups({ name }: { name: string }): JSX.Element {
   const { data, command } = useScope();
-  const groups = useQuery(async () => groupsOf(await data(), name), []);
+  const rates = useMemo(() => new GroupRates(), []);
+  const groups = useQuery(
+    async () => rates.of(await countedGroupsOf(await data(), name), performance.now()),
+    [],
+  );
   const empty = (
     <Empty
       title="No consumer groups"

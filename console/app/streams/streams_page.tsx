@@ -1,12 +1,15 @@
 // The streams of a namespace.
 
+import type { StreamInfo } from "@felix/client/admin";
 import type { JSX } from "preact";
 import { useScope } from "../scope.ts";
 import { Catalog, CATALOG_REFRESH_MS } from "../ui/catalog.tsx";
 import { Badge, Heading } from "../ui/layout.tsx";
+import { MAX_SHARDS } from "../ui/page_size.ts";
 import { useQuery } from "../ui/query.ts";
 import { Empty } from "../ui/states.tsx";
-import { PagedTable } from "../ui/table.tsx";
+import { Table, usePage } from "../ui/table.tsx";
+import { readTotals, TOTALS_REFRESH_MS } from "./shards.tsx";
 import { CreateStream } from "./stream_actions.tsx";
 import { retentionText, StreamPage } from "./stream_page.tsx";
 
@@ -29,22 +32,47 @@ function StreamList(): JSX.Element {
         link={(name) => link("streams", name)}
         empty={<Empty title="No streams yet" advice="Create one, or choose another namespace." />}
       >
-        {(rows) => (
-          <PagedTable
-            label="Streams"
-            rows={rows}
-            rowKey={({ name }) => name}
-            columns={[
-              ["Name", ({ name }) => <a href={link("streams", name)}>{name}</a>, "text"],
-              ["Storage", ({ durable }) => <Badge>{durable ? "durable" : "in memory"}</Badge>],
-              ["Shards", ({ shards }) => shards, "number"],
-              ["Replicas", ({ replicationFactor }) => replicationFactor, "number"],
-              ["Consistency", ({ consistency }) => consistency],
-              ["Retention", retentionText],
-            ]}
-          />
-        )}
+        {(rows) => <StreamTable streams={rows} />}
       </Catalog>
+    </>
+  );
+}
+
+function StreamTable({ streams }: { streams: readonly StreamInfo[] }): JSX.Element {
+  const scope = useScope();
+  const [page, pager] = usePage(streams);
+  const durable = page.filter(({ durable, shards }) => durable && shards <= MAX_SHARDS);
+  const totals = useQuery(
+    async () =>
+      new Map(
+        await Promise.all(durable.map(async ({ name, shards }) =>
+          [
+            name,
+            await readTotals(scope, name, shards).catch(() => null),
+          ] as const
+        )),
+      ),
+    [scope.can(["node.view"]), durable.map(({ name }) => name).join("/")],
+    TOTALS_REFRESH_MS,
+  ).data;
+  return (
+    <>
+      <Table
+        label="Streams"
+        rows={page}
+        rowKey={({ name }) => name}
+        columns={[
+          ["Name", ({ name }) => <a href={scope.link("streams", name)}>{name}</a>, "text"],
+          ["Storage", ({ durable }) => <Badge>{durable ? "durable" : "in memory"}</Badge>],
+          ["Records", ({ name }) => totals?.get(name)?.records ?? "–", "number"],
+          ["Size", ({ name }) => totals?.get(name)?.size ?? "–", "number"],
+          ["Shards", ({ shards }) => shards, "number"],
+          ["Replicas", ({ replicationFactor }) => replicationFactor, "number"],
+          ["Consistency", ({ consistency }) => consistency],
+          ["Retention", retentionText],
+        ]}
+      />
+      {pager}
     </>
   );
 }

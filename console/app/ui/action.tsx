@@ -1,9 +1,11 @@
 // A button for a mutating action. It asks for confirmation in a dialog that shows the equivalent
 // command. On an error, the dialog stays open with the user's input.
 
+import { InvalidArgumentError } from "@felix/client/errors";
 import type { JSX } from "preact";
 import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { useScope } from "../scope.ts";
+import type { Need } from "../session/permissions.ts";
 import { Problem } from "./states.tsx";
 
 /** One input of a dialog. */
@@ -21,6 +23,8 @@ export interface ActionProps<Name extends string> {
   /** The text of the button, and of the one that confirms. */
   readonly label: string;
   readonly title: string;
+  /** The button is shown only to a user who has all of these permissions. */
+  readonly needs: readonly Need[];
   readonly tone?: "primary" | "danger";
   /** Describes the consequences, in the dialog. */
   readonly effect?: string;
@@ -37,9 +41,15 @@ export function flag(name: string, value: string): string[] {
   return value === "" ? [] : [`--${name}`, value];
 }
 
+/** Refuses what the user has typed into a dialog. @throws {InvalidArgumentError} always */
+export function refuseInput(message: string): never {
+  throw new InvalidArgumentError({ message, operation: "console" });
+}
+
 /** The button and its dialog. */
-export function Action<Name extends string = never>(props: ActionProps<Name>): JSX.Element {
+export function Action<Name extends string = never>(props: ActionProps<Name>): JSX.Element | null {
   const [isOpen, setOpen] = useState(false);
+  if (!props.needs.every(useScope().can)) return null;
   return (
     <>
       <button type="button" class={props.tone} onClick={() => setOpen(true)}>{props.label}</button>
@@ -79,14 +89,18 @@ function Dialog<Name extends string>(
       <form class="stack" onSubmit={submit}>
         <h2 id={id}>{title}</h2>
         {effect !== undefined && <p>{effect}</p>}
-        {fields.map(([name, field]) => (
-          <Input
-            key={name}
-            field={field}
-            value={values[name as Name]}
-            set={(value) => setValues((last) => ({ ...last, [name]: value }))}
-          />
-        ))}
+        {fields.length > 0 && (
+          <div class="fields">
+            {fields.map(([name, field]) => (
+              <Input
+                key={name}
+                field={field}
+                value={values[name as Name]}
+                set={(value) => setValues((last) => ({ ...last, [name]: value }))}
+              />
+            ))}
+          </div>
+        )}
         <div class="field">
           <small>Equivalent command</small>
           <code class="command">{command(values)}</code>

@@ -3,7 +3,7 @@
 
 import type { ComponentChildren, JSX } from "preact";
 import { useState } from "preact/hooks";
-import { plural } from "./format.ts";
+import { includes, plural } from "./format.ts";
 import { Card } from "./layout.tsx";
 import type { Query } from "./query.ts";
 import { Empty, Loaded } from "./states.tsx";
@@ -43,9 +43,7 @@ export function Catalog<Entry extends { readonly name: string }>(props: {
     <Card title={title} tools={tools}>
       <Loaded query={query}>
         {(all) => {
-          const entries = all.filter(({ name }) =>
-            name.toLowerCase().includes(filter.toLowerCase())
-          );
+          const entries = all.filter(({ name }) => includes(name, filter));
           if (entries.length > 0) return children(entries);
           return all.length === 0
             ? empty

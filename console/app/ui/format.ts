@@ -4,8 +4,8 @@ const DURATIONS = [["d", 86_400_000], ["h", 3_600_000], ["min", 60_000], ["s", 1
 const SIZES = [["TiB", 2 ** 40], ["GiB", 2 ** 30], ["MiB", 2 ** 20], ["KiB", 2 ** 10]] as const;
 const HEX_LINE_BYTES = 16;
 
-/** How a payload is shown. */
-export type PayloadFormat = "text" | "json" | "hex";
+/** How a payload is shown. `auto` is JSON, on one line if it is short. */
+export type PayloadFormat = "auto" | "text" | "json" | "hex";
 
 /** A number with separators, and at most one decimal. */
 export function count(value: number | bigint): string {
@@ -34,6 +34,11 @@ export function time(date: Date | null | undefined): string {
   return date?.toLocaleString("sv-SE") ?? "–";
 }
 
+/** Whether `text` matches a filter, in any case. */
+export function includes(text: string, filter: string): boolean {
+  return filter === "" || text.toLowerCase().includes(filter.trim().toLowerCase());
+}
+
 /** A command that is safe to paste into a POSIX shell. */
 export function commandLine(words: readonly string[]): string {
   const quoted = (word: string) =>
@@ -46,7 +51,7 @@ export function payloadText(bytes: Uint8Array, format: PayloadFormat, isCut = fa
   if (format === "hex") return hex(bytes);
   try {
     const text = new TextDecoder("utf-8", { fatal: true }).decode(bytes, { stream: isCut });
-    return format === "json" ? indented(text) : text;
+    return format !== "text" && isJson(text, isCut) ? indented(text) : text;
   } catch {
     return hex(bytes);
   }
@@ -59,16 +64,22 @@ function hex(bytes: Uint8Array): string {
   );
 }
 
-/** Indents token by token, because parsing would round large numbers and drop repeated keys. */
-function indented(text: string): string {
+/** Whether `text` is JSON or, if it is cut, starts like an object or array of JSON. */
+export function isJson(text: string, isCut: boolean): boolean {
+  if (isCut) return /^\s*(\{\s*"|\[\s*[{["])/.test(text);
   try {
     JSON.parse(text);
+    return true;
   } catch {
-    return text;
+    return false;
   }
+}
+
+/** Indents token by token, because parsing would round large numbers and drop repeated keys. */
+function indented(text: string): string {
   let depth = 0;
   const line = () => `\n${"  ".repeat(Math.min(depth, 32))}`;
-  return text.replace(/"(?:[^"\\]|\\.)*"|\{\s*\}|\[\s*\]|[{}[\],:]|\s+/g, (token) => {
+  return text.replace(/"(?:[^"\\]|\\.)*"?|\{\s*\}|\[\s*\]|[{}[\],:]|\s+/g, (token) => {
     if (token === "{" || token === "[") depth++;
     if (token === "}" || token === "]") depth--;
     if (token === "{" || token === "[" || token === ",") return token + line();

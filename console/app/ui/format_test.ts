@@ -14,6 +14,11 @@ Deno.test("JSON is indented without changing numbers or strings", () => {
   assertEquals(payloadText(bytes("{not json"), "json"), "{not json");
 });
 
+Deno.test("a preview of JSON is indented, and one of other text is unchanged", () => {
+  assertEquals(payloadText(bytes('{"a":"x, y'), "auto", true), '{\n  "a": "x, y');
+  assertEquals(payloadText(bytes("[INFO] a, b"), "auto", true), "[INFO] a, b");
+});
+
 Deno.test("invalid UTF-8 is shown as hex, unless truncation split a character", () => {
   const cut = bytes("aé").subarray(0, 2);
   assertEquals([payloadText(cut, "text"), payloadText(cut, "text", true)], ["61 c3", "a"]);

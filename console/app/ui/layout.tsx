@@ -48,6 +48,27 @@ export function Badge(
   return <span class={`badge ${tone ?? ""}`}>{children}</span>;
 }
 
+/** A name of any length on one line. A long one is cut, and shown in full on hover. */
+export function Clipped({ text, href }: { text: string | undefined; href?: string }): JSX.Element {
+  if (text === undefined) return <span class="muted">–</span>;
+  if (href === undefined) return <span class="clipped" title={text}>{text}</span>;
+  return <a class="clipped" title={text} href={href}>{text}</a>;
+}
+
+/** Labelled values, one below the other. Those that are `undefined` are left out. */
+export function Details({ of }: { of: Readonly<Record<string, ComponentChildren>> }): JSX.Element {
+  return (
+    <dl class="details">
+      {Object.entries(of).filter(([, value]) => value !== undefined).map(([name, value]) => (
+        <div key={name}>
+          <dt>{name}</dt>
+          <dd>{value}</dd>
+        </div>
+      ))}
+    </dl>
+  );
+}
+
 /** A list of labelled values. */
 export function Facts({ facts }: { facts: Readonly<Record<string, string>> }): JSX.Element {
   return (

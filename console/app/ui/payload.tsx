@@ -1,17 +1,20 @@
 // Payloads and values. Rule: they are only ever text nodes, and a long one starts folded.
 
-import type { JSX } from "preact";
+import type { ComponentChildren, JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
-import { type PayloadFormat, payloadText, size } from "./format.ts";
+import { isJson, type PayloadFormat, payloadText, size } from "./format.ts";
 
 const MAX_BYTES = 64 * 1024;
 const FOLDED_FROM = 600;
 const SUMMARY_LENGTH = 100;
-const FORMATS = { text: "Text", json: "JSON", hex: "Hex" } as const;
+/** A member name, a string, or a number or literal. */
+const JSON_TOKEN = /("(?:[^"\\]|\\.)*"(?=:))|("(?:[^"\\]|\\.)*"?)|([\w.+-]+)/;
+const TOKEN_CLASSES = [undefined, "json-name", "json-string", "json-literal"];
+const FORMATS = { auto: "Auto", text: "Text", json: "JSON", hex: "Hex" } as const;
 
 /** The chosen format, and the control that changes it. */
 export function useFormat(): [PayloadFormat, JSX.Element] {
-  const [format, setFormat] = useState<PayloadFormat>("text");
+  const [format, setFormat] = useState<PayloadFormat>("auto");
   const control = (
     <select
       aria-label="Format"
@@ -26,25 +29,49 @@ export function useFormat(): [PayloadFormat, JSX.Element] {
   return [format, control];
 }
 
-/** Bytes in a format. */
-export function Payload(
-  { bytes, format }: { bytes: Uint8Array | undefined; format: PayloadFormat },
-): JSX.Element {
-  const isCut = (bytes?.length ?? 0) > MAX_BYTES;
-  const text = useMemo(
-    () => bytes ? payloadText(bytes.subarray(0, MAX_BYTES), format, isCut) : "",
-    [bytes, format],
-  );
+/** Bytes in a format. `isPreview`: they are only the start. `isOpen`: they are never folded. */
+export function Payload({ bytes, format = "auto", isPreview = false, isOpen = false }: {
+  bytes: Uint8Array | undefined;
+  format?: PayloadFormat;
+  isPreview?: boolean;
+  isOpen?: boolean;
+}): JSX.Element {
+  const [isUnfolded, setUnfolded] = useState(false);
+  const isCut = isPreview || (bytes?.length ?? 0) > MAX_BYTES;
+  const [text, show] = useMemo(() => {
+    const text = bytes ? payloadText(bytes.subarray(0, MAX_BYTES), format, isCut) : "";
+    const isColored = (format === "auto" || format === "json") && isJson(text, isCut);
+    return [text, isColored ? colored : undefined];
+  }, [bytes, format]);
   if (text === "") return <span class="muted">{bytes ? "empty" : "–"}</span>;
-  if (text.length < FOLDED_FROM) return <pre>{text}</pre>;
+  const whole = () => (
+    <>
+      <pre
+        class="payload"
+        tabIndex={text.length < SUMMARY_LENGTH ? undefined : 0}
+      >{show?.(text) ?? text}</pre>
+      {isCut && <small>Only the first {size(Math.min(bytes!.length, MAX_BYTES))} are shown.</small>}
+    </>
+  );
+  if (isOpen) return whole();
+  const line = show ? text.replace(/\n */g, " ") : text;
+  const [short, limit] = format === "auto" ? [line, SUMMARY_LENGTH] : [text, FOLDED_FROM];
+  if (short.length < limit && !isCut) return <pre>{show?.(short) ?? short}</pre>;
+  const start = line.slice(0, SUMMARY_LENGTH);
   return (
-    <details>
+    <details onToggle={({ currentTarget }) => setUnfolded(currentTarget.open)}>
       <summary>
-        <span class="mono">{text.slice(0, SUMMARY_LENGTH)}…</span>{" "}
-        <small>{size(bytes!.length)}</small>
+        <span class="mono">{show?.(start) ?? start}…</span>{" "}
+        {!isPreview && <small>{size(bytes!.length)}</small>}
       </summary>
-      <pre>{text}</pre>
-      {isCut && <small>Only the first {size(MAX_BYTES)} are shown.</small>}
+      {isUnfolded && whole()}
     </details>
   );
+}
+
+function colored(json: string): ComponentChildren {
+  return json.split(JSON_TOKEN).map((part, at) => {
+    const name = TOKEN_CLASSES[at % TOKEN_CLASSES.length];
+    return part && name ? <span key={at} class={name}>{part}</span> : part;
+  });
 }

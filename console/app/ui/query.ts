@@ -15,11 +15,15 @@ export interface Query<Data> {
 
 const RETRY_MS = 5000;
 
-/** Loads when `inputs` change, after a failure, and `everyMs` after each answer unless `null`. */
+/**
+ * Loads when `inputs` change, after a failure, and `everyMs` after each answer, unless that is
+ * `null` or the answer `isFinal`.
+ */
 export function useQuery<Data>(
   load: () => Promise<Data>,
   inputs: readonly unknown[],
   everyMs: number | null = 5000,
+  isFinal?: (data: Data) => boolean,
 ): Query<Data> {
   const subject = useMemo(() => ({}), inputs);
   const [state, setState] = useState<{ subject?: object; data?: Data | undefined; error?: Error }>(
@@ -43,6 +47,7 @@ export function useQuery<Data>(
         data: last.subject === subject ? last.data : undefined,
         ...outcome,
       }));
+      if ("data" in outcome && isFinal?.(outcome.data)) return;
       const againMs = "error" in outcome ? Math.min(everyMs ?? RETRY_MS, RETRY_MS) : everyMs;
       if (againMs !== null) timer = setTimeout(run, againMs);
     };

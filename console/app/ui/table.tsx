@@ -2,10 +2,9 @@
 
 import type { ComponentChildren, JSX } from "preact";
 import { useState } from "preact/hooks";
-import { count } from "./format.ts";
-
-/** Rows of a page. */
-export const PAGE_ROWS = 25;
+import { count, includes } from "./format.ts";
+import { PAGE_ROWS } from "./page_size.ts";
+import { Empty } from "./states.tsx";
 
 /** A title, a cell, and a layout: `wide` takes the free space, `text` wraps. */
 export type Column<Row> = readonly [
@@ -57,19 +56,43 @@ export function Table<Row>({ label, rows, rowKey, columns, empty }: TableProps<R
   );
 }
 
-/** The rows, a page at a time. */
-export function PagedTable<Row>(props: TableProps<Row>): JSX.Element {
-  const [rows, pager] = usePage(props.rows);
+/** The rows, a page at a time. With `textOf`, the user can filter them by that text. */
+export function PagedTable<Row>(
+  { textOf, ...props }: TableProps<Row> & { textOf?: (row: Row) => string },
+): JSX.Element {
+  const [filter, setFilter] = useState("");
+  const [rows, pager] = usePage(props.rows.filter((row) => includes(textOf?.(row) ?? "", filter)));
+  const hasRows = props.rows.length > 0;
   return (
     <>
-      <Table {...props} rows={rows} />
+      {textOf && hasRows && (
+        <div class="toolbar">
+          <input
+            type="search"
+            aria-label={`Filter ${props.label.toLowerCase()}`}
+            placeholder="Filter"
+            value={filter}
+            onInput={({ currentTarget }) => setFilter(currentTarget.value)}
+          />
+        </div>
+      )}
+      <Table
+        {...props}
+        rows={rows}
+        empty={hasRows
+          ? <Empty title="Nothing matches" advice="Change the filter." />
+          : props.empty}
+      />
       {pager}
     </>
   );
 }
 
-/** The current page of `all`, and its pagination control. */
-export function usePage<Row>(all: readonly Row[], noun = ""): [readonly Row[], ComponentChildren] {
+/** The current page of `all`, its pagination control, and a function that turns to an index. */
+export function usePage<Row>(
+  all: readonly Row[],
+  noun = "",
+): [readonly Row[], ComponentChildren, (index: number) => void] {
   const [wanted, setPage] = useState(0);
   const last = Math.max(0, Math.ceil(all.length / PAGE_ROWS) - 1);
   const page = Math.min(wanted, last);
@@ -82,7 +105,7 @@ export function usePage<Row>(all: readonly Row[], noun = ""): [readonly Row[], C
       next={page < last && (() => setPage(page + 1))}
     />
   );
-  return [rows, pager];
+  return [rows, pager, (index) => setPage(Math.max(0, Math.floor(index / PAGE_ROWS)))];
 }
 
 /** Buttons that turn pages; `false` disables one. */

@@ -1,0 +1,168 @@
+// Actions on jobs: add, retry, promote and cancel.
+
+import type { JSX } from "preact";
+import { useScope } from "../scope.ts";
+import { Action, flag, refuseInput } from "../ui/action.tsx";
+import { isJson, plural } from "../ui/format.ts";
+import { type Job, nameOf, type Queue, refOf } from "./queue.ts";
+
+/** Batch size for discarding dead jobs. */
+const DISCARD_BATCH = 64;
+
+/** Adds one job. */
+export function AddJob({ queue, onDone }: { queue: Queue; onDone: () => void }): JSX.Element {
+  const number = (text: string) => text === "" ? undefined : Number(text);
+  return (
+    <Action
+      label="Add job"
+      title={`Add a job to ${queue.name}`}
+      needs={queue.needs.add}
+      tone="primary"
+      fields={{
+        data: { label: "Data", kind: "lines", initial: "{}" },
+        encoding: { label: "Encoding", kind: ["JSON", "raw text"], initial: "JSON" },
+        name: { label: "Name", isOptional: true },
+        id: { label: "ID", isOptional: true, hint: "Nothing is added if it is taken." },
+        key: { label: "Key", isOptional: true, hint: "Jobs with one key go to one shard." },
+        delay: { label: "Delay in milliseconds", kind: "whole", isOptional: true },
+        priority: {
+          label: "Priority",
+          kind: "whole",
+          isOptional: true,
+          hint: "0 to 7; higher runs first.",
+        },
+        attempts: { label: "Attempts", kind: "count", isOptional: true },
+      }}
+      command={({ data, encoding, name, id, key, delay, priority, attempts }) =>
+        queue.command(
+          ...["job", "create", data] as const,
+          ...encoding === "JSON" ? [] : ["--raw"],
+          ...Object.entries({ "job-name": name, id, key, "delay-ms": delay, priority, attempts })
+            .flatMap(([option, value]) => flag(option, value)),
+        )}
+      run={async ({ data, encoding, name, id, key, delay, priority, attempts }) => {
+        if (encoding === "JSON" && !isJson(data, false)) {
+          refuseInput(
+            'The data is not JSON. Write it like `{"to":"ada"}`, or choose raw text.',
+          );
+        }
+        const job = await (await queue.handle()).add(new TextEncoder().encode(data), {
+          ...{ name: name || undefined, id: id || undefined, key: key || undefined },
+          ...{ delayMs: number(delay), priority: number(priority), attempts: number(attempts) },
+        });
+        return job.duplicate ? `Nothing was added: the ID ${job.id} is taken` : `Added ${job.id}`;
+      }}
+      onDone={onDone}
+    />
+  );
+}
+
+/** The actions that a job's state allows. */
+export function JobActions(
+  { queue, job, onDone }: { queue: Queue; job: Job; onDone: () => void },
+): JSX.Element {
+  const [id, ref, { state }] = [nameOf(job), refOf(job), job];
+  const change = async (
+    verb: "retry" | "promote" | "cancel",
+    done: string,
+    options = {},
+  ): Promise<string> =>
+    await (await queue.handle()).job(ref)[verb](options)
+      ? `${done} ${id}`
+      : `Nothing was changed: ${id} is no longer ${state}`;
+  return (
+    <>
+      {state === "dead" && (
+        <Action
+          label="Retry"
+          needs={queue.needs.manage}
+          title={`Retry ${id}?`}
+          effect="It gets all its attempts again."
+          command={() => queue.command("job", "retry", ref)}
+          run={() => change("retry", "Retried")}
+          onDone={onDone}
+        />
+      )}
+      {(state === "delayed" || state === "retrying") && (
+        <Action
+          label="Run now"
+          needs={queue.needs.change}
+          title={`Run ${id} now?`}
+          effect="It is due at once, and runs when a worker is free."
+          command={() => queue.command("job", "promote", ref)}
+          run={() => change("promote", "Promoted")}
+          onDone={onDone}
+        />
+      )}
+      {state === "active" && (
+        <Action
+          label="Cancel"
+          needs={queue.needs.change}
+          title={`Cancel ${id} while it runs?`}
+          tone="danger"
+          effect="Its handler's signal fires, and its children are cancelled. Nothing is undone."
+          command={() => queue.command("job", "cancel", ref, "--force")}
+          run={() => change("cancel", "Cancelled", { force: true })}
+          onDone={onDone}
+        />
+      )}
+      {["waiting", "delayed", "retrying", "parked", "dead"].includes(state) && (
+        <Action
+          label="Discard"
+          needs={queue.needs.change}
+          title={`Discard ${id}?`}
+          tone="danger"
+          effect="It is cancelled, with any children, and will never run."
+          command={() => queue.command("job", "cancel", ref)}
+          run={() => change("cancel", "Discarded")}
+          onDone={onDone}
+        />
+      )}
+    </>
+  );
+}
+
+/** Retries or discards all dead jobs. */
+export function DeadActions({ queue, onDone }: { queue: Queue; onDone: () => void }): JSX.Element {
+  const { command } = useScope();
+  const discardAll = async (): Promise<string> => {
+    const group = await queue.groupHandle();
+    const dead = await group.deadLetters();
+    for (let at = 0; at < dead.length; at += DISCARD_BATCH) {
+      await Promise.all(dead.slice(at, at + DISCARD_BATCH).map((job) => group.discard(job)));
+    }
+    return `Discarded ${plural(dead.length, "job")}`;
+  };
+  return (
+    <>
+      <Action
+        label="Retry all"
+        needs={queue.needs.manage}
+        title="Retry all dead jobs?"
+        effect="Each gets all its attempts again."
+        command={() => queue.command("job", "retry", "--all")}
+        run={async () => `Retried ${plural(await (await queue.handle()).retryDead(), "job")}`}
+        onDone={onDone}
+      />
+      <Action
+        label="Discard all"
+        needs={queue.needs.manage}
+        title="Discard all dead jobs?"
+        tone="danger"
+        effect="They will never run. The command discards one job, and is repeated for each."
+        command={() =>
+          command(
+            "group",
+            "dead-letters",
+            "delete",
+            queue.name,
+            queue.group,
+            "SHARD:OFFSET",
+            "--yes",
+          )}
+        run={discardAll}
+        onDone={onDone}
+      />
+    </>
+  );
+}

@@ -1,0 +1,138 @@
+// A queue's settings. Rule: an edit sends only the settings that the user has changed.
+
+import type { QueueSettings } from "@felix/client";
+import type { JSX } from "preact";
+import { Action, type Field, flag, refuseInput } from "../ui/action.tsx";
+import { count, duration } from "../ui/format.ts";
+import { Card } from "../ui/layout.tsx";
+import { useQuery } from "../ui/query.ts";
+import { Loaded } from "../ui/states.tsx";
+import { Table } from "../ui/table.tsx";
+import type { Queue } from "./queue.ts";
+
+type Name = Exclude<keyof QueueSettings, "paused">;
+
+/** How a kind of value is edited and shown. Its text is that of the command's flag. */
+interface Format {
+  readonly field: Pick<Field, "kind" | "hint" | "isOptional">;
+  readonly parse: (text: string) => unknown;
+  readonly show: (first: number, second: number) => string;
+}
+
+const COUNT: Format = { field: { kind: "count", isOptional: true }, parse: Number, show: count };
+const TIME: Format = { ...COUNT, field: { ...COUNT.field, hint: "Milliseconds" }, show: duration };
+const RATE = pair(
+  "max",
+  "perMs",
+  "Jobs/milliseconds, as 100/1000",
+  (max, ms) => `${count(max)} per ${duration(ms)}`,
+);
+const BACKOFF = pair(
+  "baseMs",
+  "maxMs",
+  "First/highest in milliseconds, as 1000/60000",
+  (base, max) => `${duration(base)} to ${duration(max)}`,
+);
+
+/** Choices are shown as they are. */
+const SETTINGS: Readonly<
+  Record<Name, readonly [label: string, Format | string[], meaning: string]>
+> = {
+  concurrency: ["Concurrency", COUNT, "Active jobs across all workers. Default: no limit."],
+  keyConcurrency: ["Concurrency per key", COUNT, "With 1, the jobs of a key run in order."],
+  rate: ["Rate limit", RATE, "Deliveries across all workers. Default: no limit."],
+  keyRate: ["Rate limit per key", RATE, "Deliveries of each key. Default: no limit."],
+  attempts: ["Attempts", COUNT, "Deliveries before a job is dead. Default: the broker's, 5."],
+  backoff: ["Back-off", BACKOFF, "Bound of the delay between attempts. It doubles each time."],
+  resultTtlMs: ["Result lifetime", TIME, "Default: the retention, or an hour."],
+  retentionMs: ["Retention", TIME, "Finished jobs are removed this long after they were due."],
+  deadRetentionMs: ["Dead job retention", TIME, "Dead jobs are discarded after this time."],
+  claims: ["Claims", ["leader", "durable"], "Durable claims survive a failover. Limits imply it."],
+  keep: ["Keep unfinished jobs", ["true", "false"], "Retention spares unfinished and dead jobs."],
+};
+const NAMES = Object.keys(SETTINGS) as Name[];
+
+function pair(first: string, second: string, hint: string, show: Format["show"]): Format {
+  const parse = (text: string) => {
+    const [, one, other] = /^(\d+)\/(\d+)$/.exec(text) ?? [];
+    if (one === undefined) refuseInput(`${text} is not valid. ${hint}.`);
+    return { [first]: Number(one), [second]: Number(other) };
+  };
+  return { field: { isOptional: true, hint }, parse, show };
+}
+
+function textOf(value: QueueSettings[Name]): string {
+  return typeof value === "object" ? Object.values(value ?? {}).join("/") : `${value ?? ""}`;
+}
+
+/** The settings, with a dialog that edits them. */
+export function Settings({ queue }: { queue: Queue }): JSX.Element {
+  // Not refreshed, so that an open dialog compares its fields with the values that it started from.
+  const query = useQuery(async () => (await queue.handle()).settings(), [], null);
+  const shown = (name: Name) => {
+    const [text, [, format]] = [textOf(query.data![name]), SETTINGS[name]];
+    if (text === "") return <span class="muted">default</span>;
+    const [first, second] = text.split("/").map(Number);
+    return Array.isArray(format) ? text : format.show(first!, second!);
+  };
+  const edit = query.data && <Edit queue={queue} settings={query.data} onDone={query.reload} />;
+  return (
+    <Card title="Settings" tools={edit}>
+      <Loaded query={query}>
+        {() => (
+          <Table
+            label="Settings"
+            rows={NAMES}
+            rowKey={(name) => name}
+            columns={[
+              ["Setting", (name) => SETTINGS[name][0]],
+              ["Value", shown],
+              ["Meaning", (name) => <span class="muted">{SETTINGS[name][2]}</span>, "wide"],
+            ]}
+          />
+        )}
+      </Loaded>
+    </Card>
+  );
+}
+
+function Edit(
+  { queue, settings, onDone }: { queue: Queue; settings: QueueSettings; onDone: () => void },
+): JSX.Element {
+  const fields = Object.fromEntries(NAMES.map((name) => {
+    const [label, format] = SETTINGS[name];
+    const field = Array.isArray(format) ? { kind: format } : format.field;
+    return [name, { label, initial: textOf(settings[name]), ...field }];
+  }));
+  const changes = (values: Record<string, string>) =>
+    NAMES.map((name) => [name, values[name]!.trim()] as const)
+      .filter(([name, text]) => text !== textOf(settings[name]));
+  const valueOf = (name: Name, text: string) => {
+    const [, format] = SETTINGS[name];
+    if (Array.isArray(format)) return name === "keep" ? text === "true" : text;
+    return text === "" ? null : format.parse(text);
+  };
+  const flagOf = (name: Name) => name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+  return (
+    <Action
+      label="Edit"
+      title={`Edit the settings of ${queue.name}`}
+      needs={queue.needs.manage}
+      effect="An empty field restores the default. A lower retention deletes jobs permanently."
+      fields={fields}
+      command={(values) =>
+        queue.command(
+          "queue",
+          "update",
+          ...changes(values).flatMap(([name, text]) => flag(flagOf(name), text || "0")),
+        )}
+      run={async (values) => {
+        const changed = changes(values).map(([name, text]) => [name, valueOf(name, text)]);
+        if (changed.length === 0) return "Nothing was changed";
+        await (await queue.handle()).configure(Object.fromEntries(changed));
+        return `Updated ${queue.name}`;
+      }}
+      onDone={onDone}
+    />
+  );
+}

@@ -1,0 +1,99 @@
+// One page of the records of some shards, merged by time. Rule: brokers send records whole, so they
+// are fetched in batches that fit their size, and a page ends after `PAGE_BYTES`.
+
+import type { FelixEvent, StreamHandle } from "@felix/client";
+import { includes } from "../ui/format.ts";
+import { MAX_SCANNED, PAGE_BYTES, PAGE_ROWS } from "../ui/page_size.ts";
+import { boundsOf } from "./offsets.ts";
+
+/** Where a page is: before an offset of each shard, or from one or a time. `null`: the newest. */
+export type Position =
+  | { readonly before: readonly bigint[] }
+  | { readonly from: readonly bigint[] | Date }
+  | null;
+
+/** A page, and the positions of its neighbours if there are any. */
+export interface RecordPage {
+  /** Newest first. */
+  readonly records: readonly FelixEvent[];
+  /** Records that were examined. */
+  readonly scanned: number;
+  readonly newer: Position | undefined;
+  readonly older: Position | undefined;
+  /** The retained offsets of each shard. */
+  readonly bounds: readonly { readonly oldest: bigint; readonly tail: bigint }[];
+}
+
+/** Reads the records at `position` whose payload or key has the text `filter`. */
+export async function readPage(
+  stream: StreamHandle,
+  shards: readonly number[],
+  position: Position,
+  filter: string,
+): Promise<RecordPage> {
+  const isForward = position !== null && "from" in position;
+  const wanted = isForward ? position.from : position?.before;
+  const readers = await Promise.all(shards.map(async (shard, at) => {
+    const { oldest, tail } = await boundsOf(stream, shard);
+    const offset = wanted instanceof Date ? await stream.offsetAt(wanted, { shard }) : wanted?.[at];
+    const origin = clamp(offset ?? tail, oldest, tail);
+    const limit = isForward ? tail : oldest;
+    const rest = walk(stream, shard, origin, limit, shards.length);
+    const head: FelixEvent | undefined = (await rest.next()).value;
+    return { oldest, tail, origin, limit, rest, head };
+  }));
+  const records: FelixEvent[] = [];
+  const rank = ({ head }: typeof readers[number]) =>
+    head === undefined ? -Infinity : Number(head.time ?? 0) * (isForward ? -1 : 1);
+  let scanned = 0;
+  for (let bytes = 0; records.length < PAGE_ROWS && bytes < PAGE_BYTES && scanned < MAX_SCANNED;) {
+    const reader = readers.reduce((best, each) => rank(each) > rank(best) ? each : best);
+    const { head } = reader;
+    if (head === undefined) break;
+    scanned++;
+    bytes += head.payload.length;
+    if (filter === "" || includes(textOf(head), filter)) records.push(head);
+    reader.head = (await reader.rest.next()).value;
+  }
+  const origins = readers.map(({ origin }) => origin);
+  const reached = readers.map(({ head, limit }) =>
+    head ? head.offset! + (isForward ? 0n : 1n) : limit
+  );
+  const [before, from] = isForward ? [origins, reached] : [reached, origins];
+  return {
+    records: isForward ? records.reverse() : records,
+    scanned,
+    newer: readers.some(({ tail }, at) => from[at]! < tail) ? { from } : undefined,
+    older: readers.some(({ oldest }, at) => before[at]! > oldest) ? { before } : undefined,
+    bounds: readers.map(({ oldest, tail }) => ({ oldest, tail })),
+  };
+}
+
+/** Yields a shard's records between `origin` and `limit`, in either direction. */
+async function* walk(
+  stream: StreamHandle,
+  shard: number,
+  origin: bigint,
+  limit: bigint,
+  shards: number,
+): AsyncGenerator<FelixEvent> {
+  for (let [at, size] = [origin, 1]; at !== limit;) {
+    const next = clamp(limit, at - BigInt(size), at + BigInt(size));
+    const [start, end] = next > at ? [at, next] : [next, at];
+    // Unlike a read, a subscription has the keys and headers of records.
+    const batch = await Array.fromAsync(await stream.subscribe({ shard, start, end }));
+    yield* next > at ? batch : batch.reverse();
+    const largest = Math.max(1, ...batch.map(({ payload }) => payload.length));
+    size = Math.ceil(Math.min(size * 5, MAX_SCANNED / shards, PAGE_BYTES / 2 / shards / largest));
+    at = next;
+  }
+}
+
+function clamp(offset: bigint, least: bigint, most: bigint): bigint {
+  return offset < least ? least : offset > most ? most : offset;
+}
+
+function textOf({ payload, recordKey }: FelixEvent): string {
+  const decoder = new TextDecoder();
+  return `${decoder.decode(recordKey)}\n${decoder.decode(payload)}`;
+}

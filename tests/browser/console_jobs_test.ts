@@ -1,0 +1,242 @@
+// The console's pages for jobs, large values and brokers, and what a viewer sees, in real Chromium.
+
+import type { FelixClient } from "@felix/client";
+import { assert, assertEquals } from "@std/assert";
+import type { Browser } from "playwright-core";
+import { testWith } from "../deploy/program.ts";
+import { connectTo } from "../support/dev_client.ts";
+import { DevBroker } from "../support/servers.ts";
+import {
+  ConsoleTab,
+  eventually,
+  HEALTHY,
+  launchChromium,
+  MARKUP,
+  printedLink,
+} from "./console_tab.ts";
+
+interface Setting {
+  readonly broker: DevBroker;
+  readonly client: FelixClient;
+  readonly browser: Browser;
+  readonly tab: ConsoleTab;
+}
+
+const LONG_KEY = "tenant/".repeat(30);
+
+function numbered(first: number, length: number): string[] {
+  return Array.from({ length }, (_, at) => `#${first + at}`);
+}
+
+async function createStream(tab: ConsoleTab, name: string, shards = "1"): Promise<void> {
+  await tab.go("streams");
+  await tab.act("Create stream", "felix stream create", { fields: { Name: name, Shards: shards } });
+}
+
+async function jobPage({ tab, client }: Setting): Promise<void> {
+  await createStream(tab, "reports");
+  const [queue, parts] = [client.queue<object>("reports"), client.queue<number>("wide")];
+  await using _worker = queue.work(async (job) => {
+    await job.step("load", () => ({ rows: MARKUP }));
+    if (job.attempts === 1) throw new Error(MARKUP, { cause: new Error("the root cause") });
+    await job.progress(40);
+    await job.log(`logged ${MARKUP}`);
+    await job.children("parts", parts, Array.from({ length: 10_000 }, (_, at) => at));
+  }, { onError: () => ({ nack: { delayMs: 1 } }) });
+  await tab.go("queues/reports");
+  const refused = await tab.attempt("Add job", "felix job create", { fields: { Data: "{" } });
+  await tab.sees("The data is not JSON", refused);
+  await tab.click("Close");
+  await tab.act("Add job", `felix job create reports '{"month":7}' --job-name monthly --id a/b`, {
+    fields: { Data: '{"month":7}', Name: "monthly", ID: "a/b" },
+  });
+  await tab.page.getByRole("link", { name: "Parked (1)" }).click();
+  await tab.row("monthly").getByRole("link", { name: "a/b" }).click();
+  for (const text of ['"month": 7', "the root cause", `logged ${MARKUP}`, "10,000 in wide"]) {
+    await tab.sees(text);
+  }
+  await tab.sees(/"rows": "<img/, tab.row("load"));
+  assertEquals(await tab.page.getByRole("progressbar").getAttribute("value"), "40");
+  const children = tab.table("Children of parts");
+  await tab.lists(numbered(0, 25), children);
+  await tab.audit();
+  await tab.enter("Go to child", "9999");
+  await tab.lists(numbered(9975, 25), children);
+  await tab.sees("waiting", tab.row("#9999"));
+  await tab.page.getByRole("link", { name: "#9999" }).click();
+  await tab.page.getByRole("link", { name: "0@0 in reports" }).click();
+  await tab.sees("Job a/b");
+
+  await tab.go("queues");
+  await eventually(async () => {
+    const [, , , , , active, parked] = await tab.row("reports").locator("td").allTextContents();
+    return active === "0" && parked === "1";
+  }, "a parked job that is not counted as active");
+  await tab.go("queues/reports");
+  await tab.enter("Job ID", "missing");
+  await tab.sees("No such job");
+  await tab.go("queues/reports");
+  await tab.enter("Job ID", "a/b");
+  await tab.sees(/^parked$/);
+}
+
+async function activeJob({ tab, client }: Setting): Promise<void> {
+  const queue = client.queue("events");
+  await queue.add(1, { id: "slow", delayMs: 3_600_000 });
+  await using _worker = queue.work(({ signal }) =>
+    new Promise((resolve) => signal.addEventListener("abort", resolve))
+  );
+  await tab.go("queues/events/workers/workers");
+  await tab.sees(/ ago$/, tab.table("Workers"));
+  await tab.go("cluster/connections");
+  await tab.page.getByLabel("Filter connections").fill("events");
+  await tab.sees("events / workers");
+  await tab.audit();
+  await tab.page.getByLabel("Filter connections").fill("no such client");
+  await tab.sees("Nothing matches");
+  await tab.go("cluster");
+  await tab.sees(/^\d+\.\d+\.\d+/, tab.row("standalone"));
+  await tab.sees(/^[\d.]+ [MG]iB$/, tab.row("standalone"));
+
+  await tab.go("queues/events/workers/delayed");
+  await tab.page.getByRole("link", { name: "slow" }).click();
+  await tab.sees("Job slow");
+  await tab.act("Run now", "felix job promote events");
+  await tab.act("Cancel", "felix job cancel events 0@0 --force");
+  await tab.sees(/^cancelled$/);
+}
+
+async function settingsAndSchedules({ tab, client }: Setting): Promise<void> {
+  const queue = client.queue("events");
+  await queue.configure({ attempts: 3, concurrency: 4 });
+  await tab.go("queues/events/workers/settings");
+  await tab.sees(/^3$/, tab.row("Attempts"));
+  await queue.configure({ attempts: 7 });
+  const refused = await tab.attempt("Edit", "--rate fast", { fields: { "Rate limit": "fast" } });
+  await tab.sees("fast is not valid", refused);
+  await tab.audit();
+  await tab.click("Close");
+  await tab.act("Edit", "update events --concurrency 0 --key-rate 5/1000 --backoff 1000/60000 -n", {
+    fields: { Concurrency: "", "Rate limit per key": "5/1000", "Back-off": "1000/60000" },
+  });
+  await tab.sees("5 per 1 s");
+  await tab.sees("1 s to 1 min");
+  const { attempts, concurrency } = await queue.settings();
+  assertEquals([attempts, concurrency], [7, null]);
+
+  const startAt = new Date("2090-06-15T12:00Z");
+  await queue.schedule("digest", { everyMs: 60_000, startAt, count: 3, overlap: "skip" }, 1);
+  await tab.go("queues/events/workers/schedules");
+  for (const text of ["from 2090-06-1", "0 of 3 runs", "no overlap"]) await tab.sees(text);
+  await tab.act("Run now", "felix schedule run events digest");
+  await tab.sees("Waiting (1)");
+
+  await using _worker = queue.work(() => {});
+  await eventually(async () => {
+    await queue.add(1);
+    const captions = await tab.page.locator("figcaption").allTextContents();
+    return captions.filter((text) => /per second[0.]*[1-9]/.test(text)).length === 2;
+  }, "both rates");
+}
+
+async function largeJobs({ tab, client }: Setting): Promise<void> {
+  await createStream(tab, "large");
+  const queue = client.queue("large");
+  await queue.add({ text: "x".repeat(100_000) }, { id: "big", key: LONG_KEY });
+  await queue.add({ to: "ada" }, { id: "small" });
+  await tab.go("queues/large");
+  await tab.sees('{ "to": "ada" }');
+  assertEquals(await tab.row("small").locator(".json-name").textContent(), '"to"');
+  const box = async (text: string) => (await tab.page.getByText(text).first().boundingBox())!;
+  const key = await box(LONG_KEY);
+  assert(key.width < 250 && key.height < 30, JSON.stringify(key));
+  await tab.row("big").locator("summary").click();
+  await tab.sees("Only the first 512 B are shown");
+  await tab.enter("Filter jobs", "ADA");
+  await tab.lists(["small"]);
+}
+
+async function largeValues({ tab, client }: Setting): Promise<void> {
+  await createStream(tab, "orders", "2");
+  const orders = client.stream("orders");
+  const places: string[] = [];
+  for (let at = 0; at < 30; at++) {
+    const { shard, offset } = await orders.publish(`order ${at}.`, { key: `k${at}` });
+    places.unshift(`${shard}:${offset}`);
+    // Shards are merged by the millisecond of each record.
+    const publishedMs = Date.now();
+    await eventually(() => Date.now() > publishedMs + 1, "the next millisecond");
+  }
+  await tab.page.reload();
+  await tab.sees(/^30$/, tab.row("orders"));
+  await tab.sees(/^[\d.]+ (Ki)?B$/, tab.row("orders"));
+  await tab.go("streams/orders");
+  await tab.lists(places.slice(0, 25));
+  await tab.sees("30 records in 2 shards");
+  await tab.click("Older");
+  await tab.lists(places.slice(25));
+  await tab.click("Newer");
+  await tab.lists(places.slice(0, 25));
+  await tab.click("Newest");
+  await tab.enter("Filter records", "order 2.");
+  await tab.lists([places[27]!]);
+
+  const [value, cache] = ["x".repeat(700_000), client.cache("sessions")];
+  await createStream(tab, "images");
+  for (let at = 0; at < 6; at++) {
+    await Promise.all([client.stream("images").publish(value), cache.put(`k${at}`, value)]);
+  }
+  await tab.go("streams/images");
+  await tab.lists(["0:5", "0:4", "0:3"]);
+  await tab.go("caches/sessions");
+  await tab.lists(["k0", "k1", "k2", "k3", "k4"]);
+  await tab.click("Next");
+  await tab.lists(["k5"]);
+}
+
+async function viewer({ broker, browser, tab: { page } }: Setting): Promise<void> {
+  const permissions = ["stream.read:stream", "group.read:stream", "cache.read:cache"]
+    .map((each) => `${each}:t1/default/*`);
+  await using tab = await ConsoleTab.open(browser, page.url());
+  await tab.signIn([
+    await broker.mintToken(permissions),
+    await broker.mintAdminToken(permissions),
+  ].join("\n"));
+  await tab.sees(/^Connected$/);
+  const views = {
+    "streams": /^30$/,
+    "streams/orders": "order 29.",
+    "queues/large": "small",
+    "queues/reports/workers/job/0@0": "the root cause",
+    "queues/events/workers/schedules": "digest",
+    "queues/events/workers/settings": "5 per 1 s",
+    "caches": "sessions",
+    "caches/sessions": "k0",
+  };
+  const reading = ["Open", "Find", "Newest", "Newer", "Older", "Previous", "Next"];
+  for (const [path, text] of Object.entries(views)) {
+    await tab.go(path);
+    await tab.sees(text);
+    const buttons = await tab.page.locator("main button").allTextContents();
+    assertEquals(buttons.filter((label) => !reading.includes(label)), [], path);
+  }
+}
+
+testWith("chromium", "the console's jobs, large values and viewers", async (test) => {
+  await using broker = await DevBroker.start({ durable: true, launcher: true });
+  await using client = await connectTo(broker);
+  await using browser = await launchChromium();
+  await using tab = await ConsoleTab.open(browser, await printedLink(() => broker.stdout));
+  await tab.sees(HEALTHY);
+  const steps = {
+    "a job is added and found, and shows its attempts, log, steps and children": jobPage,
+    "workers and brokers are listed, and an active job is cancelled": activeJob,
+    "settings are edited, a schedule is run, and rates are charted": settingsAndSchedules,
+    "job lists show previews and cut long keys": largeJobs,
+    "shards are merged and counted, and pages of large values are short": largeValues,
+    "a viewer sees no button that changes anything": viewer,
+  };
+  for (const [name, step] of Object.entries(steps)) {
+    await test.step(name, () => step({ broker, client, browser, tab }));
+  }
+});
