@@ -58,6 +58,7 @@ const TESTS: Record<string, Test> = {
     }, { concurrency: 1 });
     const long = await queue.add(HOUR_MS);
     await until(long, "parked");
+    assertEquals((await long.info())!.attempts, 1);
     const startMs = Date.now();
     assertEquals(await (await queue.add(300)).result(SOON), 1);
     assert(Date.now() - startMs >= 299);

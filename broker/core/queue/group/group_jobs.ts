@@ -116,8 +116,10 @@ export class GroupJobs {
       const { attempts, reason, sinceMs } = journal.deadLetters(this.#name).get(offset)!;
       return { state, attempts, reason, ...sinceMs !== undefined && { finishedMs: sinceMs } };
     }
-    const attempts = tracker.attemptsOf(offset) - (held?.isPrefetched ? 1 : 0);
-    if (state === "retrying" || state === "parked") {
+    // The tracker has returned a parked job's attempt, which continues when the job runs again.
+    const isParked = state === "parked";
+    const attempts = tracker.attemptsOf(offset) - (held?.isPrefetched ? 1 : 0) + (isParked ? 1 : 0);
+    if (state === "retrying" || isParked) {
       return { state, attempts, dueMs: Math.ceil(wallMs() + held!.untilMs - nowMs()) };
     }
     const isRunning = state === "active" && held?.state === "claimed";
