@@ -62,7 +62,7 @@ class JobRunner<Data> {
   }
 
   readonly run = async (claim: Claim, context: WorkerJob): Promise<AckWith | Park | undefined> => {
-    const [link, schema] = [this.#link, this.#schema];
+    const [link, schema, handler] = [this.#link, this.#schema, this.#handler];
     let interrupt: (park: Park) => void;
     const job = new RunningJob<Data>(link, context, (park) => interrupt(park));
     const { parent, timeoutMs = this.#options.timeoutMs } = job.meta;
@@ -86,7 +86,7 @@ class JobRunner<Data> {
           stopTimer = startTimeout(expire, timeoutMs);
         }
         const { tracing } = link.jobs.groups.context.core.settings;
-        const result = tracing ? claim.traced(() => this.#handler(job)) : this.#handler(job);
+        const result = tracing ? claim.traced(() => handler(job)) : handler(job);
         if (typeof (result as PromiseLike<unknown>)?.then !== "function") resolve(result);
         else (result as PromiseLike<unknown>).then(resolve, reject);
       });
