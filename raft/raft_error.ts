@@ -5,7 +5,7 @@
 export type RaftCode =
   /** Data on disk or from a peer is malformed. */
   | "corrupt"
-  /** A committed entry would be overwritten. Safety is violated, so the member stops. */
+  /** A safety invariant would be violated, as by overwriting a committed entry. It is fatal. */
   | "log_matching"
   /** The data directory belongs to another member or group. */
   | "wrong_directory"
@@ -35,4 +35,12 @@ export class RaftError extends Error {
   constructor(readonly code: RaftCode, message: string, options?: ErrorOptions) {
     super(message, options);
   }
+}
+
+/**
+ * Stops the member unless `held`. `rule` starts with the invariant's number in spec/raft.md §17.6.
+ * Only for conditions that no input from a peer or a disk can break.
+ */
+export function invariant(held: boolean, rule: string): asserts held {
+  if (!held) throw new RaftError("log_matching", `invariant ${rule}`);
 }

@@ -17,6 +17,7 @@ import type { Remembered } from "./machine/sessions.ts";
 import type { StateMachine } from "./machine/state_machine.ts";
 import { RaftError } from "./raft_error.ts";
 import type { Snapshot } from "./core/journal_record.ts";
+import { invariant } from "./raft_error.ts";
 import { snapshotBody } from "./snapshot/format.ts";
 import { SnapshotBuilder } from "./snapshot/snapshot_builder.ts";
 import type { SnapshotPolicy } from "./snapshot/snapshot_builder.ts";
@@ -203,6 +204,7 @@ export class Replica {
     }
     this.#catchUpWithSnapshot();
     this.#apply();
+    invariant(this.#applied <= this.core.state.commit, "4: only committed entries are applied");
     this.#answerReads();
     const outcomes = this.#outcomes;
     if (outcomes.length > 0) this.#outcomes = [];

@@ -2,6 +2,7 @@
 // pre-vote changes no state, a candidacy is durable before vote requests are sent, and late votes
 // are ignored.
 
+import { invariant } from "../raft_error.ts";
 import { isVoter, majorityOf } from "./configuration.ts";
 import { EntryKind } from "./entry.ts";
 import type { Message, VoteRequest, VoteResponse } from "./messages.ts";
@@ -82,6 +83,8 @@ function countVotes(state: MemberState): void {
 
 /** Becomes leader and immediately appends a no-op entry in the new term (Raft §8). */
 function lead(state: MemberState): void {
+  const hasStood = state.role === "candidate" && state.vote === state.id;
+  invariant(hasStood, "1: only a candidate that voted for itself may lead the term");
   const { log, nowMs } = state;
   const index = log.last + 1;
   state.role = "leader";

@@ -17,7 +17,7 @@ function hearLeader(state: MemberState, leader: number): void {
   if (state.role === "leader") {
     throw new RaftError(
       "log_matching",
-      `members ${state.id} and ${leader} lead term ${state.term}`,
+      `members ${state.id} and ${leader} lead term ${state.term} (invariant 1)`,
     );
   }
   if (state.role !== "follower" || state.leader !== leader) follow(state, leader);
@@ -75,7 +75,7 @@ function take(state: MemberState, entry: Entry): void {
 /** Truncates the conflicting entries from `index` on. */
 function cutFrom({ log, commit, outbox, term }: MemberState, index: number): void {
   if (index <= commit) {
-    throw new RaftError("log_matching", `committed entry ${index} would be replaced`);
+    throw new RaftError("log_matching", `committed entry ${index} would be replaced (invariant 3)`);
   }
   log.truncateFrom(index);
   outbox.save({ kind: "truncate", from: index, term });

@@ -2,7 +2,7 @@
 // `before` were committed and compacted, and a truncation lowers the durable index (Raft §5.3;
 // spec/raft.md §5.3, §5.9).
 
-import { RaftError } from "../raft_error.ts";
+import { invariant, RaftError } from "../raft_error.ts";
 import { decodeConfiguration, NO_CONFIGURATION } from "./configuration.ts";
 import type { Configuration } from "./configuration.ts";
 import { EntryKind } from "./entry.ts";
@@ -130,7 +130,10 @@ export class MemberLog {
   /** Adds an entry at the end. */
   append(entry: Entry): void {
     if (entry.index !== this.last + 1) {
-      throw new RaftError("out_of_range", `entry ${entry.index} does not follow ${this.last}`);
+      throw new RaftError(
+        "out_of_range",
+        `entry ${entry.index} does not follow ${this.last} (invariant 2)`,
+      );
     }
     this.#entries.push(entry);
     this.#note(entry);
@@ -161,6 +164,7 @@ export class MemberLog {
 
   /** Compacts the entries up to `index`, which a snapshot must cover. */
   purge(index: number): void {
+    invariant(index <= (this.snapshot?.index ?? 0), "5: only entries in a snapshot are purged");
     const term = this.termAt(index)!;
     this.#forget(this.#entries.splice(0, index - this.before.index));
     this.before = { index, term };

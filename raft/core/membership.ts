@@ -2,6 +2,7 @@
 // §5.9). A change may start only after the previous one has committed and the leader has committed
 // an entry in its own term.
 
+import { invariant } from "../raft_error.ts";
 import { knowsCommit } from "./commitment.ts";
 import { encodeConfiguration, isVoter, majorityOf, membersOf } from "./configuration.ts";
 import type { Configuration, Member } from "./configuration.ts";
@@ -57,7 +58,9 @@ export function changeMembership(
   const next = changed(log.configuration, change);
   if (typeof next === "string") return next;
   if (change.kind === "promote" && !hasCaughtUp(state, change.id)) return "not_caught_up";
-  const shrinks = next.voters.length < log.configuration.voters.length;
+  const added = next.voters.length - log.configuration.voters.length;
+  invariant(Math.abs(added) <= 1, "7: a change adds or removes at most one voter");
+  const shrinks = added < 0;
   if (shrinks && !force && !wouldDecide(state, next)) return "would_lose_quorum";
   for (const { id } of membersOf(next)) {
     if (id === state.id || leadership.peers.has(id)) continue;

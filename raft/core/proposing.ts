@@ -1,7 +1,7 @@
 // Appends proposals to the leader's log. The uncommitted tail is bounded in entries and bytes;
 // further proposals wait at the proposer (spec/raft.md §8.1).
 
-import { RaftError } from "../raft_error.ts";
+import { invariant, RaftError } from "../raft_error.ts";
 import { EntryKind } from "./entry.ts";
 import type { Entry } from "./entry.ts";
 import type { MemberState } from "./state.ts";
@@ -31,6 +31,7 @@ export function propose(state: MemberState, command: Uint8Array): number | Propo
 
 /** Appends an entry of the leader's own term; returns its index. */
 export function appendOwn(state: MemberState, kind: EntryKind, data: Uint8Array): number {
+  invariant(state.role === "leader", "2: only the leader creates entries in its term");
   const index = state.log.last + 1;
   if (!Number.isSafeInteger(index)) throw new RaftError("out_of_range", "the log is full");
   appendEntry(state, { index, term: state.term, kind, data });

@@ -1,7 +1,7 @@
 // Term and role transitions. The term never decreases, a vote never changes within a term, and a
 // leader that steps down fails its pending reads (Raft §5.1, Figure 2).
 
-import { RaftError } from "../raft_error.ts";
+import { invariant, RaftError } from "../raft_error.ts";
 import { isVoter, membersOf, reachedByMajority } from "./configuration.ts";
 import type { MemberId } from "./entry.ts";
 import type { MemberState } from "./state.ts";
@@ -21,6 +21,8 @@ export function adoptTerm(state: MemberState, term: number): void {
 /** Sets and persists the term and vote (0 for none). */
 export function voteIn(state: MemberState, term: number, vote: MemberId): void {
   if (!Number.isSafeInteger(term)) throw new RaftError("out_of_range", "the term exceeds 2^53");
+  const isFirstVote = term > state.term || (term === state.term && state.vote === 0);
+  invariant(isFirstVote, "6: a member votes once per term, and its term never decreases");
   state.term = term;
   state.vote = vote;
   state.outbox.save({ kind: "hard_state", term, vote });

@@ -90,7 +90,7 @@ function foldTruncate(state: JournalState, from: number): JournalState {
   const { before, entries, headless, commitHint, snapshot } = state;
   const committed = Math.max(commitHint, snapshot?.index ?? 0);
   if (from <= committed) {
-    const reason = `everything up to ${committed} is committed`;
+    const reason = `everything up to ${committed} is committed (invariant 3)`;
     throw new RaftError("log_matching", `cannot truncate from entry ${from}: ${reason}`);
   }
   const kept = from - 1 - before.index;

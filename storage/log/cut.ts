@@ -33,6 +33,8 @@ export async function truncateLog(state: LogState, offset: number): Promise<void
     await state.generations.cut(offset);
     return firstMark;
   });
+  const isExact = state.tail === offset && state.commits.durable === offset;
+  state.invariant(isExact, "I19: a truncated log ends, and is durable, at the cut");
 }
 
 /** Removes every record. The next one gets offset `base`; lower offsets count as trimmed. */

@@ -99,6 +99,14 @@ export class LogState {
     return this.failure;
   }
 
+  /**
+   * Fails the log unless `held`. `rule` starts with the invariant's number in spec/storage.md §20.
+   * Only for conditions that no input from a peer or a disk can break.
+   */
+  invariant(held: boolean, rule: string): void {
+    if (!held) throw this.poison("an invariant is violated", rule);
+  }
+
   /** Remembers that the disk refused an append. */
   noteWriteFailure(reason: unknown): void {
     if (reason instanceof StorageError && ["full", "io"].includes(reason.code)) {
@@ -153,6 +161,7 @@ export class LogState {
   async sync(isForOne = false): Promise<number> {
     while (this.restructuring !== null) await this.restructuring;
     this.check();
+    this.invariant(this.syncing === null, "I13: one sync runs at a time");
     const { active, environment } = this;
     const { id, next, bytes } = active;
     if (next <= this.commits.durable) return next;

@@ -97,6 +97,7 @@ export async function removeCondemned(state: LogState): Promise<number> {
   let recorded = -1;
   while (state.condemned.length > 0) {
     const segment = state.condemned[0]!;
+    state.invariant(segment.id !== state.active.id, "I16: the active segment is never removed");
     if (recorded < state.base) {
       recorded = state.base;
       await moveRecordedBase(state.environment.disk, state.directory, recorded);

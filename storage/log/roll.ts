@@ -21,6 +21,10 @@ export async function rollSegment(state: LogState, version: number): Promise<voi
       counters.syncFailures++;
       throw state.poison("sealing a segment failed", error);
     }
+    state.invariant(
+      old.next >= state.commits.durable,
+      "I12: a roll never lowers the durable offset",
+    );
     state.commits.move(old.next);
     state.mark.advance({ segment: old.id, syncedBytes: old.bytes });
     let active: ActiveSegment;
@@ -31,6 +35,7 @@ export async function rollSegment(state: LogState, version: number): Promise<voi
       counters.writeFailed(error);
       throw error;
     }
+    state.invariant(active.base === state.tail, "I1: a new segment begins at the tail");
     old.file.close();
     const { file: _file, index: _index, ...sealed } = old;
     state.active = active;

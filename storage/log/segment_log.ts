@@ -446,6 +446,8 @@ export class SegmentLog {
     const state = this.#state;
     const { active, environment: { counters, encodeBuffer, nowMicros } } = state;
     const { count, size } = batch;
+    const fits = active.bytes + size <= this.segmentBytes || active.next === active.base;
+    state.invariant(fits, "I11: only a segment's first append may exceed the size limit");
     const space = encodeBuffer.take(size);
     const now = nowMicros();
     const first = active.next;

@@ -283,7 +283,7 @@ export class Generations {
   /** Throws `below_commit` if truncating at `offset` would remove a committed record. */
   checkCut(offset: number): void {
     if (offset >= this.commit) return;
-    const committed = `everything below ${this.commit} is committed`;
+    const committed = `everything below ${this.commit} is committed (I19)`;
     const message = `${this.state.label}: cannot truncate at ${offset}: ${committed}`;
     throw new StorageError("below_commit", message);
   }
