@@ -11,26 +11,20 @@ import type {
 } from "@felix/storage";
 import { StorageError } from "@felix/storage";
 import { CacheRegistry, jobEnvironment, StreamRegistry } from "../core/mod.ts";
-import type {
-  Cache,
-  CacheDefinition,
-  CacheOnLogs,
-  Committer,
-  GroupEnvironment,
-  JournalLeader,
-  JournalLogName,
-  LedCache,
-} from "../core/mod.ts";
+import type { Cache, CacheDefinition, CacheOnLogs, GroupEnvironment } from "../core/mod.ts";
 import type { Stream, StreamDefinition, StreamRegistryOptions } from "../core/mod.ts";
-import type { StreamShard } from "../core/mod.ts";
 import type { CatalogFile, ListedStream } from "./catalog_file.ts";
 import { nextTick } from "./cron.ts";
 import { DurableCaches } from "./durable_caches.ts";
 import { DurableGroups } from "./durable_groups.ts";
 import { cacheName, register, streamName, unlessDamaged, unlisted } from "./list_change.ts";
 import type { Change, RefusedChange } from "./list_change.ts";
+import { ServedShards } from "./served_shards.ts";
+import type { CatalogShard } from "./served_shards.ts";
 import { ShardBackups } from "./shard_backups.ts";
-import { identityOf, LOGS_ON_DISK, shardKeysOf, streamShardKey } from "./shard_keys.ts";
+import { identityOf, LOGS_ON_DISK, shardKeysOf } from "./shard_keys.ts";
+
+export type { CatalogShard };
 
 /** What one broker serves. */
 export interface Catalog {
@@ -78,17 +72,14 @@ export interface CatalogOptions {
   readonly isCopied?: (shard: CatalogShard) => boolean;
 }
 
-/** One shard of a stream or cache. */
-export interface CatalogShard extends ShardKey {
-  readonly kind: "stream" | "cache";
-}
-
 /** A catalog that is updated by applying lists. */
 export class ListedCatalog implements Catalog {
   readonly streams: StreamRegistry;
   readonly caches: CacheRegistry;
   readonly groups: DurableGroups | null;
   readonly backups: ShardBackups | null;
+  /** Starts and stops serving individual shards. */
+  readonly shards: ServedShards;
   readonly #tenants = new Set<string>();
   readonly #store: LogStore | null;
   readonly #retention: RetentionPolicy;
@@ -96,7 +87,6 @@ export class ListedCatalog implements Catalog {
   readonly #retentionByStream = new Map<string, RetentionPolicy>();
   readonly #durableCaches: DurableCaches | null;
   readonly #serves: (shard: CatalogShard) => boolean;
-  readonly #isCopied: (shard: CatalogShard) => boolean;
 
   /**
    * An empty catalog.
@@ -107,30 +97,21 @@ export class ListedCatalog implements Catalog {
     this.caches = new CacheRegistry({ budgetBytes: options.cacheMemoryBytes });
     this.#retention = options.retention ?? {};
     this.#serves = options.serves ?? (() => true);
-    this.#isCopied = options.isCopied ?? (() => false);
-    const { store = null, cacheEnvironment: logs, groupEnvironment: groups } = options;
+    const { store = null, isCopied = () => false } = options;
+    const durable = store && durableParts(store, isCopied, options);
     this.#store = store;
-    this.#durableCaches = null;
-    this.groups = null;
-    this.backups = store && new ShardBackups(this, store);
-    if (store === null) return;
-    if (logs === undefined || groups === undefined) {
-      throw new TypeError("a catalog with a store needs cacheEnvironment and groupEnvironment");
-    }
-    const isCopied = (shard: ShardKey) => this.#isCopied({ kind: "cache", ...shard });
-    this.#durableCaches = new DurableCaches({ store, logs, isCopied });
-    this.groups = new DurableGroups({
+    this.#durableCaches = durable?.caches ?? null;
+    this.groups = durable?.groups ?? null;
+    this.shards = new ServedShards({
+      streams: this.streams,
+      caches: this.caches,
+      groups: this.groups,
       store,
-      logs,
-      groups: {
-        wallMs: logs.nowMs,
-        ...groups,
-        jobs: jobEnvironment(nextTick, options.jobMemoryBytes),
-      },
-      mayConvert: options.mayConvertJournals ?? (() => true),
-      mayRecord: options.mayRecordJobs ?? (() => true),
-      isCopied: (shard) => this.#isCopied({ kind: "stream", ...shard }),
+      retentionByStream: this.#retentionByStream,
+      serves: this.#serves,
+      isReplicated: isCopied,
     });
+    this.backups = store && new ShardBackups(this.shards, store);
   }
 
   /** Ids of the tenants that exist. */
@@ -181,139 +162,55 @@ export class ListedCatalog implements Catalog {
     for (const tenant of tenants) this.#tenants.add(tenant);
   }
 
-  /**
-   * Starts or stops serving a shard, according to `serves`. Must not run during `apply`.
-   * @throws {StorageError} its log cannot be opened, so the shard is not served
-   */
-  async place(moved: CatalogShard): Promise<void> {
-    const { kind, tenant, namespace, name, shard: index } = moved;
-    const isServed = this.#serves(moved);
-    if (kind === "cache") {
-      const cache = this.caches.find(tenant, namespace, name);
-      if (cache === undefined || cache.elsewhere.has(index) !== isServed) return;
-      if (isServed) {
-        await cache.logs?.[index]?.take();
-        cache.shards[index]?.clear();
-        cache.elsewhere.delete(index);
-      } else await this.#leaveCache(cache, index);
-      return;
-    }
-    const shard = this.#find(moved);
-    if (shard === undefined || shard.served === isServed) return;
-    const { definition } = shard.stream;
-    const key = streamShardKey(definition, index);
-    if (isServed) {
-      const retentionByStream = this.#retentionByStream.get(identityOf(definition));
-      const log = definition.durable ? await this.#openLog(key, retentionByStream) : null;
-      const taken = this.streams.take(shard, log);
-      this.groups?.serve(taken);
-      return;
-    }
-    await this.leave(moved);
-    if (!this.#isCopied(moved)) await this.#store?.closeLog("streams", key);
-  }
-
-  /** Serves a replicated shard; `committer` decides when records are committed. */
-  lead(copied: ShardKey, log: SegmentLog, committer: Committer, journal?: JournalLeader): void {
-    let shard = this.#find(copied);
-    if (shard === undefined) return;
-    if (shard.served && shard.log?.isOn(log)) shard.log.setCommitter(committer);
-    else {
-      void this.leave({ kind: "stream", ...copied });
-      shard = this.streams.take(shard, log, committer);
-    }
-    this.groups?.serve(shard, journal);
-  }
-
-  /** Serves a replicated cache shard after reading its logs, if this broker still leads it then. */
-  async leadCache(copied: ShardKey, led: LedCache): Promise<void> {
-    const cache = this.#findCache(copied);
-    const logs = cache?.logs?.[copied.shard];
-    if (cache === undefined || logs === undefined) return;
-    await logs.lead(led);
-    if (logs.served !== null) cache.elsewhere.delete(copied.shard);
-  }
-
-  /** Reads the logs of a cache's shard, so that it can be served as soon as this broker leads. */
-  followCache(copied: ShardKey, values: SegmentLog, counters: SegmentLog): void {
-    this.#findCache(copied)?.logs?.[copied.shard]?.follow(values, counters);
-  }
-
-  /**
-   * Stops serving a shard and notifies its readers and writers synchronously. The log stays open.
-   */
-  async leave(left: CatalogShard): Promise<void> {
-    if (left.kind === "cache") {
-      const cache = this.#findCache(left);
-      return cache === undefined ? undefined : await this.#leaveCache(cache, left.shard);
-    }
-    const shard = this.#find(left);
-    if (shard?.served !== true) return;
-    this.streams.leave(shard);
-    await this.groups?.close(shard);
-  }
-
-  async #leaveCache({ elsewhere, logs }: Cache, shard: number): Promise<void> {
-    elsewhere.add(shard);
-    await logs?.[shard]?.leave(true);
-  }
-
-  /** Blocks appends to one log of a served shard until the returned function is called. */
-  pause(
-    paused: ShardKey,
-    log: "stream" | "cache" | "counters" | JournalLogName = "stream",
-  ): () => void {
-    if (log === "cache" || log === "counters") {
-      return this.#findCache(paused)?.logs?.[paused.shard]?.pause(log) ?? (() => {});
-    }
-    const shard = this.#find(paused);
-    if (shard?.served !== true) return () => {};
-    if (log !== "stream") return this.groups?.pause(shard, log) ?? (() => {});
-    shard.log?.pause();
-    return () => shard.log?.proceed();
-  }
-
-  /**
-   * Makes the writers and workers of a stream's shard wait until the result is called, for up to
-   * `maxMs`: another broker is about to lead it.
-   */
-  hold(held: ShardKey, maxMs: number): () => void {
-    const shard = this.#find(held);
-    if (shard?.served !== true) return () => {};
-    const resume = this.pause(held);
-    if (shard.log !== null) shard.log.moveHoldMs = maxMs;
-    this.groups?.hold(shard, maxMs);
-    return () => {
-      if (shard.log !== null) shard.log.moveHoldMs = null;
-      this.groups?.release(shard);
-      resume();
-    };
-  }
-
-  /** A stream's effective retention, including the broker's defaults. */
-  retentionOf({ tenant, namespace, name }: Omit<ShardKey, "shard">): RetentionPolicy {
-    const stream = this.streams.find(tenant, namespace, name);
-    return (stream && this.#retentionByStream.get(identityOf(stream.definition))) ?? {};
-  }
-
-  /** Whether a shard is served here now. */
-  isServed(shard: CatalogShard): boolean {
-    if (shard.kind === "stream") return this.#find(shard)?.served === true;
-    return this.#findCache(shard)?.elsewhere.has(shard.shard) === false;
-  }
-
-  #findCache({ tenant, namespace, name }: ShardKey): Cache | undefined {
-    return this.caches.find(tenant, namespace, name);
-  }
-
-  #find({ tenant, namespace, name, shard }: ShardKey): StreamShard | undefined {
-    return this.streams.find(tenant, namespace, name)?.shards[shard];
-  }
-
   /** Stops background work on the logs. Call it before closing the store. */
   async close(): Promise<void> {
     await this.#durableCaches?.stop();
     await this.groups?.stop();
+  }
+
+  /** @deprecated Use `shards.place`. */
+  place(...args: Parameters<ServedShards["place"]>): Promise<void> {
+    return this.shards.place(...args);
+  }
+
+  /** @deprecated Use `shards.lead`. */
+  lead(...args: Parameters<ServedShards["lead"]>): void {
+    return this.shards.lead(...args);
+  }
+
+  /** @deprecated Use `shards.leadCache`. */
+  leadCache(...args: Parameters<ServedShards["leadCache"]>): Promise<void> {
+    return this.shards.leadCache(...args);
+  }
+
+  /** @deprecated Use `shards.followCache`. */
+  followCache(...args: Parameters<ServedShards["followCache"]>): void {
+    return this.shards.followCache(...args);
+  }
+
+  /** @deprecated Use `shards.leave`. */
+  leave(...args: Parameters<ServedShards["leave"]>): Promise<void> {
+    return this.shards.leave(...args);
+  }
+
+  /** @deprecated Use `shards.pause`. */
+  pause(...args: Parameters<ServedShards["pause"]>): () => void {
+    return this.shards.pause(...args);
+  }
+
+  /** @deprecated Use `shards.hold`. */
+  hold(...args: Parameters<ServedShards["hold"]>): () => void {
+    return this.shards.hold(...args);
+  }
+
+  /** @deprecated Use `shards.retentionOf`. */
+  retentionOf(...args: Parameters<ServedShards["retentionOf"]>): RetentionPolicy {
+    return this.shards.retentionOf(...args);
+  }
+
+  /** @deprecated Use `shards.isServed`. */
+  isServed(...args: Parameters<ServedShards["isServed"]>): boolean {
+    return this.shards.isServed(...args);
   }
 
   /** Unregisters the streams that are no longer listed, and returns them. */
@@ -409,7 +306,7 @@ export class ListedCatalog implements Catalog {
     try {
       for (const key of keys) {
         const name = `shard ${key.shard} of stream ${key.tenant}/${key.namespace}/${key.name}`;
-        const open = () => unlessDamaged(this.#openLog(key), name, change);
+        const open = () => unlessDamaged(this.shards.openLog(key), name, change);
         logs.push(this.#serves({ kind: "stream", ...key }) ? await open() : null);
       }
       return logs;
@@ -417,18 +314,6 @@ export class ListedCatalog implements Catalog {
       await this.#closeLogs(keys.slice(0, logs.length));
       throw error;
     }
-  }
-
-  /**
-   * Opens the log of a shard that is about to be served. A producer's batch that a crash tore is
-   * removed, because the producer resends all of it; for a replicated shard the election does that.
-   */
-  async #openLog(key: ShardKey, retention?: RetentionPolicy): Promise<SegmentLog | null> {
-    const log = await this.#store?.openLog("streams", key, retention) ?? null;
-    if (log === null || this.#isCopied({ kind: "stream", ...key })) return log;
-    const torn = log.producers?.openBatch(log.tail)?.first ?? -1;
-    if (torn >= log.generations.commit) await log.truncate(torn);
-    return log;
   }
 
   /** Closes the logs of a refused stream. Errors are ignored, so they cannot hide the first one. */
@@ -467,4 +352,34 @@ export class ListedCatalog implements Catalog {
       }
     });
   }
+}
+
+function durableParts(
+  store: LogStore,
+  isCopied: (shard: CatalogShard) => boolean,
+  options: CatalogOptions,
+): { caches: DurableCaches; groups: DurableGroups } {
+  const { cacheEnvironment: logs, groupEnvironment: groups } = options;
+  if (logs === undefined || groups === undefined) {
+    throw new TypeError("a catalog with a store needs cacheEnvironment and groupEnvironment");
+  }
+  return {
+    caches: new DurableCaches({
+      store,
+      logs,
+      isCopied: (shard) => isCopied({ kind: "cache", ...shard }),
+    }),
+    groups: new DurableGroups({
+      store,
+      logs,
+      groups: {
+        wallMs: logs.nowMs,
+        ...groups,
+        jobs: jobEnvironment(nextTick, options.jobMemoryBytes),
+      },
+      mayConvert: options.mayConvertJournals ?? (() => true),
+      mayRecord: options.mayRecordJobs ?? (() => true),
+      isCopied: (shard) => isCopied({ kind: "stream", ...shard }),
+    }),
+  };
 }

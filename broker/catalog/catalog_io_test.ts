@@ -219,7 +219,7 @@ Deno.test("retention applies from a log's first record, also if placed later", a
   await catalog.apply(parseCatalog(DURABLE("shards: 2")));
   here.add(1);
   const moved = { kind: "stream", tenant: "t1", namespace: "default", name: "orders" } as const;
-  await catalog.place({ ...moved, shard: 1 });
+  await catalog.shards.place({ ...moved, shard: 1 });
   for (const shard of [0, 1]) {
     const log = await store.openLog("streams", keyOf(shard));
     for (let at = 0; at < 3; at++) await log.append([{ payload: new Uint8Array(50_000) }]);
@@ -267,14 +267,32 @@ tenants: [{ id: t1, namespaces: [{ name: ns,
   here.clear();
   here.add("events/1").add("sessions/0");
   for (const shard of [0, 1]) {
-    await catalog.place({ kind: "stream", tenant: "t1", namespace: "ns", name: "events", shard });
-    await catalog.place({ kind: "cache", tenant: "t1", namespace: "ns", name: "sessions", shard });
+    await catalog.shards.place({
+      kind: "stream",
+      tenant: "t1",
+      namespace: "ns",
+      name: "events",
+      shard,
+    });
+    await catalog.shards.place({
+      kind: "cache",
+      tenant: "t1",
+      namespace: "ns",
+      name: "sessions",
+      shard,
+    });
   }
   assertEquals(served().map(([isServed]) => isServed), [false, true]);
   assertEquals([events.shards[1]!.log === null, ...sessions.elsewhere], [false, 1]);
   assertEquals([open(), store.logs.length], [[true, false], 2]);
   here.delete("sessions/0");
-  await catalog.place({ kind: "cache", tenant: "t1", namespace: "ns", name: "sessions", shard: 0 });
+  await catalog.shards.place({
+    kind: "cache",
+    tenant: "t1",
+    namespace: "ns",
+    name: "sessions",
+    shard: 0,
+  });
   assertEquals([open(), store.logs.length], [[false, false], 1]);
   await catalog.close();
   await store.close();

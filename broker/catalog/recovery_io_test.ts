@@ -20,7 +20,7 @@ async function start(disk = new SimulatedDisk(), when: "listed" | "placed" = "li
   const catalog = freshCatalog(store, {}, () => isServed);
   await catalog.apply(FILE);
   isServed = true;
-  await catalog.place({ kind: "stream", ...KEY });
+  await catalog.shards.place({ kind: "stream", ...KEY });
   const shard = catalog.streams.find("t", "n", "jobs")!.shards[0]!;
   return {
     shard,

@@ -4,36 +4,22 @@
 
 import type { IncomingLog, LogKind, LogSnapshot, LogStore, ShardKey } from "@felix/storage";
 import type { RetentionPolicy } from "@felix/storage";
-import type { CacheRegistry, StreamRegistry } from "../core/mod.ts";
+import type { CatalogShard, ServedShards } from "./served_shards.ts";
 import { LOGS_ON_DISK } from "./shard_keys.ts";
-
-interface CatalogShard extends ShardKey {
-  readonly kind: "stream" | "cache";
-}
-
-/** The part of `ListedCatalog` that backups use. */
-interface ListedCatalog {
-  readonly streams: StreamRegistry;
-  readonly caches: CacheRegistry;
-  isServed(shard: CatalogShard): boolean;
-  retentionOf(shard: Omit<ShardKey, "shard">): RetentionPolicy;
-  leave(shard: CatalogShard): Promise<void>;
-  place(shard: CatalogShard): Promise<void>;
-}
 
 /** Backups of the shards of one broker. Every method may throw `StorageError`. */
 export class ShardBackups {
-  readonly #catalog: ListedCatalog;
+  readonly #shards: ServedShards;
   readonly #store: LogStore;
 
-  constructor(catalog: ListedCatalog, store: LogStore) {
-    this.#catalog = catalog;
+  constructor(shards: ServedShards, store: LogStore) {
+    this.#shards = shards;
     this.#store = store;
   }
 
   /** Whether this broker serves a shard. */
   isServed(shard: CatalogShard): boolean {
-    return this.#catalog.isServed(shard);
+    return this.#shards.isServed(shard);
   }
 
   /** How many bytes a restore may write without stopping other writes. */
@@ -43,7 +29,7 @@ export class ShardBackups {
 
   /** A stream's effective retention, including the broker's defaults. */
   retentionOf(shard: Omit<ShardKey, "shard">): RetentionPolicy {
-    return this.#catalog.retentionOf(shard);
+    return this.#shards.retentionOf(shard);
   }
 
   /**
@@ -51,15 +37,15 @@ export class ShardBackups {
    * `null`: the shard is not served here. @throws {CommitUnknownError} another broker may lead it
    */
   async snapshot(shard: CatalogShard): Promise<Map<LogKind, LogSnapshot> | null> {
-    const [catalog, store] = [this.#catalog, this.#store];
-    if (!catalog.isServed(shard)) return null;
+    const [shards, store] = [this.#shards, this.#store];
+    if (!shards.isServed(shard)) return null;
     await this.#confirmLeadership(shard);
     const kinds = LOGS_ON_DISK[shard.kind];
     // Journals and counters are opened at their first use, which may not have come yet.
     for (const kind of kinds) {
-      if (catalog.isServed(shard) && store.has(kind, shard)) await store.openLog(kind, shard);
+      if (shards.isServed(shard) && store.has(kind, shard)) await store.openLog(kind, shard);
     }
-    if (!catalog.isServed(shard) || store.find(kinds.at(-1)!, shard) === null) return null;
+    if (!shards.isServed(shard) || store.find(kinds.at(-1)!, shard) === null) return null;
     const snapshots = new Map<LogKind, LogSnapshot>();
     try {
       for (const kind of kinds) {
@@ -74,7 +60,7 @@ export class ShardBackups {
   }
 
   async #confirmLeadership({ kind, tenant, namespace, name, shard }: CatalogShard): Promise<void> {
-    const { streams, caches } = this.#catalog;
+    const { streams, caches } = this.#shards;
     if (kind === "stream") {
       await streams.find(tenant, namespace, name)?.shards[shard]?.log?.confirm();
     } else {
@@ -103,8 +89,8 @@ export class ShardBackups {
    * shard that is not served, this replaces what an earlier attempt installed.
    */
   async install(shard: CatalogShard, logs: ReadonlyMap<LogKind, IncomingLog>): Promise<boolean> {
-    const wasServed = this.#catalog.isServed(shard);
-    if (wasServed) await this.#catalog.leave(shard);
+    const wasServed = this.#shards.isServed(shard);
+    if (wasServed) await this.#shards.leave(shard);
     try {
       if (wasServed && !await this.isEmpty(shard)) return false;
       const kinds = LOGS_ON_DISK[shard.kind];
@@ -112,7 +98,7 @@ export class ShardBackups {
       for (const kind of kinds) await logs.get(kind)?.install();
       return true;
     } finally {
-      if (wasServed) await this.#catalog.place(shard);
+      if (wasServed) await this.#shards.place(shard);
     }
   }
 }

@@ -226,7 +226,7 @@ export class ClusterLink {
         isFirstShard = false;
         await this.#collector?.observe(shard);
         await this.#peers?.replicas?.follow(shard);
-        await catalog.place(shard);
+        await catalog.shards.place(shard);
       },
       log,
       nowMs: () => performance.now(),

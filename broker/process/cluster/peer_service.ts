@@ -172,7 +172,7 @@ export class PeerLink {
       settings,
       storage,
       map,
-      catalog,
+      shards: catalog.shards,
       log,
       askAbout: (shard, leader, log) => async (node, request) =>
         await this.#peers?.ask(node, shard, log, leader, request) ?? null,

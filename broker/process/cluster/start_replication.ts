@@ -2,7 +2,7 @@
 
 import type { Logger } from "@felix/service";
 import type { LogStore, RetentionPolicy } from "@felix/storage";
-import type { ListedCatalog } from "../../catalog/catalog.ts";
+import type { ServedShards } from "../../catalog/served_shards.ts";
 import type { BrokerSettings } from "../../config/settings.ts";
 import type { LedLog } from "../../core/mod.ts";
 import type { ReplicationReadings } from "../../metrics/peer_families.ts";
@@ -31,7 +31,7 @@ export interface ReplicationOptions extends Pick<DriverSetup, "askAbout" | "late
   readonly settings: BrokerSettings;
   readonly storage: ReplicaStorage;
   readonly map: ClusterMap;
-  readonly catalog: ListedCatalog;
+  readonly shards: ServedShards;
   readonly log: Logger;
 }
 
@@ -43,7 +43,7 @@ export interface Replication {
 
 /** Starts replication; replicas are created as the driver receives assignments. */
 export function startReplication(options: ReplicationOptions): Replication {
-  const { settings: { internal }, storage, map, catalog, ...rest } = options;
+  const { settings: { internal }, storage, map, shards, ...rest } = options;
   const { later, log } = rest;
   const pace = new ReplicationThrottle(internal.copies);
   const failed = { timed_out: 0, not_leading: 0 };
@@ -55,7 +55,7 @@ export function startReplication(options: ReplicationOptions): Replication {
       const tracker = (name: OwnLogName): CommitTracker =>
         new CommitTracker(leader, name, later, internal.quorumTimeoutMs, failed);
       if (shard.kind === "stream") {
-        return catalog.lead(
+        return shards.lead(
           shard,
           leader.logOf("stream"),
           tracker("stream"),
@@ -68,15 +68,15 @@ export function startReplication(options: ReplicationOptions): Replication {
         lead: tracker(name),
       });
       const logs = { cache: led("cache"), counters: led("counters") };
-      catalog.leadCache(shard, { ...logs, isLed: () => leader.isServing }).catch((error) =>
+      shards.leadCache(shard, { ...logs, isLed: () => leader.isServing }).catch((error) =>
         log.error("a cache's shard cannot be served", { shard: labelOf(shard), error })
       );
     },
-    leave: (shard) => catalog.leave(shard),
-    hold: (shard) => catalog.hold(shard, internal.moveHoldMs),
-    pause: (shard, name) => catalog.pause(shard, name),
-    follow: (shard, values, counters) => catalog.followCache(shard, values, counters),
-    isServed: (shard) => catalog.isServed(shard),
+    leave: (shard) => shards.leave(shard),
+    hold: (shard) => shards.hold(shard, internal.moveHoldMs),
+    pause: (shard, name) => shards.pause(shard, name),
+    follow: (shard, values, counters) => shards.followCache(shard, values, counters),
+    isServed: (shard) => shards.isServed(shard),
   };
   const driver = new ReplicationDriver({
     ...rest,

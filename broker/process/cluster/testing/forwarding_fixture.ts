@@ -176,7 +176,7 @@ export class LinkedBrokers implements AsyncDisposable {
       await catalog.apply(map.takeCatalog());
       for (const shard of [ORDERS, KV]) {
         await link.replicas?.follow(shard);
-        await catalog.place(shard);
+        await catalog.shards.place(shard);
       }
     }
   }

@@ -74,7 +74,7 @@ export class Brokers {
       settings,
       storage: { store, storeId: `disk of ${node}`, retention: {} },
       map,
-      catalog,
+      shards: catalog.shards,
       log: silentLog,
       askAbout: (shard, leader, log) => async (other, request) => {
         await null;
@@ -111,7 +111,7 @@ export class Brokers {
       await catalog.apply(map.takeCatalog());
       for (const shard of [SHARD, CACHE_SHARD]) {
         await copies.follow(shard);
-        await catalog.place(shard);
+        await catalog.shards.place(shard);
       }
     }
   }

@@ -1,0 +1,189 @@
+// Starts, pauses and stops serving the shards of registered streams and caches, as placement and
+// replication direct. Which streams and caches exist is decided in `catalog.ts`.
+
+import type { LogStore, RetentionPolicy, SegmentLog, ShardKey } from "@felix/storage";
+import type { Cache, CacheRegistry, LedCache, StreamRegistry, StreamShard } from "../core/mod.ts";
+import type { Committer, JournalLeader, JournalLogName } from "../core/mod.ts";
+import type { DurableGroups } from "./durable_groups.ts";
+import { identityOf, streamShardKey } from "./shard_keys.ts";
+
+/** One shard of a stream or cache. */
+export interface CatalogShard extends ShardKey {
+  readonly kind: "stream" | "cache";
+}
+
+/** The parts of a catalog that `ServedShards` acts on. */
+export interface ServedShardsOptions {
+  readonly streams: StreamRegistry;
+  readonly caches: CacheRegistry;
+  readonly groups: DurableGroups | null;
+  readonly store: LogStore | null;
+  /** Retention by stream identity; the catalog updates it. */
+  readonly retentionByStream: ReadonlyMap<string, RetentionPolicy>;
+  /** Whether a shard is assigned to this broker. */
+  readonly serves: (shard: CatalogShard) => boolean;
+  /** Whether replication opens and closes a shard's logs. */
+  readonly isReplicated: (shard: CatalogShard) => boolean;
+}
+
+/** The shards that this broker serves. */
+export class ServedShards {
+  readonly streams: StreamRegistry;
+  readonly caches: CacheRegistry;
+  readonly #groups: DurableGroups | null;
+  readonly #store: LogStore | null;
+  readonly #retentionByStream: ReadonlyMap<string, RetentionPolicy>;
+  readonly #serves: (shard: CatalogShard) => boolean;
+  readonly #isReplicated: (shard: CatalogShard) => boolean;
+
+  constructor(options: ServedShardsOptions) {
+    this.streams = options.streams;
+    this.caches = options.caches;
+    this.#groups = options.groups;
+    this.#store = options.store;
+    this.#retentionByStream = options.retentionByStream;
+    this.#serves = options.serves;
+    this.#isReplicated = options.isReplicated;
+  }
+
+  /**
+   * Opens the log of a shard that is about to be served. A producer's batch that a crash tore is
+   * removed, because the producer resends all of it; for a replicated shard the election does that.
+   */
+  async openLog(key: ShardKey, retention?: RetentionPolicy): Promise<SegmentLog | null> {
+    const log = await this.#store?.openLog("streams", key, retention) ?? null;
+    if (log === null || this.#isReplicated({ kind: "stream", ...key })) return log;
+    const torn = log.producers?.openBatch(log.tail)?.first ?? -1;
+    if (torn >= log.generations.commit) await log.truncate(torn);
+    return log;
+  }
+
+  /**
+   * Starts or stops serving a shard, according to `serves`. Must not run during a catalog `apply`.
+   * @throws {StorageError} its log cannot be opened, so the shard is not served
+   */
+  async place(moved: CatalogShard): Promise<void> {
+    const { kind, tenant, namespace, name, shard: index } = moved;
+    const isServed = this.#serves(moved);
+    if (kind === "cache") {
+      const cache = this.caches.find(tenant, namespace, name);
+      if (cache === undefined || cache.elsewhere.has(index) !== isServed) return;
+      if (isServed) {
+        await cache.logs?.[index]?.take();
+        cache.shards[index]?.clear();
+        cache.elsewhere.delete(index);
+      } else await this.#leaveCache(cache, index);
+      return;
+    }
+    const shard = this.#find(moved);
+    if (shard === undefined || shard.served === isServed) return;
+    const { definition } = shard.stream;
+    const key = streamShardKey(definition, index);
+    if (isServed) {
+      const retentionByStream = this.#retentionByStream.get(identityOf(definition));
+      const log = definition.durable ? await this.openLog(key, retentionByStream) : null;
+      const taken = this.streams.take(shard, log);
+      this.#groups?.serve(taken);
+      return;
+    }
+    await this.leave(moved);
+    if (!this.#isReplicated(moved)) await this.#store?.closeLog("streams", key);
+  }
+
+  /** Serves a replicated shard; `committer` decides when records are committed. */
+  lead(key: ShardKey, log: SegmentLog, committer: Committer, journal?: JournalLeader): void {
+    let shard = this.#find(key);
+    if (shard === undefined) return;
+    if (shard.served && shard.log?.isOn(log)) shard.log.setCommitter(committer);
+    else {
+      void this.leave({ kind: "stream", ...key });
+      shard = this.streams.take(shard, log, committer);
+    }
+    this.#groups?.serve(shard, journal);
+  }
+
+  /** Serves a replicated cache shard after reading its logs, if this broker still leads it then. */
+  async leadCache(key: ShardKey, led: LedCache): Promise<void> {
+    const cache = this.#findCache(key);
+    const logs = cache?.logs?.[key.shard];
+    if (cache === undefined || logs === undefined) return;
+    await logs.lead(led);
+    if (logs.served !== null) cache.elsewhere.delete(key.shard);
+  }
+
+  /** Reads the logs of a cache's shard, so that it can be served as soon as this broker leads. */
+  followCache(key: ShardKey, values: SegmentLog, counters: SegmentLog): void {
+    this.#findCache(key)?.logs?.[key.shard]?.follow(values, counters);
+  }
+
+  /**
+   * Stops serving a shard and notifies its readers and writers synchronously. The log stays open.
+   */
+  async leave(left: CatalogShard): Promise<void> {
+    if (left.kind === "cache") {
+      const cache = this.#findCache(left);
+      return cache === undefined ? undefined : await this.#leaveCache(cache, left.shard);
+    }
+    const shard = this.#find(left);
+    if (shard?.served !== true) return;
+    this.streams.leave(shard);
+    await this.#groups?.close(shard);
+  }
+
+  async #leaveCache({ elsewhere, logs }: Cache, shard: number): Promise<void> {
+    elsewhere.add(shard);
+    await logs?.[shard]?.leave(true);
+  }
+
+  /** Blocks appends to one log of a served shard until the returned function is called. */
+  pause(
+    paused: ShardKey,
+    log: "stream" | "cache" | "counters" | JournalLogName = "stream",
+  ): () => void {
+    if (log === "cache" || log === "counters") {
+      return this.#findCache(paused)?.logs?.[paused.shard]?.pause(log) ?? (() => {});
+    }
+    const shard = this.#find(paused);
+    if (shard?.served !== true) return () => {};
+    if (log !== "stream") return this.#groups?.pause(shard, log) ?? (() => {});
+    shard.log?.pause();
+    return () => shard.log?.proceed();
+  }
+
+  /**
+   * Makes the writers and workers of a stream's shard wait until the result is called, for up to
+   * `maxMs`: another broker is about to lead it.
+   */
+  hold(held: ShardKey, maxMs: number): () => void {
+    const shard = this.#find(held);
+    if (shard?.served !== true) return () => {};
+    const resume = this.pause(held);
+    if (shard.log !== null) shard.log.moveHoldMs = maxMs;
+    this.#groups?.hold(shard, maxMs);
+    return () => {
+      if (shard.log !== null) shard.log.moveHoldMs = null;
+      this.#groups?.release(shard);
+      resume();
+    };
+  }
+
+  /** A stream's effective retention, including the broker's defaults. */
+  retentionOf({ tenant, namespace, name }: Omit<ShardKey, "shard">): RetentionPolicy {
+    const stream = this.streams.find(tenant, namespace, name);
+    return (stream && this.#retentionByStream.get(identityOf(stream.definition))) ?? {};
+  }
+
+  /** Whether a shard is served here now. */
+  isServed(shard: CatalogShard): boolean {
+    if (shard.kind === "stream") return this.#find(shard)?.served === true;
+    return this.#findCache(shard)?.elsewhere.has(shard.shard) === false;
+  }
+
+  #findCache({ tenant, namespace, name }: ShardKey): Cache | undefined {
+    return this.caches.find(tenant, namespace, name);
+  }
+
+  #find({ tenant, namespace, name, shard }: ShardKey): StreamShard | undefined {
+    return this.streams.find(tenant, namespace, name)?.shards[shard];
+  }
+}
