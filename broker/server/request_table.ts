@@ -1,5 +1,5 @@
 // Every request that a session answers in order: who serves it, what it needs, and its handler.
-// Publishes, subscriptions and topology queries are part of the session itself (`session.ts`).
+// Publishes, subscriptions and topology queries are in `session_requests.ts`.
 
 import type { Message } from "@felix/wire";
 import { listKeys } from "./caches/cache_keys.ts";

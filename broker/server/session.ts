@@ -15,23 +15,19 @@ import type { AuthMessage, Frame, Message } from "@felix/wire";
 import { TransportError } from "@felix/transport";
 import type { ByteStream } from "@felix/transport";
 import { Transfer } from "./backup/transfer.ts";
-import { watchCache } from "./caches/cache_watch.ts";
 import type { ClientConnection } from "./connection.ts";
 import type { BrokerContext } from "./context.ts";
-import { inspect } from "./admin/inspect.ts";
 import { authOk, offers, offersCodes } from "./negotiation.ts";
 import type { ClientInfo } from "./negotiation.ts";
 import { Outbox } from "./output/outbox.ts";
-import { answerProducerInit } from "./streams/producer_init.ts";
 import { Publisher } from "./streams/publisher.ts";
 import type { PublishVerdict } from "./streams/publisher.ts";
-import { answerQuery, isUnanswerable } from "./admin/topology.ts";
-import type { Query } from "./admin/topology.ts";
 import { encodeError, errorMessage, REFUSAL } from "./refusal.ts";
 import type { Refusal } from "./refusal.ts";
 import { rowOf } from "./request_table.ts";
 import { Requests } from "./requests.ts";
-import { subscribe } from "./streams/subscribe.ts";
+import { sessionHandlerOf } from "./session_requests.ts";
+import type { PublishMessages, SessionControl } from "./session_requests.ts";
 import type { Serve } from "./streams/subscribe.ts";
 import { within } from "./within.ts";
 
@@ -40,8 +36,8 @@ const MAX_ANSWER_BYTES = 1024 * 1024;
 /** How long a client may leave its answers unread before the stream ends. */
 const SLOW_READER_MS = 30_000;
 
-export class Session {
-  readonly #context: BrokerContext;
+export class Session implements SessionControl {
+  readonly context: BrokerContext;
   readonly #connection: ClientConnection;
   readonly #stream: ByteStream;
   readonly #reader: FrameReader;
@@ -55,7 +51,7 @@ export class Session {
   #finishing: Promise<void> | null = null;
 
   constructor(context: BrokerContext, connection: ClientConnection, stream: ByteStream) {
-    this.#context = context;
+    this.context = context;
     this.#connection = connection;
     this.#stream = stream;
     this.#outbox = new Outbox(stream, context.writers, connection.answers);
@@ -101,7 +97,7 @@ export class Session {
         const view = await this.#stream.read(this.#reader.space());
         if (view === null) break;
         this.#reader.filled(view);
-        this.#context.metrics.wire.reads++;
+        this.context.metrics.wire.reads++;
         for (let pause = this.#turn(); pause !== null; pause = this.#turn()) await pause;
       }
     } catch (error) {
@@ -128,8 +124,8 @@ export class Session {
       pause = this.#frame(frame) ?? this.#pressure();
     }
     if (this.#publisher !== null) {
-      this.#context.pump();
-      this.#context.pipeline.ownPending();
+      this.context.pump();
+      this.context.pipeline.ownPending();
       this.#publisher.inTurn = false;
     }
     this.#outbox.flush();
@@ -155,22 +151,22 @@ export class Session {
     const client = this.#client;
     const mayBeExtended = client?.readsHeaders && (flags & FLAG_BINARY_PUBLISH_BATCH) !== 0;
     if ((flags & ~KNOWN_FLAGS) !== 0 && !mayBeExtended) {
-      this.#context.metrics.wire.unknownFlags++;
-      return this.#error(REFUSAL.unknownFlags);
+      this.context.metrics.wire.unknownFlags++;
+      return this.refuse(REFUSAL.unknownFlags);
     }
     if (flags === 0) return this.#message(payload);
-    if (client === null) return this.#end(REFUSAL.authRequired);
+    if (client === null) return this.refuseAndEnd(REFUSAL.authRequired);
     if ((flags & FLAG_BINARY_PUBLISH_BATCH) === 0) {
-      return this.#end({ code: "invalid_request", message: "unexpected frame flags" });
+      return this.refuseAndEnd({ code: "invalid_request", message: "unexpected frame flags" });
     }
-    return this.#published(this.#publish(client).frame(flags, payload));
+    return this.#published(this.publisherOf(client).frame(flags, payload));
   }
 
   #published(verdict: PublishVerdict): Promise<void> | null {
     if (verdict === "taken") return null;
-    if (verdict !== "end" && !verdict.ends) return this.#error(verdict.refusal);
+    if (verdict !== "end" && !verdict.ends) return this.refuse(verdict.refusal);
     this.#ended = true;
-    return verdict === "end" ? null : this.#error(verdict.refusal);
+    return verdict === "end" ? null : this.refuse(verdict.refusal);
   }
 
   #message(payload: Uint8Array): Promise<void> | null {
@@ -185,52 +181,22 @@ export class Session {
     if (client === null) {
       return message.type === "auth"
         ? this.#authenticate(message)
-        : this.#end(REFUSAL.authRequired);
+        : this.refuseAndEnd(REFUSAL.authRequired);
     }
-    switch (message.type) {
-      case "cache_watch":
-        if (this.#context.settings.durableStorageDir === null) {
-          return this.#unserved(client, message);
-        }
-        return this.#last(client, message, watchCache);
-      case "publish":
-      case "publish_batch":
-      case "publish_idempotent":
-        return this.#published(this.#publish(client).message(message));
-      case "subscribe":
-        return this.#last(client, message, subscribe);
-      case "topology":
-      case "stream_shards":
-      case "cache_shards":
-      case "shard_owners":
-        return this.#query(client, message);
-      case "deno.broker_stats":
-      case "shard_inspect":
-      case "subscriptions_list": {
-        const answer = inspect(this.#context, client, message);
-        return "type" in answer ? this.#respond(answer) : this.#error(answer);
-      }
-      case "deno.backup_list":
-      case "deno.backup_open":
-      case "deno.restore_open": {
-        if (this.#owes) return this.#end(REFUSAL.unexpectedType);
-        const onIdle = (refusal: Refusal) => this.endWith(refusal);
-        this.#transfer = new Transfer(this.#context, client, this.#outbox, onIdle);
-        return this.#transferFrame(this.#transfer, { flags: 0, payload });
-      }
-      case "publish_width":
-        this.#publish(client).declareShardCount(message);
-        return null;
-      case "producer_init":
-        return this.#respond(answerProducerInit(message));
-      case "auth":
-        return this.#end(REFUSAL.authTwice);
-      case "error":
-        this.#ended = true;
-        return null;
-      default:
-        return this.#request(client, message);
-    }
+    const serve = sessionHandlerOf(message);
+    if (serve === undefined) return this.#request(client, message);
+    return serve(this, client, message, payload);
+  }
+
+  publish(client: ClientInfo, message: PublishMessages): Promise<void> | null {
+    return this.#published(this.publisherOf(client).message(message));
+  }
+
+  startTransfer(client: ClientInfo, payload: Uint8Array): Promise<void> | null {
+    if (this.#owes) return this.refuseAndEnd(REFUSAL.unexpectedType);
+    const onIdle = (refusal: Refusal) => this.endWith(refusal);
+    this.#transfer = new Transfer(this.context, client, this.#outbox, onIdle);
+    return this.#transferFrame(this.#transfer, { flags: 0, payload });
   }
 
   async #transferFrame(transfer: Transfer, frame: Frame): Promise<void> {
@@ -240,42 +206,31 @@ export class Session {
 
   #request(client: ClientInfo, message: Message): Promise<void> | null {
     const continues = this.#requests.serve(client, message);
-    if (continues === null) return this.#unserved(client, message);
+    if (continues === null) return this.refuseUnserved(client, message);
     if (!continues) this.#ended = true;
     return null;
   }
 
-  /** Serves the final request of a stream, after all earlier ones are answered. */
-  #last<Request>(client: ClientInfo, request: Request, serve: Serve<Request>): Promise<void> {
+  serveLast<Request>(client: ClientInfo, request: Request, serve: Serve<Request>): Promise<void> {
     this.#ended = true;
-    const run = () => serve(this.#context, this.#connection, client, request, this.#outbox);
+    const run = () => serve(this.context, this.#connection, client, request, this.#outbox);
     return this.#owes ? this.#allAnswered().then(run) : run();
-  }
-
-  #query(client: ClientInfo, query: Query): Promise<void> | null {
-    if (query.type !== "topology" && query.tenant_id !== client.tenant) {
-      return this.#end(REFUSAL.tenantMismatch);
-    }
-    if (client.readsCodes && isUnanswerable(this.#context, client, query)) {
-      return this.#error(REFUSAL.staleCatalog);
-    }
-    return this.#respond(answerQuery(this.#context, client, query));
   }
 
   /**
    * A broker-only message ends the stream. An unsupported request is refused and the stream stays
    * open.
    */
-  #unserved(client: ClientInfo, message: Message): Promise<void> | null {
+  refuseUnserved(client: ClientInfo, message: Message): Promise<void> | null {
     if (message.type === "extension") {
       return this.#unsupported(client, message.type, message.request_id, message.name);
     }
     const isRequest = message.type === "cache_watch" || rowOf(message) !== undefined;
-    if (!isRequest) return this.#end(REFUSAL.unexpectedType);
+    if (!isRequest) return this.refuseAndEnd(REFUSAL.unexpectedType);
     const id = "request_id" in message ? message.request_id : undefined;
     if (offers(client, FEATURE_UNSUPPORTED)) return this.#unsupported(client, message.type, id);
     const text = `${message.type} is not served by this broker`;
-    return this.#error({ code: "invalid_request", message: text });
+    return this.refuse({ code: "invalid_request", message: text });
   }
 
   #unsupported(
@@ -288,7 +243,7 @@ export class Session {
       this.#ended = true;
       return null;
     }
-    return this.#respond({
+    return this.respond({
       type: "unsupported",
       request_type: requestType,
       ...(extension === undefined ? {} : { extension }),
@@ -300,18 +255,21 @@ export class Session {
     if (!(error instanceof WireError)) throw error;
     const client = this.#client;
     const unknown = error.unknownType;
-    if (client === null) return this.#end(REFUSAL.authRequired);
+    if (client === null) return this.refuseAndEnd(REFUSAL.authRequired);
     if (unknown !== undefined) {
       return this.#unsupported(client, unknown.requestType, unknown.requestId);
     }
-    this.#context.metrics.wire.malformedFrames++;
-    return this.#end({ code: "invalid_request", message: `malformed request: ${error.message}` });
+    this.context.metrics.wire.malformedFrames++;
+    return this.refuseAndEnd({
+      code: "invalid_request",
+      message: `malformed request: ${error.message}`,
+    });
   }
 
-  #publish(client: ClientInfo): Publisher {
+  publisherOf(client: ClientInfo): Publisher {
     if (this.#publisher === null) {
       const { budget } = this.#connection;
-      this.#publisher = new Publisher(this.#context, client, budget, this.#outbox);
+      this.#publisher = new Publisher(this.context, client, budget, this.#outbox);
       this.#publisher.inTurn = true;
     }
     return this.#publisher;
@@ -328,10 +286,10 @@ export class Session {
     }
     this.#client = client;
     this.#connection.preauth.leave();
-    this.#reader.maxPayloadBytes = this.#context.settings.maxFrameBytes;
+    this.#reader.maxPayloadBytes = this.context.settings.maxFrameBytes;
     const answer: Message = auth.client_flags === undefined
       ? { type: "ok" }
-      : authOk(client, this.#context);
+      : authOk(client, this.context);
     encodeMessage(answer, this.#outbox.writer);
   }
 
@@ -342,8 +300,7 @@ export class Session {
     this.#ended = true;
   }
 
-  /** Sends a completed response, after any pending ones. */
-  #respond(message: Message): null {
+  respond(message: Message): null {
     this.#requests.respond(message);
     return null;
   }
@@ -352,25 +309,25 @@ export class Session {
    * Refuses a frame. An `error` carries no request id, so earlier publishes are acked first, or the
    * client would attribute it to them. Reading pauses until then.
    */
-  #error(refusal: Refusal): Promise<void> | null {
+  refuse(refusal: Refusal): Promise<void> | null {
     const message = errorMessage(refusal, this.#client?.readsCodes ?? false);
-    if (this.#publisher === null || this.#publisher.unanswered === 0) return this.#respond(message);
-    return this.#publisher.allAnswered().then(() => void this.#respond(message));
+    if (this.#publisher === null || this.#publisher.unanswered === 0) return this.respond(message);
+    return this.#publisher.allAnswered().then(() => void this.respond(message));
   }
 
-  #end(refusal: Refusal): Promise<void> | null {
+  refuseAndEnd(refusal: Refusal): Promise<void> | null {
     this.#ended = true;
-    return this.#error(refusal);
+    return this.refuse(refusal);
   }
 
   #failed(error: unknown): void {
     this.abandon();
     if (error instanceof TransportError) return;
     if (error instanceof WireError) {
-      this.#context.metrics.wire.badHeaders++;
+      this.context.metrics.wire.badHeaders++;
       return;
     }
-    this.#context.log.error("stream failed", { error: String(error), code: "internal" });
+    this.context.log.error("stream failed", { error: String(error), code: "internal" });
   }
 
   /** Sends the pending responses, then ends the stream and cancels unread requests. */
@@ -382,7 +339,7 @@ export class Session {
     this.#ended = true;
     await this.#allAnswered();
     if (this.#transfer !== null) await this.#transfer.close();
-    if (refusal !== null) this.#error(refusal);
+    if (refusal !== null) this.refuse(refusal);
     await this.#outbox.finish();
     this.#stream.cancel();
   }
