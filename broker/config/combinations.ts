@@ -257,7 +257,7 @@ function checkWorkers(settings: ResolvedSettings): void {
   if (isWildcard && advertised === null) {
     throw new ConfigError(
       "missing",
-      `${name} is ${workers}, so clients are told where each worker is: set ` +
+      `${name} is ${workers}, so clients need the address of each worker: set ` +
         "FELIX_CLIENT_ADVERTISE_ADDR to the host and port at which they reach the first one",
     );
   }

@@ -134,7 +134,7 @@ async function startControlPlanes(
   void child.status.then(({ code }) => processes.stop(code));
   const planes = await child.read<ControlPlaneFile>(file);
   if (planes !== null) return planes;
-  throw new ClusterFailed("the control planes did not start; their log says why");
+  throw new ClusterFailed("the control planes did not start; see their log");
 }
 
 /** Plans the broker processes, and returns the CA file that clients must trust. */

@@ -59,7 +59,7 @@ export async function keepBroker(
   const running = await servingBroker(plan, child);
   if (running === null) {
     processes.stop((await child.status).code);
-    throw new ClusterFailed(`${plan.id} did not start; its log says why`);
+    throw new ClusterFailed(`${plan.id} did not start; see its log`);
   }
   const env = { ...plan.env, ...portsOf(running) };
   void restartBroker({ ...plan, env }, child, processes, watch);

@@ -126,7 +126,7 @@ async function runChild(
   ignore();
   if (running === null && code === 1) {
     const hint = "--port 0 and --metrics-port 0 take free ports";
-    stderr(`dev: the broker did not start; its log says why (${hint})\n`);
+    stderr(`dev: the broker did not start; see its log (${hint})\n`);
   }
   return code;
 }

@@ -62,7 +62,7 @@ export async function supervise(
   if (!stopping.aborted) {
     const broker = brokerVariables(machine, env);
     start("broker", broker);
-    const waiting = `not ready yet; \`felix cluster status\` says why`;
+    const waiting = `not ready yet; see \`felix cluster status\``;
     if (await ready(broker["FELIX_BROKER_METRICS_BIND"]!, waiting)) {
       say(`${broker["FELIX_NODE_ID"]} serves clients at ${broker["FELIX_CLIENT_ADVERTISE_ADDR"]}`);
     }

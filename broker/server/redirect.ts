@@ -33,11 +33,11 @@ export function notServed(
   const { tenant, namespace, name, shard } = named;
   const what = `shard ${shard} of ${tenant}/${namespace}/${name}`;
   if (cluster === null) {
-    const message = `${what} is damaged; the broker's log says where`;
+    const message = `${what} is damaged; see the broker's log`;
     return { code: "storage", message, retry: "fatal" };
   }
   if (cluster.serves(named)) {
-    const message = `${what} cannot be served at the moment; the broker's log may say why`;
+    const message = `${what} cannot be served at the moment; see the broker's log`;
     return { code: "shard_unavailable", message, reason: "not_ready" };
   }
   const owner = cluster.ownerOf(named);

@@ -56,6 +56,6 @@ export function fromOffset(from: WatchOptions["from"], shard: number): Offset | 
     ? from.get(shard)
     : (from as Readonly<Record<number, Offset>>)[shard];
   if (typeof offset === "bigint" && offset >= 0n) return offset;
-  if (offset === undefined) refuse(`from does not say where shard ${shard} starts`);
+  if (offset === undefined) refuse(`from has no offset for shard ${shard}`);
   return refuse(`from must be an offset, not ${String(offset)}`);
 }

@@ -64,7 +64,7 @@ export async function openWatch(target: WatchTarget, attempt: WatchAttempt): Pro
   if (start.kind !== "retained" || open.started.retained_count !== undefined) return open;
   discardWatch(open);
   throw new ProtocolError({
-    message: "the broker did not say how many current values there are",
+    message: "the broker did not report the number of current values",
     ...watchContext(target),
     broker: open.link.broker,
   });

@@ -90,7 +90,7 @@ export class ProducerBatch implements BudgetWaiter {
     if (!this.#settle()) return;
     this.#reject(
       this.ambiguous && !(error instanceof OutcomeUnknownError)
-        ? this.#unknown(error, "the batch may have been written; the producer keeps it")
+        ? this.#unknown(error, "the batch may have been written; the producer retains it")
         : error,
     );
   }

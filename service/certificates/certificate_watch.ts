@@ -109,7 +109,7 @@ export class CertificateWatch {
       entry.shown = next;
       entry.endMs = certificateEndMs(next.cert);
       entry.warnedMs = -Infinity;
-      this.#log.info("shows a new certificate", { listener, expires: iso(entry.endMs) });
+      this.#log.info("certificate reloaded", { listener, expires: iso(entry.endMs) });
     } catch (error) {
       if (entry.fault === String(error)) return;
       entry.fault = String(error);

@@ -89,7 +89,7 @@ Deno.test("valid new files are reloaded, and expiry is warned about daily", asyn
   await watch.look();
   await watch.look();
   assertEquals(shown, [second]);
-  assertEquals(lines.splice(0), ["shows a new certificate"]);
+  assertEquals(lines.splice(0), ["certificate reloaded"]);
   const [left] = watch.family.get().values;
   assertEquals([left!.labels, Math.round(left!.value / 86_400)], [{ listener: "clients" }, 90]);
 

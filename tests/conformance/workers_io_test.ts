@@ -95,7 +95,7 @@ Deno.test("every worker reloads its certificate without dropping clients", async
   await Deno.writeTextFile(`${folder}/server_key.pem`, key);
   await Deno.writeTextFile(`${folder}/server.pem`, cert);
   broker.signal("SIGHUP");
-  await poll(() => broker.stdout.includes("shows a new certificate"), { what: "the new one" });
+  await poll(() => broker.stdout.includes("certificate reloaded"), { what: "the new one" });
   await publishTo(before);
   await assertRejects(() => connectTo(broker));
   await Deno.writeTextFile(broker.caFile, ca);

@@ -126,7 +126,7 @@ function withinTime(
     };
     const onAbort = (): void => {
       const cause = options.signal?.reason;
-      abandon(new TransportError("dial_failed", `${target}: given up`, 0, { cause }));
+      abandon(new TransportError("dial_failed", `${target}: cancelled`, 0, { cause }));
     };
     const timer = setTimeout(() => {
       abandon(new TransportError("timeout", `${target}: no handshake within ${timeoutMs} ms`));

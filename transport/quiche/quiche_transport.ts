@@ -84,7 +84,7 @@ async function handshake(connection: QuicheConnection, options: ConnectOptions):
   };
   const onAbort = (): void => {
     const cause = options.signal?.reason;
-    giveUp(new TransportError("dial_failed", `${target}: given up`, 0, { cause }));
+    giveUp(new TransportError("dial_failed", `${target}: cancelled`, 0, { cause }));
   };
   const timer = setTimeout(
     () => giveUp(new TransportError("timeout", `${target}: no handshake within ${timeoutMs} ms`)),

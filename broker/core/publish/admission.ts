@@ -84,7 +84,7 @@ export class Admission {
 
   /** Ends the wait of `publish` without admitting it, which may unblock those after it. */
   giveUp(publish: QueuedPublish): void {
-    invariant(publish.state === WAITING, "B10: only what waits gives up");
+    invariant(publish.state === WAITING, "B10: only a waiting publish can be abandoned");
     this.waiting--;
     this.freed = true;
   }

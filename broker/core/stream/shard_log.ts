@@ -213,7 +213,7 @@ export class ShardLog {
   /** What the log knows of idempotent producers. */
   get producers(): ProducerTable {
     const { producers } = this.#log;
-    invariant(producers !== null, "B13: the log of a stream keeps account of its producers");
+    invariant(producers !== null, "B13: a stream's log tracks its producers");
     return producers;
   }
 
