@@ -15,9 +15,8 @@ import { openEnvelope, sealEnvelope, stampEnvelope } from "./machine/envelope.ts
 import { ReplicatedState } from "./machine/replicated_state.ts";
 import type { Remembered } from "./machine/sessions.ts";
 import type { StateMachine } from "./machine/state_machine.ts";
-import { RaftError } from "./raft_error.ts";
+import { invariant, RaftError } from "./raft_error.ts";
 import type { Snapshot } from "./core/journal_record.ts";
-import { invariant } from "./raft_error.ts";
 import { snapshotBody } from "./snapshot/format.ts";
 import { SnapshotBuilder } from "./snapshot/snapshot_builder.ts";
 import type { SnapshotPolicy } from "./snapshot/snapshot_builder.ts";
