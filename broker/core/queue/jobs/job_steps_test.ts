@@ -33,9 +33,9 @@ Deno.test("steps survive a power loss, and only the latest claim stores one", as
   await save(world, first, 3);
   await world.time.pass(CLAIM_MS);
   const second = { ...first, token: (await claim(world, 1)).token };
-  assertEquals(await resultOf(() => save(world, first, 4)), "stale_claim/fatal");
+  assertEquals(await resultOf(() => save(world, first, 4)), "stale_claim fatal");
   const parked = () => world.group().park(first, { delayMs: 1, wakes: 0 });
-  assertEquals(await resultOf(parked), "stale_claim/fatal");
+  assertEquals(await resultOf(parked), "stale_claim fatal");
   await save(world, second, 5);
   assertEquals(await stepsOf(world), [1, 2, 3, 5]);
 });
