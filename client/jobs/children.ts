@@ -3,7 +3,7 @@
 // taken until their results are stored, so each child is added once.
 
 import { JOB_LIMITS, type JobEntry } from "@felix/wire";
-import { JobError, StaleClaimError } from "../errors/classes.ts";
+import { StaleClaimError } from "../errors/classes.ts";
 import type { WorkerJob } from "../groups/worker/worker_job.ts";
 import { cancelChildren, childBatches, holdChildren } from "./child_requests.ts";
 import { refuse } from "./job_content.ts";
@@ -11,7 +11,7 @@ import { randomName } from "./job_producer.ts";
 import type { RoutedJob } from "./jobs.ts";
 import type { QueueLink } from "./queue_link.ts";
 import { childId, joinResults, splitResults } from "./step_format.ts";
-import type { ChildSet, StepEntry } from "./step_format.ts";
+import type { ChildFailure, ChildSet, StepEntry } from "./step_format.ts";
 import { stepLimit, type StepStore } from "./step_store.ts";
 import type { ParentPlace } from "./job_meta.ts";
 import type { ChildOptions } from "./queue_types.ts";
@@ -52,13 +52,13 @@ export interface ChildrenCall {
   jobs(): Promise<RoutedJob[]>;
 }
 
-/** The encoded results, or the wait for unfinished children. */
-export type ChildrenState = { readonly results: Uint8Array[] } | {
-  readonly untilMs: number;
-  readonly wakes: number;
-};
+/** The encoded results, the first failure, or the wait for unfinished children. */
+export type ChildrenState =
+  | { readonly results: Uint8Array[] }
+  | { readonly failure: ChildFailure; readonly set: ChildSet }
+  | { readonly untilMs: number; readonly wakes: number };
 
-/** Adds the children if necessary, and reads their outcomes. @throws {JobError} one has failed */
+/** Adds the children if necessary, and reads their outcomes. */
 export async function runChildren(call: ChildrenCall): Promise<ChildrenState> {
   const { name, store, link, count } = call;
   const last = (...kinds: StepEntry["kind"][]): StepEntry | undefined =>
@@ -75,9 +75,15 @@ export async function runChildren(call: ChildrenCall): Promise<ChildrenState> {
   if (added === "all") return wait(count);
 
   if (last("results") === undefined) {
-    const retriesDead = last("failed", "retried")?.kind === "failed";
-    const results = await store.retrying(() => readResults(call, set, retriesDead));
-    if (retriesDead) await store.save({ kind: "retried", name });
+    const { kind, failure } = last("failed", "uncaught", "retried") ?? {};
+    // The handler may have acted on the failure, so every run has to see the same.
+    if (failure !== undefined) return { failure, set };
+    const results = await store.retrying(() => readResults(call, set, kind === "uncaught"));
+    if (!(results instanceof Map)) {
+      await store.save({ kind: "failed", name, failure: results });
+      return { failure: results, set };
+    }
+    if (kind === "uncaught") await store.save({ kind: "retried", name });
     if (results.size < count) {
       if (store.nowMs - last("planned", "held")!.at > HOLD.renewAfterMs) {
         await store.retrying(() => holdChildren(link, set, HOLD.forMs));
@@ -144,12 +150,12 @@ async function isCancelled({ link, job: { claim } }: ChildrenCall["parent"]): Pr
   return (await link.ask(claim.shard, "deno.job_get", body, {})).jobs[0]?.state === "cancelled";
 }
 
-/** The results of the completed children, by index. @throws {JobError} */
+/** The results of the completed children, by index, or the first failure. */
 async function readResults(
   { name, link }: ChildrenCall,
   set: ChildSet,
   retriesDead: boolean,
-): Promise<Map<number, Uint8Array>> {
+): Promise<Map<number, Uint8Array> | ChildFailure> {
   const results = new Map<number, Uint8Array>();
   const failed = new Map<number, JobEntry | undefined>();
   let bytes = 0;
@@ -176,10 +182,10 @@ async function readResults(
   });
   if (failed.size === 0) return results;
   const index = [...failed.keys()].reduce((one, other) => Math.min(one, other));
-  throw childError(`child ${index} of "${name}"`, failed.get(index), link.scope.route.resource);
+  return failureOf(`child ${index} of "${name}"`, failed.get(index));
 }
 
-function childError(child: string, job: JobEntry | undefined, resource: string): JobError {
+function failureOf(child: string, job: JobEntry | undefined): ChildFailure {
   const { state = "unknown", reason, result_error, errors } = job ?? {};
   const why = result_error === undefined ? state as "dead" : "result_unusable";
   const what = state === "dead"
@@ -187,6 +193,5 @@ function childError(child: string, job: JobEntry | undefined, resource: string):
     : result_error === undefined
     ? `is ${state}`
     : `completed with an unusable result: ${result_error}`;
-  const cause = errors?.at(-1)?.text;
-  return new JobError(why, { message: `${child} ${what}`, operation: OPERATION, resource, cause });
+  return { state: why, message: `${child} ${what}`, cause: errors?.at(-1)?.text };
 }

@@ -3,7 +3,6 @@
 
 import { JOB_LIMITS } from "@felix/wire";
 import { ClosedError, TimeoutError } from "../errors/classes.ts";
-import { FelixError } from "../errors/felix_error.ts";
 import type { Claim } from "../groups/claim_types.ts";
 import { describeError } from "../groups/worker/describe_error.ts";
 import type { WorkerJob } from "../groups/worker/worker_job.ts";
@@ -87,17 +86,22 @@ class JobRunner<Data> {
         }
         const { tracing } = link.jobs.groups.context.core.settings;
         const result = tracing ? claim.traced(() => handler(job)) : handler(job);
-        if (typeof (result as PromiseLike<unknown>)?.then !== "function") resolve(result);
-        else (result as PromiseLike<unknown>).then(resolve, reject);
+        const afterSteps = (settle: (outcome: unknown) => void) => (outcome: unknown): void => {
+          const running = job.end();
+          if (running === null) settle(outcome);
+          else void running.then(() => settle(outcome));
+        };
+        if (typeof (result as PromiseLike<unknown>)?.then !== "function") {
+          afterSteps(resolve)(result);
+        } else (result as PromiseLike<unknown>).then(afterSteps(resolve), afterSteps(reject));
       });
       const isParked = value instanceof Park;
-      const stored = job.end(false, isParked ? this.#parked : undefined);
+      const stored = isParked ? job.finish("parked", this.#parked) : job.finish("returned");
       if (stored !== null) await stored;
       return isParked || value === undefined ? value : this.#ackWith(job, value);
     } catch (error) {
-      isPermanent ||= job.isChildFailure(error) ||
-        (error instanceof FelixError && error.detail?.reason === "step_limit");
-      await job.end(true, timedOut);
+      isPermanent ||= job.isFinal(error);
+      await job.finish({ error }, timedOut);
       this.#failures.set(claim, { job, isPermanent });
       throw error;
     } finally {

@@ -2,14 +2,17 @@
 // no `catch` or `finally` of the handler runs; once no step is running, the job is parked.
 
 import { JOB_LIMITS, nameProblem } from "@felix/wire";
-import { JobError } from "../errors/classes.ts";
+import { InvalidArgumentError, JobError } from "../errors/classes.ts";
+import { FelixError } from "../errors/felix_error.ts";
 import type { FelixClaim } from "../groups/claim.ts";
 import type { WorkerJob } from "../groups/worker/worker_job.ts";
 import { isPassing } from "../groups/worker/worker_plan.ts";
 import type { Park } from "../groups/worker/worker_verdict.ts";
 import { fromUtf8 } from "../internal/bytes.ts";
 import * as known from "../internal/known_options.ts";
+import { type AsyncContext, asyncContext } from "../runtime/async_context.ts";
 import { afterWrites, backgroundTimeout } from "../runtime/runtime.ts";
+import { holdChildren } from "./child_requests.ts";
 import { type ChildQueue, MAX_CHILDREN, runChildren } from "./children.ts";
 import { encode, milliseconds, refuse } from "./job_content.ts";
 import { positionId } from "./job_handle.ts";
@@ -36,12 +39,22 @@ interface Steps {
   readonly store: StepStore;
   readonly names: Set<string>;
   readonly waits: Wait[];
-  /** The errors of failed `children` calls, with their names. */
-  readonly childFailures: Map<unknown, string>;
+  /** The failed `children` calls, by the error that each has thrown. */
+  readonly childFailures: Map<unknown, { readonly name: string; release(): Promise<void> }>;
   readonly reports: Set<Promise<void>>;
-  /** Calls that are in progress. */
-  busy: number;
+  /** Calls that are in progress, and do not wait for a call within them that has to wait. */
+  readonly busy: Set<Call>;
+  /** Called when `busy` becomes empty. */
+  onIdle?: () => void;
 }
+
+/** A step, sleep or other call of a handler, and the step whose function has made it. */
+interface Call {
+  readonly outer: Call | undefined;
+}
+
+/** The step whose function is running; created at the first step, since it slows promises. */
+let currentStep: AsyncContext<Call> | undefined;
 
 /** One run of a job's handler. */
 export class RunningJob<Data> implements types.Job<Data> {
@@ -102,9 +115,10 @@ export class RunningJob<Data> implements types.Job<Data> {
 
   step<Value>(name: string, run: () => Value | Promise<Value>): Promise<Value> {
     const [operation, { codec }] = ["job.step", this.#link];
-    return this.#call(name, "step", async ({ store }, stored) => {
+    return this.#call(name, "step", async ({ store }, stored, call) => {
       refuse(typeof run === "function" ? null : "a step needs a function", operation);
-      const data = stored?.data ?? encode(codec, await run(), operation);
+      const data = stored?.data ??
+        encodeResult(codec, name, await (currentStep ??= asyncContext()).run(call, run));
       if (stored === undefined) await store.save({ kind: "step", name, data });
       // Decoded also in the first run, so that every run sees the same value.
       return { value: (data.length === 0 ? undefined : codec.decode(data)) as Value };
@@ -139,11 +153,13 @@ export class RunningJob<Data> implements types.Job<Data> {
       const link = await store.retrying(() => target.link());
       const parent = { link: this.#link, job: this.#job };
       const jobs = () => target.childJobs(items, options, place);
-      const state = await runChildren({ name, parent, store, link, count: items.length, jobs })
-        .catch((error) => {
-          if (error instanceof JobError) childFailures.set(error, name);
-          throw error;
-        });
+      const state = await runChildren({ name, parent, store, link, count: items.length, jobs });
+      if ("failure" in state) {
+        const { failure: { state: why, ...init }, set } = state;
+        const error = new JobError(why, { ...init, operation: "job.children" });
+        childFailures.set(error, { name, release: () => holdChildren(link, set, null) });
+        throw error;
+      }
       if (!("results" in state)) return state;
       const decode = (bytes: Uint8Array) =>
         bytes.length === 0 ? undefined : link.codec.decode(bytes);
@@ -176,24 +192,49 @@ export class RunningJob<Data> implements types.Job<Data> {
     );
   }
 
-  /** Whether `error` is the failure of a child, which has had its own attempts. */
-  isChildFailure(error: unknown): boolean {
-    return this.#steps?.childFailures.has(error) ?? false;
+  /** Whether another attempt would fail with `error` too, or repeat a step's side effect. */
+  isFinal(error: unknown): boolean {
+    const reason = error instanceof FelixError ? error.detail?.reason : undefined;
+    return reason === "step_limit" || reason === "step_result" ||
+      this.#failedChildren(error) !== undefined;
   }
 
   /**
-   * Ends the run: further steps never start, and with a `reason` the signal fires. Resolves when
-   * what it has reported is stored; `null`: there is nothing to wait for. Never rejects.
+   * Ends the run, so that no further step starts. Resolves when the running steps have ended, so
+   * that a retry does not overlap them; `null`: none is running.
    */
-  end(hasFailed: boolean, reason?: unknown): Promise<unknown> | null {
+  end(): Promise<void> | null {
+    if (this.#end !== undefined) return null;
+    this.#end = { reason: undefined };
+    const steps = this.#steps;
+    return steps?.busy.size ? new Promise((resolve) => steps.onIdle = resolve) : null;
+  }
+
+  /**
+   * Stores what is left of a run that has ended; `null`: there is nothing. With a `reason`, the
+   * signal fires. Never rejects.
+   */
+  finish(
+    outcome: "returned" | "parked" | { error: unknown },
+    reason?: unknown,
+  ): Promise<unknown> | null {
     this.#end = { reason };
     this.#stopWatching?.();
     if (reason !== undefined) this.#abort?.abort(reason);
     if (this.#steps === undefined) return null;
     const { store, reports, childFailures } = this.#steps;
-    const failed = hasFailed ? [...childFailures.values()] : [];
-    const saves = failed.map((name) => store.save({ kind: "failed", name }));
-    return Promise.allSettled([...reports, ...saves]).then(() => store.idle);
+    const name = typeof outcome === "object" ? this.#failedChildren(outcome.error) : undefined;
+    return Promise.allSettled([
+      ...reports,
+      name !== undefined && store.save({ kind: "uncaught", name }),
+      ...outcome === "returned" ? [...childFailures.values()].map((call) => call.release()) : [],
+    ]).then(() => store.idle);
+  }
+
+  /** The name of the `children` call whose failure is `error`, or its `cause`. */
+  #failedChildren(error: unknown): string | undefined {
+    const failures = this.#steps?.childFailures;
+    return (failures?.get(error) ?? failures?.get((error as Error | undefined)?.cause))?.name;
   }
 
   #useSteps(): Steps {
@@ -203,7 +244,7 @@ export class RunningJob<Data> implements types.Job<Data> {
       waits: [],
       childFailures: new Map(),
       reports: new Set(),
-      busy: 0,
+      busy: new Set(),
     };
   }
 
@@ -211,7 +252,11 @@ export class RunningJob<Data> implements types.Job<Data> {
   async #call<Value>(
     name: string | null,
     kind: StepEntry["kind"],
-    run: (steps: Steps, stored: StepEntry | undefined) => Promise<Wait | { value: Value }>,
+    run: (
+      steps: Steps,
+      stored: StepEntry | undefined,
+      call: Call,
+    ) => Promise<Wait | { value: Value }>,
   ): Promise<Value> {
     const [steps, operation] = [this.#useSteps(), "job.step"];
     if (name !== null) {
@@ -219,29 +264,42 @@ export class RunningJob<Data> implements types.Job<Data> {
       refuse(steps.names.has(name) ? `the step name "${name}" is used twice` : null, operation);
       steps.names.add(name);
     }
-    steps.busy++;
+    const call = { outer: currentStep?.getStore() };
+    steps.busy.add(call);
     try {
-      if (this.#end === undefined) await steps.store.load();
-      if (this.#end === undefined) {
+      // After the end, only a step that is still running may make further calls.
+      const mayStart = (): boolean => this.#end === undefined || steps.busy.has(call.outer!);
+      if (mayStart()) await steps.store.load();
+      if (mayStart()) {
         const [stored] = name === null ? [] : steps.store.entriesOf(name);
         const isSame = stored === undefined || stored.kind === kind;
         refuse(isSame ? null : `"${name}" was another kind of step before`, operation);
-        const state = await run(steps, stored);
-        if (!("value" in state)) steps.waits.push(state);
-        else if (this.#end === undefined) return state.value;
+        const state = await run(steps, stored, call);
+        if (!("value" in state)) {
+          steps.waits.push(state);
+          // The steps around it cannot end in this run.
+          for (let { outer } = call; outer !== undefined; { outer } = outer) {
+            steps.busy.delete(outer);
+          }
+        } else if (this.#end === undefined || call.outer !== undefined) return state.value;
       }
     } catch (error) {
-      // After the end nothing handles a rejection.
-      if (this.#end === undefined) throw error;
+      if (name !== null && kind === "step") steps.names.delete(name);
+      // After the end, only a step that is still running handles a rejection.
+      if (this.#end === undefined || call.outer !== undefined) throw error;
     } finally {
+      steps.busy.delete(call);
+      if (steps.busy.size === 0) steps.onIdle?.();
       // Not at once: the handler may start another step with this one's result.
-      if (--steps.busy === 0 && steps.waits.length > 0) afterWrites(() => this.#parkIfIdle(steps));
+      if (steps.busy.size === 0 && steps.waits.length > 0) {
+        afterWrites(() => this.#parkIfIdle(steps));
+      }
     }
     return await new Promise<never>(() => {});
   }
 
   #parkIfIdle({ busy, waits, store }: Steps): void {
-    if (busy > 0 || this.#end !== undefined) return;
+    if (busy.size > 0 || this.#end !== undefined) return;
     const retry = waits.find(({ wakes }) => wakes === undefined);
     if (retry !== undefined) {
       return this.#onPark(store.park(retry.untilMs, { whole_key: retry.wholeKey! }));
@@ -280,6 +338,17 @@ export class RunningJob<Data> implements types.Job<Data> {
       if (this.#end !== undefined || !isPassing(error)) return;
       this.#stopWatching = backgroundTimeout(() => void this.#watchForCancel(), 4 * WATCH_AFTER_MS);
     }
+  }
+}
+
+/** @throws {InvalidArgumentError} with the reason `step_result` */
+function encodeResult(codec: types.JobCodec, name: string, value: unknown): Uint8Array {
+  try {
+    return encode(codec, value, "job.step");
+  } catch (cause) {
+    const message = `the result of the step "${name}" ${(cause as Error).message}`;
+    const detail = { reason: "step_result" };
+    throw new InvalidArgumentError({ message, operation: "job.step", detail, cause });
   }
 }
 

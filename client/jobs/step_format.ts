@@ -21,7 +21,8 @@ export interface ChildSet {
 export interface StepEntry {
   /**
    * `step` has a result, and `sleep` a due time. The others belong to children: they are `planned`,
-   * `added`, `held`, `failed` and `retried`, have `results`, and are `released`.
+   * `added` and `held`; have `failed`, which was `uncaught`, and are `retried`; have `results`, and
+   * are `released`.
    */
   readonly kind:
     | "step"
@@ -30,6 +31,7 @@ export interface StepEntry {
     | "added"
     | "held"
     | "failed"
+    | "uncaught"
     | "retried"
     | "results"
     | "released";
@@ -38,7 +40,16 @@ export interface StepEntry {
   readonly at: number;
   readonly until?: number;
   readonly children?: ChildSet;
+  readonly failure?: ChildFailure;
   readonly data?: Uint8Array;
+}
+
+/** Why a `children` call has failed. */
+export interface ChildFailure {
+  readonly state: "dead" | "cancelled" | "expired" | "unknown" | "result_unusable";
+  readonly message: string;
+  /** The child's last error, with its stack. */
+  readonly cause?: string | undefined;
 }
 
 /** What the progress entry holds. */

@@ -5,7 +5,7 @@
 import { JOB_LIMITS } from "@felix/wire";
 import type { JobParkMessage, JobSavedMessage, JobSaveMessage } from "@felix/wire";
 import { FelixError } from "../errors/felix_error.ts";
-import { StaleClaimError } from "../errors/classes.ts";
+import { NotFoundError, StaleClaimError } from "../errors/classes.ts";
 import type { FelixClaim } from "../groups/claim.ts";
 import type { HeldClaim } from "../groups/claim_types.ts";
 import { groupFields } from "../groups/group_scope.ts";
@@ -120,7 +120,7 @@ export class StepStore {
         if (error instanceof StaleClaimError && claim !== job.claim) continue;
         if (error instanceof StaleClaimError) job.abort(error);
         const isOver = job.state !== "running" || job.isRefused || !(error instanceof FelixError);
-        if (isOver || !isPassing(error)) throw error;
+        if (isOver || error instanceof NotFoundError || !isPassing(error)) throw error;
       }
       await new Promise<void>((resolve) => backgroundTimeout(resolve, RETRY_MS));
     }

@@ -13,7 +13,7 @@ const SOON = { timeoutMs: 60_000 };
 const WOKEN = { timeoutMs: 14_000 };
 const AT_ONCE = { retry: { baseMs: 1 } };
 
-type Test = (parents: QueueHandle, children: QueueHandle) => Promise<void>;
+type Test = (parents: QueueHandle, children: QueueHandle, client: FelixClient) => Promise<void>;
 
 const streams = [{ name: "events", shards: 1 }, { name: "orders", shards: 3 }]
   .map((stream) => ({ ...stream, durable: true }));
@@ -134,7 +134,7 @@ const TESTS: Record<string, Test> = {
     assertEquals(runs.sort(), ["a", "b", "b", "b"]);
   },
 
-  "a parent that handles a dead child does not retry it": async (parents, children) => {
+  "a parent that has caught a child's failure never retries it": async (parents, children) => {
     let runs = 0;
     await using _child = children.work(() => Promise.reject(new Error(`run ${++runs}`)));
     await using _parent = parents.work(async (job) => {
@@ -142,8 +142,9 @@ const TESTS: Record<string, Test> = {
         code
       );
       await job.sleep("replay", 50);
+      if (job.attempts === 1) throw new Error("unrelated");
       return code;
-    });
+    }, AT_ONCE);
     assertEquals([await (await parents.add(null)).result(WOKEN), runs], ["job_dead", 1]);
   },
 
@@ -166,12 +167,52 @@ const TESTS: Record<string, Test> = {
     assertEquals((await Array.fromAsync(children.jobs("cancelled"))).length, 4);
   },
 
+  "a wait within a step parks the job": async (parents, children) => {
+    await using _child = children.work(() => "child");
+    let runs = 0;
+    await using _parent = parents.work((job) =>
+      job.step("outer", async () => {
+        await job.step("inner", () => Promise.resolve());
+        if (++runs === 1) await job.retryAfter(1);
+        await job.sleep("nap", 200);
+        return [job.attempts, await job.children("c", children, [0])];
+      })
+    );
+    assertEquals(await (await parents.add(null)).result(WOKEN), [1, ["child"]]);
+  },
+
+  "a failed attempt ends only after its running steps are stored": async (queue) => {
+    let charges = 0;
+    const charge = () => new Promise((resolve) => setTimeout(resolve, 200, ++charges));
+    const mail = (attempts: number) => attempts < 3 ? Promise.reject(new Error("no")) : "sent";
+    await using _ = queue.work(
+      (job) =>
+        Promise.all([job.step("charge", charge), job.step("mail", () => mail(job.attempts))]),
+      AT_ONCE,
+    );
+    assertEquals([await (await queue.add(null)).result(SOON), charges], [[1, "sent"], 1]);
+  },
+
+  "a step that has thrown can be tried again in the same run": async (queue) => {
+    await using _ = queue.work((job) =>
+      job.step("a", () => Promise.reject(new Error("no"))).catch(() => job.step("a", () => 1))
+    );
+    assertEquals(await (await queue.add(null, { attempts: 1 })).result(SOON), 1);
+  },
+
+  "children in a queue that does not exist fail the attempt": async (queue, _, client) => {
+    await using _worker = queue.work((job) => job.children("c", client.queue("missing"), [0]));
+    const job = await queue.add(null, { attempts: 1 });
+    await assertRejects(() => job.result(SOON), JobError, "not found");
+  },
+
   "misuse and limits fail the job with a typed error": async (queue) => {
     const codes: Record<string, unknown> = {};
     await using _ = queue.work(async (job) => {
       const step = (name: string, value: unknown = 0) => job.step(name, () => value);
       if (job.data === "twice") await step("a").then(() => step("a"));
       if (job.data === "large") await step("a", "x".repeat(20 * 1024 * 1024));
+      if (job.data === "bigint") await step("a", 1n);
       if (job.data === "queue") await job.children("a", {} as never, [1]);
       if (job.data === "delay") await job.sleep("a", NaN);
       await Promise.all(Array.from({ length: 1001 }, (_, at) => step(`${at}`)));
@@ -180,13 +221,13 @@ const TESTS: Record<string, Test> = {
       onError: (error, { data }) => void (codes[`${data}`] = (error as JobError).code),
     });
     const attempts = [];
-    for (const data of ["twice", "large", "queue", "delay", "many"]) {
+    for (const data of ["twice", "large", "queue", "delay", "many", "bigint"]) {
       const job = await queue.add(data, { attempts: 2 });
       await until(job, "dead");
       attempts.push([codes[data], (await job.info())!.attempts]);
     }
     const [misuse, limit] = [["invalid_argument", 2], ["limit_exceeded", 1]];
-    assertEquals(attempts, [misuse, limit, misuse, misuse, limit]);
+    assertEquals(attempts, [misuse, limit, misuse, misuse, limit, ["invalid_argument", 1]]);
   },
 };
 
@@ -194,7 +235,7 @@ Deno.test("job steps", async (context) => {
   await using broker = await start(Object.keys(TESTS).map((_, at) => `own-${at}`));
   for (const [at, [name, test]] of Object.entries(TESTS).entries()) {
     await using client = await connectTo(broker, { namespace: `own-${at}` });
-    await context.step(name, () => test(client.queue("events"), client.queue("orders")));
+    await context.step(name, () => test(client.queue("events"), client.queue("orders"), client));
   }
 });
 
