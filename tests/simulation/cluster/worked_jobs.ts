@@ -143,6 +143,8 @@ export class WorkedJobs {
   /** Waits until every job has ended, judges them, and retries the dead ones. */
   async finish(): Promise<void> {
     this.workers.isDraining = true;
+    // A power loss without fsync may have taken the attempt limit, which the deadlines assume.
+    await this.start();
     for (const job of this.#added.filter(({ isParked }) => isParked)) {
       await eventually("no promotion", () => this.#promote(job).then(() => null));
     }
