@@ -54,6 +54,8 @@ export class Broker {
   readonly #dials = new Map<Promise<unknown>, Dial>();
   #nextPort = 0;
   #dialFailedMs = -Infinity;
+  /** When the first of the current run of dials failed; `null`: the last one succeeded. */
+  #failingSinceMs: number | null = null;
   /** It was lost and has not been dialled since. */
   #isLost = false;
 
@@ -174,7 +176,8 @@ export class Broker {
       // A lost broker is probably down, not slow, and its shards may have moved.
       const timeoutMs = this.#isLost ? Math.min(REDIAL_MS, dialTimeoutMs) : dialTimeoutMs;
       this.#isLost = false;
-      const target = { address: this.address, port: this.#port(), role, timeoutMs };
+      const failingMs = Math.max(0, monotonicMs() - (this.#failingSinceMs ?? Infinity));
+      const target = { address: this.address, port: this.#port(), role, timeoutMs, failingMs };
       const link = await dial(this.#core, { ...target, signal }, {
         onClosed: (link, info) => this.#onClosed(link, info),
         onDistrusted: () => this.#lost(),
@@ -182,13 +185,14 @@ export class Broker {
       this.negotiated = link.negotiated;
       this.suspect = false;
       this.isUnreached = false;
-      this.trouble = null;
+      this.trouble = this.#failingSinceMs = null;
       return link;
     } catch (error) {
       this.trouble = error instanceof Error ? error.message : String(error);
       if (error instanceof ConnectionError) {
         this.suspect = true;
         this.#dialFailedMs = monotonicMs();
+        this.#failingSinceMs ??= this.#dialFailedMs;
         this.isUnreached ||= this.negotiated === null && error.phase === "dial" &&
           this.#core.counters.connections.open > 0;
         this.#reportIfCutOff(error);

@@ -17,7 +17,7 @@ import { Channel } from "./channel.ts";
 import type { ClientCore } from "./client_core.ts";
 import { EventRouter } from "./event_router.ts";
 import { endpointFor } from "./endpoint.ts";
-import { hedgedDial, isUnreachable } from "./hedged_dial.ts";
+import { hedgedDial, isUnreachable, staggerAfter } from "./hedged_dial.ts";
 
 /** Streams that a broker may open towards us at once: one per subscription (trap 1). */
 const MAX_EVENT_STREAMS = 4096;
@@ -300,6 +300,8 @@ export interface DialTarget {
   /** For the handshake and the first authentication. */
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
+  /** How long dials of this broker have been failing. */
+  readonly failingMs?: number;
 }
 
 /**
@@ -323,7 +325,7 @@ export async function dial(
     dialling = hedgedDial(
       (signal) => connectTransport(core, address, port, signal),
       guard.signal,
-      undefined,
+      staggerAfter(target.failingMs ?? 0),
       !isWebSocket,
     );
     // Close a connection whose handshake completes after the timeout.

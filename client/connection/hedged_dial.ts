@@ -6,6 +6,15 @@ import type { Connection } from "@felix/transport";
 
 /** Delay before another attempt starts in parallel. */
 const STAGGER_MS = 500;
+const MAX_STAGGER_MS = 2000;
+
+/**
+ * The delay between attempts for a broker whose dials have failed for `failingMs`. It grows in a
+ * long outage, so that a process with many clients does not spend all its time dialling.
+ */
+export function staggerAfter(failingMs: number): number {
+  return Math.min(Math.max(STAGGER_MS, failingMs / 10), MAX_STAGGER_MS);
+}
 
 /** Whether a dial failed on a closed or unreachable TCP port, where QUIC would time out. */
 export function isUnreachable(error: unknown): error is Error {

@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import type { Connection } from "@felix/transport";
-import { hedgedDial } from "./hedged_dial.ts";
+import { hedgedDial, staggerAfter } from "./hedged_dial.ts";
 
 /** A named fake connection that records being closed. */
 function connection(closed: string[], name: string): Connection {
@@ -51,4 +51,8 @@ Deno.test("aborting cancels every attempt", async () => {
   let attempts = 0;
   await assertRejects(() => hedgedDial(dial, abort.signal, 1), Error, "enough");
   assertEquals(attempts, 3);
+});
+
+Deno.test("dials become rarer in a long outage, but stay within two seconds", () => {
+  assertEquals([0, 5000, 10_000, 3_600_000].map(staggerAfter), [500, 500, 1000, 2000]);
 });

@@ -104,6 +104,9 @@ export const SHUTDOWN_WRITE = 1;
 const BINDING: string = "npm:@matrixai/quic@1.2.12/dist/native/index.js";
 const INSTALLED: string = "@matrixai/quic/dist/native/index.js";
 
+/** Node would search for a missing package again at every dial that falls back to QUIC. */
+let loading: Promise<unknown> | undefined;
+
 /**
  * Loads the native module; later calls get the loaded one.
  *
@@ -112,7 +115,7 @@ const INSTALLED: string = "@matrixai/quic/dist/native/index.js";
 export async function loadQuiche(): Promise<Quiche> {
   try {
     const name = "Deno" in globalThis ? BINDING : INSTALLED;
-    const module = await import(name);
+    const module = await (loading ??= import(name));
     const found = module as { quiche?: Quiche; default?: { quiche?: Quiche } };
     const quiche = found.quiche ?? found.default?.quiche;
     if (quiche !== undefined) return quiche;

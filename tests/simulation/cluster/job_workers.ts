@@ -1,7 +1,7 @@
 // Workers on the default options of `queue.work`, each in a process of its own that may crash, be
 // stopped, stall or lose its network. They record every call of their handler, in virtual time.
 
-import type { FelixClient, GroupWorker, Job } from "@felix/client";
+import type { ClientStatus, FelixClient, GroupWorker, Job } from "@felix/client";
 import { ClosedError } from "@felix/client/errors";
 import { poll, sleep } from "../../support/poll.ts";
 import { type SimulatedCluster, WORKED } from "./cluster.ts";
@@ -29,7 +29,7 @@ export interface JobData {
 /** One process of a worker. */
 export interface WorkerProcess {
   readonly process: SimulatedProcess;
-  /** When it was stalled, cut off or dead. */
+  /** When it was stalled, cut off, without a token or dead. */
   readonly faults: Period[];
   worker: GroupWorker | null;
   /** The worker of `JobWorkers.alsoWork`. */
@@ -134,7 +134,16 @@ export class JobWorkers {
     };
     this.hosts.push(this.#current[slot] = host);
     process.after(delayMs, async () => {
-      const connect = () => this.#cluster.connect();
+      let lacking: { startMs: number; endMs: number } | null = null;
+      // Without a token, a worker cannot open the stream that it needs to report.
+      const onStatus = ({ state, error }: ClientStatus): void => {
+        if (state === "connected" && lacking !== null) {
+          [lacking.endMs, lacking] = [this.#nowMs, null];
+        }
+        if (error?.detail?.reason !== "token_unavailable" || lacking !== null) return;
+        host.faults.push(lacking = { startMs: this.#nowMs, endMs: Number.MAX_SAFE_INTEGER });
+      };
+      const connect = () => this.#cluster.connect({ hooks: { onStatus } });
       const client = await poll(connect, { everyMs: 1000, deadlineMs: Infinity });
       host.worker = client.queue<JobData, string>(WORKED).work((job) => this.#handle(host, job));
       host.other = this.alsoWork?.(client, host);
