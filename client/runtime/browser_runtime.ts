@@ -6,7 +6,7 @@ import { UnsupportedError } from "../errors/classes.ts";
 import { microtask } from "../internal/microtask.ts";
 import { startTimeout } from "../internal/timeout.ts";
 import type { Dialer } from "./fallback.ts";
-import type { TransportName } from "./runtime.ts";
+import type { AsyncContext, TransportName } from "./runtime.ts";
 
 /** Whether this is a web page. */
 export const IS_BROWSER: boolean = true;
@@ -56,4 +56,21 @@ export function backgroundInterval(run: () => void, periodMs: number): () => voi
 /** Calls `run` in a microtask; waiting for an event loop turn is too slow in browsers. */
 export function afterWrites(run: () => void): void {
   microtask(run);
+}
+
+/** A new context. Browsers have no `AsyncLocalStorage`, so its value ends at the first await. */
+export function asyncContext<Value>(): AsyncContext<Value> {
+  let current: Value | undefined;
+  return {
+    getStore: () => current,
+    run(value, call) {
+      const outer = current;
+      current = value;
+      try {
+        return call();
+      } finally {
+        current = outer;
+      }
+    },
+  };
 }

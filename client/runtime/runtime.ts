@@ -2,6 +2,7 @@
 // All other modules use only web standards that Node supports too (spec/client.md §1). Browser
 // bundles use `browser_runtime.ts`.
 
+import { AsyncLocalStorage } from "node:async_hooks";
 import { readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import process from "node:process";
@@ -102,4 +103,15 @@ function unref(timer: number | { unref(): unknown }): void {
 export function afterWrites(run: () => void): void {
   // The TCP engine sends in an immediate that may be queued after the first of these.
   setImmediate(() => setImmediate(run));
+}
+
+/** The part of `AsyncLocalStorage` that the client uses. */
+export interface AsyncContext<Value> {
+  run<Result>(value: Value, call: () => Result): Result;
+  getStore(): Value | undefined;
+}
+
+/** A new context, whose value follows asynchronous calls. */
+export function asyncContext<Value>(): AsyncContext<Value> {
+  return new AsyncLocalStorage<Value>();
 }

@@ -16,6 +16,7 @@ const CLI = "./cli";
 
 /** The declarations have the documentation; the scripts need not repeat it. */
 const DOC_COMMENT = /^( *)\/\*\*[\s\S]*?\*\/ ?/gm;
+const LINE_COMMENT = /^ *\/\/ (?!@).*\n/gm;
 /** Optional packages are imported by a computed name, which bundlers must leave alone. */
 const COMPUTED_IMPORT = /\bimport\((?=\w+\))/g;
 const BUNDLER_HINTS = "/* @vite-ignore */ /* webpackIgnore: true */";
@@ -66,7 +67,11 @@ export async function writeClient(root: string, folder: string): Promise<void> {
   await rewrite(
     folder,
     scripts,
-    (text) => text.replace(DOC_COMMENT, "$1").replace(COMPUTED_IMPORT, `import(${BUNDLER_HINTS} `),
+    (text) =>
+      text.replace(DOC_COMMENT, "$1").replace(LINE_COMMENT, "").replace(
+        COMPUTED_IMPORT,
+        `import(${BUNDLER_HINTS} `,
+      ),
   );
   const { exports } = JSON.parse(await Deno.readTextFile(join(root, "client", "deno.json")));
   const entries = Object.entries<string>(exports)

@@ -11,7 +11,8 @@ const RELATIVE_LINK = /\[([^\][]+)\]\((?![a-z]+:|#)([^)#\s]+)(#[^)\s]*)?\)/g;
 /** Server and CLI pages, which the client's package omits. */
 export const SERVER_PAGES: readonly string[] = [
   "architecture",
-  "benchmarks",
+  "backup",
+  "certificates",
   "cluster-manual",
   "commands",
   "configuration",

@@ -62,7 +62,7 @@ Deno.test("the control plane reloads its certificate while serving", async () =>
 
   await Deno.copyFile(next.keyFile, old.keyFile);
   plane.signal("SIGHUP");
-  await poll(() => plane.stdout.includes('new certificate","listener":"bootstrap'), {
+  await poll(() => plane.stdout.includes('certificate reloaded","listener":"bootstrap'), {
     what: "the new certificate",
   });
   assertMatch(await ask(`${api}/v1/tenants`, next.ca), /^401 /);

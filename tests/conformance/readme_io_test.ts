@@ -71,8 +71,10 @@ Deno.test({
         assertEquals(await run(`${deno} run -A`, `${guide}.ts`, program), expected);
       });
     }
+    const jobExamples = await blocksOf("docs/queues.md", "ts");
+    const isEndless = (block: string) => /\.(workBatch|events)\(/.test(block);
     await test.step("the job examples run", async () => {
-      const blocks = await blocksOf("docs/queues.md", "ts");
+      const blocks = jobExamples.filter((block) => !isEndless(block));
       const program = `import { connect } from "@felix/client";
         await using client = await connect();
         const send = ({ to }) => \`sent to \${to}\`;
@@ -84,6 +86,32 @@ Deno.test({
         await run(`NO_COLOR=1 ${deno} run -A`, "jobs.ts", program),
         "sent to ada 2 50\n",
       );
+    });
+    await test.step("the job examples that run until they are stopped", async () => {
+      const [batches, events] = jobExamples.filter(isEndless);
+      const queue = (name: string) => `client.queue("${name}", { create: true })`;
+      const program = `import { connect } from "@felix/client";
+        const client = await connect();
+        const { log } = globalThis.console;
+        {
+          const [webhooks, mail] = [${queue("webhooks")}, ${queue("digests")}];
+          const sendAll = (mails) => mails.map(({ to }) => to);
+          ${batches}
+          await (await webhooks.add({ url: "data:,ok" })).result();
+          log(await (await mail.add({ to: "ada" })).result());
+        }
+        const mail = ${queue("letters")};
+        const send = () => {};
+        const job = await mail.add({});
+        setInterval(() => mail.add({}), 100);
+        const console = {
+          log(seen, progress) {
+            if (seen === "completed") log(progress.sent);
+            if (seen.type === "completed") Deno.exit(0);
+          },
+        };
+        ${events}`;
+      assertEquals(await run(`NO_COLOR=1 ${deno} run -A`, "events.ts", program), "ada\n3\n");
     });
     await test.step("the examples of the client's README run", async () => {
       await using plane = await LocalControlPlane.start();
