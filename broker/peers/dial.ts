@@ -23,22 +23,23 @@ export function dial(
 }
 
 /**
- * Whether the host of `node` refuses or resets a TCP connection. The host of a broker that is busy
- * or suspended accepts it, and the handshake times out instead. Never rejects.
+ * Opens a TCP connection to `node` and closes it. `refused` means that its host refused or reset
+ * it; the host of a broker that is busy or suspended accepts it, and stays `silent`. Never rejects.
  */
-export async function isRefusing(
+export async function probeTcp(
   setup: PeerSetup,
   node: string,
   address: string,
   signal: AbortSignal,
-): Promise<boolean> {
+): Promise<"connected" | "refused" | "silent"> {
   const options = connectOptions(setup, node, address, signal);
   try {
     const clientCertificate = setup.clientCertificate();
     (await setup.tcp!.transport.connect({ ...options, clientCertificate })).close();
-    return false;
+    return "connected";
   } catch (error) {
-    return !signal.aborted && error instanceof TransportError && error.code !== "timeout";
+    const isRefused = error instanceof TransportError && error.code !== "timeout";
+    return isRefused && !signal.aborted ? "refused" : "silent";
   }
 }
 

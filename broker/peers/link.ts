@@ -71,6 +71,11 @@ export class Link {
     return this.#waiting.size;
   }
 
+  /** Whether the connection is over TCP. */
+  get isTcp(): boolean {
+    return this.#connection?.isTcp === true;
+  }
+
   /** Sends a request; never rejects. */
   ask(message: PeerMessage, incarnation: number | null, timeoutMs: number): Promise<PeerOutcome> {
     const { nowMs, settings } = this.#setup;

@@ -4,13 +4,16 @@
 
 import { backoffMs } from "../replication/mod.ts";
 import type { PeerFailure } from "./counters.ts";
-import { isRefusing } from "./dial.ts";
+import { probeTcp } from "./dial.ts";
 import { Link } from "./link.ts";
 import type { PeerOutcome } from "./link.ts";
 import { Kind } from "./protocol/mod.ts";
 import type { PeerMessage } from "./protocol/mod.ts";
 import type { PeerSetup } from "./setup.ts";
 import type { Tickets } from "./tickets.ts";
+
+/** How long new requests are held back so that a QUIC connection can drain, and how it is polled. */
+const DRAIN = { maxMs: 250, pollMs: 5 };
 
 /** Sends requests to one other broker. */
 export class Peer {
@@ -23,6 +26,9 @@ export class Peer {
   #failures = 0;
   #notBeforeMs = -Infinity;
   #callOffIdle: (() => void) | null = null;
+  #cancelTcpRetry: (() => void) | null = null;
+  /** Set while the connection drains; requests wait for it, which keeps them in order. */
+  #draining: Promise<void> | null = null;
   /** Set while the peer's process is known to be dead; requests then do not wait for a dial. */
   #isGone = false;
   readonly #closing = new AbortController();
@@ -90,6 +96,7 @@ export class Peer {
     incarnation: number | null,
     timeoutMs: number,
   ): Promise<PeerOutcome | PeerFailure> {
+    if (this.#draining !== null) await this.#draining;
     if (this.#setup.isCutOff(this.#node)) return "unreachable";
     const link = this.#link ?? this.#dial();
     if (link === null) return "unreachable";
@@ -112,7 +119,8 @@ export class Peer {
       this.#failures = 0;
       this.#isGone = false;
       this.#closeWhenIdle(link);
-      void this.#reportIfGone(link, address);
+      if (link.isTcp) void this.#reportIfGone(link, address);
+      else if (this.#setup.tcp !== undefined) this.#retryTcpLater(link, address);
     });
     return link;
   }
@@ -121,12 +129,33 @@ export class Peer {
   async #reportIfGone(link: Link, address: string): Promise<void> {
     const { signal } = this.#closing;
     if (!await link.wasReset || signal.aborted) return;
-    const isGone = await isRefusing(this.#setup, this.#node, address, signal);
+    const isGone = await probeTcp(this.#setup, this.#node, address, signal) === "refused";
     if (!isGone || this.#link?.isReady) return;
     this.#isGone = true;
     // An attempt that has fallen back to QUIC would keep its requests until it times out.
     this.#link?.close("gone");
     this.#setup.tcp!.onGone?.(this.#node);
+  }
+
+  /** Replaces a QUIC connection once TCP works again. No request fails because of it. */
+  #retryTcpLater(link: Link, address: string): void {
+    const { later, settings } = this.#setup;
+    this.#cancelTcpRetry = later(settings.tcpRetryMs, async () => {
+      const outcome = await probeTcp(this.#setup, this.#node, address, this.#closing.signal);
+      if (outcome === "connected" && link.isReady) {
+        await (this.#draining = this.#closeOnceDrained(link));
+        this.#draining = null;
+      }
+      if (link.isReady) this.#retryTcpLater(link, address);
+    });
+  }
+
+  async #closeOnceDrained(link: Link): Promise<void> {
+    for (let waitedMs = 0; link.inFlight > 0; waitedMs += DRAIN.pollMs) {
+      if (waitedMs >= DRAIN.maxMs) return;
+      await new Promise<void>((resolve) => this.#setup.later(DRAIN.pollMs, resolve));
+    }
+    link.close("switching to TCP");
   }
 
   #lost(wasReady: boolean): void {
@@ -135,6 +164,7 @@ export class Peer {
     if (this.#callOffIdle !== null) counters.dialled--;
     this.#callOffIdle?.();
     this.#callOffIdle = null;
+    this.#cancelTcpRetry?.();
     // The connection was working, so the next request redials without back-off.
     if (wasReady) return;
     const { reconnectBaseMs, reconnectMaxMs } = settings;

@@ -25,6 +25,8 @@ export interface PeerSettings {
   /** Pause after the first failed attempt to connect; doubles up to `reconnectMaxMs`. */
   readonly reconnectBaseMs: number;
   readonly reconnectMaxMs: number;
+  /** Interval at which TCP is tried again while a peer is reached over QUIC instead. */
+  readonly tcpRetryMs: number;
   /** Maximum inbound connections, in total and per source address. */
   readonly maxInbound: number;
   readonly maxInboundPerSource: number;
@@ -39,6 +41,7 @@ export const DEFAULT_PEER_SETTINGS: PeerSettings = {
   idleTimeoutMs: 60_000,
   reconnectBaseMs: 50,
   reconnectMaxMs: 5000,
+  tcpRetryMs: 30_000,
   maxInbound: 512,
   maxInboundPerSource: 16,
 };

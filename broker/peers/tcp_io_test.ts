@@ -101,6 +101,26 @@ clusterTest("tcp: a peer that was still starting is not left on QUIC", async (cl
   await poll(() => b.peers.counters.inbound === 1, { what: "the end of the QUIC connection" });
 });
 
+clusterTest("tcp: a broker returns from QUIC under load, and no request fails", async (cluster) => {
+  let isOpen = false;
+  const options = overTcp((options) =>
+    isOpen ? tcpTransport.connect(options) : Promise.reject(new TransportError("dial_failed", "no"))
+  );
+  const a = await cluster.start("broker-a", { ...options, settings: { tcpRetryMs: 20 } });
+  const b = await cluster.start("broker-b", overTcp());
+  b.answer = () => new Promise((resolve) => setTimeout(resolve, 10, STORED));
+  assertEquals([await fence(a, "broker-b"), options.fallbacks], [STORED, ["broker-b"]]);
+
+  const answers: Promise<unknown>[] = [];
+  const load = setInterval(() => answers.push(fence(a, "broker-b", 2 + answers.length)), 1);
+  await poll(() => answers.length > 50);
+  isOpen = true;
+  await poll(() => a.peers.counters.overTcp === 1).finally(() => clearInterval(load));
+  assertEquals(await Promise.all(answers), answers.map(() => STORED));
+  const generations = b.asked.map(([{ generation }]) => generation);
+  assertEquals(generations, generations.map((_, at) => at + 1));
+});
+
 clusterTest("tcp: a missing, foreign or expired certificate is refused", async (cluster) => {
   await cluster.start("broker-a");
   const b = await cluster.start("broker-b", overTcp());
