@@ -234,6 +234,7 @@ Deno.test("options are checked before anything is dialled", async () => {
   const good: ConnectOptions = { addresses: "h:1", tenant: "t", token: "x" };
   const wrong: Partial<ConnectOptions>[] = [
     { addresses: [] },
+    { addresses: undefined as never },
     { addresses: "h:99999" },
     { tenant: "" },
     { namespace: "" },

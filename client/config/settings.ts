@@ -151,6 +151,9 @@ function checkPolicy(options: ConnectOptions): ResolvedPolicy {
  * @throws {UnsupportedError} `runtime_unsupported`
  */
 export async function resolveSettings(options: ConnectOptions): Promise<Settings> {
+  if (options.addresses === undefined) {
+    refuse("addresses is missing; only connect() without options reads the environment");
+  }
   const addresses = parseAddresses(options.addresses);
   const tenant = requireName(options.tenant, "tenant", "connect");
   const namespace = requireName(options.namespace ?? "default", "namespace", "connect");
