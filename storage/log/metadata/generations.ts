@@ -95,6 +95,8 @@ export interface PromisedLog {
 export class Generations {
   /** Oldest first. */
   #history: readonly Epoch[];
+  /** Changes of the history that are queued or running. */
+  #historyWrites = 0;
   /** Whether the history file lists a generation that failed to start. */
   #isStale = false;
   #isLost = false;
@@ -248,7 +250,12 @@ export class Generations {
    */
   async label(from: number, epochs: readonly Epoch[]): Promise<void> {
     this.state.check();
-    await this.#serially(async () => {
+    // A follower calls this for every batch, which must not wait while the commit offset is saved.
+    const newest = this.#history.at(-1);
+    const isKnown = newest !== undefined && newest.start < from &&
+      epochs.every(({ generation }) => generation <= newest.generation);
+    if (isKnown && !this.#isStale && !this.#isLost && this.#historyWrites === 0) return;
+    await this.#changeHistory(async () => {
       const kept = cutEpochs(this.history, from);
       const history = epochs.reduce(addEpoch, kept);
       if (this.#isStale || !isSame(history, this.#history)) await this.#saveHistory(history);
@@ -264,12 +271,12 @@ export class Generations {
 
   /** Persists `forget`, so that new records are not attributed to a dropped generation. */
   async settle(): Promise<void> {
-    await this.#serially(() => this.#saveHistory(this.#history));
+    await this.#changeHistory(() => this.#saveHistory(this.#history));
   }
 
   /** Durably drops the generations that start at or after `offset`. */
   async cut(offset: number): Promise<void> {
-    await this.#serially(async () => {
+    await this.#changeHistory(async () => {
       const history = cutEpochs(this.#history, offset);
       if (history.length < this.#history.length) await this.#saveHistory(history);
     });
@@ -336,6 +343,11 @@ export class Generations {
       // It is now unknown whether a restart would find the old or the new file.
       throw this.state.poison("replication state could not be made durable", error);
     }
+  }
+
+  #changeHistory(work: () => Promise<void>): Promise<void> {
+    this.#historyWrites++;
+    return this.#serially(work).finally(() => this.#historyWrites--);
   }
 
   #serially(work: () => Promise<void>): Promise<void> {

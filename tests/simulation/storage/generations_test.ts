@@ -261,6 +261,24 @@ Deno.test("a log that lacks committed records fails to open", async () => {
   assert(error.code === "corruption" && error.message.includes("committed"), error.message);
 });
 
+Deno.test("records of a known generation do not wait while the commit offset is saved", async () => {
+  const disk = new SimulatedDisk();
+  const log = await openLog(disk);
+  await log.generations.label(0, [{ generation: 1, start: 0 }]);
+  await append(2)(log, nothing());
+  const { promise, resolve } = Promise.withResolvers<void>();
+  disk.beforeSync = () => promise;
+  const saving = log.generations.hold(true);
+  await log.generations.label(2, [{ generation: 1, start: 0 }]);
+
+  const next = log.generations.label(2, [{ generation: 2, start: 2 }]);
+  // This one replaces the queued generation, so it has to wait its turn.
+  const replacing = log.generations.label(2, [{ generation: 1, start: 0 }]);
+  resolve();
+  await Promise.all([saving, next, replacing]);
+  assertEquals(log.generations.history, [{ generation: 1, start: 0 }]);
+});
+
 Deno.test("the commit offset is monotonic, at most the tail, and never truncated", async () => {
   const log = await openLog(new SimulatedDisk());
   await append(8)(log, nothing());
