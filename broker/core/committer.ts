@@ -28,6 +28,14 @@ export interface QuorumCommitter extends Committer {
    */
   within<Result>(work: Promise<Result>): Promise<Result>;
   /**
+   * Like `confirm`, but asks the followers only after `work`, and not at all if `isProof` finds
+   * that it committed a new record. @throws {CommitUnknownError}
+   */
+  confirmUnless?<Result>(
+    work: Promise<Result>,
+    isProof: (result: Result) => boolean,
+  ): Promise<void>;
+  /**
    * Resolves once it is certain that no other broker led the shard at the time of the call. The
    * timeout also covers `work`, which waits for the same followers. @throws {CommitUnknownError}
    */

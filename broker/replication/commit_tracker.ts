@@ -121,6 +121,15 @@ export class CommitTracker implements QuorumCommitter {
     return this.#last.done;
   }
 
+  confirmUnless<Result>(
+    work: Promise<Result>,
+    isProof: (result: Result) => boolean,
+  ): Promise<void> {
+    if (!this.#leader.isQuorum) return Promise.resolve();
+    const ask = () => this.#leader.confirm();
+    return this.#confirm(work.then((result) => isProof(result) ? undefined : ask(), ask));
+  }
+
   async #confirm(round: Promise<void>, work?: Promise<unknown>): Promise<void> {
     const { promise, reject } = Promise.withResolvers<void>();
     const cancel = this.#later(

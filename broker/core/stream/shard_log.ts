@@ -146,6 +146,15 @@ export class ShardLog {
     return isShared(this.#committer) ? this.#committer.confirm(work) : null;
   }
 
+  /** Like `confirm`, without a round if `isProof` finds that `work` committed a new record. */
+  confirmUnless<Result>(
+    work: Promise<Result>,
+    isProof: (result: Result) => boolean,
+  ): Promise<void> | null {
+    if (!isShared(this.#committer)) return null;
+    return this.#committer.confirmUnless?.(work, isProof) ?? this.#committer.confirm(work);
+  }
+
   /** The oldest offset that is held and not hidden. */
   get base(): number {
     return Math.max(this.#log.base, this.#trim?.before ?? 0);

@@ -162,8 +162,9 @@ export class GroupRequests {
   #begin(request: GroupRequest, row: Row, target: Target, shard: StreamShard): Reply {
     if (!shard.active) return Promise.resolve(notServed(this.#context, namesOf(shard)));
     if (this.#holdOf(shard) !== null) return Promise.resolve(REFUSAL.moving);
+    const isProof = proofOf(request, shard);
     const work = this.#run(request, row, target, shard);
-    return row.waits ? work : confirmed(shard, work);
+    return row.waits ? work : confirmed(shard, work, isProof);
   }
 
   /** The fast path for plain acks, the most frequent request: one promise each. */
@@ -268,6 +269,19 @@ export class GroupRequests {
   #error(refusal: Refusal): void {
     encodeRedirect(refusal, this.#client, this.#outbox.writer);
   }
+}
+
+/** For jobs that are appended at once: whether the reply names a record that is not yet written. */
+function proofOf(
+  request: GroupRequest,
+  { log }: StreamShard,
+): ((reply: Message | Refusal) => boolean) | undefined {
+  if (request.type !== "deno.job_add" || !log!.isShared) return;
+  if (request.jobs.some((job) => (job.delay_ms ?? job.at_ms) !== undefined)) return;
+  const { tail } = log!;
+  return (reply) =>
+    "type" in reply && reply.type === "deno.job_added" &&
+    reply.jobs.some(({ offset }) => offset !== undefined && offset >= tail);
 }
 
 /** Refuses to settle a record that merely has the offset of the one that was claimed. */

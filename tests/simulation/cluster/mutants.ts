@@ -20,6 +20,13 @@ export const MUTANTS: readonly Mutant[] = [
     profile: "a deposed leader",
   },
   {
+    name: "a repeated job add does not confirm leadership",
+    file: "server/queues/group_requests.ts",
+    from: "offset !== undefined && offset >= tail",
+    to: "offset !== undefined",
+    profile: "a deposed leader",
+  },
+  {
     name: "a sequence refusal does not confirm leadership",
     file: "core/publish/sequence_check.ts",
     from: "!log.isQuorum",

@@ -11,6 +11,7 @@ import { connectRaw, create, moveTo, nextLeader } from "./scene.ts";
 import { asSteps } from "./steps.ts";
 
 const FAILOVER_MS = 5000;
+const JOB = { stream: "stream", shard: 0, producer: "p", jobs: [{ payload: btoa("job") }] };
 
 /** Creates "stream" and "cache" with the same leader; returns it and the followers. */
 async function createBoth(cluster: SimulatedCluster) {
@@ -81,6 +82,23 @@ async function leaveCutOffLeader(cluster: SimulatedCluster): Promise<void> {
   ]);
 }
 
+async function addWithoutRounds(cluster: SimulatedCluster): Promise<void> {
+  const [leader, follower] = await create(cluster, "stream", "stream");
+  const ask = await connectRaw(cluster, leader);
+  const fences = () => follower.metric("felix_broker_replicated_total", "fence_taken");
+  const fencesOf = async (sequences: readonly number[]) => {
+    const before = await fences();
+    for (const sequence of sequences) {
+      assertEquals(await ask("deno.job_add", { ...JOB, sequence }), "deno.job_added");
+    }
+    return await fences() - before;
+  };
+  const sequences = Array.from({ length: 50 }, (_, at) => at + 1);
+  // Probes of the followers are fences too.
+  assert(await fencesOf(sequences) < 10);
+  assert(await fencesOf(sequences.fill(50)) > 40);
+}
+
 /** Each request appends nothing at the old leader, whose state alone would decide the answer. */
 async function askDeposedLeader(cluster: SimulatedCluster): Promise<void> {
   const [leader, ...followers] = await createBoth(cluster);
@@ -96,6 +114,8 @@ async function askDeposedLeader(cluster: SimulatedCluster): Promise<void> {
       cache_put_if: { cache: "cache", key: "lock", value: btoa("mine"), condition: "absent" },
       publish_if: { ...batch, expected_offset: 100 },
       publish_idempotent: { ...batch, producer_id: 7, sequence: 5 },
+      // Repeated, it is answered with the job that the first request added.
+      "deno.job_add": { ...JOB, sequence: 1 },
     }).map(async ([type, fields]) => {
       const ask = await connectRaw(cluster, leader);
       return async () => `${type}: ${await ask(type, fields)}`;
@@ -245,6 +265,7 @@ export const SCENARIOS: Scenarios = {
     run: failOverInTime,
   },
   "clients leave a leader that is cut off from its cluster": { run: leaveCutOffLeader },
+  "a job that is committed needs no leadership round": { run: addWithoutRounds },
   "a deposed leader answers nothing from its own state": { run: askDeposedLeader },
   "a group keeps progress that the first follower missed": {
     run: (cluster) => electStaleJournal(cluster, 0),
