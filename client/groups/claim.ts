@@ -156,8 +156,14 @@ export class FelixClaim implements HeldClaim {
     return this.#settle(ackRequest(this.#parts.scope, this, outcome), "acks", {});
   }
 
-  fail(delayMs: number | null, failure: ErrorText | undefined): Promise<void> {
-    return delayMs === null ? this.#deadLetter(failure, {}) : this.#nack(delayMs, failure, {});
+  fail(
+    delayMs: number | null,
+    failure: ErrorText | undefined,
+    options: CallOptions = {},
+  ): Promise<void> {
+    return delayMs === null
+      ? this.#deadLetter(failure, options)
+      : this.#nack(delayMs, failure, options);
   }
 
   async ackInBatch(outcome: AckOutcome | undefined): Promise<boolean> {

@@ -28,6 +28,7 @@ import type {
 import type { Groups } from "./groups.ts";
 import type { PollRequest } from "./polls.ts";
 import { readDeadLetters } from "./read_dead_letters.ts";
+import type { Delivery } from "./settle_request.ts";
 import { RemovalWatch } from "./worker/removal_watch.ts";
 import { ClaimWorker, type WorkerHandler } from "./worker/worker.ts";
 import { checkNumber, resolveWorker } from "./worker/worker_options.ts";
@@ -98,7 +99,12 @@ export class FelixGroup implements GroupHandle {
     }, "group");
   }
 
-  async poll(options: PollOptions = {}): Promise<Claim[]> {
+  poll(options: PollOptions = {}): Promise<Claim[]> {
+    return this.pollAs(undefined, options);
+  }
+
+  /** Polls; with `worker`, by the rules for workers (spec/jobs.md §4). */
+  async pollAs(worker: PollRequest["worker"], options: PollOptions): Promise<HeldClaim[]> {
     this.#claims.optionNames.check("group.poll", options, known.POLL);
     const operation = "group.poll";
     this.#groups.checkOpen(operation);
@@ -111,6 +117,7 @@ export class FelixGroup implements GroupHandle {
       maxRecords: checkNumber(options.maxRecords, "maxRecords", 32, records, operation),
       visibilityMs: checkNumber(options.visibilityMs, "visibilityMs", 0, time, operation),
       reclaim: options.reclaim ?? false,
+      worker,
     };
     if (wanted.reclaim && this.#consumer === undefined) {
       const message = "reclaim needs a group with a consumer";
@@ -145,10 +152,15 @@ export class FelixGroup implements GroupHandle {
   claimed(record: RecordReference & { readonly attempts?: number }): ClaimControl {
     this.#groups.checkOpen("group.claimed");
     const { shard, offset, attempts = 0 } = record;
+    return this.claimOf({ shard, offset, attempts });
+  }
+
+  /** The claim of a delivery that this client may not have received. */
+  claimOf({ shard, offset, attempts, logId, token }: Delivery): FelixClaim {
     // Only the broker knows whether the claim is still valid.
     const lapsesMs = Infinity;
     const named = { offset, attempts, payload: new Uint8Array(), skipped_before: 0n };
-    return new FelixClaim(this.#claims, shard, named, lapsesMs);
+    return new FelixClaim(this.#claims, shard, named, lapsesMs, { logId, token });
   }
 
   async deadLetters(options: CallOptions = {}): Promise<RecordReference[]> {

@@ -44,7 +44,9 @@ export interface PollRequest {
   /** Deliveries that the broker should allow; absent or infinite: its own limit. */
   readonly maxAttempts?: number;
   /** Set by a worker, which reports when its handlers start (spec/jobs.md §4). */
-  readonly worker?: { readonly id: number; readonly free: number; readonly isQueue: boolean };
+  readonly worker?:
+    | { readonly id: number; readonly free: number; readonly isQueue: boolean }
+    | undefined;
   /** Default: the client's policy. */
   readonly policy?: ResolvedPolicy;
   /**

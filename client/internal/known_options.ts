@@ -69,6 +69,8 @@ export const GROUP = {
   consumer: true,
   assumedVisibilityMs: true,
 } as const;
+export const CLAIM = { ...CALL, max: true, waitMs: true, visibilityMs: true } as const;
+export const FAIL = { ...CALL, retry: true, delayMs: true } as const;
 export const POLL = {
   ...CALL,
   maxRecords: true,

@@ -22,6 +22,7 @@ import {
   validateStored,
   whole,
 } from "./job_content.ts";
+import { claimJobs, FelixJobClaim } from "./job_claims.ts";
 import { FelixJob, infoOf } from "./job_handle.ts";
 import { work } from "./job_worker.ts";
 import type { Jobs, RoutedJob } from "./jobs.ts";
@@ -99,6 +100,15 @@ export class FelixQueue<Data, Result, Input = Data>
     options: types.BatchOptions<Data> = {},
   ): GroupWorker {
     return work(this.#link, this.#schema, ...batching(handler, options));
+  }
+
+  async claim(options: types.ClaimOptions = {}): Promise<types.ClaimedJob<Data, Result>[]> {
+    this.#core.hooks.optionNames.check("queue.claim", options, known.CLAIM);
+    return await claimJobs(this.#link, options);
+  }
+
+  claimed(receipt: string): types.JobClaim<Result> {
+    return new FelixJobClaim(this.#link, receipt);
   }
 
   events(options: Pick<CallOptions, "signal"> = {}): Promise<types.QueueEvents> {

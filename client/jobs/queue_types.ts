@@ -344,6 +344,47 @@ export interface WorkOptions<Data = unknown> extends Omit<GroupWorkerOptions, "o
   readonly onError?: (error: unknown, job: Job<Data | undefined>) => Verdict | void;
 }
 
+/** Options of `queue.claim`. */
+export interface ClaimOptions extends CallOptions {
+  /** Maximum jobs, up to 1,000; default 1. */
+  readonly max?: number;
+  /** Milliseconds to wait for the first job; default 5000. */
+  readonly waitMs?: number;
+  /** Milliseconds until a job that is not settled is delivered again; default 30 000. */
+  readonly visibilityMs?: number;
+}
+
+/** Options of `JobClaim.fail`. */
+export interface FailOptions extends CallOptions {
+  /** `false`: the job is dead at once. */
+  readonly retry?: boolean;
+  /** Milliseconds until the next attempt; default: the back-off of the job or the queue. */
+  readonly delayMs?: number;
+}
+
+/** A claim on a job. Its calls throw `StaleClaimError` once the job has been claimed again. */
+export interface JobClaim<Result = unknown> {
+  /** Names the claim for `queue.claimed`, in any client. It is opaque, and safe in a URL. */
+  readonly receipt: string;
+  /** Extends the claim to `visibilityMs` from now; resolves to the milliseconds granted. */
+  extend(visibilityMs: number, options?: CallOptions): Promise<number>;
+  /** Completes the job. */
+  complete(result?: Result, options?: CallOptions): Promise<void>;
+  /** Fails this attempt; after its last one the job is dead. */
+  fail(error: unknown, options?: FailOptions): Promise<void>;
+}
+
+/** A job that `queue.claim` has returned. */
+export interface ClaimedJob<Data = unknown, Result = unknown>
+  extends JobClaim<Result>, Pick<Job<Data>, "id" | "key" | "name" | "attempts"> {
+  /** Its data, not checked against a schema; `undefined` if it cannot be decoded. */
+  readonly data: Data | undefined;
+  /** Its headers as text. */
+  readonly headers: Readonly<Record<string, string>>;
+  /** Milliseconds that the claim was granted for. */
+  readonly visibilityMs: number;
+}
+
 /** When a schedule adds its job: exactly one of `cron` and `everyMs`. */
 export interface ScheduleRule {
   /** Five fields, or six with seconds first. */
@@ -437,6 +478,13 @@ export interface QueueHandle<Data = unknown, Result = unknown, Input = Data> {
   ): GroupWorker;
   /** Like `work`, for up to `size` jobs at a time. Each job has its own outcome and attempts. */
   workBatch(handler: BatchHandler<Data, Result>, options?: BatchOptions<Data>): GroupWorker;
+  /**
+   * Claims jobs without a worker, as a serverless function would; empty if none came in time. Each
+   * has used an attempt, and nothing extends its claim.
+   */
+  claim(options?: ClaimOptions): Promise<ClaimedJob<Data, Result>[]>;
+  /** The claim that a receipt names; nothing is asked of a broker yet. */
+  claimed(receipt: string): JobClaim<Result>;
   /** Follows the state changes of all jobs, from when it resolves. */
   events(options?: Pick<CallOptions, "signal">): Promise<QueueEvents>;
   /** A job by its id; nothing is asked of a broker yet. */

@@ -1,0 +1,171 @@
+// Claims without a worker, for callers that keep no state between calls (spec/jobs.md §7). Rules: a
+// claim uses an attempt as soon as it is returned; its receipt holds all that is needed to settle
+// it, from any client.
+
+import { JOB_LIMITS } from "@felix/wire";
+import { InvalidArgumentError, StaleClaimError } from "../errors/classes.ts";
+import type { FelixClaim } from "../groups/claim.ts";
+import type { Delivery } from "../groups/settle_request.ts";
+import { describeError } from "../groups/worker/describe_error.ts";
+import { redeliveryDelayMs } from "../groups/worker/worker_verdict.ts";
+import { fromUtf8 } from "../internal/bytes.ts";
+import * as known from "../internal/known_options.ts";
+import type { CallOptions } from "../types.ts";
+import { ALL_WAKES, ParentWakes } from "./child_requests.ts";
+import { decoded, encode, refuse, whole } from "./job_content.ts";
+import { positionId } from "./job_handle.ts";
+import { checkBackoff, type JobMeta, META_HEADER, parseMeta } from "./job_meta.ts";
+import type { QueueLink } from "./queue_link.ts";
+import type * as types from "./queue_types.ts";
+
+const DEFAULT_VISIBILITY_MS = 30_000;
+const DEFAULT_BACKOFF_MS = 1000;
+
+interface Receipt extends Delivery {
+  /** Unix time at which the job's `attemptTimeoutMs` has passed. */
+  readonly deadlineMs: number | null;
+  readonly meta: JobMeta;
+}
+
+/** Claims jobs, waiting for the first. */
+export async function claimJobs<Data, Result>(
+  link: QueueLink,
+  options: types.ClaimOptions,
+): Promise<types.ClaimedJob<Data, Result>[]> {
+  const { max = 1, visibilityMs = DEFAULT_VISIBILITY_MS, ...rest } = options;
+  whole(max, "max", 1, 1000, "queue.claim");
+  whole(visibilityMs, "visibilityMs", 1, JOB_LIMITS.timeMs, "queue.claim");
+  const [id] = crypto.getRandomValues(new Uint32Array(1));
+  const worker = { id: id!, free: max, isQueue: true };
+  const claims = await link.group.pollAs(worker, { ...rest, maxRecords: max, visibilityMs });
+  const started = await Promise.allSettled(
+    claims.map((claim) => start<Data, Result>(link, claim as FelixClaim, visibilityMs)),
+  );
+  if (options.signal?.aborted) {
+    await Promise.allSettled(claims.map((claim) => claim.release()));
+    throw options.signal.reason;
+  }
+  // A job whose start could not be reported is delivered again when its claim expires.
+  return started.flatMap((each) => each.status === "fulfilled" ? [each.value] : []);
+}
+
+async function start<Data, Result>(
+  link: QueueLink,
+  claim: FelixClaim,
+  visibilityMs: number,
+): Promise<types.ClaimedJob<Data, Result>> {
+  const { shard, offset, attempts, logId, token, recordKey } = claim;
+  const { name, timeoutMs, backoff, parent } = parseMeta(claim.header(META_HEADER));
+  const grantedMs = await claim.extend(Math.min(visibilityMs, timeoutMs ?? Infinity));
+  const deadlineMs = timeoutMs === undefined ? null : Date.now() + timeoutMs;
+  const fields = [shard, Number(offset), attempts, token, logId, deadlineMs];
+  const meta = (backoff ?? parent) === undefined ? [] : [{ backoff, parent }];
+  const headers = claim.headers.filter(([name]) => name !== META_HEADER);
+  return Object.assign(new FelixJobClaim<Result>(link, toReceipt([...fields, ...meta])), {
+    id: claim.record.job_id ?? positionId(shard, offset),
+    data: undefined as Data | undefined,
+    ...decoded(link.codec, "data", claim.payload),
+    key: recordKey && fromUtf8(recordKey),
+    name,
+    attempts,
+    headers: Object.fromEntries(headers.map(([name, value]) => [name, fromUtf8(value)])),
+    visibilityMs: grantedMs,
+  });
+}
+
+/** Settles the claim that a receipt names. */
+export class FelixJobClaim<Result> implements types.JobClaim<Result> {
+  readonly #link: QueueLink;
+  readonly #held: Receipt;
+  readonly #claim: FelixClaim;
+
+  /** @throws {InvalidArgumentError} */
+  constructor(link: QueueLink, readonly receipt: string) {
+    this.#link = link;
+    this.#held = fromReceipt(receipt);
+    this.#claim = link.group.claimOf(this.#held);
+  }
+
+  async extend(visibilityMs: number, options: CallOptions = {}): Promise<number> {
+    const operation = "claim.extend";
+    whole(visibilityMs, "visibilityMs", 1, JOB_LIMITS.timeMs, operation);
+    const leftMs = (this.#held.deadlineMs ?? Infinity) - Date.now();
+    if (leftMs < 1) throw new StaleClaimError({ message: "the job has timed out", operation });
+    return await this.#claim.extend(Math.min(visibilityMs, leftMs), options);
+  }
+
+  async complete(result?: Result, options: CallOptions = {}): Promise<void> {
+    const bytes = result === undefined
+      ? undefined
+      : encode(this.#link.codec, result, "claim.complete");
+    // Work that has succeeded is not failed by its result.
+    if ((bytes?.length ?? 0) > JOB_LIMITS.resultBytes) {
+      await this.#claim.complete({ result: undefined, resultError: "it is larger than 64 KiB" });
+    } else await this.#claim.ack({ ...options, result: bytes });
+    await this.#wakeParent(1);
+  }
+
+  async fail(error: unknown, options: types.FailOptions = {}): Promise<void> {
+    const operation = "claim.fail";
+    this.#link.jobs.groups.context.core.hooks.optionNames.check(operation, options, known.FAIL);
+    const { retry = true, delayMs, ...call } = options;
+    if (delayMs !== undefined) {
+      whole(delayMs, "delayMs", 0, JOB_LIMITS.timeMs, operation);
+      refuse(retry ? null : "a job that is not retried has no delayMs", operation);
+    }
+    const waitMs = retry ? delayMs ?? await this.#backoffMs(call) : null;
+    await this.#claim.fail(waitMs, describeError(error), call);
+    const { shard, offset, meta } = this.#held;
+    if (meta.parent === undefined) return;
+    const page = await this.#link.ask(shard, "deno.job_get", { offset, wait_ms: 0 }, call)
+      .catch(() => null);
+    if (page?.jobs[0]?.state === "dead") await this.#wakeParent(ALL_WAKES);
+  }
+
+  async #backoffMs(options: CallOptions): Promise<number> {
+    const { shard, attempts, meta } = this.#held;
+    let { backoff } = meta;
+    if (backoff === undefined) {
+      const { settings } = await this.#link.ask(shard, "deno.queue_describe", {}, options);
+      const { backoff_ms: baseMs = DEFAULT_BACKOFF_MS, max_backoff_ms: maxMs } = settings;
+      backoff = { baseMs, ...maxMs !== undefined && { maxMs } };
+    }
+    const retry = { ...checkBackoff(backoff, "claim.fail"), maxAttempts: Infinity };
+    return redeliveryDelayMs(retry, attempts, this.#link.jobs.groups.context.core.random());
+  }
+
+  async #wakeParent(count: number): Promise<void> {
+    const { parent } = this.#held.meta;
+    if (parent !== undefined) await new ParentWakes(this.#link.jobs).wake(parent, count);
+  }
+}
+
+/** JSON in base64url, so that it fits into a URL. */
+function toReceipt(fields: readonly unknown[]): string {
+  const binary = String.fromCharCode(...new TextEncoder().encode(JSON.stringify(fields)));
+  return btoa(binary).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
+}
+
+function fromReceipt(receipt: string): Receipt {
+  const isBelow = (limit: number, value: number) =>
+    Number.isInteger(value) && value >= 0 && value < limit;
+  try {
+    const binary = atob(receipt.replaceAll("-", "+").replaceAll("_", "/"));
+    const text = fromUtf8(Uint8Array.from(binary, (byte) => byte.charCodeAt(0)));
+    const [shard, offset, attempts, token, logId, deadlineMs, meta] = JSON.parse(text);
+    const isValid = [shard, attempts, token ?? 0].every((each) => isBelow(2 ** 32, each)) &&
+      [offset, deadlineMs ?? 0].every((each) => isBelow(2 ** 53, each)) &&
+      typeof (logId ?? "") === "string";
+    if (isValid) {
+      return {
+        ...{ shard, offset: BigInt(offset), attempts, deadlineMs: deadlineMs ?? null },
+        ...{ token: token ?? undefined, logId: logId ?? undefined },
+        meta: parseMeta(JSON.stringify(meta)),
+      };
+    }
+  } catch {
+    // Refused below.
+  }
+  const message = "this is not the receipt of a claim";
+  throw new InvalidArgumentError({ message, operation: "queue.claimed" });
+}
