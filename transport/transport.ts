@@ -154,6 +154,27 @@ export interface ListenOptions extends CommonOptions {
     /** Called with the origin of each request that is refused for it. */
     readonly onRefusedOrigin?: (origin: string) => void;
   };
+  /** With `webSocket`: takes the connections whose first request is for a path below `prefix`. */
+  readonly http?: { readonly prefix: string; serve(connection: HttpConnection): void };
+}
+
+/**
+ * A connection that a listener has handed to an HTTP server. Its `accept` stays pending until it
+ * becomes a WebSocket, or rejects with `connection_closed`.
+ */
+export interface HttpConnection {
+  /** A paused `Socket` of `node:net` or `node:tls`, whose errors the listener handles. */
+  readonly socket: unknown;
+  /** What has been read from it. */
+  readonly received: Uint8Array;
+  /** Whether it comes from one of `trustedProxies`. */
+  readonly isProxy: boolean;
+  /** The address of the client of a request that has this `X-Forwarded-For`. */
+  clientOf(forwardedFor: string | undefined): string;
+  /** Whether a page of this origin may use the listener; calls `onRefusedOrigin` if not. */
+  admitsOrigin(origin: string): boolean;
+  /** Returns the socket for an upgrade, which a proxy may send on a connection that it reuses. */
+  upgrade(startLine: string, fields: ReadonlyMap<string, string>, rest: Uint8Array): void;
 }
 
 /** Settings of `connect`. */

@@ -54,14 +54,18 @@ export const LISTENER_SETTINGS = {
     summary: "Idle timeout of TCP clients, in milliseconds. A client process that exits is " +
       "noticed immediately.",
   }),
+  httpApi: setting("FELIX_HTTP_API", BOOLEAN, "true", {
+    key: "web.http_api",
+    summary: "Serve the [HTTP API](http.md) below `/v1/` on the TCP port.",
+  }),
   webOrigins: setting("FELIX_WEB_ORIGINS", ORIGINS, null, {
     key: "web.origins",
-    summary: "Origins of the web pages that may connect over WebSocket, on the TCP port; " +
+    summary: "Origins of the web pages that may use WebSocket or the HTTP API; " +
       "`http://localhost:*` stands for any port. Unset: browsers are refused.",
   }),
   webPlaintext: setting("FELIX_WEB_PLAINTEXT", BOOLEAN, "false", {
     key: "web.plaintext",
-    summary: "Also accept `ws://`, without TLS, from loopback addresses: for development, or " +
+    summary: "Also accept `ws://` and `http://` from loopback addresses: for development, or " +
       "a proxy on the same host.",
   }),
   webTrustedProxies: setting("FELIX_WEB_TRUSTED_PROXIES", ADDRESS_RANGES, null, {

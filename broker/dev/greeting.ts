@@ -62,10 +62,27 @@ Publish and receive, from a second terminal in this folder:
   ${felix} sub ${stream} --from earliest
   ${felix} stream create orders
 
-or from Python (pip install felix-client):
+${
+    webSocket === undefined
+      ? ""
+      : curlSnippet(running, state, stream)
+  }or from Python (pip install felix-client):
 
 ${pythonSnippet(running, state, stream)}
 Stop with Ctrl-C.
+
+`;
+}
+
+function curlSnippet(
+  { broker }: RunningBrokerInfo,
+  state: DevelopmentState,
+  stream: string,
+): string {
+  return `or over HTTP:
+
+  curl -H "Authorization: Bearer $(cat '${state.tokenFile}')" \\
+    http://${broker}/v1/streams/${stream}/records -d '{"text":"hello"}'
 
 `;
 }

@@ -5,6 +5,7 @@
 import { groupCounters, noDeliveries, PublishCounters } from "../core/mod.ts";
 import type { DeliveryCounters, EncodeStats, GroupCounters } from "../core/mod.ts";
 import { AUTH_REFUSALS, type AuthRefusal } from "../auth/grants.ts";
+import type { GatewayCounters } from "@felix/gateway";
 import { Histogram, MILLISECOND_BOUNDS, SECOND_BOUNDS } from "@felix/service";
 import { TenantCounters } from "./tenant_counters.ts";
 
@@ -198,6 +199,7 @@ export interface ProcessMetrics {
 /** All counters of one broker process. */
 export interface BrokerMetrics {
   readonly connections: ConnectionMetrics;
+  readonly http: GatewayCounters;
   readonly publish: PublishMetrics;
   /** The publish pipeline's own counters. */
   readonly pipeline: PublishCounters;
@@ -219,6 +221,7 @@ export interface BrokerMetrics {
 export function createBrokerMetrics(options: { tenantMetricsMax: number }): BrokerMetrics {
   return {
     connections: connectionMetrics(),
+    http: { connections: 0, responses: new Map() },
     publish: new PublishMetrics(),
     pipeline: new PublishCounters(options.tenantMetricsMax),
     delivery: noDeliveries(),

@@ -266,8 +266,15 @@ function tenantFamilies({ tenants }: BrokerMetrics): Family[] {
   ];
 }
 
-function connectionFamilies({ connections, wire, auth }: BrokerMetrics): Family[] {
+function connectionFamilies({ connections, http, wire, auth }: BrokerMetrics): Family[] {
   return [
+    gauge("felix_http_connections", "Connections of the HTTP API", () => http.connections),
+    labelled(
+      "felix_http_responses_total",
+      "Responses of the HTTP API",
+      "status",
+      () => [...http.responses].map(([status, count]) => [String(status), count]),
+    ),
     gauge("felix_quic_connections", "Client connections open", () => connections.open),
     counter(
       "felix_quic_connections_accepted_total",

@@ -1,7 +1,7 @@
 // Builds a broker's catalog, metrics and client listener from its settings, once per worker
 // (including the main one). Signal handling and shutdown are elsewhere.
 
-import { formatAddress, MetricsPage } from "@felix/service";
+import { formatAddress, MetricsPage, readFileOrNull } from "@felix/service";
 import type { CertificateWatch, KeyPair, Logger } from "@felix/service";
 import { TransportError } from "@felix/transport";
 import type { Listener, Transport } from "@felix/transport";
@@ -130,6 +130,12 @@ export function keyFetch(
   return keyFailover({ urls, fetch, memory: null, maxAgeMs: 0, wallMs: () => Date.now() });
 }
 
+/** The CAs that the broker trusts for its cluster, as their files are now. */
+function clusterCas({ internal, controlplaneCa, tlsCertExport }: BrokerSettings): string[] {
+  return [internal.tls?.ca, controlplaneCa, tlsCertExport]
+    .flatMap((path) => (path ? readFileOrNull(path) : null) ?? []);
+}
+
 /** A running broker and its certificate reload hook. */
 export interface Serving {
   readonly broker: RunningBroker;
@@ -140,7 +146,7 @@ export interface Serving {
 /** Starts serving clients; logs the error and returns `null` if the listener cannot start. */
 export async function listen(
   { settings, catalog, store, view, metrics, log, clock }: Parts,
-  { clientTransport, tcpTransport }: BrokerHost,
+  { clientTransport, tcpTransport, fetch }: BrokerHost,
   { keySource, catalog: listed, clientCa = null }: Prepared,
   tls: KeyPair,
   fetchKeys: Fetch,
@@ -181,6 +187,14 @@ export async function listen(
       metrics,
       clock,
       health: () => readHealth(store, certificates),
+      httpApi: {
+        version: VERSION,
+        certificate: () => tls,
+        caCerts: () => clusterCas(settings),
+        controlPlane: settings.controlplaneUrl === null
+          ? null
+          : { urls: settings.controlplaneUrl.split(","), fetch },
+      },
     });
     if (listeners.some(({ engine }) => engine === clientTransport)) {
       log.info("quic listener started", {
@@ -196,6 +210,7 @@ export async function listen(
       broker,
       renewCertificate: ({ cert, key }) => {
         for (const { listener } of listeners) listener.renewCertificate!(cert, key);
+        tls = { cert, key };
       },
     };
   } catch (error) {

@@ -18,6 +18,8 @@ export interface ListenerOptions {
   /** CA in PEM whose certificates clients must present; absent or `null`: none are required. */
   readonly clientCa?: string | null;
   readonly log: Logger;
+  /** Takes the HTTP requests of the TCP listener; absent: it serves only WebSocket upgrades. */
+  readonly http?: ListenOptions["http"];
 }
 
 /** The open listeners; at least one of `quic` and `tcp` exists. */
@@ -106,6 +108,7 @@ function listen(
     connectionWindowBytes: settings.pubConnRecvWindow,
     streamWindowBytes: settings.pubStreamRecvWindow,
     webSocket: webSocketOptions(settings, log),
+    ...options.http && { http: options.http },
   });
 }
 

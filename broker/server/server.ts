@@ -2,7 +2,9 @@
 // order: stop accepting, answer the requests already read, flush queued events, close.
 
 import { LogGate } from "@felix/service";
-import type { Connection, IncomingConnection, Listener } from "@felix/transport";
+import type { GatewayOptions } from "@felix/gateway";
+import type { Connection, IncomingConnection, Listener, TransportError } from "@felix/transport";
+import { localPair } from "@felix/transport/memory";
 import { StorageError } from "@felix/storage";
 import { PublishPipeline } from "../core/mod.ts";
 import type { Catalog } from "../catalog/catalog.ts";
@@ -19,6 +21,7 @@ import type { ClusterView } from "./cluster_view.ts";
 import type { ForwardLinks } from "./forwarding/types.ts";
 import { Forwards } from "./forwarding/forwarder.ts";
 import { type ClientListeners, type ListenerOptions, openListeners } from "./listeners.ts";
+import { HttpApi, type HttpApiOptions } from "./http_api.ts";
 import { WriterPool } from "./output/outbox.ts";
 import { QuickRequest } from "./caches/cache_fast_path.ts";
 import { forwardServer } from "./forwarding/serve_forward.ts";
@@ -35,6 +38,8 @@ export interface BrokerOptions extends ListenerOptions {
   /** Links to other brokers; without them nothing is forwarded. */
   readonly forwarding?: ForwardLinks | null;
   readonly metrics: BrokerMetrics;
+  /** For the HTTP API; absent: there is none. */
+  readonly httpApi?: HttpApiOptions;
   /** Reads the state of storage and certificates, for operators; default: unknown. */
   readonly health?: () => BrokerHealth;
   /** Time since the Unix epoch, and whether entries may expire by it; default: the system's. */
@@ -72,7 +77,8 @@ const DEADLINE_MS = 25;
 
 /** Starts serving. @throws {TransportError} `bind_failed`, `bad_certificate` */
 export async function startBroker(options: BrokerOptions): Promise<RunningBroker> {
-  return new BrokerServer(options, await openListeners(options));
+  const http = options.httpApi && options.settings.httpApi ? new HttpApi() : undefined;
+  return new BrokerServer(options, await openListeners({ ...options, http }), http);
 }
 
 class BrokerServer implements RunningBroker {
@@ -83,6 +89,7 @@ class BrokerServer implements RunningBroker {
   readonly #listeners: readonly Listener[];
   readonly #context: BrokerContext;
   readonly #pipeline: PublishPipeline;
+  readonly #http: HttpApi | undefined;
   readonly #connections = new Set<ClientConnection>();
   readonly #perAddress = new Map<string, number>();
   /** Rate-limits the log of storage failures, which come in bursts. */
@@ -93,12 +100,13 @@ class BrokerServer implements RunningBroker {
   readonly #sweep: ReturnType<typeof setInterval>;
   #deadline: ReturnType<typeof setTimeout> | undefined;
   #draining = false;
+  #isClosed = false;
   /** Answers or events were on their way when the connections were closed. */
   #cutOff = false;
   #handshakes = 0;
   #subscriptionId = 0n;
 
-  constructor(options: BrokerOptions, { quic, tcp, alpn }: ClientListeners) {
+  constructor(options: BrokerOptions, { quic, tcp, alpn }: ClientListeners, http?: HttpApi) {
     const listeners = [quic, tcp, alpn].filter((listener) => listener !== undefined);
     const { settings, metrics, catalog } = options;
     this.#options = options;
@@ -117,6 +125,8 @@ class BrokerServer implements RunningBroker {
       ackWaitMs: settings.ackWaitTimeoutMs,
     }, metrics.pipeline);
     this.#context = this.#makeContext();
+    this.#http = http;
+    http?.configure(this.#gatewayOptions());
     options.forwarding?.serveWith(forwardServer(this.#context));
     this.#pipeline.onRunnable = (): void => this.#context.turn.pumpLater();
     this.#pipeline.onFault = (error): void => {
@@ -179,6 +189,31 @@ class BrokerServer implements RunningBroker {
     };
   }
 
+  #gatewayOptions(): GatewayOptions {
+    const { settings, httpApi, clientCa = null, metrics, log } = this.#options;
+    const faults = new LogGate();
+    return {
+      ...httpApi!,
+      address: settings.clientAdvertiseAddr ??
+        settings.nodeAdvertiseAddr?.replace(/\d+$/, `${this.port}`) ?? this.address,
+      connectLocally: (clientAddress) => {
+        const [client, server] = localPair(clientAddress);
+        if (this.#isClosed) server.close(CLOSE_SHUTDOWN, "broker shutting down");
+        else void this.#serve(server, this.#context);
+        return client;
+      },
+      needsClientCertificate: clientCa !== null,
+      maxBodyBytes: settings.maxFrameBytes,
+      maxConnectionsPerIp: settings.maxConnectionsPerIp,
+      counters: metrics.http,
+      onFault: (error) => {
+        if (faults.open(performance.now())) {
+          log.error("http request failed", { code: "internal", error });
+        }
+      },
+    };
+  }
+
   #storageFailed(what: string, error: unknown, fields: Record<string, string> = {}): void {
     if (!this.#storageLog.open(performance.now())) return;
     const code = error instanceof StorageError ? error.code : "internal";
@@ -233,8 +268,11 @@ class BrokerServer implements RunningBroker {
     try {
       connection = await incoming.accept();
     } catch (error) {
-      metrics.connections.handshakeFailures++;
-      log.debug("handshake failed", { error: String(error) });
+      // An HTTP connection counts as a handshake for as long as it is open.
+      if ((error as TransportError).code !== "connection_closed" || this.#http === undefined) {
+        metrics.connections.handshakeFailures++;
+        log.debug("handshake failed", { error: String(error) });
+      }
     }
     this.#handshakes--;
     if (connection !== null) await this.#serve(connection, context);
@@ -267,8 +305,10 @@ class BrokerServer implements RunningBroker {
 
   async drain(budgetMs: number): Promise<{ readonly forced: readonly string[] }> {
     const started = performance.now();
-    this.#draining = true;
     for (const listener of this.#listeners) listener.stopAccepting();
+    // HTTP requests in progress still need this broker.
+    if (this.#http?.isStarted) await atMost(budgetMs / 4, this.#http.drain());
+    this.#draining = true;
     this.#options.catalog.groups?.drain();
     const serveUntil = started + Math.max(1000, budgetMs / 2);
     await this.#quiet(serveUntil);
@@ -295,7 +335,7 @@ class BrokerServer implements RunningBroker {
   }
 
   async close(): Promise<void> {
-    this.#draining = true;
+    this.#draining = this.#isClosed = true;
     clearInterval(this.#sweep);
     clearTimeout(this.#deadline);
     this.#context.quotas?.close();
@@ -303,6 +343,7 @@ class BrokerServer implements RunningBroker {
     this.#cutOff ||= [...this.#connections].some((client) => client.busy);
     for (const client of this.#connections) client.close(CLOSE_SHUTDOWN, reason);
     for (const listener of this.#listeners) await listener.close(CLOSE_SHUTDOWN, reason);
+    await this.#http?.close();
   }
 }
 
@@ -313,6 +354,12 @@ function hostOf(address: string): string {
 
 function sleep(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));
+}
+
+function atMost(ms: number, work: Promise<void>): Promise<void> {
+  const { promise, resolve } = Promise.withResolvers<void>();
+  const timer = setTimeout(resolve, ms);
+  return Promise.race([work, promise]).finally(() => clearTimeout(timer));
 }
 
 function sessionsIn(context: BrokerContext): SessionMaker {

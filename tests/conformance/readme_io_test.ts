@@ -123,6 +123,16 @@ Deno.test({
       const shown = `console.log(\`\${(await admin.streams.get("orders")).shards} shards\`);`;
       assertEquals(await run(`${deno} run -A`, "client.ts", program + shown), "4 shards\n");
     });
+    await test.step("the curl examples run", async () => {
+      const [script] = await blocksOf("docs/http.md", "sh");
+      const [greeted] = /curl -H.*\n.*/.exec(broker.stdout)!;
+      const printed = await shell.type(
+        `${script}${greeted}`.replaceAll("127.0.0.1:5000", broker.broker)
+          .replace(".felix/token", `${broker.state}/token`).replaceAll("mail", "letters-2"),
+      );
+      assertMatch(printed, /"id":"order-7","data":\{"to":"ada"\}[^]*"key":"ada","text":"hello"/);
+      assertMatch(printed, /online\{"shard":0,"offset":\d+\}\n$/);
+    });
     await test.step("the permission examples run", async () => {
       const dev = `${deno} task --quiet --config '${REPOSITORY_ROOT.pathname}deno.json' dev token`;
       const script = (await code("docs/permissions.md", "sh"))

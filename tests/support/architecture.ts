@@ -25,6 +25,7 @@ const EVERY_ROOM = [
   "controlplane",
   "client",
   "console",
+  "gateway",
 ];
 
 /** The allowed dependencies of each package. */
@@ -38,7 +39,7 @@ export const ROOM_RULES: Readonly<Record<string, RoomRule>> = {
   raft: { rooms: ["storage"], packages: ["node:", "@std/"] },
   service: { rooms: [], packages: ["node:", "@logtape/logtape", "prom-client", "yaml"] },
   broker: {
-    rooms: ["wire", "transport", "storage", "service", "console"],
+    rooms: ["wire", "transport", "storage", "service", "console", "gateway"],
     packages: ["node:", "@std/", "croner", "jose", "yaml", "zod"],
   },
   "broker/core": { rooms: ["storage"], packages: [] },
@@ -60,6 +61,7 @@ export const ROOM_RULES: Readonly<Record<string, RoomRule>> = {
     ],
   },
   client: { rooms: ["wire", "transport"], packages: ["node:", "@std/"] },
+  gateway: { rooms: ["client", "transport"], packages: ["node:", "@hono/hono", "zod"] },
   console: { rooms: ["client"], packages: ["node:", "@std/", "preact", "uplot"] },
 };
 

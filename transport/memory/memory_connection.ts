@@ -120,6 +120,7 @@ export class MemoryConnection implements Connection {
   }
 
   #keepAlive(everyMs: number, idleTimeoutMs: number): void {
+    if (idleTimeoutMs === Infinity) return;
     const { host } = this.#local;
     const leftMs = Math.floor(this.#heardMs + idleTimeoutMs - host.nowMs());
     if (leftMs <= 0) this.#finish({ by: "lost", applicationCode: 0, reason: "timed out" });

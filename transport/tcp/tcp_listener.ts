@@ -1,6 +1,7 @@
 // A listening TCP socket. A new connection costs no cryptography until the application accepts it,
 // at most 256 wait for that, and each has 5 s from its arrival to complete the handshake (T8).
 
+import { Buffer } from "node:buffer";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import {
   createServer as createTlsServer,
@@ -13,6 +14,7 @@ import { messageOf } from "../ended.ts";
 import { TransportError } from "../transport.ts";
 import type {
   Connection,
+  HttpConnection,
   IncomingConnection,
   ListenOptions,
   RenewableListener,
@@ -20,7 +22,14 @@ import type {
 import { TrustedProxies } from "../websocket/forwarded_for.ts";
 import { WebSocketFraming } from "../websocket/framing.ts";
 import { subprotocolsOf } from "../websocket/target.ts";
-import { answerUpgrade, HTTP_ALPN, readHead } from "../websocket/upgrade.ts";
+import {
+  answerUpgrade,
+  HTTP_ALPN,
+  isUpgrade,
+  matchesOrigin,
+  readHead,
+} from "../websocket/upgrade.ts";
+import type { HttpHead } from "../websocket/upgrade.ts";
 import { type Handshake, TcpConnection } from "./tcp_connection.ts";
 import { checkCertificate, MIN_TLS_VERSION, protocolsOf } from "./tls_options.ts";
 
@@ -33,7 +42,9 @@ interface Arrival {
   readonly key: string;
   /** Replaced by the TLS socket once there is one. */
   socket: Socket;
-  readonly deadline: ReturnType<typeof setTimeout>;
+  deadline: ReturnType<typeof setTimeout>;
+  /** An HTTP server has it, so its end is no failure. */
+  isHttp?: boolean;
   outcome?: { resolve(connection: Connection): void; reject(error: TransportError): void };
 }
 
@@ -128,16 +139,20 @@ export class TcpListener implements RenewableListener {
   #onArrival(socket: Socket): void {
     const key = keyOf(socket);
     if (this.#waiting.size >= MAX_WAITING || this.#arrivals.has(key)) return void socket.destroy();
-    const deadline = setTimeout(() => {
-      this.#fail(arrival, `no handshake within ${DEFAULT_HANDSHAKE_TIMEOUT_MS} ms`);
-    }, DEFAULT_HANDSHAKE_TIMEOUT_MS);
-    const arrival: Arrival = { key, socket, deadline };
+    const arrival: Arrival = { key, socket, deadline: this.#deadlineOf(key) };
     this.#arrivals.set(key, arrival);
     socket.on("error", (error) => this.#fail(arrival, error.message));
     socket.on("close", () => this.#fail(arrival, "the connection closed during the handshake"));
     const acceptor = this.#acceptors.shift();
     if (acceptor === undefined) this.#waiting.add(arrival);
     else acceptor(this.#incoming(arrival));
+  }
+
+  #deadlineOf(key: string): Arrival["deadline"] {
+    return setTimeout(() => {
+      const arrival = this.#arrivals.get(key);
+      if (arrival) this.#fail(arrival, `no handshake within ${DEFAULT_HANDSHAKE_TIMEOUT_MS} ms`);
+    }, DEFAULT_HANDSHAKE_TIMEOUT_MS);
   }
 
   #incoming(arrival: Arrival): IncomingConnection {
@@ -164,7 +179,7 @@ export class TcpListener implements RenewableListener {
     socket.once("data", (first: Uint8Array) => {
       socket.pause().unshift(first);
       if (first[0] === TLS_HANDSHAKE) this.#tls.emit("connection", socket);
-      else this.#upgrade(arrival);
+      else this.#readRequest(arrival);
     }).resume();
   }
 
@@ -185,27 +200,61 @@ export class TcpListener implements RenewableListener {
     }
     // Proxies such as nginx offer no ALPN id.
     if (socket.alpnProtocol && socket.alpnProtocol !== HTTP_ALPN) this.#establish(arrival);
-    else if (this.#options.webSocket !== undefined) this.#upgrade(arrival);
+    else if (this.#options.webSocket !== undefined) this.#readRequest(arrival);
     else this.#fail(arrival, "the client offered no ALPN id");
   }
 
-  #upgrade(arrival: Arrival): void {
+  #readRequest(arrival: Arrival): void {
+    const { socket } = arrival;
+    const { http } = this.#options;
+    const onEnd = () => this.#fail(arrival, "the connection closed during the handshake");
+    socket.on("end", onEnd);
+    readHead(socket, (head, rest, raw) => {
+      const target = Buffer.from(raw.subarray(0, 64)).toString("latin1").split(" ")[1];
+      const isHttp = http && target?.startsWith(http.prefix) && !(head && isUpgrade(head));
+      if (!isHttp) return this.#upgrade(arrival, head, rest);
+      socket.off("end", onEnd);
+      http.serve(this.#handOver(arrival, Buffer.concat([raw, rest])));
+    });
+  }
+
+  #handOver(arrival: Arrival, received: Uint8Array): HttpConnection {
+    const { origins, onRefusedOrigin } = this.#options.webSocket!;
+    const peer = arrival.socket.remoteAddress ?? "";
+    clearTimeout(arrival.deadline);
+    arrival.isHttp = true;
+    return {
+      socket: arrival.socket.pause(),
+      received,
+      isProxy: this.#proxies?.has(peer) ?? false,
+      clientOf: (forwardedFor) => this.#proxies?.clientOf(peer, forwardedFor) ?? peer,
+      admitsOrigin(origin): boolean {
+        const isListed = origins.some((listed) => matchesOrigin(listed, origin));
+        if (!isListed) onRefusedOrigin?.(origin);
+        return isListed;
+      },
+      upgrade: (startLine, fields, rest) => {
+        arrival.isHttp = false;
+        arrival.deadline = this.#deadlineOf(arrival.key);
+        this.#upgrade(arrival, { startLine, fields }, rest);
+      },
+    };
+  }
+
+  #upgrade(arrival: Arrival, head: HttpHead | null, rest: Uint8Array): void {
     const { socket } = arrival;
     const { origins, onRefusedOrigin } = this.#options.webSocket!;
-    socket.on("end", () => this.#fail(arrival, "the connection closed during the handshake"));
-    readHead(socket, (head, rest) => {
-      const { response, refusal, refusedOrigin } = answerUpgrade(
-        head,
-        subprotocolsOf(this.#options),
-        origins,
-      );
-      if (refusedOrigin !== undefined) onRefusedOrigin?.(refusedOrigin);
-      if (refusal !== undefined) return socket.end(response, () => this.#fail(arrival, refusal));
-      socket.write(response);
-      const forwardedFor = head?.fields.get("x-forwarded-for");
-      const client = this.#proxies?.clientOf(socket.remoteAddress ?? "", forwardedFor);
-      this.#establish(arrival, new WebSocketFraming("server"), client).receive(rest);
-    });
+    const { response, refusal, refusedOrigin } = answerUpgrade(
+      head,
+      subprotocolsOf(this.#options),
+      origins,
+    );
+    if (refusedOrigin !== undefined) onRefusedOrigin?.(refusedOrigin);
+    if (refusal !== undefined) return void socket.end(response, () => this.#fail(arrival, refusal));
+    socket.write(response);
+    const forwardedFor = head?.fields.get("x-forwarded-for");
+    const client = this.#proxies?.clientOf(socket.remoteAddress ?? "", forwardedFor);
+    this.#establish(arrival, new WebSocketFraming("server"), client).receive(rest);
   }
 
   #establish(arrival: Arrival, framing?: WebSocketFraming, client?: string): TcpConnection {
@@ -228,7 +277,8 @@ export class TcpListener implements RenewableListener {
     if (this.#arrivals.get(arrival.key) !== arrival) return;
     this.#forget(arrival);
     arrival.socket.destroy();
-    arrival.outcome?.reject(new TransportError("handshake_failed", reason));
+    const code = arrival.isHttp ? "connection_closed" : "handshake_failed";
+    arrival.outcome?.reject(new TransportError(code, reason));
   }
 
   #forget(arrival: Arrival): void {

@@ -19,6 +19,12 @@ export class TrustedProxies {
     }
   }
 
+  /** Whether the socket's `peer` is listed. */
+  has(peer: string): boolean {
+    const address = ipOf(peer);
+    return address !== null && this.#list.check(address, familyOf(address));
+  }
+
   /** The first address that is not listed: the socket's `peer`, then the header from the right. */
   clientOf(peer: string, forwardedFor: string | undefined): string {
     let client = ipOf(peer);

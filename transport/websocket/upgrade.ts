@@ -19,10 +19,13 @@ export interface HttpHead {
   readonly fields: ReadonlyMap<string, string>;
 }
 
-/** Calls `onHead` once, with the bytes after the head; with `null` if the head is too large. */
+/**
+ * Calls `onHead` once, with the bytes after the head and the head's own; with `null` if the head is
+ * too large.
+ */
 export function readHead(
   socket: Socket,
-  onHead: (head: HttpHead | null, rest: Uint8Array) => void,
+  onHead: (head: HttpHead | null, rest: Uint8Array, raw: Uint8Array) => void,
 ): void {
   const buffer = Buffer.alloc(MAX_HEAD_BYTES);
   let filled = 0;
@@ -32,9 +35,13 @@ export function readHead(
     const end = buffer.subarray(0, filled).indexOf(HEAD_END, Math.max(0, before - HEAD_END.length));
     if (end < 0 && filled < MAX_HEAD_BYTES) return;
     socket.off("data", onData);
-    if (end < 0) return onHead(null, new Uint8Array(0));
+    if (end < 0) return onHead(null, chunk.subarray(filled - before), buffer);
     const rest = chunk.subarray(end + HEAD_END.length - before);
-    onHead(parseHead(buffer.toString("latin1", 0, end)), rest);
+    onHead(
+      parseHead(buffer.toString("latin1", 0, end)),
+      rest,
+      buffer.subarray(0, end + HEAD_END.length),
+    );
   };
   socket.on("data", onData).resume();
 }
@@ -134,11 +141,12 @@ export function requestUpgrade(url: URL, protocols: readonly string[]): UpgradeR
 }
 
 /** `listed` is an origin, or ends with `:*` for any port of its host. */
-function matchesOrigin(listed: string, origin: string): boolean {
+export function matchesOrigin(listed: string, origin: string): boolean {
   return listed === origin || listed === `${origin.replace(/:\d+$/, "")}:*`;
 }
 
-function isUpgrade(head: HttpHead): boolean {
+/** Whether a head asks for, or agrees to, a WebSocket. */
+export function isUpgrade(head: HttpHead): boolean {
   const has = (name: string, token: string) =>
     listOf(head, name).some((item) => item.toLowerCase() === token);
   return has("upgrade", "websocket") && has("connection", "upgrade");

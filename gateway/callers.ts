@@ -1,0 +1,118 @@
+// One client for each token or credential in use. Rule: the gateway has no permissions of its own,
+// so brokers apply a caller's permissions, quotas and limits as to any other client.
+
+import { connect, type FelixClient } from "@felix/client";
+import { clusterTransport } from "./cluster_transport.ts";
+import { identify } from "./credentials.ts";
+import type { Budget } from "./exchange.ts";
+import type { GatewayOptions } from "./options.ts";
+import { Problem } from "./problem.ts";
+
+/** A credential's client is kept for longer, since a new one needs the control plane. */
+const IDLE_MS = { token: 60_000, credential: 600_000 };
+/** Bodies and unsent responses of one caller. */
+const MAX_HELD_BYTES = 64 * 1024 * 1024;
+const MAX_IDLE = 256;
+/** Callers of one address that are being authenticated. */
+const MAX_CONNECTING = 256;
+const REQUEST_TIMEOUT_MS = 20_000;
+/** Enough for a failover. After this a refusal is passed on, for the caller to retry. */
+const RETRY_MS = 5000;
+
+/** All requests with one `Authorization`. */
+export interface Caller extends Budget {
+  readonly authorization: string;
+  readonly client: Promise<FelixClient>;
+  /** Requests in progress. */
+  requests: number;
+  usedMs: number;
+}
+
+/** The callers of a gateway. */
+export class Callers {
+  readonly #options: GatewayOptions;
+  readonly #known = new Map<string, Caller>();
+  readonly #connecting = new Map<string, number>();
+  readonly #closing = new Set<Promise<void>>();
+
+  constructor(options: GatewayOptions) {
+    this.#options = options;
+  }
+
+  /** Begins a request, which `release` ends. @throws {Problem} */
+  acquire(authorization: string, addressOf: () => string): Caller {
+    const caller = this.#known.get(authorization) ?? this.#add(authorization, addressOf());
+    caller.requests++;
+    return caller;
+  }
+
+  /** Ends a request. `isRefused`: the caller's token is no longer valid. */
+  release(caller: Caller, isRefused: boolean): void {
+    caller.usedMs = performance.now();
+    caller.requests--;
+    if (isRefused) this.#forget(caller);
+    if (caller.requests === 0 && this.#known.get(caller.authorization) !== caller) {
+      this.#close(caller);
+    }
+  }
+
+  /** Closes the clients that have been idle for too long, or are too many. */
+  sweep(nowMs: number): void {
+    const idle = [...this.#known.values()].filter(({ requests }) => requests === 0);
+    for (const [rank, caller] of idle.sort((one, other) => other.usedMs - one.usedMs).entries()) {
+      const maxMs = /^basic/i.test(caller.authorization) ? IDLE_MS.credential : IDLE_MS.token;
+      if (rank < MAX_IDLE && nowMs - caller.usedMs < maxMs) continue;
+      this.#forget(caller);
+      this.#close(caller);
+    }
+  }
+
+  /** Closes every client. */
+  async close(): Promise<void> {
+    for (const caller of this.#known.values()) this.#close(caller);
+    this.#known.clear();
+    await Promise.all(this.#closing);
+  }
+
+  #add(authorization: string, address: string): Caller {
+    const connecting = this.#connecting.get(address) ?? 0;
+    if (connecting >= MAX_CONNECTING) {
+      throw new Problem(429, "overloaded", "too many new callers from this address at once");
+    }
+    this.#connecting.set(address, connecting + 1);
+    const client = this.#connect(authorization, address);
+    const maxBytes = Math.max(MAX_HELD_BYTES, this.#options.maxBodyBytes);
+    const caller = { authorization, client, requests: 0, heldBytes: 0, maxBytes, usedMs: 0 };
+    this.#known.set(authorization, caller);
+    void client.catch(() => this.#forget(caller)).finally(() => {
+      const left = this.#connecting.get(address)! - 1;
+      if (left === 0) this.#connecting.delete(address);
+      else this.#connecting.set(address, left);
+    });
+    return caller;
+  }
+
+  async #connect(authorization: string, address: string): Promise<FelixClient> {
+    return await connect({
+      ...await identify(authorization, this.#options.controlPlane),
+      addresses: this.#options.address,
+      transport: clusterTransport(this.#options, address),
+      pools: { topology: "shared" },
+      publish: { ackOnCommit: true },
+      times: true,
+      tracing: false,
+      requestTimeoutMs: REQUEST_TIMEOUT_MS,
+      reconnect: { deadlineMs: RETRY_MS },
+    });
+  }
+
+  #forget(caller: Caller): void {
+    if (this.#known.get(caller.authorization) === caller) this.#known.delete(caller.authorization);
+  }
+
+  #close({ client }: Caller): void {
+    const closing = client.then((each) => each.close({ drainMs: 0 }), () => {});
+    this.#closing.add(closing);
+    void closing.finally(() => this.#closing.delete(closing));
+  }
+}

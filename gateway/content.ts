@@ -1,0 +1,113 @@
+// Payloads in JSON (spec/http.md §4): as `data`, `text` or `base64`. Rule: no form changes a value.
+
+import { z } from "zod";
+import { invalid } from "./problem.ts";
+import { JsonText } from "./reply.ts";
+
+/** The members that hold a payload. */
+export const CONTENT = {
+  data: z.unknown().optional().describe("The payload as a JSON value."),
+  text: z.string().optional().describe("The payload as text."),
+  base64: z.base64().optional().describe("The payload as bytes."),
+};
+
+/** JSON Schema for "exactly one of them". */
+export const ONE_CONTENT = { oneOf: Object.keys(CONTENT).map((name) => ({ required: [name] })) };
+
+/** The form in which a reader wants payloads. */
+export const ENCODING = z.enum(["auto", "text", "base64"]).default("auto")
+  .describe("`auto`: `data` if the payload is JSON, else `text` if it is UTF-8, else `base64`.");
+
+/** The headers of a record or job. */
+export const HEADERS = z.record(z.string(), z.string());
+
+type Content = { data?: unknown; text?: string | undefined; base64?: string | undefined };
+
+/** A number that a double may not give back as it was written. */
+const INEXACT = /(?:\d{16}|\.\d+|[eE][-+]?\d+|-0)\s*[,\]}]/;
+const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+const lenientUtf8 = new TextDecoder("utf-8", { ignoreBOM: true });
+const { rawJSON } = JSON as unknown as { rawJSON(text: string): unknown };
+
+/** The text of UTF-8 bytes; `null` if they are not valid. */
+export function textOf(bytes: Uint8Array): string | null {
+  try {
+    return utf8.decode(bytes);
+  } catch {
+    return null;
+  }
+}
+
+/**
+ * Parses a request's object, or array of them. Their `data` and `result` keep numbers as they were
+ * written. @throws {Problem}
+ */
+export function parseBody(bytes: Uint8Array): unknown {
+  const text = textOf(bytes)?.replace(/^\uFEFF/, "");
+  if (text === undefined) throw invalid("the body is not UTF-8");
+  if (text === "") return {};
+  try {
+    const body = JSON.parse(text);
+    if (!INEXACT.test(text)) return body;
+    const exact = [JSON.parse(text, keepNumber)].flat();
+    for (const [at, item] of [body].flat().entries()) {
+      for (const name of ["data", "result"]) {
+        if (item?.[name] !== undefined) item[name] = exact[at][name];
+      }
+    }
+    return body;
+  } catch (error) {
+    throw invalid(`the body is not JSON: ${(error as Error).message}`);
+  }
+}
+
+function keepNumber(_: string, value: unknown, context?: { source?: string }): unknown {
+  return typeof value === "number" ? rawJSON(context!.source!) : value;
+}
+
+/** A value of a parsed body as JSON. @throws {Problem} */
+export function jsonOf(value: unknown): string {
+  try {
+    return JSON.stringify(value);
+  } catch {
+    throw invalid("the value is nested too deeply");
+  }
+}
+
+/** The payload that a request gives. @throws {Problem} */
+export function payloadOf({ data, text, base64 }: Content): string | Uint8Array {
+  if ([data, text, base64].filter((each) => each !== undefined).length !== 1) {
+    throw invalid('give exactly one of "data", "text" and "base64"');
+  }
+  if (text?.isWellFormed() === false) throw invalid("text has a lone surrogate");
+  return text ?? (base64 === undefined ? jsonOf(data) : Uint8Array.fromBase64(base64));
+}
+
+/** A payload for a response. */
+export function contentOf(payload: Uint8Array, encoding: z.infer<typeof ENCODING>): Content {
+  const text = encoding === "base64" ? null : textOf(payload);
+  if (text === null) return { base64: payload.toBase64() };
+  if (encoding === "text") return { text };
+  try {
+    JSON.parse(text);
+  } catch {
+    return { text };
+  }
+  // In JSON a line break can only be white space, and an event has to be one line.
+  return { data: new JsonText(text.replace(/[\r\n]/g, " ")) };
+}
+
+/** A record's key and headers for a response, as text; of repeated headers the last. */
+export function fieldsOf(
+  record: {
+    readonly recordKey?: Uint8Array | undefined;
+    readonly headers?: readonly (readonly [string, Uint8Array])[];
+  },
+): { key: string | undefined; headers: Record<string, string> | undefined } {
+  const { recordKey, headers = [] } = record;
+  const pairs = headers.map(([name, value]) => [name, lenientUtf8.decode(value)]);
+  return {
+    key: recordKey && lenientUtf8.decode(recordKey),
+    headers: pairs.length === 0 ? undefined : Object.fromEntries(pairs),
+  };
+}

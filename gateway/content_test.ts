@@ -1,0 +1,45 @@
+import { assertEquals, assertThrows } from "@std/assert";
+import fc from "fast-check";
+import { contentOf, parseBody, payloadOf } from "./content.ts";
+import { Problem } from "./problem.ts";
+import { stringify } from "./reply.ts";
+
+const bytesOf = (text: string | Uint8Array) =>
+  typeof text === "string" ? new TextEncoder().encode(text) : text;
+const stored = (body: string) => payloadOf(parseBody(bytesOf(body)) as object);
+
+Deno.test("a number in data is stored as it was written", () => {
+  const number = fc.stringMatching(/^-?(0|[1-9]\d{0,25})(\.\d{1,25})?([eE][-+]?\d{1,3})?$/);
+  fc.assert(
+    fc.property(number, (text) => {
+      assertEquals(stored(`{"data":${text}}`), text);
+      assertEquals(stored(`{"data": {"a": [${text} ]}}`), `{"a":[${text}]}`);
+    }),
+    { numRuns: 5000 },
+  );
+});
+
+Deno.test("options beside exact data are plain numbers", () => {
+  const [job] = parseBody(bytesOf('[{"data":1.0,"delayMs":1000.0}]')) as { delayMs: number }[];
+  assertEquals(job!.delayMs, 1000);
+});
+
+Deno.test("any payload can be published again as it was read", () => {
+  const payload = fc.oneof(fc.uint8Array(), fc.string({ unit: "grapheme" }).map(bytesOf));
+  fc.assert(fc.property(payload, fc.constantFrom("text", "base64"), (bytes, encoding) => {
+    assertEquals(bytesOf(stored(stringify(contentOf(bytes, encoding)))), bytes);
+  }));
+});
+
+Deno.test("stored JSON is one line of a response, however deep or precise", () => {
+  const deep = `${"[".repeat(100_000)}12345678901234567890${"]".repeat(100_000)}`;
+  assertEquals(stringify(contentOf(bytesOf(`\r\n${deep}`), "auto")), `{"data":  ${deep}}`);
+  assertThrows(() => stored(`{"data":${deep}}`), Problem);
+});
+
+Deno.test("a payload is given exactly once, as valid text", () => {
+  for (const body of ["{}", '{"data":1,"text":"a"}', '{"text":"\\ud800"}', "{"]) {
+    assertThrows(() => stored(body), Problem);
+  }
+  assertEquals(stored('{"data":null}'), "null");
+});

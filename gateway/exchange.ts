@@ -1,0 +1,165 @@
+// One request and its response, and the memory that they hold (spec/http.md §8). Rule: one caller's
+// bodies and unread responses are bounded, so that it cannot use up what the others need.
+
+import { Buffer } from "node:buffer";
+import type { IncomingMessage, ServerResponse } from "node:http";
+import { Problem } from "./problem.ts";
+import type { Reply } from "./reply.ts";
+
+/** Proxies close a response that is silent for a minute. */
+const HEARTBEAT_MS = 15_000;
+
+/** With these, a browser never takes stored bytes for a page or a script. */
+const ALWAYS = {
+  "cache-control": "no-store",
+  "x-content-type-options": "nosniff",
+  "content-security-policy": "sandbox; default-src 'none'",
+};
+
+/** Bytes that requests hold, and their limit. */
+export interface Budget {
+  heldBytes: number;
+  readonly maxBytes: number;
+}
+
+/** A request in progress. */
+export class Exchange {
+  /** Headers for whichever response is sent. */
+  readonly headers: Record<string, string> = { ...ALWAYS };
+  /** Resolves when the response has been sent, or the connection has ended. */
+  readonly ended: Promise<void>;
+  readonly #request: IncomingMessage;
+  readonly #response: ServerResponse;
+  #budgets: readonly Budget[] = [];
+  #heldBytes = 0;
+  #abort: AbortController | undefined;
+  #isInterrupted = false;
+  #hasEnded = false;
+
+  constructor(request: IncomingMessage, response: ServerResponse) {
+    this.#request = request;
+    this.#response = response;
+    this.ended = new Promise((resolve) => {
+      // A pipelined response that is never begun reports nothing when its connection ends.
+      const end = (): void => {
+        request.socket.off("close", end);
+        this.#hasEnded = true;
+        this.interrupt();
+        resolve();
+      };
+      response.on("close", end);
+      request.socket.on("close", end);
+    });
+  }
+
+  /** Fires on `interrupt`. */
+  readonly signal = (): AbortSignal => {
+    this.#abort ??= new AbortController();
+    if (this.#isInterrupted) this.#abort.abort();
+    return this.#abort.signal;
+  };
+
+  /** A request header by its lower-case name. */
+  readonly header = (name: string): string | undefined => {
+    return this.#request.headers[name] as string | undefined;
+  };
+
+  /** Ends a long poll or a stream of events. */
+  interrupt(): void {
+    this.#isInterrupted = true;
+    this.#abort?.abort();
+  }
+
+  /** Reads the body, which counts towards `budgets` until `release`. @throws {Problem} */
+  readBody(maxBytes: number, budgets: readonly Budget[]): Promise<Uint8Array> {
+    this.#budgets = budgets;
+    return new Promise((resolve, reject) => {
+      const tooLarge = () =>
+        new Problem(413, "limit_exceeded", `the body is larger than ${maxBytes} bytes`);
+      if (Number(this.header("content-length")) > maxBytes) return reject(tooLarge());
+      const chunks: Uint8Array[] = [];
+      const onData = (chunk: Uint8Array): void => {
+        const isTooLarge = this.#heldBytes + chunk.length > maxBytes;
+        if (!isTooLarge && this.hold(chunk.length)) return void chunks.push(chunk);
+        this.#request.off("data", onData);
+        reject(isTooLarge ? tooLarge() : overloaded());
+      };
+      this.#request.on("data", onData).on("end", () => resolve(Buffer.concat(chunks)));
+      this.#request.on(
+        "error",
+        () => reject(new Problem(400, "invalid_request", "the body ended early")),
+      );
+    });
+  }
+
+  /** Counts bytes towards the budgets; `false` if they do not fit, unless `force` is set. */
+  hold(bytes: number, force = false): boolean {
+    const fits = this.#budgets.every(({ heldBytes, maxBytes }) => heldBytes + bytes <= maxBytes);
+    if (!fits && !force) return false;
+    for (const budget of this.#budgets) budget.heldBytes += bytes;
+    this.#heldBytes += bytes;
+    return true;
+  }
+
+  /** Returns what it holds to the budgets. */
+  release(): void {
+    this.hold(-this.#heldBytes, true);
+    this.#budgets = [];
+  }
+
+  /** Sends the response. `isLast`: the connection is then closed. */
+  async send({ status, headers, type, body }: Reply, isLast: boolean): Promise<void> {
+    const response = this.#response;
+    const head = Object.assign(this.headers, headers);
+    if (type !== undefined) head["content-type"] = type;
+    // The rest of a body that was refused is not read.
+    if (isLast || !this.#request.complete && this.#hasBody) head["connection"] = "close";
+    this.#request.resume();
+    if (typeof body === "object" && Symbol.asyncIterator in body) {
+      response.writeHead(status, { ...head, "x-accel-buffering": "no" });
+      return await this.#stream(body);
+    }
+    if (body !== undefined) head["content-length"] = `${Buffer.byteLength(body)}`;
+    response.writeHead(status, head).end(body);
+  }
+
+  get #hasBody(): boolean {
+    return (this.header("transfer-encoding") ?? this.header("content-length") ?? "0") !== "0";
+  }
+
+  async #stream(body: AsyncIterable<string>): Promise<void> {
+    const response = this.#response;
+    const heartbeat = setInterval(
+      () => response.writableNeedDrain || response.write(":\n\n"),
+      HEARTBEAT_MS,
+    );
+    try {
+      for await (const text of body) {
+        if (this.#hasEnded || this.#request.method === "HEAD") break;
+        if (!response.write(text)) await this.#drained();
+      }
+    } finally {
+      clearInterval(heartbeat);
+      response.end();
+    }
+  }
+
+  #drained(): Promise<void> {
+    const signal = this.signal();
+    return new Promise((resolve) => {
+      const done = (): void => {
+        this.#response.off("drain", done);
+        signal.removeEventListener("abort", done);
+        resolve();
+      };
+      this.#response.on("drain", done);
+      signal.addEventListener("abort", done);
+      if (signal.aborted) done();
+    });
+  }
+}
+
+/** The refusal of a request that does not fit into a budget. */
+export function overloaded(): Problem {
+  return new Problem(429, "overloaded", "too many bytes of requests and responses are in progress");
+}

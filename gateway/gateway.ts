@@ -1,0 +1,211 @@
+// Takes a request through CORS, routing, authentication and validation to its route, and turns
+// every error into a problem (spec/http.md).
+
+import { Hono } from "@hono/hono";
+import type { HttpConnection } from "@felix/transport";
+import type { IncomingMessage, ServerResponse } from "node:http";
+import { type Caller, Callers } from "./callers.ts";
+import { type Budget, Exchange, overloaded } from "./exchange.ts";
+import { HttpServer, type Link } from "./http_server.ts";
+import { openApiDocument } from "./openapi.ts";
+import type { GatewayOptions } from "./options.ts";
+import { describe, invalid, Problem, problemReply } from "./problem.ts";
+import { json, NO_CONTENT, type Reply } from "./reply.ts";
+import { bodyOf, checked, type Route } from "./route.ts";
+import { problemEvent } from "./routes/events.ts";
+import { ROUTES } from "./routes/all.ts";
+
+const SWEEP_MS = 1000;
+/** Bodies and unsent responses of all callers. */
+const MAX_HELD_BYTES = 256 * 1024 * 1024;
+const PREFLIGHT = {
+  "access-control-allow-methods": "GET, POST, PUT, DELETE",
+  "access-control-allow-headers":
+    "authorization, content-type, idempotency-key, if-match, if-none-match, last-event-id",
+  "access-control-max-age": "7200",
+};
+
+/** What the router finds for a request. */
+interface Match {
+  route?: Route;
+  params?: Record<string, string>;
+  query?: Record<string, string[]>;
+  /** For a path that needs no authentication. */
+  reply?: () => Reply;
+}
+
+/** Responses are written to the socket directly: a `Response` for each costs a third of an add. */
+const MATCHED = new Response(null);
+
+/** The HTTP API of one broker. */
+export class Gateway {
+  readonly #options: GatewayOptions;
+  readonly #callers: Callers;
+  readonly #server: HttpServer;
+  readonly #router = new Hono<{ Bindings: Match }>();
+  readonly #budget: Budget = { heldBytes: 0, maxBytes: MAX_HELD_BYTES };
+  readonly #exchanges = new Map<Exchange, Promise<void>>();
+  readonly #sweep: ReturnType<typeof setInterval>;
+  #document: Reply | undefined;
+  #isDraining = false;
+
+  /** Runs a timer until `close`. */
+  constructor(options: GatewayOptions) {
+    this.#options = options;
+    this.#callers = new Callers(options);
+    this.#server = new HttpServer(options, (request, response, link) => {
+      const exchange = new Exchange(request, response);
+      const serving = this.#serve(exchange, request, response, link);
+      this.#exchanges.set(exchange, serving);
+    });
+    this.#addRoutes();
+    this.#sweep = setInterval(() => {
+      this.#server.sweep(performance.now());
+      this.#callers.sweep(performance.now());
+    }, SWEEP_MS);
+  }
+
+  /** Serves a connection until it ends. */
+  serve(connection: HttpConnection): void {
+    this.#server.serve(connection);
+  }
+
+  /** Refuses new requests and ends those that wait; resolves when all are answered. */
+  async drain(): Promise<void> {
+    this.#isDraining = true;
+    for (const exchange of this.#exchanges.keys()) exchange.interrupt();
+    await Promise.all(this.#exchanges.values());
+  }
+
+  /** Closes all connections and clients. */
+  async close(): Promise<void> {
+    this.#isDraining = true;
+    clearInterval(this.#sweep);
+    this.#server.close();
+    await this.#callers.close();
+  }
+
+  #addRoutes(): void {
+    const on = (method: string, path: string, match: Match) =>
+      this.#router.on(method, path.replace(/\{(\w+)\}/g, ":$1"), ({ env, req }) => {
+        Object.assign(env, match, { params: req.param(), query: req.queries() });
+        return MATCHED;
+      });
+    for (const route of ROUTES) on(route.method, route.path, { route });
+    on("GET", "/v1/health", { reply: () => json(200, { status: "ok" }) });
+    on("GET", "/v1/openapi.json", {
+      reply: () => this.#document ??= json(200, openApiDocument(this.#options.version)),
+    });
+    for (const [path, routes] of Map.groupBy(ROUTES, ({ path }) => path)) {
+      const allow = routes.map(({ method }) => method).join(", ");
+      const refusal = new Problem(405, "method_not_allowed", `use ${allow}`, { allow });
+      on("ALL", path, { reply: () => problemReply(refusal)! });
+    }
+    this.#router.notFound(() => MATCHED);
+  }
+
+  async #serve(
+    exchange: Exchange,
+    request: IncomingMessage,
+    response: ServerResponse,
+    link: Link,
+  ): Promise<void> {
+    const { counters: { responses }, onFault } = this.#options;
+    let caller: Caller | undefined;
+    let route: Route | undefined;
+    let reply: Reply;
+    try {
+      const match = this.#match(exchange, request, link);
+      route = match.route;
+      if (route === undefined) reply = match.reply!();
+      else {
+        caller = this.#callerOf(exchange, match, link);
+        reply = await this.#handle(exchange, match, caller);
+      }
+      const bytes = (reply.body as string | Uint8Array | undefined)?.length ?? 0;
+      // A write has been applied by now, so only a read can still be refused.
+      if (!exchange.hold(bytes, request.method !== "GET")) throw overloaded();
+    } catch (error) {
+      reply = this.#replyTo(error, exchange, route);
+    }
+    responses.set(reply.status, (responses.get(reply.status) ?? 0) + 1);
+    try {
+      await exchange.send(reply, this.#isDraining || link.isOverLimit);
+    } catch (error) {
+      if (describe(error) === null) onFault(error);
+      response.destroy();
+    }
+    await exchange.ended;
+    exchange.release();
+    if (caller !== undefined) this.#callers.release(caller, reply.status === 401);
+    this.#exchanges.delete(exchange);
+  }
+
+  /** @throws {Problem} */
+  #match(exchange: Exchange, { method = "GET", url = "" }: IncomingMessage, link: Link): Match {
+    const origin = exchange.header("origin");
+    if (origin !== undefined) {
+      if (!link.connection.admitsOrigin(origin)) {
+        throw new Problem(403, "forbidden", "the origin is not listed in FELIX_WEB_ORIGINS");
+      }
+      exchange.headers["access-control-allow-origin"] = origin;
+      exchange.headers["access-control-expose-headers"] = "etag, retry-after";
+      exchange.headers["vary"] = "origin";
+      if (method === "OPTIONS") return { reply: () => ({ ...NO_CONTENT, headers: PREFLIGHT }) };
+    }
+    const match: Match = {};
+    // Routing reads only these two, and a `Request` refuses some methods.
+    if (url.startsWith("/")) {
+      void this.#router.fetch({ method, url: `http://felix${url}` } as Request, match);
+    }
+    if ((match.route ?? match.reply) === undefined) {
+      throw new Problem(404, "unknown_route", "there is no such route: see /v1/openapi.json");
+    }
+    if (match.route === undefined) this.#checkOpen(link);
+    return match;
+  }
+
+  #checkOpen({ isOverLimit }: Link): void {
+    if (this.#isDraining) throw new Problem(503, "draining", "this broker is shutting down");
+    if (!isOverLimit) return;
+    const message = "too many connections from this address (FELIX_MAX_CONNECTIONS_PER_IP)";
+    throw new Problem(429, "overloaded", message);
+  }
+
+  #callerOf(exchange: Exchange, { route, query }: Match, link: Link): Caller {
+    this.#checkOpen(link);
+    const token = route!.isEventStream && query!["access_token"]?.[0];
+    const authorization = exchange.header("authorization") ?? (token ? `Bearer ${token}` : "");
+    const addressOf = () => link.connection.clientOf(exchange.header("x-forwarded-for"));
+    return this.#callers.acquire(authorization, addressOf);
+  }
+
+  async #handle(exchange: Exchange, match: Match, caller: Caller): Promise<Reply> {
+    const { route, params, query: lists } = match as Required<Match>;
+    const reading = exchange.readBody(this.#options.maxBodyBytes, [caller, this.#budget]);
+    const [client, bytes] = await Promise.all([caller.client, reading]);
+    if (exchange.header("content-encoding") !== undefined) {
+      throw new Problem(415, "unsupported", "the body must not be compressed");
+    }
+    const given = Object.entries(lists).map(([name, [value, ...more]]) => {
+      if (more.length > 0) throw invalid(`query.${name}: given more than once`);
+      return [name, value];
+    });
+    const query = checked(route.query, Object.fromEntries(given), "query");
+    const felix = client.namespace((query as { namespace?: string }).namespace ?? "default");
+    const { header, signal } = exchange;
+    return await route.handle({ felix, params, query, body: bodyOf(route, bytes), header, signal });
+  }
+
+  #replyTo(error: unknown, exchange: Exchange, route: Route | undefined): Reply {
+    const reply = problemReply(error);
+    if (reply === null) {
+      this.#options.onFault(error);
+      return problemReply(new Problem(500, "internal", "see the broker's log"))!;
+    }
+    // `EventSource` gives up at any status but 200.
+    const isEventSource = route?.isEventStream && exchange.header("accept") === "text/event-stream";
+    if (!isEventSource || !describe(error)!.retryable) return reply;
+    return { status: 200, type: "text/event-stream", body: problemEvent(error) };
+  }
+}

@@ -1,0 +1,106 @@
+// Errors as `application/problem+json` (RFC 9457, spec/http.md §3). Rule: `outcome` is `refused` only
+// if the request has changed nothing.
+
+import { CursorError, FelixError, OffsetMismatchError } from "@felix/client/errors";
+import { STATUS_CODES } from "node:http";
+import { z } from "zod";
+import { json, type Reply } from "./reply.ts";
+
+/** The body of every error. */
+export const PROBLEM = z.object({
+  title: z.string(),
+  status: z.int(),
+  code: z.string().describe("Stable. Test this, not `detail`."),
+  detail: z.string(),
+  outcome: z.enum(["refused", "unknown"])
+    .describe("`refused`: nothing was changed. `unknown`: a write may have been applied."),
+  retryable: z.boolean().describe("Sending it again may succeed, and cannot apply it twice."),
+  reason: z.string().optional(),
+  available: z.int().optional().describe(
+    "The nearest offset that can be read, or the shard's next.",
+  ),
+});
+
+const STATUS_OF: Readonly<Record<string, number>> = {
+  invalid_argument: 400,
+  invalid_request: 400,
+  unauthenticated: 401,
+  revoked: 401,
+  forbidden: 403,
+  not_found: 404,
+  cursor_in_future: 409,
+  offset_mismatch: 409,
+  stale_claim: 409,
+  cursor_too_old: 410,
+  overloaded: 429,
+  unsupported: 501,
+  feature_not_enabled: 501,
+};
+
+/** A refusal by the gateway itself. */
+export class Problem extends Error {
+  override readonly name = "Problem";
+
+  constructor(
+    readonly status: number,
+    readonly code: string,
+    message: string,
+    readonly headers: Readonly<Record<string, string>> = {},
+  ) {
+    super(message);
+  }
+}
+
+/** The refusal of a malformed request. */
+export function invalid(message: string): Problem {
+  return new Problem(400, "invalid_request", message);
+}
+
+/** Describes an error; `null` if it is neither a `Problem` nor a `FelixError`. */
+export function describe(error: unknown): z.infer<typeof PROBLEM> | null {
+  if (error instanceof Problem) {
+    const { status, code, message: detail } = error;
+    const outcome = status === 500 || status === 504 ? "unknown" : "refused";
+    const retryable = status === 429 || status === 503;
+    return { title: STATUS_CODES[status]!, status, code, detail, outcome, retryable };
+  }
+  if (!(error instanceof FelixError)) return null;
+  const status = statusOf(error);
+  const reason = error.detail?.["reason"];
+  return {
+    title: STATUS_CODES[status]!,
+    status,
+    code: error.outcomeUnknown ? "outcome_unknown" : error.code,
+    detail: error.message,
+    outcome: error.outcomeUnknown ? "unknown" : "refused",
+    retryable: status === 429 || status === 503,
+    ...reason !== undefined && { reason: String(reason) },
+    ...error instanceof CursorError && { available: Number(error.available) },
+    ...error instanceof OffsetMismatchError && { available: Number(error.tail) },
+  };
+}
+
+function statusOf(error: FelixError): number {
+  if (error.outcomeUnknown) return 504;
+  const known = STATUS_OF[error.code] ?? STATUS_OF[error.brokerCode ?? ""];
+  if (known !== undefined) return known;
+  if (error.retryable || error.code === "timeout" || error.code === "closed") return 503;
+  return error.code === "protocol" ? 502 : 422;
+}
+
+/** The response to an error, with `more` members; `null` as for `describe`. */
+export function problemReply(error: unknown, more: object = {}): Reply | null {
+  const problem = describe(error);
+  if (problem === null) return null;
+  const retryAfterMs = Number((error as FelixError).detail?.["retry_after_ms"] ?? 0);
+  return {
+    ...json(problem.status, { ...problem, ...more }),
+    type: "application/problem+json",
+    headers: {
+      ...problem.retryable && { "retry-after": `${Math.max(1, Math.ceil(retryAfterMs / 1000))}` },
+      // Not `Basic`, for which a browser would ask its user.
+      ...problem.status === 401 && { "www-authenticate": "Bearer" },
+      ...error instanceof Problem && error.headers,
+    },
+  };
+}

@@ -1,0 +1,40 @@
+// What a route responds with. Stored JSON is copied into a response as text, so that numbers keep
+// all their digits.
+
+/** A response. */
+export interface Reply {
+  readonly status: number;
+  readonly headers?: Readonly<Record<string, string>>;
+  /** Media type of the body. */
+  readonly type?: string;
+  /** An iterable is streamed, at the pace of the reader. */
+  readonly body?: string | Uint8Array | AsyncIterable<string>;
+}
+
+/** Text that is valid JSON. */
+export class JsonText {
+  constructor(readonly text: string) {}
+}
+
+/** A response without a body. */
+export const NO_CONTENT: Reply = { status: 204 };
+
+/** A JSON response. */
+export function json(status: number, value: unknown): Reply {
+  return { status, type: "application/json", body: `${stringify(value)}\n` };
+}
+
+/** Like `JSON.stringify`, and also for a `JsonText` or a bigint. */
+export function stringify(value: unknown): string {
+  if (typeof value === "bigint") return String(value);
+  if (value instanceof JsonText) return value.text;
+  if (typeof value !== "object" || value === null || value instanceof Date) {
+    return JSON.stringify(value);
+  }
+  if (Array.isArray(value)) return `[${value.map(stringify).join(",")}]`;
+  let members = "";
+  for (const [name, member] of Object.entries(value)) {
+    if (member !== undefined) members += `,${JSON.stringify(name)}:${stringify(member)}`;
+  }
+  return `{${members.slice(1)}}`;
+}

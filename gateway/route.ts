@@ -1,0 +1,89 @@
+// A route: one description from which requests are validated and the OpenAPI document is made.
+
+import type { NamespaceView } from "@felix/client";
+import { z } from "zod";
+import { parseBody } from "./content.ts";
+import { invalid } from "./problem.ts";
+import type { Reply } from "./reply.ts";
+
+/** Below the 60 s after which proxies give up by default. */
+const MAX_WAIT_MS = 55_000;
+
+/** An authenticated and validated request. */
+export interface Call<Query = unknown, Body = unknown> {
+  /** The caller's client, in the namespace of the request. */
+  readonly felix: NamespaceView;
+  /** The decoded parameters of the path. */
+  readonly params: Readonly<Record<string, string>>;
+  readonly query: Query;
+  readonly body: Body;
+  /** A header by its lower-case name. */
+  header(name: string): string | undefined;
+  /** Fires when the caller has gone, or the broker shuts down. */
+  signal(): AbortSignal;
+}
+
+/** The body of a response: JSON of this schema, another media type, or none. */
+export type Payload = z.ZodType | "application/octet-stream" | "text/event-stream" | null;
+
+/** One operation of the API. */
+export interface Route<Query = unknown, Body = unknown> {
+  readonly id: string;
+  readonly method: "GET" | "POST" | "PUT" | "DELETE";
+  /** With parameters in braces. */
+  readonly path: string;
+  readonly summary: string;
+  readonly query: z.ZodType<Query>;
+  /** `BYTES`, or the schema of a JSON body; absent: there is none. */
+  readonly body?: z.ZodType<Body>;
+  /** Descriptions of the request headers that it reads. */
+  readonly headers?: Readonly<Record<string, string>>;
+  /** Accepts the token as `access_token` in the query, since `EventSource` cannot set headers. */
+  readonly isEventStream?: true;
+  readonly responses: Readonly<Record<number, readonly [description: string, Payload]>>;
+  handle(call: Call<Query, Body>): Promise<Reply>;
+}
+
+/** A body that is taken as it is. */
+export const BYTES: z.ZodType<Uint8Array> = z.instanceof(Uint8Array);
+
+/** A duration or count in a body. */
+export const WHOLE: z.ZodInt = z.int().min(0);
+
+/** How long a request may wait. */
+export const WAIT_MS: z.ZodInt = WHOLE.max(MAX_WAIT_MS);
+
+/** Infers a route's types. */
+export function route<Query, Body>(definition: Route<Query, Body>): Route {
+  return definition;
+}
+
+/** The schema of a query with these parameters, and `namespace`. */
+export function query<Shape extends z.ZodRawShape>(shape: Shape) {
+  return z.strictObject({
+    namespace: z.string().min(1).optional().describe("Default: `default`."),
+    ...shape,
+  });
+}
+
+/** An integer in a query. */
+export function integer<Schema extends z.ZodType>(schema: Schema) {
+  return z.preprocess((text) => /^\d{1,16}$/.test(`${text}`) ? Number(text) : text, schema);
+}
+
+/** Validates the body of a request. @throws {Problem} */
+export function bodyOf({ body: schema }: Route, bytes: Uint8Array): unknown {
+  if (schema === undefined || schema === BYTES) return bytes;
+  const body = parseBody(bytes);
+  // The issues of a union say only that none of its options matched.
+  const [one, many] = schema instanceof z.ZodUnion ? schema.options as z.ZodType[] : [];
+  return checked((Array.isArray(body) ? many : one) ?? schema, body, "body");
+}
+
+/** Validates `value`, the request's `part`. @throws {Problem} */
+export function checked<Value>(schema: z.ZodType<Value>, value: unknown, part: string): Value {
+  const { data, error } = schema.safeParse(value);
+  if (error === undefined) return data;
+  const { path, message } = error.issues[0]!;
+  throw invalid(`${[part, ...path].join(".")}: ${message}`.slice(0, 500));
+}

@@ -1,0 +1,103 @@
+// Working on jobs (spec/http.md §6.1). The gateway holds no claim: a receipt names it at any broker.
+
+import { z } from "zod";
+import { CONTENT, contentOf, ENCODING, HEADERS, jsonOf } from "../content.ts";
+import { json, NO_CONTENT } from "../reply.ts";
+import { query, type Route, route, WAIT_MS, WHOLE } from "../route.ts";
+import { GROUP, queueOf } from "./jobs.ts";
+
+const CLAIMS = "/v1/queues/{queue}/claims";
+const VISIBILITY_MS = z.int().min(1).default(30_000)
+  .describe("Milliseconds from now until the job is delivered again, unless it is settled.");
+
+const CLAIMED = z.object({
+  receipt: z.string().describe("Names this claim in later requests."),
+  id: z.string(),
+  ...CONTENT,
+  key: z.string().optional(),
+  name: z.string().optional(),
+  attempts: z.int().describe("This one included."),
+  headers: HEADERS,
+  visibilityMs: z.int(),
+});
+
+const claim = route({
+  id: "claimJobs",
+  method: "POST",
+  path: CLAIMS,
+  summary: "Claim jobs, waiting for the first",
+  query: query({ ...GROUP, encoding: ENCODING }),
+  body: z.strictObject({
+    max: z.int().min(1).max(100).default(1),
+    waitMs: WAIT_MS.default(20_000),
+    visibilityMs: VISIBILITY_MS,
+  }),
+  responses: { 200: ["The jobs; none if the wait has ended", z.array(CLAIMED)] },
+  async handle(call) {
+    const signal = call.signal();
+    const jobs = await queueOf(call).claim({ ...call.body, signal }).catch((error) => {
+      if (!signal.aborted) throw error;
+      return [];
+    });
+    return json(
+      200,
+      jobs.map(({ receipt, id, data, key, name, attempts, headers, visibilityMs }) => {
+        const content = data === undefined ? { data: null } : contentOf(data, call.query.encoding);
+        return { receipt, id, ...content, key, name, attempts, headers, visibilityMs };
+      }),
+    );
+  },
+});
+
+const extend = route({
+  id: "extendClaim",
+  method: "POST",
+  path: `${CLAIMS}/{receipt}/extend`,
+  summary: "Extend a claim",
+  query: query(GROUP),
+  body: z.strictObject({ visibilityMs: VISIBILITY_MS }),
+  responses: { 200: ["The time that was granted", z.object({ visibilityMs: z.int() })] },
+  async handle(call) {
+    const held = queueOf(call).claimed(call.params["receipt"]!);
+    return json(200, { visibilityMs: await held.extend(call.body.visibilityMs) });
+  },
+});
+
+const complete = route({
+  id: "completeJob",
+  method: "POST",
+  path: `${CLAIMS}/{receipt}/complete`,
+  summary: "Complete a claimed job",
+  query: query(GROUP),
+  body: z.strictObject({ result: z.unknown().optional().describe("Up to 64 KiB of JSON.") }),
+  responses: { 204: ["Completed", null] },
+  async handle(call) {
+    const { result } = call.body;
+    const held = queueOf(call).claimed(call.params["receipt"]!);
+    await held.complete(result === undefined ? undefined : jsonOf(result));
+    return NO_CONTENT;
+  },
+});
+
+const fail = route({
+  id: "failJob",
+  method: "POST",
+  path: `${CLAIMS}/{receipt}/fail`,
+  summary: "Fail the attempt of a claimed job",
+  query: query(GROUP),
+  body: z.strictObject({
+    error: z.string().default("failed").describe("Stored with the job, up to 4,096 characters."),
+    retry: z.boolean().default(true).describe("`false`: the job is dead at once."),
+    delayMs: WHOLE.optional().describe("Default: the back-off of the job or the queue."),
+  }),
+  responses: { 204: ["It is retried, or dead after its last attempt", null] },
+  async handle(call) {
+    const { error, retry, delayMs } = call.body;
+    const held = queueOf(call).claimed(call.params["receipt"]!);
+    await held.fail(error, { retry, ...delayMs !== undefined && { delayMs } });
+    return NO_CONTENT;
+  },
+});
+
+/** The routes of workers. */
+export const CLAIM_ROUTES: readonly Route[] = [claim, extend, complete, fail];

@@ -1,0 +1,39 @@
+// Counters (spec/http.md §7).
+
+import { z } from "zod";
+import { Problem } from "../problem.ts";
+import { json } from "../reply.ts";
+import { query, type Route, route } from "../route.ts";
+
+const PATH = "/v1/caches/{cache}/counters/{key}";
+const VALUE = z.object({ value: z.number().meta({ type: "integer", format: "int64" }) });
+
+const get = route({
+  id: "getCounter",
+  method: "GET",
+  path: PATH,
+  summary: "Get a counter",
+  query: query({}),
+  responses: { 200: ["Its value", VALUE] },
+  async handle({ felix, params }) {
+    const value = await felix.counters(params["cache"]!).get(params["key"]!);
+    if (value === null) throw new Problem(404, "key_not_found", "there is no such counter");
+    return json(200, { value });
+  },
+});
+
+const add = route({
+  id: "addToCounter",
+  method: "POST",
+  path: PATH,
+  summary: "Add to a counter",
+  query: query({}),
+  body: z.strictObject({ delta: z.int().default(1) }),
+  responses: { 200: ["Its new value", VALUE] },
+  async handle({ felix, params, body: { delta } }) {
+    return json(200, { value: await felix.counters(params["cache"]!).add(params["key"]!, delta) });
+  },
+});
+
+/** The routes of counters. */
+export const COUNTER_ROUTES: readonly Route[] = [get, add];

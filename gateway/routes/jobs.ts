@@ -1,0 +1,200 @@
+// Adding, inspecting and cancelling jobs (spec/http.md §6).
+
+import type { JobCodec, JobInfo, QueueHandle } from "@felix/client";
+import { JobError, TimeoutError } from "@felix/client/errors";
+import { z } from "zod";
+import { CONTENT, contentOf, ENCODING, HEADERS, ONE_CONTENT, payloadOf } from "../content.ts";
+import { invalid, Problem } from "../problem.ts";
+import { json, NO_CONTENT } from "../reply.ts";
+import { type Call, integer, query, type Route, route, WAIT_MS, WHOLE } from "../route.ts";
+
+const JOBS = "/v1/queues/{queue}/jobs";
+const MAX_JOBS = 1000;
+const NAME = z.string().min(1).max(128);
+const TIME = z.iso.datetime().optional();
+
+/** The query parameter of every route of a queue. */
+export const GROUP = { group: z.string().min(1).default("workers") };
+
+/** Payloads and results are encoded by the routes. */
+const AS_BYTES: JobCodec = { encode: (value) => value as string, decode: (bytes) => bytes };
+
+/** The queue that a request names. */
+export function queueOf(
+  { felix, params, query: { group } }: Call<{ readonly group: string }>,
+): QueueHandle<Uint8Array, string | Uint8Array, string | Uint8Array> {
+  const queue = felix.queue(params["queue"]!, { group, codec: AS_BYTES });
+  return queue as ReturnType<typeof queueOf>;
+}
+
+const NEW_JOB = z.strictObject({
+  ...CONTENT,
+  id: NAME.optional().describe("While it is taken, adding it again adds nothing."),
+  key: z.string().min(1).optional().describe("Chooses the shard, and groups jobs for limits."),
+  name: NAME.optional(),
+  delayMs: WHOLE.optional(),
+  at: z.iso.datetime({ offset: true }).optional().describe("Runs no earlier than this."),
+  priority: WHOLE.max(7).optional(),
+  attempts: z.int().min(1).max(0xffff).optional(),
+  attemptTimeoutMs: z.int().min(1).optional(),
+  backoff: z.strictObject({ baseMs: z.int().min(1), maxMs: z.int().min(1).optional() }).optional(),
+  dedupeMs: WHOLE.optional().describe("How long the id stays taken; default five minutes."),
+  replace: z.boolean().optional().describe("Replaces a delayed job that has this id."),
+  headers: HEADERS.optional(),
+}).meta(ONE_CONTENT);
+
+const ADDED = z.object({ id: z.string(), duplicate: z.boolean() });
+
+const JOB = z.object({
+  id: z.string(),
+  state: z.enum(
+    [
+      "delayed",
+      "waiting",
+      "active",
+      "retrying",
+      "parked",
+      "completed",
+      "dead",
+      "cancelled",
+      "expired",
+    ],
+  ),
+  ...CONTENT,
+  key: z.string().optional(),
+  name: z.string().optional(),
+  priority: z.int(),
+  attempts: z.int(),
+  progress: z.unknown().optional(),
+  result: z.unknown().optional(),
+  resultError: z.string().optional(),
+  error: z.string().optional(),
+  errors: z.array(z.object({ attempt: z.int(), at: TIME, message: z.string(), stack: z.string() }))
+    .optional(),
+  ...{ addedAt: TIME, dueAt: TIME, startedAt: TIME, finishedAt: TIME },
+});
+
+const add = route({
+  id: "addJobs",
+  method: "POST",
+  path: JOBS,
+  summary: "Add a job, or an array of them",
+  query: query(GROUP),
+  body: z.union([NEW_JOB, z.array(NEW_JOB).min(1).max(MAX_JOBS)]),
+  headers: { "Idempotency-Key": "The job's `id`; in an array, job n has the id `KEY:n`, from 0." },
+  responses: {
+    200: ["Nothing was added, because the id is taken", z.union([ADDED, z.array(ADDED)])],
+    201: ["Committed", z.union([ADDED, z.array(ADDED)])],
+  },
+  async handle(call) {
+    const { body } = call;
+    // The standard's draft has it in quotes.
+    const key = call.header("idempotency-key")?.replace(/^"(.*)"$/, "$1");
+    const jobs = [body].flat().map(({ data, text, base64, at, id, ...options }, index) => {
+      const keyed = key !== undefined && Array.isArray(body) ? `${key}:${index}` : key;
+      if (id !== undefined && keyed !== undefined && id !== keyed) {
+        throw invalid("give an id or an Idempotency-Key, not both");
+      }
+      const time = at === undefined ? undefined : new Date(at);
+      return { ...options, id: id ?? keyed, at: time, data: payloadOf({ data, text, base64 }) };
+    });
+    const queue = queueOf(call);
+    const added = await queue.addMany(jobs as Parameters<typeof queue.addMany>[0]).catch(
+      (error) => {
+        // Jobs of several shards or requests are not added atomically.
+        if (jobs.length === 1 || !(error.retryable || error.code === "limit_exceeded")) throw error;
+        if (error.code === "not_found") throw error;
+        throw new Problem(
+          504,
+          "outcome_unknown",
+          `some jobs may have been added: ${error.message}`,
+        );
+      },
+    );
+    const receipts = added.map(({ id, duplicate }) => ({ id, duplicate }));
+    const status = receipts.every(({ duplicate }) => duplicate) ? 200 : 201;
+    return json(status, Array.isArray(body) ? receipts : receipts[0]);
+  },
+});
+
+const get = route({
+  id: "getJob",
+  method: "GET",
+  path: `${JOBS}/{id}`,
+  summary: "Get a job, or wait until it has finished",
+  query: query({
+    ...GROUP,
+    waitMs: integer(WAIT_MS.default(0)).describe("Waits this long for the job to finish or die."),
+    encoding: ENCODING,
+  }),
+  responses: { 200: ["The job as it is now", JOB] },
+  async handle(call) {
+    const { params, query: { waitMs, encoding } } = call;
+    const job = queueOf(call).job(params["id"]!);
+    if (waitMs > 0) {
+      const signal = call.signal();
+      await job.result({ timeoutMs: waitMs, signal }).catch((error) => {
+        const isOver = signal.aborted || error instanceof JobError || error instanceof TimeoutError;
+        if (!isOver) throw error;
+      });
+    }
+    return json(200, jobOf(await job.info() ?? unknownJob(params["id"]!), encoding));
+  },
+});
+
+function jobOf(
+  info: JobInfo<Uint8Array, string | Uint8Array>,
+  encoding: z.infer<typeof ENCODING>,
+): object {
+  const { ref: _, formerId: __, data, result: bytes, ...rest } = info;
+  const result = bytes && contentOf(bytes as Uint8Array, "auto").data;
+  const unusable = bytes && result === undefined && { resultError: "it is not JSON" };
+  return { ...rest, ...data && contentOf(data, encoding), result, ...unusable };
+}
+
+function unknownJob(id: string): never {
+  throw new Problem(404, "job_unknown", `the job ${id} is not known`);
+}
+
+const cancel = route({
+  id: "cancelJob",
+  method: "DELETE",
+  path: `${JOBS}/{id}`,
+  summary: "Cancel a job",
+  query: query({
+    ...GROUP,
+    force: z.preprocess(
+      (text) => text === "true" || (text === "false" ? false : text),
+      z.boolean().default(false),
+    )
+      .describe("Cancels it even if it is running."),
+  }),
+  responses: { 204: ["Cancelled", null] },
+  async handle(call) {
+    const job = queueOf(call).job(call.params["id"]!);
+    if (await job.cancel({ force: call.query.force })) return NO_CONTENT;
+    const { state } = await job.info() ?? unknownJob(job.id);
+    const advice = state === "active" ? ": pass force=true" : "";
+    throw new Problem(409, "not_cancellable", `the job is ${state}${advice}`);
+  },
+});
+
+const COUNTS = ["delayed", "waiting", "active", "retrying", "parked", "dead"];
+
+const counts = route({
+  id: "countJobs",
+  method: "GET",
+  path: "/v1/queues/{queue}",
+  summary: "Count unfinished and dead jobs",
+  query: query(GROUP),
+  responses: {
+    200: ["Jobs by state", z.object(Object.fromEntries(COUNTS.map((state) => [state, z.int()])))],
+  },
+  async handle(call) {
+    const { parked = 0, ...others } = await queueOf(call).counts();
+    return json(200, { ...others, parked });
+  },
+});
+
+/** The routes of producers. */
+export const JOB_ROUTES: readonly Route[] = [add, get, cancel, counts];

@@ -1,0 +1,135 @@
+// Publishing and paged reads (spec/http.md §5).
+
+import type { PublishResult, StoredRecord, StreamHandle } from "@felix/client";
+import { z } from "zod";
+import {
+  CONTENT,
+  contentOf,
+  ENCODING,
+  fieldsOf,
+  HEADERS,
+  ONE_CONTENT,
+  payloadOf,
+} from "../content.ts";
+import { describe, invalid, Problem, problemReply } from "../problem.ts";
+import { json, type Reply } from "../reply.ts";
+import { integer, query, type Route, route, WHOLE } from "../route.ts";
+
+const PATH = "/v1/streams/{stream}/records";
+const MAX_RECORDS = 1000;
+const PAGE_BYTES = 1024 * 1024;
+
+/** A shard's number. */
+export const SHARD: z.ZodInt = WHOLE.max(0xffff);
+
+/** A record as it is read. */
+export const RECORD = z.object({
+  shard: z.int(),
+  offset: z.int().nullable().describe("`null` on a stream in memory."),
+  time: z.iso.datetime().optional(),
+  key: z.string().optional(),
+  headers: HEADERS.optional(),
+  ...CONTENT,
+});
+
+const NEW_RECORD = z.strictObject({
+  ...CONTENT,
+  key: z.string().min(1).optional().describe("Chooses the shard, and is stored with the record."),
+  headers: HEADERS.optional(),
+}).meta(ONE_CONTENT);
+
+const PUBLISHED = z.object({ shard: z.int().nullable(), offset: z.int().nullable() });
+
+/** A record for a response. */
+export function recordOf(
+  shard: number,
+  record:
+    & Pick<StoredRecord, "payload" | "time">
+    & { readonly offset: bigint | null }
+    & Parameters<typeof fieldsOf>[0],
+  encoding: z.infer<typeof ENCODING>,
+): object {
+  const { offset, time, payload } = record;
+  return { shard, offset, time, ...fieldsOf(record), ...contentOf(payload, encoding) };
+}
+
+const publish = route({
+  id: "publish",
+  method: "POST",
+  path: PATH,
+  summary: "Publish a record, or an array of them",
+  query: query({
+    shard: integer(SHARD.optional()).describe("Puts all records on this shard, or none."),
+    expectedOffset: integer(WHOLE.optional())
+      .describe("Writes only if this is the next offset of `shard`, by default 0."),
+  }),
+  body: z.union([NEW_RECORD, z.array(NEW_RECORD).min(1).max(MAX_RECORDS)]),
+  responses: { 201: ["Committed", z.union([PUBLISHED, z.array(PUBLISHED)])] },
+  async handle({ felix, params, query: { shard, expectedOffset }, body, header }) {
+    if (header("idempotency-key") !== undefined) {
+      throw invalid("a publish has no Idempotency-Key: add a job instead, or set expectedOffset");
+    }
+    const stream = felix.stream(params["stream"]!);
+    const records = [body].flat().map(({ key, headers, ...content }) => (
+      { payload: payloadOf(content), ...key && { key, recordKey: key }, headers }
+    ));
+    const reply = (places: readonly object[]) =>
+      json(201, Array.isArray(body) ? places : places[0]);
+    if ((shard ?? expectedOffset) === undefined) return await publishByKey(stream, records, reply);
+    const condition = expectedOffset === undefined
+      ? {}
+      : { expectedOffset: BigInt(expectedOffset) };
+    const first = await stream.publishBatch(records, { shard: shard ?? 0, ...condition });
+    return reply(records.map((_, at) => placeOf(first, at)));
+  },
+});
+
+async function publishByKey(
+  stream: StreamHandle,
+  records: Parameters<StreamHandle["publishMany"]>[0],
+  reply: (places: readonly object[]) => Reply,
+): Promise<Reply> {
+  const outcomes = await stream.publishMany(records);
+  const results = outcomes.map((each) =>
+    each.status === "fulfilled" ? placeOf(each.value, 0) : { error: describe(each.reason) }
+  );
+  const errors = outcomes.flatMap((each) => each.status === "rejected" ? [each.reason] : []);
+  if (errors.length === 0) return reply(results);
+  const isUniform = errors.every((error) => error.code === errors[0].code);
+  if (errors.length === records.length && isUniform) throw errors[0];
+  const message = "records with different keys had different outcomes: see results";
+  return problemReply(new Problem(504, "outcome_unknown", message), { results })!;
+}
+
+function placeOf({ shard, offset }: PublishResult, index: number): object {
+  return { shard, offset: offset === null ? null : offset + BigInt(index) };
+}
+
+const read = route({
+  id: "readRecords",
+  method: "GET",
+  path: PATH,
+  summary: "Read a page of one shard of a durable stream",
+  query: query({
+    shard: integer(SHARD.default(0)),
+    from: integer(WHOLE.optional()).describe("First offset; default: the oldest record."),
+    limit: integer(z.int().min(1).max(MAX_RECORDS).default(100)),
+    encoding: ENCODING,
+  }),
+  responses: {
+    200: [
+      "A page of at most 1 MiB or one record; empty at the end",
+      z.object({ records: z.array(RECORD), next: z.int().describe("`from` of the next page.") }),
+    ],
+  },
+  async handle({ felix, params, query: { shard, from, limit, encoding } }) {
+    const { records, next } = await felix.stream(params["stream"]!).read({
+      ...{ shard, maxRecords: limit, maxBytes: PAGE_BYTES },
+      ...from !== undefined && { from: BigInt(from) },
+    });
+    return json(200, { records: records.map((each) => recordOf(shard, each, encoding)), next });
+  },
+});
+
+/** The routes of streams, apart from their events. */
+export const STREAM_ROUTES: readonly Route[] = [publish, read];

@@ -1,0 +1,98 @@
+// Calls the HTTP API of a broker, with `fetch` or over a raw socket.
+
+import { DevBroker, type DevBrokerOptions } from "../support/servers.ts";
+
+/** A response that has been read. */
+export interface Answer {
+  readonly status: number;
+  readonly headers: Headers;
+  readonly text: string;
+  // deno-lint-ignore no-explicit-any -- tests read whichever members they expect
+  readonly json: any;
+}
+
+const QUEUES = ["mail", "sms", "parts"].map((name) => ({ name, shards: 1, durable: true }));
+
+/** A durable development broker with some queues. */
+export function startBroker(options: DevBrokerOptions = {}): Promise<DevBroker> {
+  const namespaces = [{ name: "default", streams: QUEUES }];
+  const catalog = { tenants: [{ id: "t1", namespaces }] };
+  const env = { FELIX_WEB_PLAINTEXT: "true", ...options.env };
+  return DevBroker.start({ durable: true, catalog, ...options, env });
+}
+
+/** A function that sends `"METHOD path"` with a token; a body that is no string goes as JSON. */
+export function apiOf({ broker, token: own }: DevBroker, token = own) {
+  return async (line: string, body?: unknown, headers: object = {}): Promise<Answer> => {
+    const [method, path] = line.split(" ");
+    const response = await fetch(`http://${broker}/v1/${path}`, {
+      method: method!,
+      headers: { authorization: `Bearer ${token}`, ...headers },
+      body: body === undefined ? null : typeof body === "string" ? body : JSON.stringify(body),
+    });
+    const text = await response.text();
+    const isJson = response.headers.get("content-type")?.endsWith("json");
+    const { status } = response;
+    return { status, headers: response.headers, text, json: isJson && JSON.parse(text) };
+  };
+}
+
+/** The status and code of a response. */
+export function codeOf({ status, json }: Answer): string {
+  return `${status} ${json?.code ?? ""}`.trim();
+}
+
+/** The head of a request with the broker's token. */
+export function headOf({ token }: DevBroker, line: string, ...fields: string[]): string {
+  const [method, path] = line.split(" ");
+  const start = `${method} /v1/${path} HTTP/1.1`;
+  return [start, "Host: felix", `Authorization: Bearer ${token}`, ...fields, "", ""].join("\r\n");
+}
+
+/** A connection that is read only on request. */
+export class RawHttp implements Disposable {
+  #text = "";
+
+  private constructor(readonly socket: Deno.Conn) {}
+
+  /** Connects over TLS, where the runtime has no backpressure. */
+  static async open({ port, ca }: DevBroker): Promise<RawHttp> {
+    const socket = await Deno.connect({ hostname: "127.0.0.1", port });
+    return new RawHttp(await Deno.startTls(socket, { hostname: "localhost", caCerts: [ca] }));
+  }
+
+  /** Writes all of `data`; `false` if the connection has ended. */
+  async send(data: string | Uint8Array): Promise<boolean> {
+    let bytes = typeof data === "string" ? new TextEncoder().encode(data) : data;
+    try {
+      while (bytes.length > 0) bytes = bytes.subarray(await this.socket.write(bytes));
+      return true;
+    } catch {
+      return false;
+    }
+  }
+
+  /** Reads to the end of the first match of `pattern`, or of the connection. */
+  async until(pattern: RegExp = /$^(?!)/): Promise<string> {
+    const buffer = new Uint8Array(65536);
+    for (;;) {
+      const match = pattern.exec(this.#text);
+      const count = match ? null : await this.socket.read(buffer).catch(() => null);
+      if (count !== null) {
+        this.#text += new TextDecoder().decode(buffer.subarray(0, count));
+        continue;
+      }
+      const read = this.#text.slice(0, match ? match.index + match[0].length : undefined);
+      this.#text = this.#text.slice(read.length);
+      return read;
+    }
+  }
+
+  [Symbol.dispose](): void {
+    try {
+      this.socket.close();
+    } catch {
+      // A test may have closed it.
+    }
+  }
+}

@@ -1,0 +1,156 @@
+// Authentication, origins, limits and shutdown of the HTTP API (spec/http.md §1 to §3, §8).
+
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { poll, sleep } from "../support/poll.ts";
+import { apiOf, codeOf, headOf, RawHttp, startBroker } from "./api.ts";
+
+const MIB = 1024 * 1024;
+
+Deno.test("callers of the HTTP API", async (test) => {
+  await using broker = await startBroker({ env: { FELIX_WEB_ORIGINS: "https://app.example" } });
+  const api = apiOf(broker);
+
+  await test.step("a request has the permissions of its own token", async () => {
+    const token = await broker.mintToken(["stream.read:stream:t1/default/events"]);
+    const reader = apiOf(broker, token);
+    const publish = (as: typeof api) => as("POST streams/events/records", { text: "x" });
+    const answers = await Promise.all([
+      publish(reader),
+      publish(api),
+      reader("GET streams/events/records"),
+    ]);
+    assertEquals(answers.map(codeOf), ["403 forbidden", "201", "200"]);
+    assertMatch(answers[0].json.detail, /stream\.append/);
+    assertEquals(answers[0].headers.get("content-type"), "application/problem+json");
+    for (const authorization of ["", "Bearer x", `Bearer ${token}x`, `Basic ${btoa("a:b")}`]) {
+      const answer = await api("GET streams/events/records", undefined, { authorization });
+      assertEquals(codeOf(answer), "401 unauthenticated");
+    }
+    const inQuery = await api(`GET streams/events/records?access_token=${token}`, undefined, {
+      authorization: "",
+    });
+    assertEquals(inQuery.status, 401);
+    assert(!broker.stdout.includes(token));
+  });
+
+  await test.step("mistakes are named", async () => {
+    const mistakes: [string, unknown, RegExp][] = [
+      ["POST queues/mail/jobs", { data: 1, delay: 5 }, /^400 .*"delay"/],
+      ["POST queues/mail/jobs", [{ data: 1 }, { data: 1, priority: 9 }], /^400 body\.1\.priority/],
+      ["POST queues/mail/jobs", "{", /^400 the body is not JSON/],
+      ["GET streams/events/records?form=1", undefined, /^400 query.*"form"/],
+      ["GET streams/events/records?from=1&from=2", undefined, /^400 .*more than once/],
+      ["PUT queues/mail/jobs", undefined, /^405 use POST/],
+      ["GET nothing", undefined, /^404 .*openapi/],
+    ];
+    for (const [line, body, expected] of mistakes) {
+      const { status, json } = await api(line, body);
+      assertMatch(`${status} ${json.detail}`, expected);
+    }
+    assertEquals((await api("GET queues/mail")).json.waiting, 0);
+  });
+
+  await test.step("only listed origins are served", async () => {
+    const from = (origin: string, method: string) =>
+      api(`${method} queues/mail`, undefined, { origin });
+    assertEquals(codeOf(await from("https://other.example", "GET")), "403 forbidden");
+    for (const method of ["OPTIONS", "GET"]) {
+      const { status, headers } = await from("https://app.example", method);
+      assertEquals([status < 300, headers.get("access-control-allow-origin")], [
+        true,
+        "https://app.example",
+      ]);
+    }
+  });
+
+  await test.step("a proxy may upgrade a connection that it has used before", async () => {
+    using raw = await RawHttp.open(broker);
+    await raw.send(headOf(broker, "GET health", "Connection: Upgrade", "Upgrade: h2c"));
+    assertMatch(await raw.until(/"ok"}\n/), /^HTTP\/1.1 200/);
+    const upgrade = ["Connection: Upgrade", "Upgrade: websocket", "Sec-WebSocket-Version: 13"];
+    const offer = [
+      `Sec-WebSocket-Key: ${"A".repeat(22)}==`,
+      "Sec-WebSocket-Protocol: qmux-02.felix-1",
+    ];
+    await raw.send(headOf(broker, "GET ", ...upgrade, ...offer));
+    assertMatch(await raw.until(/\r\n\r\n/), /^HTTP\/1.1 101/);
+  });
+
+  await test.step("a body that is too large, or of nobody, is not kept", async () => {
+    const before = await broker.residentBytes();
+    const chunk = `100000\r\n${"x".repeat(MIB)}\r\n`;
+    const head = headOf(broker, "PUT caches/sessions/entries/a", "Transfer-Encoding: chunked");
+    for (
+      const [text, status] of [[head, 413], [head.replace("Bearer ", "Bearer x"), 401]] as const
+    ) {
+      using raw = await RawHttp.open(broker);
+      const response = raw.until(/\r\n\r\n/);
+      await raw.send(text);
+      for (let sent = 0; sent < 300 && await raw.send(chunk); sent++);
+      assertMatch(await response, new RegExp(`^HTTP/1.1 ${status}[^]*connection: close`));
+    }
+    const grownMib = (await broker.residentBytes() - before) / MIB;
+    assert(grownMib < 250, `${grownMib} MiB`);
+  });
+
+  await test.step("a caller that reads nothing harms only itself", async () => {
+    await api("PUT caches/sessions/entries/large", "x".repeat(8 * MIB));
+    using sockets = new DisposableStack();
+    for (let count = 0; count < 12; count++) {
+      const raw = sockets.use(await RawHttp.open(broker));
+      await raw.send(headOf(broker, "GET caches/sessions/entries/large"));
+    }
+    await poll(async () => await broker.metric("felix_http_responses_total", "429") > 0);
+    const other = apiOf(broker, await broker.mintFullToken("p:other"));
+    assertEquals((await other("GET caches/sessions/entries/large")).status, 200);
+    sockets.dispose();
+    await poll(async () => (await api("GET caches/sessions/entries/large")).status === 200);
+  });
+
+  await test.step("endless pipelining closes the connection", async () => {
+    using raw = await RawHttp.open(broker);
+    await raw.send(headOf(broker, "POST queues/mail/claims", "Content-Length: 0").repeat(100));
+    assertEquals(await raw.until(), "");
+  });
+
+  await test.step("a shutdown ends waits and event streams cleanly", async () => {
+    using events = await RawHttp.open(broker);
+    await events.send(headOf(broker, "GET streams/events/events"));
+    await events.until(/id: \d+\n/);
+    const waiting = api("POST queues/sms/claims", { waitMs: 50_000 });
+    await sleep(300);
+    assertEquals(await broker.stop(), 0);
+    assertEquals([(await waiting).status, (await waiting).json], [200, []]);
+    assertMatch(await events.until(), /\r\n0\r\n\r\n$/);
+    assert(!/"level":"(error|ERROR)"|forced/.test(broker.stdout), broker.stdout);
+  });
+});
+
+Deno.test("quotas and connection limits apply to HTTP callers", async () => {
+  const env = { FELIX_MAX_CONNECTIONS_PER_IP: "4", FELIX_PRINCIPAL_PUBLISH_MSGS_PER_SEC: "1" };
+  await using broker = await startBroker({ env });
+  const publish = () =>
+    apiOf(broker)("POST streams/events/records", Array(100).fill({ text: "x" }));
+  const refused = await poll(async () => {
+    const answer = await publish();
+    return answer.status !== 201 && answer;
+  });
+  const { status, reason, outcome } = refused.json;
+  assertEquals([status, reason, outcome], [429, "tenant_quota", "refused"]);
+  assert(Number(refused.headers.get("retry-after")) >= 1);
+
+  using sockets = new DisposableStack();
+  let last = "";
+  for (let count = 0; count < 5; count++) {
+    const raw = sockets.use(await RawHttp.open(broker));
+    await raw.send(headOf(broker, "GET health"));
+    last = await raw.until(/}\n/);
+  }
+  assertMatch(last, /^HTTP\/1.1 429[^]*FELIX_MAX_CONNECTIONS_PER_IP/);
+  assertEquals(await broker.metric("felix_quic_handshake_failures_total"), 0);
+});
+
+Deno.test("FELIX_HTTP_API=false leaves only WebSocket", async () => {
+  await using broker = await startBroker({ env: { FELIX_HTTP_API: "false" } });
+  assertEquals((await apiOf(broker)("GET health")).status, 426);
+});

@@ -1,0 +1,127 @@
+// Jobs over HTTP, also beside the TypeScript client (spec/http.md §6).
+
+import { connect } from "@felix/client";
+import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { poll, sleep } from "../support/poll.ts";
+import { apiOf, codeOf, headOf, RawHttp, startBroker } from "./api.ts";
+
+Deno.test("jobs over HTTP", async (test) => {
+  await using broker = await startBroker();
+  const api = apiOf(broker);
+  const { tenant, token, caFile } = broker;
+  await using client = await connect({ addresses: broker.broker, tenant, token, tls: { caFile } });
+  const claim = async (queue: string, body = {}) =>
+    (await api(`POST queues/${queue}/claims`, body)).json;
+  const settle = async (queue: string, { receipt }: { receipt: string }, how: string, body = {}) =>
+    codeOf(await api(`POST queues/${queue}/claims/${receipt}/${how}`, body));
+  const stateOf = async (id: string) => (await api(`GET queues/mail/jobs/${id}`)).json.state;
+
+  await test.step("a job is added once, claimed, extended, completed and awaited", async () => {
+    const job = '{"data":{"n":12345678901234567890},"key":"k","name":"n","headers":{"a":"b"}}';
+    const add = () => api("POST queues/mail/jobs", job, { "idempotency-key": "order/7" });
+    assertEquals([(await add()).status, (await add()).json], [201, {
+      id: "order/7",
+      duplicate: true,
+    }]);
+    const awaited = api("GET queues/mail/jobs/order%2F7?waitMs=50000");
+    const claimed = await api("POST queues/mail/claims", { max: 10 });
+    assertStringIncludes(claimed.text, '"data":{"n":12345678901234567890}');
+    const [{ id, key, name, attempts, headers }, ...more] = claimed.json;
+    assertEquals([id, key, name, attempts, headers, more], [
+      "order/7",
+      "k",
+      "n",
+      1,
+      { a: "b" },
+      [],
+    ]);
+    assertEquals(await stateOf("order%2F7"), "active");
+    assertEquals(await settle("mail", claimed.json[0], "extend"), "200");
+    for (const _ of ["once", "repeated"]) {
+      assertEquals(await settle("mail", claimed.json[0], "complete", { result: [1] }), "204");
+    }
+    assertEquals([(await awaited).json.state, (await awaited).json.result], ["completed", [1]]);
+  });
+
+  await test.step("a failure is stored, retried after the job's back-off, then dead", async () => {
+    const backoff = { baseMs: 1, maxMs: 1 };
+    await api("POST queues/mail/jobs", { id: "f", data: 1, attempts: 2, backoff });
+    for (const attempts of [1, 2]) {
+      const [job] = await claim("mail");
+      assertEquals(job.attempts, attempts);
+      assertEquals(await settle("mail", job, "fail", { error: `no ${attempts}` }), "204");
+    }
+    const { state, errors } = (await api("GET queues/mail/jobs/f")).json;
+    assertEquals([state, errors.length, errors[0].message], ["dead", 2, "no 1"]);
+    await api("POST queues/mail/jobs", { id: "g", data: 1 });
+    await settle("mail", (await claim("mail"))[0], "fail", { retry: false });
+    assertEquals((await api("GET queues/mail")).json.dead, 2);
+  });
+
+  await test.step("an abandoned claim uses an attempt, and its receipt is stale", async () => {
+    await api("POST queues/mail/jobs", { id: "lost", data: 1 });
+    const [old] = await claim("mail", { visibilityMs: 100 });
+    const [job] = await claim("mail");
+    assertEquals([job.id, job.attempts], ["lost", 2]);
+    for (const how of ["complete", "extend", "fail"]) {
+      assertEquals(await settle("mail", old, how), "409 stale_claim");
+    }
+    assertEquals(await settle("mail", { receipt: "nonsense" }, "fail"), "400 invalid_argument");
+    assertEquals(await settle("mail", job, "complete", { result: "x".repeat(70_000) }), "204");
+    assertMatch((await api("GET queues/mail/jobs/lost")).json.resultError, /64 KiB/);
+  });
+
+  await test.step("a claim cannot be extended beyond the job's timeout", async () => {
+    await api("POST queues/sms/jobs", { data: 1, attempts: 1, attemptTimeoutMs: 200 });
+    const [job] = await claim("sms");
+    assert(job.visibilityMs <= 200);
+    await sleep(250);
+    assertEquals(await settle("sms", job, "extend"), "409 stale_claim");
+  });
+
+  await test.step("a caller that leaves during its wait takes no job", async () => {
+    using raw = await RawHttp.open(broker);
+    await raw.send(headOf(broker, "POST queues/mail/claims", "Content-Length: 0"));
+    await sleep(200);
+    raw.socket.close();
+    await sleep(100);
+    await api("POST queues/mail/jobs", { id: "next", data: 1 });
+    const [job] = await claim("mail");
+    assertEquals([job.id, job.attempts], ["next", 1]);
+    await settle("mail", job, "complete");
+  });
+
+  await test.step("waiting jobs are cancelled, and running ones with force", async () => {
+    const jobs = [{ data: 1, delayMs: 60_000 }, { data: 2 }];
+    const added = await api("POST queues/mail/jobs", jobs, { "idempotency-key": '"c"' });
+    assertEquals(added.json.map(({ id }: { id: string }) => id), ["c:0", "c:1"]);
+    await claim("mail");
+    const cancel = async (path: string) => codeOf(await api(`DELETE queues/mail/jobs/${path}`));
+    assertEquals(
+      [await cancel("c:0"), await cancel("c:1"), await cancel("c:1?force=true"), await cancel("x")],
+      ["204", "409 not_cancellable", "204", "404 job_unknown"],
+    );
+    assertEquals(await stateOf("c:1"), "cancelled");
+    assertEquals(await claim("mail", { waitMs: 0 }), []);
+  });
+
+  await test.step("the child of a TypeScript job is done over HTTP, and wakes it", async () => {
+    const [parents, parts] = [client.queue("sms"), client.queue<number, number>("parts")];
+    await using _worker = parents.work((job) => job.children("parts", parts, [3]));
+    const parent = await parents.add(null);
+    await poll(async () => (await parent.info())?.state === "parked");
+    const [child] = await claim("parts");
+    await settle("parts", child, "complete", { result: child.data * 2 });
+    assertEquals(await parent.result({ timeoutMs: 10_000 }), [6]);
+  });
+
+  await test.step("a claim reaches every shard", async () => {
+    const keys = [..."abcdefghijklmnop"];
+    await api("POST queues/wide/jobs", keys.map((key) => ({ key, data: key })));
+    const seen: string[] = [];
+    while (seen.length < keys.length) {
+      for (const job of await claim("wide", { max: 100 })) seen.push(job.data);
+    }
+    assertEquals(seen.sort(), keys);
+  });
+});
