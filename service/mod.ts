@@ -19,6 +19,7 @@ export { exitOnInternalErrors } from "./process/internal_errors.ts";
 export { onSignals, ProcessRequests } from "./process/process_requests.ts";
 export type { RequestActions } from "./process/process_requests.ts";
 export { Child, Supervisor } from "./process/supervisor.ts";
+export * from "./process/workers.ts";
 export { boundedText } from "./auth/bounded_text.ts";
 export {
   ALL_BROKER_ACTIONS,

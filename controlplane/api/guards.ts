@@ -1,6 +1,7 @@
 // Authorization guards for routes (spec/controlplane.md §2, §4). Tenant routes need a token of the
 // tenant in the path; other routes accept a token of any tenant.
 
+import { machineOf } from "@felix/service";
 import type { Context } from "@hono/hono";
 import { requirePermission, requireScopes } from "../auth/caller.ts";
 import { allows } from "../auth/permissions.ts";
@@ -100,9 +101,26 @@ export function withinCluster(action: Action): CallerGuard {
   });
 }
 
-/** Requires `action` on the path's node or on the cluster. */
+/** Requires `action` on a node, on its machine or on the cluster. @throws {Refused} */
+export function demandOfNode(request: Context<ApiVariables>, action: Action, id: string): void {
+  const machine = nodeObject(machineOf(id));
+  const ownsMachine = allows(request.get("caller").permissions, action, machine);
+  demand(request, action, ownsMachine ? machine : nodeObject(id));
+  request.set("object", formatObject(nodeObject(id)));
+}
+
+/** Requires `action` on the path's node, on its machine or on the cluster. */
 export function overNode(action: Action): CallerGuard {
-  return ofAny((request) => demand(request, action, nodeObject(request.req.param("node")!)));
+  return ofAny((request) => demandOfNode(request, action, request.req.param("node")!));
+}
+
+/** Like `overNode` for an additional worker of a machine, and like `overCluster` otherwise. */
+export function overWorkerOrCluster(action: Action): CallerGuard {
+  return ofAny((request) => {
+    const id = request.req.param("node")!;
+    if (machineOf(id) === id) demand(request, action, CLUSTER);
+    else demandOfNode(request, action, id);
+  });
 }
 
 /** Requires any valid token of the path's tenant; the route checks its permissions. */

@@ -121,3 +121,27 @@ Deno.test("a late deregistration does not affect the broker's next incarnation",
   assertEquals(api.store.state.nodes.get("n9")!.status.lifecycle, "live");
   assertEquals((await leave(2)).body.status.lifecycle, "left");
 });
+
+Deno.test("a machine's permission covers its workers, and its drain drains them", async () => {
+  const { api, manager } = await placedApi([]);
+  const machine = await api.token("ops", "node.manage:node:node-1");
+  const ids = ["node-1", "node-1.worker-2", "node-2.worker-2"];
+  const status = async (request: string, body?: object) =>
+    (await api.ask(request, machine, body)).status;
+  const registered = ids.map((node_id, at) =>
+    status("POST /v1/nodes", { ...NODE, node_id, advertise_addr: `127.0.0.1:${5001 + 10 * at}` })
+  );
+  assertEquals(await Promise.all(registered), [200, 200, 403]);
+  const states = () => ids.slice(0, 2).map((id) => api.store.state.nodes.get(id)!.status.lifecycle);
+  await api.ask("POST /v1/nodes/node-1/drain", manager);
+  assertEquals(states(), ["draining", "draining"]);
+  await api.ask("PATCH /v1/nodes/node-1", manager, { lifecycle: "live" });
+  await status("POST /v1/nodes/node-1/deregister");
+  assertEquals(states(), ["left", "live"]);
+  await status("POST /v1/nodes/node-1.worker-2/deregister");
+  assertEquals(await Promise.all(ids.map((id) => status(`DELETE /v1/nodes/${id}`))), [
+    403,
+    204,
+    403,
+  ]);
+});

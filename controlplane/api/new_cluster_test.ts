@@ -57,3 +57,20 @@ Deno.test("a first stream waits for the brokers, and gets the default replicas",
   assertEquals(await create("c", { replication_factor: 1 }), "1 Leader");
   assertEquals(await create("c"), "1 Leader");
 });
+
+Deno.test("the workers of one machine are one of the first brokers", async () => {
+  const api = await TestApi.open();
+  const namespace = { tenant_id: "t1", namespace: "ns", display_name: "" };
+  await api.store.write({ op: "create_namespace", namespace });
+  const capacity = { max_shards: null, weight: 1 };
+  for (const [at, node_id] of ["node-1", "node-1.worker-2"].entries()) {
+    const spec = { advertise_addr: `127.0.0.1:50${at}1`, region: "local", labels: {}, capacity };
+    await api.store.write({ op: "register_node", node_id, features: [], spec });
+  }
+  const app = createApp({ ...api.options, closing: AbortSignal.abort(), initialBrokers: 2 });
+  const authorization = `Bearer ${await api.token("t1", "stream.manage:tenant:t1")}`;
+  const fixed = { kind: "Stream", shards: 1, consistency: "Leader", delivery: "AtLeastOnce" };
+  const request = "POST /v1/tenants/t1/namespaces/ns/streams";
+  const asked = { stream: "a", ...fixed, durable: true };
+  assertEquals((await ask(app, request, { authorization }, asked)).body.code, "not_ready");
+});

@@ -2,6 +2,7 @@
 // §7.8). It is never written to the Raft log. Broker clocks are compared using the leader's
 // monotonic clock, so the leader's wall clock has no vote.
 
+import { workerOf } from "@felix/service";
 import type { HealthReport, NodeHealth } from "../model/node_schemas.ts";
 import type { Node } from "../model/records.ts";
 import type { NodeIncarnation } from "../state/command.ts";
@@ -54,7 +55,8 @@ export class FleetHealth {
     const bases: number[] = [];
     let voters = 0;
     for (const node of nodes) {
-      if (node.status.lifecycle === "left") continue;
+      // The workers of a machine share its clock, and have one vote.
+      if (node.status.lifecycle === "left" || workerOf(node.node_id) > 1) continue;
       const reported = this.#of(node);
       const clock = reported?.report?.clock;
       if (reported !== undefined && clock === undefined) continue;

@@ -26,10 +26,34 @@ export function favourite<T extends { readonly id: string }>(
   return best;
 }
 
-/** The least loaded broker; ties go to the best score. */
-function leastLoaded(fleet: Fleet, shard: Shard, brokers: readonly Broker[]): Broker | undefined {
-  const least = Math.min(...brokers.map(({ roles }) => roles));
-  return favourite(fleet, shard, brokers.filter(({ roles }) => roles === least));
+/** The candidate with the least of each load in turn; ties go to the best score. */
+function leastLoaded<T extends { readonly id: string }>(
+  fleet: Fleet,
+  shard: Shard,
+  candidates: readonly T[],
+  ...loads: readonly ((candidate: T) => number)[]
+): T | undefined {
+  for (const load of loads) {
+    const least = Math.min(...candidates.map(load));
+    candidates = candidates.filter((candidate) => load(candidate) === least);
+  }
+  return favourite(fleet, shard, candidates);
+}
+
+/**
+ * How many more shards of a shard's stream or cache a worker, and its machine, may lead within an
+ * even share; negative if it leads too many.
+ */
+export function roomForLeaders(
+  fleet: Fleet,
+  shard: Shard,
+  id: string,
+): { readonly worker: number; readonly machine: number } {
+  const all = fleet.eligible(shard).filter((broker) => fleet.isHealthy(broker.id));
+  const siblings = all.filter(({ machine }) => machine === fleet.machine(id));
+  const share = (workers: number) => Math.ceil(shard.owner.shards * workers / (all.length || 1));
+  const { worker, machine } = fleet.ownLeads(shard, id);
+  return { worker: share(1) - worker, machine: share(siblings.length) - machine };
 }
 
 /** Chooses the leader of a shard that has no replicas. */
@@ -37,23 +61,39 @@ export function chooseLeader(fleet: Fleet, shard: Shard): Broker | undefined {
   const all = fleet.eligible(shard).filter(hasCapacity);
   const healthy = all.filter(({ id }) => fleet.isHealthy(id));
   const withCapacity = healthy.length > 0 ? healthy : all;
+  if (fleet.hasWorkers) {
+    return leastLoaded(
+      fleet,
+      shard,
+      withCapacity,
+      ({ id }) => fleet.ownLeads(shard, id).worker,
+      ({ id }) => -roomForLeaders(fleet, shard, id).machine,
+      ({ leads }) => leads,
+      ({ roles }) => roles,
+    );
+  }
   const underCap = withCapacity.filter(({ roles }) => roles < fleet.cap);
   const underShare = underCap.filter(({ leads }) => leads < fleet.leaderShare);
   return favourite(fleet, shard, underShare) ?? favourite(fleet, shard, underCap) ??
-    leastLoaded(fleet, shard, withCapacity);
+    leastLoaded(fleet, shard, withCapacity, ({ roles }) => roles);
 }
 
-/** Picks the next member of a replica set, preferring a failure domain that the set lacks. */
+/** Picks the next member of a replica set on another machine, preferably in another domain. */
 export function chooseNext<T extends { readonly id: string }>(
   fleet: Fleet,
   shard: Shard,
   set: readonly string[],
   candidates: readonly T[],
 ): T | undefined {
-  const others = candidates.filter(({ id }) => !set.includes(id));
+  const others = candidates.filter(({ id }) => fleet.onMachineOf(id, set) === undefined);
   const taken = new Set(set.map((id) => fleet.domain(id)));
   const apart = others.filter(({ id }) => !taken.has(fleet.domain(id)));
-  return favourite(fleet, shard, apart) ?? favourite(fleet, shard, others);
+  const best = favourite(fleet, shard, apart) ?? favourite(fleet, shard, others);
+  if (best === undefined || !fleet.hasWorkers) return best;
+  const siblings = others.filter(({ id }) => fleet.machine(id) === fleet.machine(best.id));
+  const roles = ({ id }: T) => fleet.broker(id)?.roles ?? 0;
+  const follows = (one: T) => roles(one) - (fleet.broker(one.id)?.leads ?? 0);
+  return leastLoaded(fleet, shard, siblings, follows, roles);
 }
 
 /**

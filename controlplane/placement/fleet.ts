@@ -2,7 +2,9 @@
 // count immediately and removed ones until the next pass, so a failed write never leaves a broker
 // above its limit.
 
-import type { ShardAssignment } from "../model/records.ts";
+import { machineOf } from "@felix/service";
+import type { ShardAssignment, ShardKey } from "../model/records.ts";
+import { learnerOf } from "./evidence.ts";
 import type { PlacementInput } from "./input.ts";
 import { nodeHash, score } from "./score.ts";
 import { compareText, type Shard } from "./shard.ts";
@@ -22,7 +24,9 @@ export interface Broker {
   readonly hasStorage: boolean;
   /** Id of its data directory. */
   readonly storeId: string | undefined;
-  /** Failure domain: its zone, or the broker itself if it has none. */
+  /** Shared by the workers of one `felix server`; otherwise its id. */
+  readonly machine: string;
+  /** Failure domain: its zone, or its machine if it has none. */
   readonly domain: string;
   readonly standing: Standing;
   readonly silentMs: number;
@@ -49,13 +53,15 @@ function brokers(input: PlacementInput): Broker[] {
     const silentMs = silence(input, status.last_heartbeat_at_millis);
     const serves = status.lifecycle === "live" || status.lifecycle === "draining";
     const inWindow = silentMs <= expiryTimeoutMs + regrantMarginMs;
+    const machine = machineOf(node_id);
     return {
       id: node_id,
+      machine,
       hash: nodeHash(node_id),
       region: spec.region,
       hasStorage: status.store_id !== undefined,
       storeId: status.store_id,
-      domain: spec.zone === undefined ? `node ${node_id}` : `zone ${spec.zone}`,
+      domain: spec.zone === undefined ? `node ${machine}` : `zone ${spec.zone}`,
       standing: serves ? status.lifecycle as "live" | "draining" : inWindow ? "leaving" : "gone",
       silentMs,
       impairment: input.impaired?.get(node_id),
@@ -68,6 +74,10 @@ function brokers(input: PlacementInput): Broker[] {
   }).sort((a, b) => compareText(a.id, b.id));
 }
 
+function ownerText({ tenant_id, namespace, stream, kind }: ShardKey): string {
+  return `${tenant_id}/${namespace}/${stream}/${kind}`;
+}
+
 /** All brokers and their load. */
 export class Fleet {
   readonly #byId: ReadonlyMap<string, Broker>;
@@ -75,6 +85,11 @@ export class Fleet {
   /** Cache for `eligible`, keyed by storage requirement and region. */
   readonly #eligibleFor = new Map<string, readonly Broker[]>();
   readonly #bridges: ReadonlySet<string>;
+  /** By stream or cache, and broker: the shards that it will lead. Empty without workers. */
+  readonly #ownLeads = new Map<string, Map<string, number>>();
+  readonly #receiving = new Set<string>();
+  /** Whether any machine has several workers that take shards. */
+  readonly hasWorkers: boolean;
   /** Soft limit on the replicas of a broker that is chosen to lead a new shard. */
   readonly cap: number;
   /** Target maximum of shards led per broker. */
@@ -84,6 +99,8 @@ export class Fleet {
     const all = brokers(input);
     this.#byId = new Map(all.map((broker) => [broker.id, broker]));
     this.#eligible = all.filter(({ standing, weight }) => standing === "live" && weight > 0);
+    this.hasWorkers = new Set(this.#eligible.map(({ machine }) => machine)).size <
+      this.#eligible.length;
     this.#bridges = new Set(
       input.policy.bridges.map(({ source, destination }) => `${source}>${destination}`),
     );
@@ -158,12 +175,38 @@ export class Fleet {
 
   /** Whether any broker that takes new shards names its zone. */
   get hasZones(): boolean {
-    return this.#eligible.some(({ id, domain }) => domain !== `node ${id}`);
+    return this.#eligible.some(({ machine, domain }) => domain !== `node ${machine}`);
+  }
+
+  /** A broker's machine. */
+  machine(id: string): string {
+    return this.#byId.get(id)?.machine ?? machineOf(id);
+  }
+
+  /** The broker in `set` that is on the machine of `id`, which may be `id` itself. */
+  onMachineOf(id: string, set: readonly string[]): string | undefined {
+    const machine = this.machine(id);
+    return set.find((other) => this.machine(other) === machine);
+  }
+
+  /** Whether a replica is being copied to a machine, so that its load is about to change. */
+  isReceiving(machine: string): boolean {
+    return this.#receiving.has(machine);
+  }
+
+  /** How many shards of a shard's stream or cache a broker, and its whole machine, will lead. */
+  ownLeads(shard: Shard, id: string): { readonly worker: number; readonly machine: number } {
+    const counts = this.#ownLeads.get(ownerText(shard.key));
+    let machine = 0;
+    for (const [other, count] of counts ?? []) {
+      if (this.machine(other) === this.machine(id)) machine += count;
+    }
+    return { worker: counts?.get(id) ?? 0, machine };
   }
 
   /** A broker's failure domain. */
   domain(id: string): string {
-    return this.#byId.get(id)?.domain ?? `node ${id}`;
+    return this.#byId.get(id)?.domain ?? `node ${machineOf(id)}`;
   }
 
   /** Number of distinct failure domains in a replica set. */
@@ -183,13 +226,22 @@ export class Fleet {
       const broker = this.#byId.get(id);
       if (broker !== undefined && !had.includes(id)) broker.roles++;
     }
+    const learner = learnerOf(after) ?? after.joining;
+    if (learner !== undefined) this.#receiving.add(this.machine(learner));
     if (before !== undefined) this.#leads(before, -1);
     this.#leads(after, 1);
   }
 
-  #leads({ leader, successor }: ShardAssignment, change: number): void {
-    const next = successor === undefined ? undefined : this.#byId.get(successor);
+  #leads(assignment: ShardAssignment, change: number): void {
+    const { leader, successor, move_reason } = assignment;
+    const stays = successor === undefined || move_reason === "replace";
+    const next = stays ? undefined : this.#byId.get(successor);
     const broker = next?.standing === "live" ? next : this.#byId.get(leader);
-    if (broker !== undefined) broker.leads += change;
+    if (broker === undefined) return;
+    broker.leads += change;
+    if (!this.hasWorkers) return;
+    const owner = ownerText(assignment);
+    const counts = this.#ownLeads.get(owner) ?? new Map<string, number>();
+    this.#ownLeads.set(owner, counts.set(broker.id, (counts.get(broker.id) ?? 0) + change));
   }
 }

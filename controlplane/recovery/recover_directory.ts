@@ -3,7 +3,7 @@
 // cluster or refuses to start, and the recovery can be repeated.
 
 import { openStoppedMember } from "@felix/raft";
-import { ConfigError, readFileOrNull } from "@felix/service";
+import { ConfigError, machineOf, readFileOrNull, workerDirectory, workerOf } from "@felix/service";
 import { RealDisk, StorageError } from "@felix/storage";
 import { randomBytes } from "node:crypto";
 import { existsSync, rmSync } from "node:fs";
@@ -83,9 +83,10 @@ async function recover(request: RecoveryRequest): Promise<Recovery> {
     throw new ConfigError("conflict", `this machine ${why}: recover another one`);
   }
   const brokers = knownBrokers(state);
-  const unknown = keep.find((id) => !brokers.includes(id));
+  const machines = [...new Set(brokers.map(machineOf))];
+  const unknown = keep.find((id) => !machines.includes(id));
   if (unknown !== undefined) {
-    const known = brokers.join(", ");
+    const known = machines.join(", ");
     throw new ConfigError("bad_argument", `there is no broker ${unknown} to keep; known: ${known}`);
   }
   const node = `node-${member.id}`;
@@ -94,9 +95,14 @@ async function recover(request: RecoveryRequest): Promise<Recovery> {
     ...old.members.map(({ id }) => id),
     ...brokers.flatMap((id) => /^node-([1-9]\d{0,8})$/.exec(id)?.[1] ?? []).map(Number),
   ];
+  const workers = [node, ...brokers.filter((id) => id !== node && machineOf(id) === node)];
+  const fileOf = (id: string, name: string) =>
+    join(dataDirectory, workerDirectory(workerOf(id)), name);
+  const stores = new Map(workers.map((id) => [id, readFileOrNull(fileOf(id, "store-id"))]));
   const outcome = recoverMetadata(state, {
     node,
-    storeId: readFileOrNull(join(dataDirectory, "broker", "store-id")),
+    storeId: stores.get(node) ?? null,
+    workerStores: stores,
     credential: { tenant_id: credential.tenant, secret_hash: hashSecret(credential.secret) },
     kept: keep,
     removedMembers: ids.filter((id) => id !== member.id && !keep.includes(`node-${id}`)),
@@ -108,7 +114,7 @@ async function recover(request: RecoveryRequest): Promise<Recovery> {
     rmSync(next, { recursive: true, force: true });
     await old.foundGroup(next, clusterId, member);
     // The broker's cached map would have it follow the old leaders until its first sync.
-    rmSync(join(dataDirectory, "broker", "cluster.json"), { force: true });
+    for (const id of workers) rmSync(fileOf(id, "cluster.json"), { force: true });
     await commit(clusterId);
     disk.rename(current, oldMetadata);
     disk.rename(next, current);

@@ -2,6 +2,7 @@
 // Pure. Rules: no shard is reset to empty, and every assignment gets a generation that no replica
 // can have seen, even one that is newer than this metadata.
 
+import { machineOf } from "@felix/service";
 import type { ShardAssignment } from "../model/records.ts";
 import { assign } from "../placement/decision.ts";
 import { members } from "../placement/evidence.ts";
@@ -21,6 +22,8 @@ export interface Survivors {
   readonly node: string;
   /** Id of its data directory; `null`: it has none. */
   readonly storeId: string | null;
+  /** Ids of the data directories of its other workers, by node id. */
+  readonly workerStores?: ReadonlyMap<string, string | null>;
   /** Its credential from its own file, which may be newer than the metadata. */
   readonly credential: { readonly tenant_id: string; readonly secret_hash: string };
   /** Other brokers that still have their data. */
@@ -72,7 +75,7 @@ export function recoverMetadata(
   nowMs: number,
 ): MetadataOutcome {
   const left = [survivors.node, ...survivors.kept];
-  const removedBrokers = knownBrokers(state).filter((id) => !left.includes(id));
+  const removedBrokers = knownBrokers(state).filter((id) => !left.includes(machineOf(id)));
   for (const [key, generation] of [...state.generations.entries()]) {
     state.generations.set(key, generation + GENERATION_GAP);
   }
@@ -109,7 +112,7 @@ export function recoverMetadata(
 function reassign(
   state: Metadata,
   before: ShardAssignment,
-  { node, storeId, kept }: Survivors,
+  { node, storeId, workerStores, kept }: Survivors,
 ): ShardOutcome | null {
   const at = shardKey(before);
   const report = state.reports.get(at);
@@ -119,8 +122,10 @@ function reassign(
     return null;
   }
   const hasReplica = (id: string): boolean => {
-    const now = id === node ? storeId : state.nodes.get(id)?.status.store_id;
-    return (id === node || kept.includes(id)) && now !== null &&
+    const isOwn = machineOf(id) === node;
+    const own = id === node ? storeId : workerStores?.get(id) ?? null;
+    const now = isOwn ? own : state.nodes.get(id)?.status.store_id;
+    return (isOwn || kept.includes(machineOf(id))) && now !== null &&
       (before.stores?.[id] ?? now) === now;
   };
   const voters = members(before).filter(hasReplica);

@@ -61,3 +61,23 @@ Deno.test("lost brokers lose their credentials, and their records unless a shard
   );
   assertEquals(removedMembers(state), [3]);
 });
+
+Deno.test("the workers of a machine survive with it", () => {
+  const state = new Metadata();
+  const ids = ["node-3.worker-2", "node-1.worker-2", "node-2.worker-2"];
+  for (const node of new Cluster(ids).nodes.values()) state.putNode(node, "registered");
+  state.putStream(streamOf("s"), "created");
+  const set = { leader: ids[0]!, replicas: ids.slice(1) };
+  state.assignments.set(shardKey(KEY), { ...KEY, ...set, generation: 4, state: "active" });
+  state.generations.set(shardKey(KEY), 4);
+  const { removedBrokers } = recoverMetadata(state, {
+    node: "node-1",
+    storeId: "first",
+    workerStores: new Map([["node-1.worker-2", "node-1.worker-2"]]),
+    credential: { tenant_id: "t1", secret_hash: "new" },
+    kept: ["node-2"],
+    removedMembers: [3],
+  }, 0);
+  const { leader, replicas } = state.assignments.get(shardKey(KEY))!;
+  assertEquals([...removedBrokers, leader, ...replicas], ids);
+});

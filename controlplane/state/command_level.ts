@@ -1,7 +1,7 @@
 // The group level that a command requires (spec/raft.md §9.5). A command that an older member would
 // apply differently is not proposed while such a member exists.
 
-import { splitPermission } from "@felix/service";
+import { splitPermission, workerOf } from "@felix/service";
 import { namesKeys, namesPrefix, parseObject } from "../auth/rbac_object.ts";
 import type { Command } from "./command.ts";
 
@@ -21,6 +21,8 @@ export function levelOf(command: Command): number {
   const actions = [...policies.map(({ action }) => action), ...granted.map(([action]) => action)];
   const isNarrow = objects.some(namesPrefix) ||
     actions.some((action) => ["stream.read", "stream.append", "group.read"].includes(action));
+  // An older member would place two replicas of a shard on the workers of one machine.
+  if (command.op === "register_node" && workerOf(command.node_id) > 1) return 6;
   if (isNarrow || command.op.includes("restore")) return 6;
   if (command.op.endsWith("_credential") || command.op === "seed_cluster") return 5;
   if (command.op === "set_cluster_setting" || command.op === "set_region_bridge") return 5;

@@ -36,3 +36,9 @@ Deno.test("name prefixes and the narrow actions wait for members that can read t
   assertEquals(level("group.read", "stream:t1/ns/a"), [6, 6]);
   assertEquals(level("stream.read", "stream:t1/ns/a"), [6, 6]);
 });
+
+Deno.test("a machine's other workers wait for members that keep replicas apart", () => {
+  const level = (node_id: string) =>
+    levelOf({ op: "register_node", node_id, features: [], spec: null! });
+  assertEquals([level("node-1"), level("node-1.worker-2")], [1, 6]);
+});

@@ -2,6 +2,7 @@
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { placedApi } from "../api/testing/placed_fixture.ts";
+import { FleetHealth } from "../leader/fleet_health.ts";
 import type { NodeHealth } from "../model/node_schemas.ts";
 import { trackTails } from "../placement/in_sync.ts";
 import type { RecentTails } from "../placement/input.ts";
@@ -164,4 +165,27 @@ Deno.test("the route serves what heartbeats report, and the metrics count the sa
   const { items } = body as { items: Finding[] };
   assertEquals(items.map(({ code }) => code), ["ca_expiring", "few_machines", "few_replicas"]);
   assertEquals(api.options.status.figures().findings, items);
+});
+
+Deno.test("the workers of a machine count as one machine, and are reported as one", () => {
+  const workers = ["node-1.worker-2", "node-1", "node-2", "node-2.worker-2"];
+  assertEquals(healthy(workers).codes(), ["few_replicas"]);
+  const { cluster, codes, found } = healthy([...workers, "node-3"]);
+  assertEquals(codes(), []);
+  const down = () =>
+    found().filter(({ code }) => code === "broker_down").map((one) => [one.node_id, one.command]);
+  cluster.kill("node-1.worker-2");
+  assertEquals(down(), [["node-1.worker-2", "felix cluster remove node-1"]]);
+  cluster.kill("node-1");
+  assertEquals(down(), [["node-1", "felix cluster remove node-1"]]);
+});
+
+Deno.test("a machine's clock has one vote, however many workers it has", () => {
+  const { nodes } = new Cluster(["node-1", "node-1.worker-2", "node-1.worker-3", "b", "c"]);
+  const health = new FleetHealth(1000);
+  for (const node_id of nodes.keys()) {
+    const clock = { wall_millis: node_id.startsWith("node-1") ? DAY_MS : 0, is_wrong: false };
+    health.hear({ node_id, incarnation: 1 }, { clock }, 0);
+  }
+  assertEquals(health.majority(nodes.values(), 0), { baseMs: 0, brokers: 2 });
 });

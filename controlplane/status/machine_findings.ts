@@ -3,10 +3,12 @@
 // not held against it.
 
 import type { MemberStatus } from "@felix/raft";
+import { machineOf } from "@felix/service";
 import { CLOCK_TOLERANCE_MS } from "../leader/fleet_health.ts";
 import type { NodeHealth } from "../model/node_schemas.ts";
 import type { Node } from "../model/records.ts";
 import type { PlacementInput } from "../placement/input.ts";
+import { compareText } from "../placement/shard.ts";
 import { isServing } from "../state/node_commands.ts";
 import { hostOf, listed, MIN_REDUNDANT, type Observation } from "./finding.ts";
 
@@ -54,21 +56,27 @@ export function* brokerFindings(
   const maxSilenceMs = Math.max(2 * policy.heartbeatIntervalMs, policy.expiryTimeoutMs * 2 / 3);
   const isUp = (node: Node): boolean =>
     isServing(node) && nowMillis - node.status.last_heartbeat_at_millis <= maxSilenceMs;
-  for (const node of nodes) {
+  const reported = new Set<string>();
+  // By id, so that a finding which all workers share is reported for their machine.
+  for (const node of nodes.toSorted((a, b) => compareText(a.node_id, b.node_id))) {
     const { node_id, spec } = node;
     const host = hostOf(spec.client_addr ?? spec.advertise_addr);
     const name = `${node_id} on ${host}`;
     const found = isUp(node)
       ? ofRunning(node, name, health.get(node_id) ?? {}, nowMillis)
       : [ofStopped(node, name)];
-    for (const finding of found) yield { ...finding, node_id, host };
+    for (const finding of found) {
+      const key = `${machineOf(node_id)} ${finding.code}`;
+      if (!reported.has(key)) yield { ...finding, node_id, host };
+      reported.add(key);
+    }
   }
   const running = nodes.filter(isUp);
   const hasNoMajority = ({ node_id }: Node) => health.get(node_id)?.clock?.offset_ms === null;
   if (running.length > 1 && running.length === nodes.length && running.every(hasNoMajority)) {
     yield {
       code: "clocks_disagree",
-      problem: `the clocks of ${listed(running.map(({ node_id }) => node_id))} disagree`,
+      problem: `the clocks of ${listed(running.map(({ node_id }) => machineOf(node_id)))} disagree`,
       advice: "check the time synchronization of every machine",
       command: "timedatectl status",
     };
@@ -78,7 +86,7 @@ export function* brokerFindings(
     (id) => health.get(id)!.version!,
   );
   if (versions.size < 2) return;
-  const each = [...versions].map(([version, ids]) => `${version} on ${listed(ids)}`);
+  const each = [...versions].map(([version, ids]) => `${version} on ${listed(ids.map(machineOf))}`);
   yield {
     code: "versions_differ",
     problem: `brokers run different versions: ${each.join("; ")}`,
@@ -92,7 +100,7 @@ function ofStopped({ node_id, status }: Node, name: string): Observation {
     code: "broker_down",
     problem: `broker ${name} ${hasLeft ? "has been stopped" : "sends no heartbeats"}`,
     advice: "read its log and start it; if it is permanently gone, remove it",
-    command: `felix cluster remove ${node_id}`,
+    command: `felix cluster remove ${machineOf(node_id)}`,
   };
 }
 
@@ -102,7 +110,14 @@ function* ofRunning(
   health: NodeHealth,
   nowMillis: number,
 ): Generator<Observation> {
-  if (status.lifecycle === "draining") {
+  if (status.lifecycle === "draining" && machineOf(node_id) !== node_id) {
+    yield {
+      code: "broker_draining",
+      problem: `${name} is draining`,
+      advice: "if its server now has fewer workers, wait until its shards have moved",
+      command: "felix placement moves",
+    };
+  } else if (status.lifecycle === "draining") {
     yield {
       code: "broker_draining",
       problem: `${name} is draining`,

@@ -2,6 +2,7 @@
 // off the replication listing, so the two never disagree; their number does not grow with the
 // number of shards.
 
+import { machineOf } from "@felix/service";
 import type { PlacementInput } from "../placement/input.ts";
 import type { ReplicationItem } from "../placement/listings.ts";
 import { listed, MIN_REDUNDANT, type Observation } from "./finding.ts";
@@ -30,7 +31,8 @@ export function* shardFindings(
   }
   const rest = shards.filter(({ remedy }) => remedy === undefined);
   const served = rest.filter(({ unavailable }) => !unavailable);
-  const possible = (shard: ReplicationItem) => Math.min(shard.desired_replicas, input.nodes.length);
+  const machines = new Set(input.nodes.map(({ node_id }) => machineOf(node_id))).size;
+  const possible = (shard: ReplicationItem) => Math.min(shard.desired_replicas, machines);
   const inMemory = new Set(
     input.streams.filter(({ durable }) => !durable)
       .map(({ tenant_id, namespace, stream }) => `${tenant_id}/${namespace}/${stream}`),

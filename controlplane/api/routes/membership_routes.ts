@@ -11,11 +11,10 @@ import { keyOf } from "../../state/table.ts";
 import type { Caller } from "../../auth/caller.ts";
 import { credentialSubject } from "../../auth/credential.ts";
 import { Refused } from "../../auth/refusal.ts";
-import { nodeObject } from "../../auth/rbac_object.ts";
 import type { ApiContext, ApiVariables } from "../api_context.ts";
 import { ApiError } from "../errors.ts";
 import { ShardKeyBody } from "../../model/feed_schemas.ts";
-import { demand, overNode, withinCluster } from "../guards.ts";
+import { demandOfNode, overNode, withinCluster } from "../guards.ts";
 import {
   HealthReportBody,
   LifecycleName,
@@ -81,7 +80,7 @@ export function addMembershipRoutes(app: OpenAPIHono<ApiVariables>, context: Api
     body: Registration,
     answers: { 200: json(z.object({ node: NodeBody, ...Terms }), "The node") },
   }, async ({ body: { node_id, features, store_id, ...spec }, caller, request }) => {
-    demand(request, "node.manage", nodeObject(node_id));
+    demandOfNode(request, "node.manage", node_id);
     checkAddresses(spec);
     await refuseRevoked(store, caller);
     await freeAddress(store, node_id, spec.advertise_addr);

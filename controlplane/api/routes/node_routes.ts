@@ -1,14 +1,17 @@
 // Operator routes for brokers (spec/controlplane.md §7.4, §7.5). Brokers themselves use
 // `membership_routes.ts`.
 
+import { machineOf } from "@felix/service";
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import type { HeardNode } from "../../leader/fleet_view.ts";
 import type { Node } from "../../model/records.ts";
+import { CommandRefused } from "../../state/command_refused.ts";
+import { isServing } from "../../state/node_commands.ts";
 import { bridgesOf } from "../../state/setting_commands.ts";
 import type { ApiContext, ApiVariables } from "../api_context.ts";
 import { ApiError, found } from "../errors.ts";
-import { overCluster, overNode } from "../guards.ts";
+import { overCluster, overNode, overWorkerOrCluster } from "../guards.ts";
 import { LifecycleName, NodeBody, NodePatchBody, NodeViewBody } from "../../model/node_schemas.ts";
 import { conditionOf } from "../node_view.ts";
 import { afterOf, pageFrom, pageOf, PageQuery } from "../paging.ts";
@@ -68,6 +71,26 @@ async function checkRegistered(
   throw new ApiError(409, "conflict", message);
 }
 
+/** Starts or cancels the drain of the other workers of `machine`, if it names one. */
+async function switchWorkers(
+  { store }: ApiContext,
+  machine: string,
+  lifecycle: Node["status"]["lifecycle"] | undefined,
+): Promise<void> {
+  if (lifecycle !== "live" && lifecycle !== "draining") return;
+  const workers = [...store.state.nodes.values()].filter((node) =>
+    node.node_id !== machine && machineOf(node.node_id) === machine && isServing(node)
+  );
+  await Promise.all(
+    workers.map(({ node_id }) =>
+      store.write({ op: "set_node_lifecycle", node_id, lifecycle }).catch((error) => {
+        // The worker has stopped in the meantime.
+        if (!(error instanceof CommandRefused)) throw error;
+      })
+    ),
+  );
+}
+
 /** Adds the routes. */
 export function addNodeRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
   const { store, heartbeats } = context;
@@ -100,11 +123,13 @@ export function addNodeRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContex
   }, async ({ path: { node: node_id }, body: { lifecycle, ...patch }, request }) => {
     await checkRegistered(context, node_id, { ...await request.req.json().catch(() => ({})) });
     const life = lifecycle === undefined ? {} : { lifecycle };
-    return await store.write({ op: "patch_node", node_id, patch, ...life }) as Node;
+    const node = await store.write({ op: "patch_node", node_id, patch, ...life }) as Node;
+    await switchWorkers(context, node_id, lifecycle);
+    return node;
   });
   route(`DELETE ${ONE}`, {
     summary: "Delete a node that has no shards and is not serving",
-    guard: overCluster("node.manage"),
+    guard: overWorkerOrCluster("node.manage"),
     audit: "node.delete",
   }, async ({ path: { node: node_id } }) => {
     await store.write({ op: "delete_node", node_id });
@@ -119,8 +144,11 @@ export function addNodeRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContex
         query: LifeQuery,
         answers: { 200: json(NodeBody, "The node") },
       },
-      async ({ path: { node: node_id }, query }) =>
-        await store.write({ op: "set_node_lifecycle", node_id, lifecycle, ...query }) as Node,
+      async ({ path: { node: node_id }, query }) => {
+        const node = await store.write({ op: "set_node_lifecycle", node_id, lifecycle, ...query });
+        await switchWorkers(context, node_id, lifecycle);
+        return node as Node;
+      },
     );
   moveTo("draining", "drain", "Drain a node");
   moveTo("left", "deregister", "Remove a node from the cluster");

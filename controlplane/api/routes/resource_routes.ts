@@ -1,6 +1,7 @@
 // Stream and cache routes, single and batch (spec/controlplane.md §4.2, §4.3). Callers see and
 // create only resources that their permissions cover, and learn nothing about other namespaces.
 
+import { machineOf } from "@felix/service";
 import type { Context } from "@hono/hono";
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
@@ -221,12 +222,13 @@ export async function awaitInitialBrokers(
   { store, closing, initialBrokers }: ApiContext,
   request: Context<ApiVariables>,
 ): Promise<void> {
-  const isComplete = () =>
-    store.state.nodes.size >= initialBrokers || store.state.generations.size > 0;
+  const machines = () =>
+    new Set([...store.state.nodes.values()].map(({ node_id }) => machineOf(node_id))).size;
+  const isComplete = () => machines() >= initialBrokers || store.state.generations.size > 0;
   const { signal } = request.req.raw;
   await new StateWaiters(store, closing).until(isComplete, INITIAL_BROKERS_MS, signal);
   if (isComplete()) return;
-  const message = `only ${store.state.nodes.size} of the first ${initialBrokers} brokers have ` +
+  const message = `only ${machines()} of the first ${initialBrokers} brokers have ` +
     "registered: try again when `felix cluster status` shows them all";
   throw new ApiError(503, "not_ready", message);
 }

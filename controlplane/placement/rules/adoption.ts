@@ -39,7 +39,8 @@ export function planAdoption(input: PlacementInput, request: AdoptRequest): Adop
     // Renaming would make a halted replica look healthy.
     const isUnsound = members(current).length > 1 &&
       (isHalted(shard, from) || isHalted(shard, node));
-    if (isElsewhere || isUnsound || set.includes(node)) skipped.push(key);
+    const isTaken = fleet.onMachineOf(node, set.filter((id) => id !== from)) !== undefined;
+    if (isElsewhere || isUnsound || isTaken) skipped.push(key);
     else steps.push(toStep(shard, { action: "adopt", assignment: renamed(current, request) }));
   }
   return { steps, skipped };

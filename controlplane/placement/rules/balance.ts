@@ -2,8 +2,10 @@
 // brokers above their share to brokers below it, so balancing converges. Queued moves count as
 // done, or every shard of an overloaded broker would be queued.
 
+import { roomForLeaders } from "../choose.ts";
 import type { Broker } from "../fleet.ts";
 import type { Pass } from "../pass.ts";
+import type { Shard } from "../shard.ts";
 
 const planned = ({ leads, queued }: Broker): number => leads + queued;
 
@@ -18,6 +20,29 @@ export function isUnderShare({ fleet }: Pass, id: string): boolean {
   const broker = fleet.broker(id);
   return broker !== undefined && broker.weight > 0 && fleet.isHealthy(id) &&
     planned(broker) < fleet.leaderShare;
+}
+
+/** Whether a worker, or its machine, leads more than its share of one stream or cache. */
+export function leadsTooMuchOf({ fleet }: Pass, shard: Shard, id: string): boolean {
+  if (!fleet.hasWorkers || shard.owner.shards === 1) return false;
+  if (fleet.broker(id)?.weight === 0 || !fleet.isHealthy(id)) return false;
+  const { worker, machine } = roomForLeaders(fleet, shard, id);
+  return worker < 0 || machine < 0;
+}
+
+/**
+ * Whether moving a shard's leader improves the balance. With workers, the spread of its own stream
+ * comes first: no move makes that worse, so balancing still converges.
+ */
+export function improvesBalance(pass: Pass, shard: Shard, from: string, to: string): boolean {
+  const { fleet } = pass;
+  const isEvener = isOverShare(pass, from) && isUnderShare(pass, to);
+  if (!fleet.hasWorkers) return isEvener;
+  if (fleet.broker(to)?.weight === 0 || !fleet.isHealthy(to)) return false;
+  const [source, room] = [roomForLeaders(fleet, shard, from), roomForLeaders(fleet, shard, to)];
+  if (room.worker <= 0) return false;
+  if (fleet.machine(from) === fleet.machine(to)) return isEvener || source.worker < 0;
+  return room.machine > 0 && (isEvener || source.worker < 0 || source.machine < 0);
 }
 
 /** Counts a move that is waiting for a slot. */

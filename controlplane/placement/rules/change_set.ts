@@ -10,6 +10,7 @@ import type { Broker } from "../fleet.ts";
 import type { Pass } from "../pass.ts";
 import { canDrop, isSettled } from "../settled.ts";
 import type { Shard } from "../shard.ts";
+import { beginExchange, planWorkerBalance, siblingFor } from "./workers.ts";
 
 /** Wait before a damaged replica is rebuilt: unlike a missing volume, it will not come back. */
 const DAMAGED_MS = 5000;
@@ -40,7 +41,7 @@ export function isLost({ fleet, input }: Pass, shard: Shard, id: string): boolea
 
 function newcomers(pass: Pass, shard: Shard, current: ShardAssignment): Broker[] {
   return pass.fleet.eligible(shard).filter((broker) =>
-    hasCapacity(broker) && broker.id !== current.leader && !current.replicas.includes(broker.id)
+    hasCapacity(broker) && !pass.fleet.onMachineOf(broker.id, [current.leader, ...current.replicas])
   );
 }
 
@@ -87,6 +88,10 @@ function findChange(
     const newcomer = pick(sound) ?? pick(returning);
     if (newcomer !== undefined) return { newcomer, reason: "restore" };
   }
+  // Another worker of the same machine comes first: it keeps the shard's machines and zones.
+  const leaving = draining ?? (lost && fleet.standing(shard, lost) === "gone" ? lost : undefined);
+  const sibling = leaving && siblingFor(pass, shard, current, leaving);
+  if (sibling) return { newcomer: sibling.id, replacing: leaving, reason: "replace" };
   if (draining !== undefined) {
     const newcomer = pick(sound, draining);
     if (newcomer === undefined) return waiting(WAITING.noDestination);
@@ -164,13 +169,16 @@ export function planSetChange(
     return planTrim(pass, shard, current, report);
   }
   const change = findChange(pass, shard, current);
-  if (change === null) return null;
+  if (change === null) return planWorkerBalance(pass, shard, current);
   // Wait for a promotion to finish: the leader's report shows that it has opened the shard.
   if (report === undefined && current.replicas.length > 0) return waiting(WAITING.noReport);
   if (!isSettled(shard)) return waiting(WAITING.settling);
   if (input.paused) return waiting(WAITING.paused);
   if ("action" in change) return change;
   const { newcomer, replacing, reason } = change;
+  if (replacing !== undefined && pass.fleet.onMachineOf(newcomer, [replacing])) {
+    return beginExchange(pass, shard, current, newcomer);
+  }
   const refusal = slots.refusal(current.leader, newcomer);
   if (refusal !== null) return waiting(refusal);
   slots.take(current.leader, newcomer);

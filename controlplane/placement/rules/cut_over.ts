@@ -9,7 +9,10 @@ import { isHalted, learnerOf, members } from "../evidence.ts";
 import type { Pass } from "../pass.ts";
 import type { Shard } from "../shard.ts";
 
-/** The member to drop: a departing leader, else a lost or draining one, else the least useful. */
+/**
+ * The member to drop: the one on the newcomer's machine, else a departing leader, else a lost or
+ * draining one, else the least useful.
+ */
 function leavingMember(
   { fleet }: Pass,
   shard: Shard,
@@ -17,6 +20,8 @@ function leavingMember(
   newcomer: string,
 ): string {
   const old = members(current);
+  const sibling = fleet.onMachineOf(newcomer, old);
+  if (sibling !== undefined) return sibling;
   const isLive = (id: string) => fleet.standing(shard, id) === "live" && !isHalted(shard, id);
   if (!isLive(current.leader)) return current.leader;
   const lost = old.find((id) => fleet.standing(shard, id) !== "draining" && !isLive(id)) ??
@@ -66,6 +71,10 @@ export function planCutOver(
     return waiting(WAITING.leaderStopping);
   }
   const followers = followersUnder(pass, shard, current, leader);
-  const assignment = assign(shard.key, current.generation, leader, followers);
+  // An exchange between two workers keeps the leader, which has every record too.
+  const stays = current.move_reason === "replace" && followers.includes(current.leader) &&
+    standing(current.leader) === "live" && !isHalted(shard, current.leader);
+  const next = stays ? current.leader : leader;
+  const assignment = assign(shard.key, current.generation, next, [leader, ...followers]);
   return { action: "cut_over", assignment };
 }

@@ -55,12 +55,12 @@ function dropFollower(
   const standing = fleet.standing(shard, node);
   const isLed = fleet.standing(shard, current.leader) === "live";
   if (standing === "live" || !isLed || isMoving(current) || !shard.owner.durable) return null;
+  const rest = without(members(current), node);
   // A broker that serves keeps its replica until the replacement has caught up, if there is one.
   const hasReplacement = fleet.eligible(shard).some(({ id, roles, maxRoles }) =>
-    !members(current).includes(id) && roles < maxRoles && !isHalted(shard, id)
+    id !== node && !fleet.onMachineOf(id, rest) && roles < maxRoles && !isHalted(shard, id)
   );
   if (standing === "draining" && hasReplacement) return null;
-  const rest = without(members(current), node);
   const report = currentReport(input, shard);
   // The survivor of a pair cannot be elected, so it cannot report; it has what was committed.
   const isHalfPair = rest.length === 1 && standing === "gone" && !isHalted(shard, current.leader);

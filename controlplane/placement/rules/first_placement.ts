@@ -22,9 +22,13 @@ export function placeAnew(pass: Pass, shard: Shard): Decision {
   const followers = chooseFollowers(fleet, shard, leader.id, shard.owner.factor - 1);
   const live = followers.length + 1;
   if (shard.owner.isQuorum && shard.assignment === undefined && live < shard.owner.factor) {
-    const absent = fleet.absent(shard).filter(hasCapacity).slice(0, shard.owner.factor - live);
+    const absent: string[] = [];
+    for (const { id } of fleet.absent(shard).filter(hasCapacity)) {
+      const set = [leader.id, ...followers, ...absent];
+      if (set.length < shard.owner.factor && !fleet.onMachineOf(id, set)) absent.push(id);
+    }
     if (absent.length >= live) return unplaceable(UNPLACEABLE.noMajority);
-    followers.push(...absent.map(({ id }) => id));
+    followers.push(...absent);
   }
   const generation = shard.assignment?.generation ?? 0;
   return { action: "place", assignment: assign(shard.key, generation, leader.id, followers) };

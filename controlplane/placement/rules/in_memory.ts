@@ -3,7 +3,7 @@
 // the move limit.
 
 import type { ShardAssignment } from "../../model/records.ts";
-import { isOverShare, isUnderShare, queueMove } from "./balance.ts";
+import { improvesBalance, isOverShare, queueMove } from "./balance.ts";
 import { chooseFollowers, favourite, hasCapacity } from "../choose.ts";
 import { assign, type Decision, revise, WAITING, waiting } from "../decision.ts";
 import { placeAnew } from "./first_placement.ts";
@@ -31,7 +31,8 @@ function planBalance(pass: Pass, shard: Shard, current: ShardAssignment): Decisi
     fleet,
     shard,
     fleet.eligible(shard).filter((broker) =>
-      (isMember(broker.id) || hasCapacity(broker)) && isUnderShare(pass, broker.id)
+      (isMember(broker.id) || hasCapacity(broker)) &&
+      improvesBalance(pass, shard, current.leader, broker.id)
     ),
   );
   if (destination === undefined) return null;

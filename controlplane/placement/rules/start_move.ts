@@ -3,7 +3,13 @@
 // number of zones.
 
 import type { MoveReason, ReplicaReport, ShardAssignment } from "../../model/records.ts";
-import { isOverShare, isUnderShare, queueMove } from "./balance.ts";
+import {
+  improvesBalance,
+  isOverShare,
+  isUnderShare,
+  leadsTooMuchOf,
+  queueMove,
+} from "./balance.ts";
 import { furthest, hasCapacity } from "../choose.ts";
 import { followersUnder } from "./cut_over.ts";
 import { type Decision, revise, WAITING, waiting } from "../decision.ts";
@@ -53,17 +59,22 @@ function chooseDestination(
   const copies = current.replicas.filter((id) =>
     fleet.standing(shard, id) === "live" && !isHalted(shard, id) && isReached(id)
   );
-  const level = copies.filter((id) => report?.caught_up.includes(id) && isUnderShare(pass, id));
+  const isBalance = reason === "balance";
+  const helps = (id: string) => !isBalance || improvesBalance(pass, shard, current.leader, id);
+  const level = copies.filter((id) =>
+    report?.caught_up.includes(id) && isUnderShare(pass, id) && helps(id)
+  );
   if (level.length > 0) return furthest(fleet, shard, level);
   const fresh = fleet.eligible(shard).filter((broker) =>
     broker.id !== current.leader && !current.replicas.includes(broker.id) && hasCapacity(broker) &&
     fleet.isHealthy(broker.id) && mayReceive(pass, shard, current, broker.id) &&
-    isReached(broker.id)
+    isReached(broker.id) &&
+    // A follower's sibling would replace that follower, not the leader that has to leave.
+    (isBalance || !fleet.onMachineOf(broker.id, current.replicas))
   );
-  const isBalance = reason === "balance";
   const least = isBalance ? fleet.spread([current.leader, ...current.replicas]) : 0;
   return [...copies, ...fresh.map(({ id }) => id)]
-    .filter((id) => !isBalance || isUnderShare(pass, id))
+    .filter(helps)
     .map((id) => ({
       id,
       spread: spreadUnder(pass, shard, current, id),
@@ -87,7 +98,7 @@ export function planLeaderMove(
   const isStuck = fleet.broker(leader)?.impairment === "clock" && current.replicas.length === 0;
   const reason = fleet.standing(shard, leader) === "live" && !isStuck ? "balance" : "drain";
   const isBalance = reason === "balance";
-  if (isBalance && !isOverShare(pass, leader)) return null;
+  if (isBalance && !isOverShare(pass, leader) && !leadsTooMuchOf(pass, shard, leader)) return null;
   // A leader with followers may still be recovering; only its report proves it has the records.
   const report = currentReport(input, shard);
   if (report === undefined && current.replicas.length > 0) {

@@ -1,0 +1,67 @@
+// Rules for machines with several workers (spec/controlplane.md §9.11). Rule: no two voters of a
+// shard are on one machine. A replica therefore passes to another worker of its machine in a fenced
+// move, whose cut-over exchanges the two in one write.
+
+import type { ShardAssignment } from "../../model/records.ts";
+import { hasCapacity } from "../choose.ts";
+import { type Decision, WAITING, waiting } from "../decision.ts";
+import { currentReport, isSuspected, mayReceive } from "../evidence.ts";
+import type { Broker } from "../fleet.ts";
+import { moveRefusal, type Pass } from "../pass.ts";
+import { isSettled } from "../settled.ts";
+import type { Shard } from "../shard.ts";
+import { beginMove } from "./start_move.ts";
+
+/** The least loaded worker that can take over the replica of `follower` on the same machine. */
+export function siblingFor(
+  pass: Pass,
+  shard: Shard,
+  current: ShardAssignment,
+  follower: string,
+): Broker | undefined {
+  const { fleet, input } = pass;
+  const machine = fleet.machine(follower);
+  return fleet.eligible(shard).filter((broker) =>
+    broker.machine === machine && broker.id !== follower && hasCapacity(broker) &&
+    fleet.isHealthy(broker.id) && mayReceive(pass, shard, current, broker.id) &&
+    !isSuspected(input, broker.id, current.leader)
+  ).sort((a, b) => a.roles - b.roles)[0];
+}
+
+/** Starts moving a follower's replica to `sibling`; the leader stays. */
+export function beginExchange(
+  pass: Pass,
+  shard: Shard,
+  current: ShardAssignment,
+  sibling: string,
+): Decision {
+  const refusal = pass.input.paused ? WAITING.paused : moveRefusal(pass, current.leader, sibling);
+  if (refusal !== null) return waiting(refusal);
+  pass.slots.take(current.leader, sibling);
+  return beginMove(pass, shard, current, sibling, "replace");
+}
+
+/** Evens out the replicas of a machine's workers, one move for each machine at a time. */
+export function planWorkerBalance(
+  pass: Pass,
+  shard: Shard,
+  current: ShardAssignment,
+): Decision | null {
+  const { fleet, input } = pass;
+  if (!fleet.hasWorkers) return null;
+  const report = currentReport(input, shard);
+  // The fence waits for the followers, so a shard that lacks one is left alone.
+  const isWhole = current.replicas.every((id) =>
+    fleet.standing(shard, id) === "live" && report?.caught_up.includes(id)
+  );
+  if (!isWhole || !isSettled(shard)) return null;
+  for (const id of current.replicas) {
+    const { machine, roles } = fleet.broker(id)!;
+    if (fleet.isReceiving(machine)) continue;
+    const sibling = siblingFor(pass, shard, current, id);
+    if (sibling === undefined || roles - sibling.roles < 2) continue;
+    const decision = beginExchange(pass, shard, current, sibling.id);
+    return decision.assignment === undefined ? null : decision;
+  }
+  return null;
+}
