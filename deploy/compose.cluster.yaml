@@ -11,7 +11,8 @@ x-settings: &settings
 
 x-server: &server
   <<: *image
-  command: [felix, server, /var/lib/felix]
+  # One worker each, because the three servers share the cores of one machine.
+  command: [felix, server, /var/lib/felix, --workers=1]
   # The server exits if its broker or its control plane does.
   restart: unless-stopped
   # Longer than twice FELIX_SHUTDOWN_DRAIN_TIMEOUT_MS: the two processes drain in turn.

@@ -239,7 +239,7 @@ function checkWorkers(settings: ResolvedSettings): void {
   if (settings.textOrNull("FELIX_NODE_ID") !== null) {
     throw conflict(
       `${name} is ${workers}, but a member of a cluster has one worker: run several brokers on ` +
-        "this machine, each with a FELIX_NODE_ID and a port of its own",
+        "this machine with felix server --workers, which keeps their replicas apart",
     );
   }
   if (settings.addressOrNull("FELIX_QUIC_ALPN_BIND") !== null) {

@@ -5,21 +5,26 @@ import { ConfigError, EXIT, lineWriter, readArguments, readFileOrNull } from "@f
 import { lookup } from "node:dns/promises";
 import { existsSync } from "node:fs";
 import { isIP } from "node:net";
+import { totalmem } from "node:os";
+import process from "node:process";
 import { join, resolve } from "@std/path";
 import { DEFAULT_CONFIG_PATH } from "../config/load.ts";
 import { FOUNDING_FILE, ownHost, parseClusterFile } from "./plan.ts";
 import type { Machine } from "./plan.ts";
 import { supervise } from "./supervisor.ts";
+import { checkCertificate, countWorkers, portsOfWorkers, surplusWorkers } from "./workers.ts";
 
-const USAGE = `usage: deno task server DIR [--data DIR] [--bind IP]
+const USAGE = `usage: deno task server DIR [--data DIR] [--bind IP] [--workers N]
 
-Runs the control-plane member and the broker of one machine. DIR is a directory that
+Runs the control-plane member and the brokers of one machine. DIR is a directory that
 \`felix cluster init\` or \`felix cluster add\` wrote, such as prod/node-1.
 
   --data DIR   where metadata and records are stored; default DIR/data
   --bind IP    address to listen on, e.g. behind NAT; default the machine's host
+  --workers N  broker processes, 1 to 16 or auto; default that of cluster.json, or 1.
+               Each uses one core, and ports that are 10 above those of the previous one
 
-FELIX_* variables apply to both processes, except those for identity, addresses and TLS.
+FELIX_* variables apply to all processes, except those for identity, addresses and TLS.
 `;
 
 const err = lineWriter(Deno.stderr);
@@ -28,7 +33,11 @@ async function machineOf([given, ...rest]: readonly string[]): Promise<Machine> 
   if (given === undefined || given.startsWith("-")) {
     throw new ConfigError("bad_argument", "name the machine's directory first; see --help");
   }
-  const flags = readArguments(rest, { data: { type: "string" }, bind: { type: "string" } });
+  const flags = readArguments(rest, {
+    data: { type: "string" },
+    bind: { type: "string" },
+    workers: { type: "string" },
+  });
   // `deno task` runs in the project root and passes the caller's directory in INIT_CWD.
   const here = Deno.env.get("INIT_CWD") ?? ".";
   const directory = resolve(here, given);
@@ -44,10 +53,27 @@ async function machineOf([given, ...rest]: readonly string[]): Promise<Machine> 
   }
   const address = await addressOf(ownHost(cluster));
   const { bind = address } = flags;
-  checkBind(bind, cluster.ports.api);
+  checkBind(bind, cluster.ports.api, "is this server running already?");
   const hasConfigFile = Boolean(Deno.env.get("FELIX_BROKER_CONFIG")) ||
     existsSync(DEFAULT_CONFIG_PATH);
-  return { cluster, directory, dataDirectory, address, bind, mayFound, hasConfigFile };
+  const { workers: written = 1 } = cluster.machines.find(({ id }) => id === cluster.id)!;
+  const workers = countWorkers(flags.workers ?? written, () => ({
+    cores: navigator.hardwareConcurrency,
+    memoryBytes: Math.min(totalmem(), process.constrainedMemory() || Infinity),
+  }));
+  const places = { directory, dataDirectory, address, bind };
+  const machine = { cluster, ...places, workers, mayFound, hasConfigFile };
+  checkWorkers(machine);
+  return machine;
+}
+
+function checkWorkers(machine: Machine): void {
+  const wanted = Array.from({ length: machine.workers - 1 }, (_, at) => at + 2);
+  const added = [...wanted, ...surplusWorkers(machine)];
+  for (const worker of added) checkCertificate(machine, worker);
+  for (const port of portsOfWorkers(machine.cluster, added)) {
+    checkBind(machine.bind, port, "a worker needs it; free it, or lower --workers");
+  }
 }
 
 async function addressOf(host: string): Promise<string> {
@@ -59,13 +85,13 @@ async function addressOf(host: string): Promise<string> {
   }
 }
 
-function checkBind(hostname: string, port: number): void {
+function checkBind(hostname: string, port: number, adviceIfTaken: string): void {
   if (isIP(hostname) === 0) throw new ConfigError("bad_argument", "--bind takes an IP address");
   try {
     Deno.listen({ hostname, port }).close();
   } catch (cause) {
     if (cause instanceof Deno.errors.AddrInUse) {
-      const message = `port ${port} of ${hostname} is in use: is this server running already?`;
+      const message = `port ${port} of ${hostname} is in use: ${adviceIfTaken}`;
       throw new ConfigError("conflict", message, { cause });
     }
     const advice = "use this machine's own directory, or give --bind IP";

@@ -1,10 +1,28 @@
-// The settings of a machine's control-plane member and broker, from the directory that
+// The settings of a machine's control-plane member and brokers, from the directory that
 // `felix cluster init` wrote (spec/operations.md §16). Pure. Rule: the environment can tune both,
 // but cannot change their identity, their addresses or TLS.
 
-import { ConfigError, formatAddress } from "@felix/service";
+import { ConfigError, formatAddress, MAX_WORKERS, workerDirectory, workerId } from "@felix/service";
 import { join } from "@std/path";
 import { z } from "zod";
+
+/** The distance between two workers' ports, which leaves room for the six of `--base-port`. */
+const PORT_STEP = 10;
+/** The defaults of the broker's budgets that a machine's workers share. */
+const SHARED_BUDGETS = {
+  FELIX_CACHE_MEMORY_BYTES: 2 ** 28,
+  FELIX_STORAGE_COMPACTION_BYTES_PER_SEC: 2 ** 26,
+};
+/** The broker's settings whose port differs for each worker. */
+const ADDRESSES = [
+  "FELIX_QUIC_BIND",
+  "FELIX_QUIC_ALPN_BIND",
+  "FELIX_CLIENT_ADVERTISE_ADDR",
+  "FELIX_INTERNAL_BIND",
+  "FELIX_INTERNAL_DIAL_BIND",
+  "FELIX_NODE_ADVERTISE_ADDR",
+  "FELIX_BROKER_METRICS_BIND",
+];
 
 const Port = z.number().int().min(1).max(65_535);
 
@@ -19,11 +37,13 @@ const ClusterFile = z.object({
     brokerMetrics: Port,
     controlPlaneMetrics: Port,
   }),
+  peerTransport: z.enum(["quic", "tcp"]).optional(),
   machines: z.array(
     z.object({
       id: z.number().int().min(1),
       host: z.string().min(1),
       zone: z.string().min(1).optional(),
+      workers: z.union([z.literal("auto"), z.number().int().min(1).max(MAX_WORKERS)]).optional(),
     }),
   ),
 }).refine(({ id, machines }) => machines.some((machine) => machine.id === id), {
@@ -43,6 +63,8 @@ export interface Machine {
   readonly address: string;
   /** The IP address to listen on. */
   readonly bind: string;
+  /** How many brokers it runs, not counting those that are being retired. */
+  readonly workers: number;
   /** Whether its directory still has `FOUNDING_FILE`. */
   readonly mayFound: boolean;
   /** Whether the broker reads a configuration file, whose settings a variable would override. */
@@ -76,6 +98,22 @@ export function parseClusterFile(directory: string, text: string | null): Cluste
 /** The host of this machine. */
 export function ownHost({ id, machines }: ClusterFile): string {
   return machines.find((machine) => machine.id === id)!.host;
+}
+
+/** The name of this machine, which is also the node id of its first worker. */
+export function machineName({ id }: ClusterFile): string {
+  return `node-${id}`;
+}
+
+/** A worker's port, given that of the first worker. */
+export function portOf(first: number, worker: number): number {
+  return first + PORT_STEP * (worker - 1);
+}
+
+/** The URLs of the control planes, this machine's first. */
+export function controlPlanesOf(cluster: ClusterFile): string[] {
+  const hosts = new Set([ownHost(cluster), ...cluster.machines.map(({ host }) => host)]);
+  return [...hosts].map((host) => `https://${at(host, cluster.ports.api)}`);
 }
 
 function at(hostname: string, port: number): string {
@@ -116,30 +154,39 @@ export function memberVariables(machine: Machine, env: Readonly<Variables>): Var
   };
 }
 
-/** The broker's environment, derived from `env`, that of `felix server`. */
-export function brokerVariables(machine: Machine, env: Readonly<Variables>): Variables {
-  const { cluster, directory, address, bind } = machine;
-  const { id, ports, machines } = cluster;
-  const hosts = new Set([ownHost(cluster), ...machines.map(({ host }) => host)]);
-  const controlPlanes = [...hosts].map((host) => `https://${at(host, ports.api)}`).join(",");
+/** A worker's environment, derived from `env`, that of `felix server`. */
+export function brokerVariables(machine: Machine, env: Readonly<Variables>, worker = 1): Variables {
+  const { cluster, directory, address, bind, workers } = machine;
+  const { id, ports, machines, peerTransport } = cluster;
+  const controlPlanes = controlPlanesOf(cluster).join(",");
+  const budgets = Object.entries(SHARED_BUDGETS)
+    .map(([name, total]) => [name, `${Math.floor(total / workers)}`]);
   const admitsConsole = !machine.hasConfigFile && env["FELIX_TCP_LISTENER"] !== "off";
   const { zone } = machines.find((machine) => machine.id === id)!;
-  return {
+  const variables: Variables = {
+    ...workers > 1 && !machine.hasConfigFile && Object.fromEntries(budgets),
+    ...peerTransport !== undefined && { FELIX_INTERNAL_TRANSPORT: peerTransport },
     ...zone !== undefined && { FELIX_NODE_ZONE: zone },
     ...admitsConsole && { FELIX_WEB_ORIGINS: controlPlanes },
     FELIX_BROKER_METRICS_BIND: at(bind, ports.brokerMetrics),
     FELIX_CLIENT_ADVERTISE_ADDR: at(ownHost(cluster), ports.client),
     ...env,
-    FELIX_NODE_ID: `node-${id}`,
+    FELIX_NODE_ID: workerId(machineName(cluster), worker),
     FELIX_NODE_ADVERTISE_ADDR: at(address, ports.peer),
     FELIX_NODE_CREDENTIALS_FILE: join(directory, "broker.credentials.json"),
     FELIX_CONTROLPLANE_URL: controlPlanes,
     FELIX_CONTROLPLANE_CA: join(directory, "ca.pem"),
-    FELIX_DURABLE_STORAGE_DIR: join(machine.dataDirectory, "broker"),
+    FELIX_DURABLE_STORAGE_DIR: join(machine.dataDirectory, workerDirectory(worker)),
     FELIX_QUIC_BIND: at(bind, ports.client),
     ...tls("FELIX_TLS", directory),
     FELIX_INTERNAL_BIND: at(bind, ports.peer),
     ...tls("FELIX_INTERNAL_TLS", directory),
     FELIX_INTERNAL_TLS_CA: join(directory, "ca.pem"),
   };
+  for (const name of ADDRESSES.filter((name) => name in variables)) {
+    // Port 0 lets the system choose.
+    variables[name] = variables[name]!
+      .replace(/(?<=:)[1-9]\d*$/, (port) => `${portOf(Number(port), worker)}`);
+  }
+  return variables;
 }

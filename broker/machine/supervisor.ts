@@ -1,17 +1,19 @@
-// Runs a machine's control-plane member and broker as child processes (spec/operations.md §16). The
-// broker stops first, because it needs the control plane to hand over its shards. If either exits
-// unexpectedly the other is stopped; restarting is left to the service manager.
+// Runs a machine's control-plane member and brokers as child processes (spec/operations.md §16).
+// The brokers stop first, because they need the control plane to hand over their shards. If one
+// exits unexpectedly all are stopped; restarting is left to the service manager.
 
 import { BUILD_PERMISSIONS } from "@felix/console";
-import { EXIT, ProcessRequests, Supervisor } from "@felix/service";
+import { EXIT, ProcessRequests, readFileOrNull, Supervisor } from "@felix/service";
 import { rmSync } from "node:fs";
 import { get } from "node:http";
 import { join } from "@std/path";
+import { followCaFile } from "../process/cluster/ca_file.ts";
 import { programArguments } from "../process/program.ts";
 import { interruptibleSleep } from "../process/shutdown.ts";
 import { brokerVariables, FOUNDING_FILE, memberVariables, ownHost } from "./plan.ts";
 import type { Machine } from "./plan.ts";
 import { whyRemoved } from "./removal.ts";
+import { askAsMachine, retireSurplus } from "./retirement.ts";
 
 const REMOVAL_CHECK_MS = 5000;
 const POLL_MS = 100;
@@ -32,10 +34,17 @@ export async function supervise(
     const flags = ["--quiet", "--no-prompt", "--unstable-net", ...PERMISSIONS, ...own];
     const child = supervisor.start(["run", ...flags, ...programArguments(program)], variables);
     say(`started the ${program}, pid ${child.process.pid}`);
+    let isRetired = false;
     void child.status.then(({ code }) => {
+      if (isRetired) return;
       if (!stopping.aborted) say(`the ${program} exited with code ${code}; see its log`);
       supervisor.stop(code || 1);
     });
+    return async (): Promise<void> => {
+      isRetired = true;
+      child.signal("SIGTERM");
+      await child.status;
+    };
   };
   const member = memberVariables(machine, env);
   requests.handle(supervisor.actions);
@@ -60,12 +69,31 @@ export async function supervise(
     if (await ready(member["FELIX_CONTROLPLANE_METRICS_BIND"]!, waiting)) endFounding(machine, say);
   }
   if (!stopping.aborted) {
-    const broker = brokerVariables(machine, env);
-    start("broker", broker);
-    const waiting = `not ready yet; see \`felix cluster status\``;
-    if (await ready(broker["FELIX_BROKER_METRICS_BIND"]!, waiting)) {
+    const serve = async (worker: number): Promise<void> => {
+      const broker = brokerVariables(machine, env, worker);
+      start("broker", broker);
+      const waiting = `not ready yet; see \`felix cluster status\``;
+      if (!await ready(broker["FELIX_BROKER_METRICS_BIND"]!, waiting)) return;
       say(`${broker["FELIX_NODE_ID"]} serves clients at ${broker["FELIX_CLIENT_ADVERTISE_ADDR"]}`);
-    }
+    };
+    const retire = async (): Promise<void> => {
+      const caFile = join(machine.directory, "ca.pem");
+      using trusting = followCaFile(readFileOrNull(caFile) ?? "", caFile);
+      await retireSurplus({
+        machine,
+        ask: askAsMachine(machine, trusting.fetch, stopping),
+        start: (worker) => start("broker", brokerVariables(machine, env, worker)),
+        pause: (ms) => supervisor.pause(ms),
+        say,
+      });
+    };
+    await Promise.all([
+      ...Array.from({ length: machine.workers }, (_, at) => serve(at + 1)),
+      retire().catch((error) => {
+        if (stopping.aborted) return;
+        say(`surplus workers cannot be retired: ${error.message}; correct that, and restart`);
+      }),
+    ]);
   }
   const code = await supervisor.ended;
   clearInterval(removalCheck);

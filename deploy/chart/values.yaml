@@ -8,6 +8,11 @@ server:
   image: felix-broker:0.3.0
   # The number of hosts given to `felix cluster init` and `felix cluster add`.
   replicas: 3
+  # Broker processes of each pod. Request two cores and 2Gi for each of several.
+  workers: 1
+  # After lowering `workers`, keep its earlier value here until the surplus workers are retired:
+  # the Services need their ports until then.
+  previousWorkers: 1
   storage: 20Gi
   # Further settings of both processes, such as FELIX_LOG: warn.
   env: {}

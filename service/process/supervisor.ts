@@ -57,7 +57,7 @@ class ShuttingDown extends Error {
   readonly code = "shutting_down";
 }
 
-/** Children that stop together: all at once, or with `inOrder` one by one, the newest first. */
+/** Children that stop together: all at once, or with `inOrder` the oldest after the others. */
 export class Supervisor {
   readonly #end = Promise.withResolvers<number>();
   readonly #stop = new AbortController();
@@ -67,6 +67,7 @@ export class Supervisor {
   readonly stopping = this.#stop.signal;
   /** The running children, the newest first. */
   #children: Child[] = [];
+  #oldest: Child | undefined;
   #code = 0;
 
   constructor(readonly inOrder = false) {}
@@ -77,6 +78,7 @@ export class Supervisor {
     // Detached, a child does not receive the terminal's Ctrl-C before its turn.
     const child = new Child(args, env, { detached: this.inOrder });
     this.#children.unshift(child);
+    this.#oldest ??= child;
     void child.status.then(({ code }) => {
       this.#children = this.#children.filter((other) => other !== child);
       if (this.stopping.aborted && code !== SIGTERM_CODE) this.#code ||= code;
@@ -93,20 +95,25 @@ export class Supervisor {
   }
 
   async #stopChildren(): Promise<void> {
-    for (const child of this.#children) {
-      child.signal("SIGTERM");
-      if (this.inOrder) await child.status;
+    while (this.#children.length > 0) {
+      const draining = this.#draining();
+      for (const child of draining) child.signal("SIGTERM");
+      await Promise.all(draining.map(({ status }) => status));
     }
-    await Promise.all(this.#children.map(({ status }) => status));
     this.#end.resolve(this.#code);
+  }
+
+  /** The children whose turn it is to stop. */
+  #draining(): Child[] {
+    const others = this.#children.filter((child) => child !== this.#oldest);
+    return this.inOrder && others.length > 0 ? others : this.#children;
   }
 
   /** Actions for `ProcessRequests`. A repeated stop request hurries the children that drain. */
   readonly actions = {
     stop: (): void => {
       if (!this.stopping.aborted) return this.stop();
-      const draining = this.inOrder ? this.#children.slice(0, 1) : this.#children;
-      for (const child of draining) child.signal("SIGTERM");
+      for (const child of this.#draining()) child.signal("SIGTERM");
     },
     reload: (): void => this.#children.forEach((child) => child.signal("SIGHUP")),
   };

@@ -113,3 +113,14 @@ testWith("helm", "an upgrade that would leave a Service without its TCP ports st
   const { message } = await assertRejects(() => upgrade("UDP"), Error);
   assertMatch(message, /kubectl patch .* felix-broker-2 .*"port":5001,"protocol":"TCP"/);
 });
+
+testWith("helm", "every worker is probed, and a retiring one keeps its ports", async () => {
+  const values = "server.enabled=true,server.workers=2,server.previousWorkers=3";
+  const resources = await render("--set", values);
+  const textOf = (kind: string, name: string) =>
+    JSON.stringify(resources.find((one) => one.kind === kind && one.metadata.name === name));
+  const ports = textOf("Service", "felix-node-1").match(/(?<="port":)50\d\d/g);
+  assertEquals([...new Set(ports)], ["5000", "5001", "5010", "5011", "5020", "5021"]);
+  assertStringIncludes(textOf("StatefulSet", "felix-server"), "--workers 2");
+  assertStringIncludes(textOf("StatefulSet", "felix-server"), "[8080,8081,8090]");
+});

@@ -42,7 +42,7 @@ export class ControlPlane {
    * @throws {ControlPlaneError}
    */
   async ask<Answer>(
-    method: "GET" | "POST",
+    method: "GET" | "POST" | "DELETE",
     path: string,
     { body, timeoutMs, signal }: {
       readonly body?: unknown;
@@ -70,7 +70,7 @@ export class ControlPlane {
           ...(body === undefined ? {} : { body: JSON.stringify(body) }),
         });
         const text = await response.text();
-        if (response.ok) return JSON.parse(text) as Answer;
+        if (response.ok) return JSON.parse(response.status === 204 ? "null" : text) as Answer;
         why = `${method} ${path}: ${response.status} ${text.slice(0, 200)}`;
         if (response.status === 401) this.#options.refused?.();
         if (response.status < 500) throw new ControlPlaneError(why, response.status);

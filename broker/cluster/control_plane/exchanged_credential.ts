@@ -20,7 +20,7 @@ export interface ExchangedCredentialOptions {
   /** A client that sends no token. */
   readonly controlPlane: Pick<ControlPlane, "ask">;
   readonly counters: Pick<CredentialCounters, "refreshes">;
-  readonly log: Logger;
+  readonly log: Pick<Logger, "error">;
   /** Wall clock milliseconds. */
   readonly nowMs: () => number;
 }

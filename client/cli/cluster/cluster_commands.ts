@@ -17,6 +17,7 @@ import {
   certificateEnd,
   credentialsOf,
   DAYS,
+  MAX_WORKERS,
   nodeName,
   toleranceNote,
   writeAdmin,
@@ -40,6 +41,7 @@ const DEFAULT_PORTS: Ports = {
 const MAX_MACHINES = 7;
 const HOSTS = { takes: "HOSTS", summary: "IP addresses or DNS names, comma-separated" };
 const ZONES = { takes: "ZONES", summary: "the zone of each host, comma-separated" };
+const WORKERS = `broker processes of each machine, 1 to ${MAX_WORKERS} or auto`;
 
 function hostsOf({ flags }: Call): string[] {
   const hosts = flags.all("hosts").flatMap((text) => text.split(","))
@@ -55,15 +57,30 @@ function hostsOf({ flags }: Call): string[] {
   return hosts;
 }
 
-/** The hosts, each with its zone if the call names zones. */
+function workersOf({ flags }: Call): Pick<Machine, "workers"> {
+  const text = flags.text("workers");
+  if (text === undefined) return {};
+  if (text === "auto") return { workers: text };
+  const workers = /^\d+$/.test(text) ? Number(text) : 0;
+  if (workers < 1 || workers > MAX_WORKERS) misused(`--workers takes 1 to ${MAX_WORKERS}, or auto`);
+  return { workers };
+}
+
+/** Machines on loopback addresses share one computer, so none of them may count its cores. */
+function defaultWorkers(host: string): number | "auto" {
+  return /^(127\.[\d.]+|::1|localhost)$/.test(host) ? 1 : "auto";
+}
+
+/** The hosts, each with the zone and the workers that the call names. */
 function placesOf(call: Call): Omit<Machine, "id">[] {
   const hosts = hostsOf(call);
-  if (!call.flags.has("zones")) return hosts.map((host) => ({ host }));
+  const workers = workersOf(call);
+  if (!call.flags.has("zones")) return hosts.map((host) => ({ host, ...workers }));
   const zones = call.flags.all("zones").flatMap((text) => text.split(","));
   if (zones.length !== hosts.length || zones.some((zone) => !/^[\w.-]{1,63}$/.test(zone))) {
     misused(`--zones takes one name for each of the ${hosts.length} host(s), as --zones a,b,c`);
   }
-  return hosts.map((host, at) => ({ host, zone: zones[at]! }));
+  return hosts.map((host, at) => ({ host, zone: zones[at]!, ...workers }));
 }
 
 function portsOf({ flags }: Call): Ports {
@@ -95,7 +112,11 @@ function startLines(parent: string, machines: readonly Machine[]): string {
 
 async function init(call: Call): Promise<void> {
   const { flags, host } = call;
-  const machines = placesOf(call).map((place, at) => ({ id: at + 1, ...place }));
+  const machines = placesOf(call).map((place, at) => ({
+    id: at + 1,
+    ...place,
+    workers: place.workers ?? defaultWorkers(place.host),
+  }));
   checkSize(machines);
   const out = flags.text("out") || misused("name the output directory, as in --out prod");
   const tenant = flags.text("tenant") ?? "default";
@@ -113,7 +134,15 @@ async function init(call: Call): Promise<void> {
   const clusterId = `felix-${randomBytes(8).toString("hex")}`;
   const ca = await createCertificateAuthority(clusterId);
   const peerToken = randomBytes(32).toString("hex");
-  const cluster: Cluster = { clusterId, tenant, ports, machines, ca, peerToken };
+  const cluster: Cluster = {
+    clusterId,
+    tenant,
+    ports,
+    peerTransport: "tcp",
+    machines,
+    ca,
+    peerToken,
+  };
   const credential = (name: string, permissions: readonly string[]) => {
     return { name, permissions, secret: `felix_${randomBytes(32).toString("hex")}` };
   };
@@ -139,8 +168,16 @@ async function init(call: Call): Promise<void> {
     `Copy each directory to its machine, and start it there:\n\n${startLines(out, machines)}\n` +
       `Then:\n\n  felix --context ${context} cluster status\n\n` +
       `${context} holds the CA's key and the administrator's secret: back it up, and keep it ` +
-      `private.\n${toleranceNote(machines)}`,
+      `private.\n${portsNote(ports, machines)}${toleranceNote(machines)}`,
   );
+}
+
+function portsNote({ client, peer }: Ports, machines: readonly Machine[]): string {
+  const workers = Math.max(...machines.map(({ workers = 1 }) => workers === "auto" ? 4 : workers));
+  if (workers === 1) return "";
+  const all = (first: number) => Array.from({ length: workers }, (_, at) => first + 10 * at);
+  return `A machine runs up to ${workers} workers. Open ${all(client).join(", ")} to clients, ` +
+    `and ${all(peer).join(", ")} between the machines.\n`;
 }
 
 function describe(parent: string, machine: Machine): object {
@@ -170,12 +207,14 @@ async function add(call: Call): Promise<void> {
   using admin = await adminClient(call);
   const { cluster: before, lastId } = await currentCluster(admin, directory.cluster);
   let nextId = lastId + 1;
+  // The newest machine shows what the cluster's firewalls and releases allow.
+  const { workers } = before.machines.at(-1) ?? {};
   const added = places.map((place): Machine => {
     const known = before.machines.find(({ host }) => host === place.host);
     if (known !== undefined && !call.flags.has("replace")) {
       misused(`${place.host} is ${nodeName(known)} already; --replace writes its directory again`);
     }
-    return { ...known ?? { id: nextId++ }, ...place };
+    return { ...known ?? { id: nextId++, ...workers !== undefined && { workers } }, ...place };
   });
   const others = before.machines.filter(({ id }) => !added.some((machine) => machine.id === id));
   const machines = [...others, ...added].sort((a, b) => a.id - b.id);
@@ -208,6 +247,7 @@ export const CLUSTER_COMMANDS: readonly Command[] = [
     flags: {
       hosts: HOSTS,
       zones: ZONES,
+      workers: { takes: "N", summary: `${WORKERS}; default auto, or 1 on loopback` },
       ...DAYS,
       out: { takes: "PATH", summary: "directory to write them to" },
       "base-port": {
@@ -225,6 +265,7 @@ export const CLUSTER_COMMANDS: readonly Command[] = [
     flags: {
       hosts: HOSTS,
       zones: ZONES,
+      workers: { takes: "N", summary: `${WORKERS}; default as the newest machine` },
       ...DAYS,
       replace: { summary: "for a host of the cluster: a new certificate and secret" },
     },

@@ -27,6 +27,7 @@ Deno.test("init gives no machine an administrator secret, and overwrites nothing
       ["init --hosts 127.0.0.1 --out new --base-port 65535", "--base-port"],
       ["init --hosts 127.0.0.1 --out new --tenant a/b", "--tenant"],
       ["init --hosts 127.0.0.1,127.0.0.2 --out new --zones a", "one name for each"],
+      ["init --hosts 127.0.0.1 --out new --workers 17", "1 to 16"],
       ["remove", "name one machine"],
       ["remove node-1 --hosts 127.0.0.1", "name one machine"],
       ["recover prod/admin", "felix server runs on"],
@@ -34,6 +35,18 @@ Deno.test("init gives no machine an administrator secret, and overwrites nothing
       ["status --context prod/node-1", "admin/"],
     ] as const
   ) assertStringIncludes(await fails(felix, 2, `cluster ${line}`), advice);
+});
+
+Deno.test("init writes TCP, and workers except for machines that share a computer", async () => {
+  await using folder = await temporaryFolder();
+  const written = async (out: string, flags: string) => {
+    const printed = await done(felixIn(folder.path), `cluster init --out ${out} ${flags}`);
+    const file = JSON.parse(Deno.readTextFileSync(`${folder.path}/${out}/node-1/cluster.json`));
+    return [file.peerTransport, file.machines[0].workers, /Open (.*) to/.exec(printed)?.[1]];
+  };
+  assertEquals(await written("a", "--hosts a.example"), ["tcp", "auto", "5000, 5010, 5020, 5030"]);
+  assertEquals(await written("b", "--hosts 127.0.0.2"), ["tcp", 1, undefined]);
+  assertEquals(await written("c", "--hosts 127.0.0.2 --workers 2"), ["tcp", 2, "5000, 5010"]);
 });
 
 Deno.test("status reports missing replicas only if there are machines for them", () => {

@@ -26,6 +26,8 @@ export interface Machine {
   readonly host: string;
   /** Its failure domain; replicas are spread over zones. */
   readonly zone?: string;
+  /** How many brokers it runs; absent: one. */
+  readonly workers?: number | "auto";
 }
 
 /** `cluster.json`; in a machine's directory it also has that machine's `id`. */
@@ -33,6 +35,8 @@ export interface ClusterFile {
   readonly clusterId: string;
   readonly tenant: string;
   readonly ports: Ports;
+  /** The transport between brokers; absent: the default of the broker. */
+  readonly peerTransport?: "quic" | "tcp";
   readonly machines: readonly Machine[];
 }
 
@@ -45,6 +49,8 @@ export interface Cluster extends ClusterFile {
 
 /** The name on every broker's certificate that clients check. It needs no DNS entry. */
 export const SERVER_NAME = "brokers.felix.internal";
+/** The most workers of a machine (spec/operations.md §16.5). */
+export const MAX_WORKERS = 16;
 /** On every certificate as well, so that a forwarded port works. */
 const LOOPBACK_NAMES = ["localhost", "127.0.0.1", "::1"];
 /** Safari refuses a certificate that lasts more than 825 days. */
@@ -66,6 +72,17 @@ export function certificateEnd({ flags }: Call): Date {
 /** The name of a machine's broker, directory and credential. */
 export function nodeName({ id }: Pick<Machine, "id">): string {
   return `node-${id}`;
+}
+
+/** The node ids that the workers of a machine can have; the first is the machine's name. */
+export function workerNames(machine: Pick<Machine, "id">): string[] {
+  const name = nodeName(machine);
+  return Array.from({ length: MAX_WORKERS }, (_, at) => at ? `${name}.worker-${at + 1}` : name);
+}
+
+/** The machine of a broker. A broker that is not an additional worker is its own machine. */
+export function machineOf(nodeId: string): string {
+  return /^(node-\d+)\.worker-([2-9]|1[0-6])$/.exec(nodeId)?.[1] ?? nodeId;
 }
 
 /** A line of warning for a cluster that survives the loss of no machine; otherwise empty. */
@@ -95,10 +112,10 @@ export function credentialsOf(
 export async function writeClusterFile(
   call: Call,
   directory: string,
-  { clusterId, tenant, ports, machines }: ClusterFile,
+  { clusterId, tenant, ports, peerTransport, machines }: ClusterFile,
   id?: number,
 ): Promise<void> {
-  const text = JSON.stringify({ id, clusterId, tenant, ports, machines }, null, 2);
+  const text = JSON.stringify({ id, clusterId, tenant, ports, peerTransport, machines }, null, 2);
   await call.host.writePrivateFile(join(directory, "cluster.json"), `${text}\n`);
 }
 
@@ -111,7 +128,7 @@ export async function writeCertificate(
 ): Promise<void> {
   const { issueCertificate } = await import("@felix/transport/certificates");
   const { cert, key } = await issueCertificate(ca, {
-    names: [...new Set([nodeName(machine), machine.host, SERVER_NAME, ...LOOPBACK_NAMES])],
+    names: [...new Set([...workerNames(machine), machine.host, SERVER_NAME, ...LOOPBACK_NAMES])],
     validUntil: certificateEnd(call),
   });
   await writeFiles(call, directory, { "ca.pem": ca.cert, "cert.pem": cert, "key.pem": key });

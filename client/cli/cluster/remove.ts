@@ -10,7 +10,7 @@ import type { Call } from "../call.ts";
 import { misused } from "../flags.ts";
 import { visible } from "../output/visible_text.ts";
 import { currentCluster, openAdminDirectory, saveCluster } from "./admin_directory.ts";
-import { nodeName, toleranceNote } from "./directories.ts";
+import { machineOf, nodeName, toleranceNote } from "./directories.ts";
 import type { Machine } from "./directories.ts";
 
 const POLL_MS = 500;
@@ -31,14 +31,15 @@ export async function removeMachine(call: Call): Promise<void> {
   const id = idOf(given, directory.cluster.machines, removed);
   const name = nodeName({ id });
   await patiently(() => admin.members.remove(id, { dryRun: true }));
-  const held = await ifPresent(() => admin.members.evict(name, { dryRun: true }));
-  if (held !== null && held.remaining > 0) await checkMovable(admin, name, held);
+  const held = await evictAll(admin, name, true);
+  if (held.remaining > 0) await checkMovable(admin, name, held);
   call.confirm(`Remove ${name} from the cluster permanently?`);
-  if (held !== null) await evict(call, admin, id, waitMs);
-  await ifPresent(() => admin.nodes.deregister(name));
-  // Before the broker is deleted, so that it cannot register again.
+  await evict(call, admin, id, waitMs);
+  const workers = await workersOf(admin, name);
+  for (const worker of workers) await ifPresent(() => admin.nodes.deregister(worker));
+  // Before the brokers are deleted, so that they cannot register again.
   await ifPresent(() => admin.credentials.delete(name));
-  await ifPresent(() => admin.nodes.delete(name));
+  for (const worker of workers) await ifPresent(() => admin.nodes.delete(worker));
   const { cluster } = await patiently(() => currentCluster(admin, directory.cluster));
   // Last, because the server stops when it learns of it.
   await patiently(() => admin.members.remove(id));
@@ -62,6 +63,31 @@ function idOf(given: string, machines: readonly Machine[], removed: readonly num
   throw new FelixError("not_found", { message, operation: "cluster remove" });
 }
 
+/** The node ids of a machine's brokers. */
+async function workersOf(admin: AdminClient, machine: string): Promise<string[]> {
+  const nodes = await patiently(() => Array.fromAsync(admin.nodes.list()));
+  const ids = nodes.map(({ node }) => node.nodeId).filter((id) => machineOf(id) === machine);
+  return [...new Set([machine, ...ids])];
+}
+
+/** One round of eviction for every broker of a machine; returns the shards that they still have. */
+async function evictAll(admin: AdminClient, machine: string, dryRun: boolean): Promise<Eviction> {
+  const workers = await workersOf(admin, machine);
+  for (const worker of dryRun ? [] : workers) {
+    await ifPresent(async () => {
+      const { node } = await admin.nodes.get(worker);
+      if (node.status.lifecycle === "live") await admin.nodes.drain(worker);
+    });
+  }
+  const all: Eviction[] = [];
+  for (const worker of workers) {
+    const held = await ifPresent(() => admin.members.evict(worker, { dryRun }));
+    if (held !== null) all.push(held);
+  }
+  const remaining = all.reduce((sum, held) => sum + held.remaining, 0);
+  return { remaining, shards: all.flatMap(({ shards }) => shards) };
+}
+
 /** Refuses if the shards of `name` cannot leave it without an operator. */
 async function checkMovable(admin: AdminClient, name: string, held: Eviction): Promise<void> {
   refuseStranded(name, held);
@@ -78,19 +104,15 @@ function refuseStranded(name: string, { shards }: Eviction): void {
   throw new FelixError("conflict", { message, operation: "cluster remove" });
 }
 
-/** Drains the broker until no shard names it. */
+/** Drains the machine's brokers until no shard names them. */
 async function evict(call: Call, admin: AdminClient, id: number, waitMs: number): Promise<void> {
   const name = nodeName({ id });
   const deadline = performance.now() + waitMs;
   for (let reported = 0;; await pause()) {
     // Check both every round: another machine may die, and a restarted broker is live again.
     await patiently(() => admin.members.remove(id, { dryRun: true }));
-    await ifPresent(async () => {
-      const { node } = await admin.nodes.get(name);
-      if (node.status.lifecycle === "live") await admin.nodes.drain(name);
-    });
-    const held = await ifPresent(() => admin.members.evict(name));
-    if (held === null || held.remaining === 0) return;
+    const held = await evictAll(admin, name, false);
+    if (held.remaining === 0) return;
     refuseStranded(name, held);
     const progress = `${name} still has ${held.remaining} shard(s): ${held.shards[0]!.reason}`;
     if (performance.now() >= deadline) {

@@ -11,6 +11,7 @@ import { adminOptions } from "../admin/access.ts";
 import type { Call } from "../call.ts";
 import { table } from "../output/text.ts";
 import { visible } from "../output/visible_text.ts";
+import { machineOf } from "./directories.ts";
 import { countsOf, verdictOf } from "./status_verdict.ts";
 import type { ClusterState, MachineState } from "./status_verdict.ts";
 
@@ -62,14 +63,17 @@ async function observe(options: AdminOptions): Promise<ClusterState> {
     admin?.placement.replication(),
     admin && findingsAt(admin),
   ]).catch((error) => isOutage(error) ? [] as const : Promise.reject(error));
-  const brokers = (nodes ?? []).map(({ node: { nodeId, spec, status } }) => ({
-    host: hostOf(spec.clientAddr ?? spec.advertiseAddr),
-    broker: { id: nodeId, state: status.lifecycle },
-  }));
+  const brokers = [...new Set(nodes?.map(({ node }) => machineOf(node.nodeId)))].map((name) => {
+    const own = nodes!.map(({ node }) => node).filter(({ nodeId }) => machineOf(nodeId) === name);
+    const workers = own.map(({ nodeId, status }) => ({ id: nodeId, state: status.lifecycle }));
+    const { clientAddr, advertiseAddr } = own[0]!.spec;
+    const host = hostOf(clientAddr ?? advertiseAddr);
+    return { host, broker: workers[0]!, ...workers.length > 1 && { workers } };
+  });
   const machines = members.map(({ url, ...member }): MachineState => {
     const host = hostOf(url);
     const at = brokers.findIndex((broker) => broker.host === host);
-    return { host, ...member, broker: at < 0 ? null : brokers.splice(at, 1)[0]!.broker };
+    return { host, ...member, broker: null, ...at >= 0 && brokers.splice(at, 1)[0] };
   });
   const alone = brokers.map((broker) => ({ ...broker, member: null }));
   return {
@@ -77,6 +81,12 @@ async function observe(options: AdminOptions): Promise<ClusterState> {
     shards: report?.items ?? null,
     findings: findings ?? null,
   };
+}
+
+function workersText(workers: MachineState["workers"]): string {
+  if (workers === undefined) return "";
+  const live = workers.filter(({ state }) => state === "live").length;
+  return `, ${live < workers.length ? `${live} of ` : ""}${workers.length} workers`;
 }
 
 /** Prints the state of the cluster. @throws {FelixError} `unhealthy`, after printing */
@@ -91,11 +101,13 @@ export async function showStatus(call: Call): Promise<void> {
   );
   const { problems, notices } = verdict;
   const counts = countsOf(state);
-  const rows = machines.map(({ host, member, broker }) => [
+  const rows = machines.map(({ host, member, broker, workers }) => [
     host,
     member ?? "-",
-    broker === null ? "-" : `${broker.id} ${broker.state}`,
-    broker === null ? "-" : `${shards?.filter(({ leader }) => leader === broker.id).length}`,
+    broker === null ? "-" : `${broker.id} ${broker.state}${workersText(workers)}`,
+    broker === null
+      ? "-"
+      : `${shards?.filter(({ leader }) => machineOf(`${leader}`) === broker.id).length}`,
   ]);
   const lines = [
     ...problems.flatMap(({ code, problem, advice }) => [`* ${problem} [${code}]`, `    ${advice}`]),

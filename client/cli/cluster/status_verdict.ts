@@ -14,6 +14,8 @@ export interface MachineState {
   readonly reason?: string;
   /** Its broker's id and lifecycle; `null`: none has registered. */
   readonly broker: { readonly id: string; readonly state: string } | null;
+  /** All its brokers, if it has more than one. */
+  readonly workers?: readonly NonNullable<MachineState["broker"]>[];
 }
 
 /** The observed state of a cluster. */

@@ -58,7 +58,15 @@ export function Brokers(): JSX.Element {
                 ({ placement }) => `${duration(placement.heartbeatAgeMs)} ago`,
                 "number",
               ],
-              ["Actions", (info) => <BrokerAction info={info} onDone={nodes.reload} />, "actions"],
+              ["Actions", (info) => (
+                <BrokerAction
+                  info={info}
+                  hasWorkers={rows.some(({ node }) =>
+                    node.nodeId.startsWith(`${info.node.nodeId}.worker-`)
+                  )}
+                  onDone={nodes.reload}
+                />
+              ), "actions"],
             ]}
           />
         )}
@@ -67,7 +75,9 @@ export function Brokers(): JSX.Element {
   );
 }
 
-function BrokerAction({ info, onDone }: { info: NodeInfo; onDone: () => void }): JSX.Element {
+function BrokerAction(
+  { info, hasWorkers, onDone }: { info: NodeInfo; hasWorkers: boolean; onDone: () => void },
+): JSX.Element {
   const { admin } = useScope();
   const { nodeId, status: { lifecycle } } = info.node;
   return (
@@ -78,7 +88,8 @@ function BrokerAction({ info, onDone }: { info: NodeInfo; onDone: () => void }):
           needs={[["node.manage", nodeId]]}
           title={`Drain ${nodeId}?`}
           tone="danger"
-          effect="Its shards move to other brokers. It serves them until they have moved."
+          effect={"Its shards move to other brokers. It serves them until they have moved." +
+            (hasWorkers ? " The other workers of this machine are drained too." : "")}
           command={() => commandLine(["node", "drain", nodeId])}
           run={() => admin.nodes.drain(nodeId).then(() => `Draining ${nodeId}`)}
           onDone={onDone}

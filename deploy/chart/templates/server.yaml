@@ -6,17 +6,36 @@
   (dict "name" "brokers" "port" 5001 "protocol" "UDP")
   (dict "name" "brokers-tcp" "port" 5001 "protocol" "TCP")
   (dict "name" "api" "port" 8443)
-  (dict "name" "raft" "port" 8444)
-  (dict "name" "probes" "port" 8080)
-  (dict "name" "member-probes" "port" 8081) }}
-{{- /* Both processes, so that a rollout waits for the Raft member as well as for the replicas. */}}
-{{- $ready := `
+  (dict "name" "raft" "port" 8444) }}
+{{- $probes := list (dict "name" "probes" "port" 8080) (dict "name" "member-probes" "port" 8081) }}
+{{- $readyPorts := list 8080 8081 }}
+{{- $workers := int (.Values.server.workers | default 1) }}
+{{- range $at := untilStep 1 (int (max $workers (.Values.server.previousWorkers | default 1))) 1 }}
+{{- $n := add1 $at }}
+{{- $step := mul 10 $at }}
+{{- $ports = concat $ports (list
+  (dict "name" (printf "clients-%d" $n) "port" (add 5000 $step) "protocol" "UDP")
+  (dict "name" (printf "clients-tcp-%d" $n) "port" (add 5000 $step) "protocol" "TCP")
+  (dict "name" (printf "brokers-%d" $n) "port" (add 5001 $step) "protocol" "UDP")
+  (dict "name" (printf "brokers-tcp-%d" $n) "port" (add 5001 $step) "protocol" "TCP")) }}
+{{- if lt $at $workers }}
+{{- $probes = append $probes (dict "name" (printf "probes-%d" $n) "port" (add 8080 $step)) }}
+{{- $readyPorts = append $readyPorts (add 8080 $step) }}
+{{- end }}
+{{- end }}
+{{- $services := list }}
+{{- range $at := until (int .Values.server.replicas) }}
+{{- $services = append $services (printf "%s-node-%d" $.Release.Name (add1 $at)) }}
+{{- end }}
+{{- include "felix.checkPorts" (dict "root" . "services" $services "ports" $ports) }}
+{{- /* All processes, so that a rollout waits for the Raft member as well as for the replicas. */}}
+{{- $ready := printf `
   const ip = Deno.env.get("POD_IP");
   const host = ip.includes(":") ? "[" + ip + "]" : ip;
-  for (const port of [8080, 8081]) {
+  for (const port of %s) {
     if (!(await fetch("http://" + host + ":" + port + "/ready")).ok) Deno.exit(1);
-  }` }}
-{{- $server := dict "root" . "kind" "server" "ports" $ports "needsPodIp" true
+  }` (toJson $readyPorts) }}
+{{- $server := dict "root" . "kind" "server" "ports" (concat $ports $probes) "needsPodIp" true
   "env" (dict "FELIX_READINESS_CATCH_UP_MS" "1800000")
   "graceSeconds" .Values.server.terminationGracePeriodSeconds
   "readinessCommand" (list "deno" "eval" $ready) }}
@@ -35,7 +54,7 @@ metadata:
 spec:
   publishNotReadyAddresses: true
   selector: { statefulset.kubernetes.io/pod-name: {{ $name }}-{{ $at }} }
-  ports: {{- slice $ports 0 6 | toYaml | nindent 4 }}
+  ports: {{- $ports | toYaml | nindent 4 }}
 {{- end }}
 ---
 apiVersion: apps/v1
@@ -72,7 +91,7 @@ spec:
               if [ ! -d data ] && [ -f "$given/founding.json" ]; then
                 cp -f "$given/founding.json" .
               fi
-              exec felix server . --bind "$POD_IP"
+              exec felix server . --bind "$POD_IP" --workers {{ $workers }}
       volumes:
         - { name: scratch, emptyDir: {} }
         - name: secret

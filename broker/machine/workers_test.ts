@@ -1,0 +1,73 @@
+// The number of a machine's workers, and the identity, ports and budgets of each.
+
+import { ConfigError } from "@felix/service";
+import { assertEquals, assertThrows } from "@std/assert";
+import { brokerVariables, type ClusterFile, type Machine } from "./plan.ts";
+import { countWorkers, portsOfWorkers } from "./workers.ts";
+
+const CLUSTER: ClusterFile = {
+  id: 2,
+  clusterId: "c",
+  machines: [{ id: 2, host: "h" }],
+  ports: {
+    client: 5000,
+    peer: 5001,
+    api: 8443,
+    raft: 8444,
+    brokerMetrics: 8080,
+    controlPlaneMetrics: 8081,
+  },
+};
+const PLACES = { directory: "/d", dataDirectory: "/d/data", address: "127.0.0.2", bind: "::1" };
+const MACHINE: Machine = { cluster: CLUSTER, ...PLACES, workers: 4, mayFound: false };
+
+Deno.test("auto takes a worker for every two cores and 2 GiB, from one to four", () => {
+  const auto = (cores: number, gibibytes: number) =>
+    countWorkers("auto", () => ({ cores, memoryBytes: gibibytes * 2 ** 30 }));
+  assertEquals([auto(1, 1), auto(3, 64), auto(4, 64), auto(64, 5), auto(64, 64)], [1, 1, 2, 2, 4]);
+  for (const wrong of ["0", "17", "2.5", "", "many"]) {
+    assertThrows(() => countWorkers(wrong, null!), ConfigError, "1 to 16");
+  }
+});
+
+Deno.test("the first worker keeps its id, ports and data; the others have their own", () => {
+  const identity = (worker: number) => {
+    const env = { FELIX_CLIENT_ADVERTISE_ADDR: "public:6000" };
+    const variables = brokerVariables(MACHINE, env, worker);
+    const addresses = [
+      "QUIC_BIND",
+      "CLIENT_ADVERTISE_ADDR",
+      "INTERNAL_BIND",
+      "NODE_ADVERTISE_ADDR",
+    ];
+    return ["NODE_ID", "DURABLE_STORAGE_DIR", ...addresses, "BROKER_METRICS_BIND"]
+      .map((name) => variables[`FELIX_${name}`]).join(" ");
+  };
+  assertEquals([identity(1), identity(3)], [
+    "node-2 /d/data/broker [::1]:5000 public:6000 [::1]:5001 127.0.0.2:5001 [::1]:8080",
+    "node-2.worker-3 /d/data/broker-3 [::1]:5020 public:6020 [::1]:5021 127.0.0.2:5021 [::1]:8100",
+  ]);
+});
+
+Deno.test("workers share the default cache memory, and a variable applies to each", () => {
+  const name = "FELIX_CACHE_MEMORY_BYTES";
+  assertEquals(brokerVariables(MACHINE, {})[name], `${2 ** 26}`);
+  assertEquals(brokerVariables(MACHINE, { [name]: "1000" })[name], "1000");
+  assertEquals(brokerVariables({ ...MACHINE, workers: 1 }, {})[name], undefined);
+});
+
+Deno.test("brokers use the transport of cluster.json, if it names one and no variable does", () => {
+  const name = "FELIX_INTERNAL_TRANSPORT";
+  const machine: Machine = { ...MACHINE, cluster: { ...CLUSTER, peerTransport: "tcp" } };
+  assertEquals(brokerVariables(MACHINE, {})[name], undefined);
+  assertEquals(brokerVariables(machine, {})[name], "tcp");
+  assertEquals(brokerVariables(machine, { [name]: "quic" })[name], "quic");
+});
+
+Deno.test("a worker's port that the machine uses otherwise, or is too high, is refused", () => {
+  assertEquals(portsOfWorkers(CLUSTER, [2]), [5010, 5011, 8090]);
+  for (const [ports, port] of [[{ api: 5010 }, "5010"], [{ peer: 65_530 }, "65540"]] as const) {
+    const cluster = { ...CLUSTER, ports: { ...CLUSTER.ports, ...ports } };
+    assertThrows(() => portsOfWorkers(cluster, [2]), ConfigError, `port ${port}`);
+  }
+});

@@ -1,0 +1,104 @@
+// Three `felix server` whose number of workers is raised and lowered under load
+// (spec/operations.md §16.5). Every acknowledged record must be read back.
+
+import { connect } from "@felix/client";
+import { AdminClient } from "@felix/client/admin";
+import { machineOf } from "@felix/service";
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { freePortRange } from "../support/free_ports.ts";
+import { Machines } from "../support/machines.ts";
+import { boot, credentialsOf, felix, PATIENT, underLoad } from "../support/operations_page.ts";
+import { poll } from "../support/poll.ts";
+import { installFelix } from "../support/shell_page.ts";
+import { temporaryFolder } from "../support/temporary_folder.ts";
+
+const SOLO_SHARDS = 6;
+
+Deno.test("workers are added, retired despite a crash, and leave with their machine", async () => {
+  await using folder = await temporaryFolder();
+  await using machines = new Machines(folder.path, folder.path);
+  await installFelix(folder.path);
+  const port = await freePortRange(16);
+  const hosts = "127.0.0.1,127.0.0.2,127.0.0.3";
+  await machines.shell.type(`felix cluster init --hosts ${hosts} --out prod --base-port ${port}`);
+  await boot(machines, 1, 2, 3);
+  await poll(() => felix(machines, "stream create orders"), PATIENT);
+  await felix(machines, "stream create wide --shards 4");
+  await felix(machines, `stream create solo --shards ${SOLO_SHARDS} --replication-factor 1`);
+  await felix(machines, "setting update max_concurrent_shard_moves 4");
+  using admin = new AdminClient(credentialsOf(machines));
+  const shardsOf = (name: string) => Array.fromAsync(admin.shards.list({ name }));
+  const nodes = async () =>
+    (await Array.fromAsync(admin.nodes.list())).map(({ node }) => node.nodeId);
+  const restart = async (id: number, workers: number): Promise<void> => {
+    assertEquals(await machines.stop(id), 0);
+    machines.start(id, `felix server prod/node-${id} --workers ${workers}`);
+  };
+  const keys = Array.from({ length: 40 }, (_, at) => `key ${at}`);
+  {
+    await using client = await connect(credentialsOf(machines));
+    for (const key of keys) await client.stream("solo").publish(key, { key });
+  }
+
+  {
+    using _taken = Deno.listen({ hostname: "127.0.0.3", port: port + 11 });
+    assertEquals(await machines.stop(3), 0);
+    machines.start(3, "felix server prod/node-3 --workers 2");
+    assertEquals(await machines.ended(3), 2);
+    assertMatch(machines.log(3), new RegExp(`port ${port + 11} .* is in use: a worker needs it`));
+    machines.start(3);
+    await machines.status();
+  }
+
+  const records: string[] = [];
+  await underLoad(machines, records, async () => {
+    for (const id of [1, 2]) {
+      await restart(id, 2);
+      await poll(() => machines.log(id).includes("worker-2 serves clients"), PATIENT);
+      await machines.status();
+    }
+    await poll(async () => {
+      const [wide, solo] = [await shardsOf("wide"), await shardsOf("solo")];
+      assertEquals(await admin.placement.moves(), []);
+      assertEquals(new Set(wide.map(({ leader }) => leader)).size, 4);
+      for (const { leader, replicas } of wide) {
+        assertEquals([leader, ...replicas].map(machineOf).sort(), ["node-1", "node-2", "node-3"]);
+      }
+      return solo.length === SOLO_SHARDS;
+    }, PATIENT);
+    assertMatch(await machines.status(), /node-1 live, 2 workers[^]*node-3 live +\d/);
+    const worker = "node-1.worker-2";
+    for (const name of ["solo", "orders"]) {
+      await poll(async () => {
+        if ((await shardsOf(name))[0]!.leader === worker) return true;
+        await felix(machines, `shard move ${name}/0 ${worker}`);
+        return false;
+      }, PATIENT);
+    }
+
+    // The pause holds the retirement in the middle, where the server then dies.
+    await felix(machines, "placement pause");
+    await restart(1, 1);
+    await machines.status(/node-1\.worker-2 on 127\.0\.0\.1 is draining/);
+    await machines.kill(1);
+    machines.start(1);
+    await felix(machines, "placement resume");
+    await poll(() => machines.log(1).includes(`${worker} is retired`), PATIENT);
+    assertEquals(await nodes(), ["node-1", "node-2", "node-2.worker-2", "node-3"]);
+    const data = [...Deno.readDirSync(`${folder.path}/machines/1/prod/node-1/data`)];
+    assertMatch(`${data.map(({ name }) => name).sort()}`, /^broker,metadata,retired-broker-2-\d+$/);
+    await machines.status();
+
+    await felix(machines, "cluster remove node-2 --yes");
+    assertEquals(await nodes(), ["node-1", "node-3"]);
+  });
+  await felix(machines, "cluster add --hosts 127.0.0.4 --workers 3");
+  await felix(machines, "cluster add --hosts 127.0.0.5");
+  const added = JSON.parse(await Deno.readTextFile(`${folder.path}/prod/node-5/cluster.json`));
+  assertEquals([added.peerTransport, added.machines.at(-1).workers], ["tcp", 3]);
+  await machines.expectRecords(records);
+  const solo = await felix(machines, `sub solo --from earliest --count ${keys.length}`);
+  assertEquals(solo.trim().split("\n").sort(), keys.toSorted());
+  const page = await (await fetch(`http://127.0.0.1:${port + 4}/metrics`)).text();
+  assert(/^felix_broker_peer_tcp_connections [1-9]/m.test(page), "a new cluster uses TCP");
+});
