@@ -120,6 +120,8 @@ export interface Target {
   /** Routing key of published batches. */
   readonly key?: string;
   readonly token?: string;
+  /** A credentials file, instead of the address, CA and token. */
+  readonly credentials?: string;
   /** Where a load without a server writes. */
   readonly directory?: string;
 }

@@ -19,8 +19,9 @@ import { type PreparedLoad, serveLoad } from "../worker.ts";
 import { prepareFelixFanout } from "./felix_fanout.ts";
 import { prepareSpread } from "./spread_load.ts";
 
-/** A client for the development broker. */
+/** A client for the development broker, or for a cluster. */
 export async function connectFelix(target: Target): Promise<FelixClient> {
+  if (target.credentials !== undefined) return await connect({ credentials: target.credentials });
   return await connect({
     addresses: `${target.hostname}:${target.port}`,
     tenant: target.tenant ?? NAMES.tenant,

@@ -1,15 +1,16 @@
 // `deno task bench-workers [WORKERS...]`: one broker's ingest rate with 1, 2, 4 ... workers, by
 // default up to the number of cores. There is one client process, with its own shard, for each
 // worker of the largest broker. Clients share the cores with the broker, so CPU time per record
-// indicates how a larger machine would scale.
+// indicates how a larger machine would scale. With `--server`, see `server.ts`.
 // deno-lint-ignore-file no-console -- a command that prints its figures
 
-import { shardForKey } from "@felix/wire";
 import { DevBroker } from "../../support/servers.ts";
 import type { IngestCell, LoadResult, Target } from "../cell.ts";
 import { Child, cpuMicroseconds } from "../child.ts";
 import { LOSSLESS } from "../session.ts";
 import { median } from "../statistics.ts";
+import { keyFor } from "./keys.ts";
+import { benchServer } from "./server.ts";
 
 /** Shards of the stream `wide` of a development broker. */
 const SHARDS = 8;
@@ -20,14 +21,6 @@ interface Figures {
   readonly brokerMicroseconds: number;
   readonly clientMicroseconds: number;
   readonly brokerCores: number;
-}
-
-/** A key that falls on `shard`. */
-function keyFor(shard: number): string {
-  const encoder = new TextEncoder();
-  for (let at = 0;; at++) {
-    if (shardForKey(encoder.encode(`key ${at}`), SHARDS) === shard) return `key ${at}`;
-  }
 }
 
 async function measure(
@@ -46,7 +39,7 @@ async function measure(
   const { port, caFile, token, tenant, namespace, pid } = broker;
   await Promise.all(processes.map(async (load, shard) => {
     await load.answer();
-    const names = { tenant, namespace, stream: "wide", key: keyFor(shard % SHARDS) };
+    const names = { tenant, namespace, stream: "wide", key: keyFor(shard % SHARDS, SHARDS) };
     const target: Target = { hostname: "127.0.0.1", port, caFile, token, ...names };
     await load.ask({ op: "prepare", cell, target });
   }));
@@ -62,6 +55,11 @@ async function measure(
     clientMicroseconds: (used() - before.clients) / records,
     brokerCores: ofBroker / 1000 / ms,
   };
+}
+
+if (Deno.args.includes("--server")) {
+  await benchServer(Deno.args);
+  Deno.exit();
 }
 
 const cores = navigator.hardwareConcurrency;
