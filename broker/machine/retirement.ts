@@ -3,6 +3,7 @@
 // worker. Nothing is recorded, so after a crash the next start repeats the steps.
 
 import { machineOf, readText, workerDirectory, workerId, workerOf } from "@felix/service";
+import type { Child } from "@felix/service";
 import { existsSync, renameSync } from "node:fs";
 import { join } from "@std/path";
 import { ControlPlane, ControlPlaneError } from "../cluster/control_plane/control_plane_client.ts";
@@ -17,13 +18,15 @@ import { surplusWorkers } from "./workers.ts";
 const POLL_MS = 2000;
 const TIMEOUT_MS = 5000;
 
+type SurplusProcess = Pick<Child, "hasExited" | "signal"> & { readonly status: Promise<unknown> };
+
 /** What a retirement needs of the server. */
 export interface Retirement {
   readonly machine: Machine;
   /** Sends a request to the control plane. @throws {ControlPlaneError} */
   readonly ask: <Answer>(method: "GET" | "POST" | "DELETE", path: string) => Promise<Answer>;
-  /** Starts a worker; the result stops it. */
-  readonly start: (worker: number) => () => Promise<void>;
+  /** Starts a worker whose exit does not stop the server. */
+  readonly start: (worker: number) => SurplusProcess;
   /** Resolves to false if the server is stopping. */
   readonly pause: (ms: number) => Promise<boolean>;
   readonly say: (line: string) => void;
@@ -89,14 +92,14 @@ async function retire(retirement: Retirement, worker: number): Promise<void> {
   const id = workerId(machineName(machine.cluster), worker);
   const path = `/v1/nodes/${id}`;
   say(`${id} is surplus, and runs until its shards have moved`);
-  let stop: (() => Promise<void>) | null = null;
+  let child: SurplusProcess | undefined;
   while (await pause(0)) {
-    stop ??= start(worker);
+    if (child === undefined || child.hasExited) child = start(worker);
     if (!await pause(POLL_MS)) return;
     try {
       if (!await drain(retirement, id)) continue;
-      await stop();
-      stop = null;
+      child.signal("SIGTERM");
+      await child.status;
       await ask("POST", `${path}/deregister`).catch(unlessMissing);
       await ask("DELETE", path).catch(unlessMissing);
     } catch (error) {

@@ -29,22 +29,18 @@ export async function supervise(
   const requests = new ProcessRequests(/^(1|true|yes)$/i.test(env["FELIX_STOP_WITH_STDIN"] ?? ""));
   const supervisor = new Supervisor(true);
   const { stopping } = supervisor;
-  const start = (program: "broker" | "controlplane", variables: Record<string, string>) => {
+  const spawn = (program: "broker" | "controlplane", variables: Record<string, string>) => {
     const own = program === "controlplane" ? BUILD_PERMISSIONS : ["--allow-sys=statfs"];
     const flags = ["--quiet", "--no-prompt", "--unstable-net", ...PERMISSIONS, ...own];
     const child = supervisor.start(["run", ...flags, ...programArguments(program)], variables);
     say(`started the ${program}, pid ${child.process.pid}`);
-    let isRetired = false;
-    void child.status.then(({ code }) => {
-      if (isRetired) return;
+    return child;
+  };
+  const start = (program: "broker" | "controlplane", variables: Record<string, string>) => {
+    void spawn(program, variables).status.then(({ code }) => {
       if (!stopping.aborted) say(`the ${program} exited with code ${code}; see its log`);
       supervisor.stop(code || 1);
     });
-    return async (): Promise<void> => {
-      isRetired = true;
-      child.signal("SIGTERM");
-      await child.status;
-    };
   };
   const member = memberVariables(machine, env);
   requests.handle(supervisor.actions);
@@ -82,7 +78,7 @@ export async function supervise(
       await retireSurplus({
         machine,
         ask: askAsMachine(machine, trusting.fetch, stopping),
-        start: (worker) => start("broker", brokerVariables(machine, env, worker)),
+        start: (worker) => spawn("broker", brokerVariables(machine, env, worker)),
         pause: (ms) => supervisor.pause(ms),
         say,
       });

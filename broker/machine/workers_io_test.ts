@@ -34,7 +34,12 @@ async function retire(directory: string): Promise<string[]> {
     ask: (method, path) => Promise.try(() => answer(method, path) as never),
     start: (worker) => {
       events.push(`start ${worker}`);
-      return () => Promise.resolve(void events.push("stop"));
+      const signal = (): void => {
+        events.push("stop");
+        child.hasExited = true;
+      };
+      const child = { hasExited: false, status: Promise.resolve(), signal };
+      return child;
     },
     pause: () => Promise.resolve(true),
     say: () => {},

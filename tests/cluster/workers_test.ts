@@ -34,6 +34,12 @@ Deno.test("workers are added, retired despite a crash, and leave with their mach
     assertEquals(await machines.stop(id), 0);
     machines.start(id, `felix server prod/node-${id} --workers ${workers}`);
   };
+  const moveTo = (name: string, node: string) =>
+    poll(async () => {
+      if ((await shardsOf(name))[0]!.leader === node) return true;
+      await felix(machines, `shard move ${name}/0 ${node}`);
+      return false;
+    }, PATIENT);
   const keys = Array.from({ length: 40 }, (_, at) => `key ${at}`);
   {
     await using client = await connect(credentialsOf(machines));
@@ -68,13 +74,7 @@ Deno.test("workers are added, retired despite a crash, and leave with their mach
     }, PATIENT);
     assertMatch(await machines.status(), /node-1 live, 2 workers[^]*node-3 live +\d/);
     const worker = "node-1.worker-2";
-    for (const name of ["solo", "orders"]) {
-      await poll(async () => {
-        if ((await shardsOf(name))[0]!.leader === worker) return true;
-        await felix(machines, `shard move ${name}/0 ${worker}`);
-        return false;
-      }, PATIENT);
-    }
+    for (const name of ["solo", "orders"]) await moveTo(name, worker);
 
     // The pause holds the retirement in the middle, where the server then dies.
     await felix(machines, "placement pause");
@@ -101,4 +101,13 @@ Deno.test("workers are added, retired despite a crash, and leave with their mach
   assertEquals(solo.trim().split("\n").sort(), keys.toSorted());
   const page = await (await fetch(`http://127.0.0.1:${port + 4}/metrics`)).text();
   assert(/^felix_broker_peer_tcp_connections [1-9]/m.test(page), "a new cluster uses TCP");
+
+  // A retired worker's id can be used again, and a recovery keeps what the worker holds.
+  await restart(1, 2);
+  await moveTo("orders", "node-1.worker-2");
+  for (const id of [1, 3]) await machines.kill(id);
+  const recovery = await machines.shell.type("felix cluster recover machines/1/prod/node-1 --yes");
+  assertMatch(recovery, /Removes permanently: node-3, node-4, node-5\n/);
+  machines.start(1, "felix server prod/node-1 --workers 2");
+  await machines.expectRecords(records);
 });

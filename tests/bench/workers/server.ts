@@ -43,12 +43,15 @@ async function measure(size: number, workers: number, shards: number, cell: Inge
     const target: Target = { hostname: "127.0.0.1", port, ...credentialsOf(machines), ...names };
     await load.ask({ op: "prepare", cell, target });
   }));
+  const run = () => Promise.all(loads.map((load) => load.ask<LoadResult>({ op: "run" })));
+  // Every process compiles its own hot code, which would count against more workers.
+  await run();
   const pids = ids.map((id) =>
     [...machines.log(id).matchAll(/started the broker, pid (\d+)/g)].map(([, pid]) => Number(pid))
   );
   const before = pids.map((own) => own.map((pid) => cpuMicroseconds(pid)));
   const startMs = performance.now();
-  const results = await Promise.all(loads.map((load) => load.ask<LoadResult>({ op: "run" })));
+  const results = await run();
   const seconds = (performance.now() - startMs) / 1000;
   const used = pids.map((own, id) => own.map((pid, at) => cpuMicroseconds(pid) - before[id]![at]!));
   const records = sum(results.map(({ completed }) => completed));
@@ -65,7 +68,7 @@ export async function benchServer(args: readonly string[]): Promise<void> {
   const counts = given.length > 0 ? given : [1, 2, 4];
   const size = Number(args.find((arg) => arg.startsWith("--machines="))?.split("=")[1] ?? 1);
   const shards = size * Math.max(...counts);
-  const batches = Math.ceil((args.includes("--smoke") ? 2000 : 60_000) / shards);
+  const batches = Math.ceil((args.includes("--smoke") ? 2000 : 40_000) / shards);
   const cell: IngestCell = { kind: "ingest", payloadBytes: 256, batch: 64, records: 64 * batches };
   print(`felix server: ${size} machine(s), ${shards} clients, records of 256 B in batches of 64\n`);
   print("workers  records/s  broker us/record  growth  each broker's share of its machine");
