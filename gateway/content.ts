@@ -1,5 +1,6 @@
 // Payloads in JSON (spec/http.md §4): as `data`, `text` or `base64`. Rule: no form changes a value.
 
+import type { StoredRecord } from "@felix/client";
 import { z } from "zod";
 import { invalid } from "./problem.ts";
 import { JsonText } from "./reply.ts";
@@ -99,12 +100,8 @@ export function contentOf(payload: Uint8Array, encoding: z.infer<typeof ENCODING
 
 /** A record's key and headers for a response, as text; of repeated headers the last. */
 export function fieldsOf(
-  record: {
-    readonly recordKey?: Uint8Array | undefined;
-    readonly headers?: readonly (readonly [string, Uint8Array])[];
-  },
+  { recordKey, headers }: Pick<StoredRecord, "recordKey" | "headers">,
 ): { key: string | undefined; headers: Record<string, string> | undefined } {
-  const { recordKey, headers = [] } = record;
   const pairs = headers.map(([name, value]) => [name, lenientUtf8.decode(value)]);
   return {
     key: recordKey && lenientUtf8.decode(recordKey),

@@ -53,6 +53,12 @@ export const WHOLE: z.ZodInt = z.int().min(0);
 /** How long a request may wait. */
 export const WAIT_MS: z.ZodInt = WHOLE.max(MAX_WAIT_MS);
 
+/** A boolean in a query. */
+export const FLAG: z.ZodType<boolean> = z.preprocess(
+  (text) => text === "true" || (text === "false" ? false : text),
+  z.boolean().default(false),
+);
+
 /** Infers a route's types. */
 export function route<Query, Body>(definition: Route<Query, Body>): Route {
   return definition;

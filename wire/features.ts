@@ -85,3 +85,6 @@ export const FEATURE_HI_PUBLISH_ANSWER_ON_COMPLETION = 0x40;
 export const FEATURE_HI_SUBSCRIBE_END = 0x80;
 /** Second word: supports `ack_durability` on `stream_shards_view`. */
 export const FEATURE_HI_ACK_DURABILITY = 0x100;
+
+/** In `deno_features`, of this implementation only: JSON publishes may have `blocks`. */
+export const DENO_FEATURE_JSON_BLOCKS = 0x01;

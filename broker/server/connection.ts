@@ -173,7 +173,8 @@ export class ClientConnection {
   async authenticate(auth: AuthMessage): Promise<ClientInfo | Refusal> {
     const { client_flags = "", client_features = "", client_features_hi = "" } = auth;
     const offer =
-      `${client_flags},${client_features},${client_features_hi},${auth.client_flags_ext}`;
+      `${client_flags},${client_features},${client_features_hi},${auth.client_flags_ext},` +
+      auth.deno_features;
     const key = `${offer}\n${auth.tenant_id}\n${auth.token}`;
     const known = this.#clients.get(key);
     if (

@@ -13,6 +13,7 @@ import {
   FEATURE_CACHE_WATCH_RETAINED,
   FEATURE_CONSUMER_GROUP,
   FEATURE_COUNTERS,
+  DENO_FEATURE_JSON_BLOCKS,
   FEATURE_ERROR_CODES,
   FEATURE_EXTENDED,
   FEATURE_GROUP_ADMIN,
@@ -133,6 +134,8 @@ export interface ClientInfo {
   readonly features: number;
   /** Second word, 0 unless the first one carries the marker. */
   readonly featuresHigh: number;
+  /** Its `deno_features`. */
+  readonly privateFeatures: number;
   /** The granted publish window; with 0, acks are sent in completion order. */
   readonly publishWindow: number;
   /** Whether non-idempotent publishes are acked in completion order despite a window. */
@@ -173,6 +176,7 @@ export function clientInfoOf(
     readsCodes: offersCodes(auth),
     readsHeaders: (flags & FLAG_EXTENDED) !== 0 &&
       ((auth.client_flags_ext ?? 0) & EXTENSION_RECORD_HEADERS) !== 0,
+    privateFeatures: auth.deno_features ?? 0,
     hasBaseline: lacking === 0,
     principal: principalOf(grants),
   };
@@ -224,5 +228,7 @@ export function authOk(
     ...(extended ? { server_features_hi: high } : {}),
     ...(takesHeaders ? { server_flags_ext: EXTENSION_RECORD_HEADERS } : {}),
     ...(client.publishWindow > 0 ? { publish_window: client.publishWindow } : {}),
+    ...takesHeaders && (client.privateFeatures & DENO_FEATURE_JSON_BLOCKS) !== 0 &&
+      { deno_features: DENO_FEATURE_JSON_BLOCKS },
   };
 }

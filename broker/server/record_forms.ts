@@ -3,9 +3,9 @@
 // receives a record that it cannot read. A batch is stored completely or refused.
 
 import { MAX_PUBLISHER_BYTES } from "@felix/storage";
-import { hasReservedHeader } from "@felix/wire";
+import { decodeRecordBlock, hasReservedHeader, WireError } from "@felix/wire";
 import type { Grants } from "../auth/grants.ts";
-import { bodyBytes, hasRecordOver, publisherBytes } from "../core/mod.ts";
+import { bodyBytes, hasRecordOver, publisherBytes, recordBatchOf } from "../core/mod.ts";
 import type { RecordBatch, StreamShard } from "../core/mod.ts";
 import type { ClusterView } from "./cluster_view.ts";
 import { REFUSAL } from "./refusal.ts";
@@ -68,6 +68,24 @@ export function publisherOn(
   principal: string | null,
 ): string | null {
   return log === null || writes(context, "publisher_principal") ? principal : null;
+}
+
+/** The batch of a JSON publish, or the refusal of its blocks. */
+export function jsonBatchOf(
+  payloads: readonly Uint8Array[],
+  blocks: readonly Uint8Array[] | undefined,
+): RecordBatch | Refusal {
+  const batch = recordBatchOf(payloads);
+  if (blocks === undefined) return batch;
+  if (blocks.length !== payloads.length) return REFUSAL.malformedBatch;
+  const filled = blocks.filter(({ length }) => length > 0);
+  try {
+    filled.forEach(decodeRecordBlock);
+  } catch (error) {
+    if (error instanceof WireError) return REFUSAL.malformedBatch;
+    throw error;
+  }
+  return filled.length === 0 ? batch : { ...batch, blocks: recordBatchOf(blocks).body };
 }
 
 /** Why a shard refuses a batch; `null` if it accepts it. */

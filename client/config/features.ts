@@ -12,6 +12,7 @@ import {
   FEATURE_CACHE_WATCH_RETAINED,
   FEATURE_CONSUMER_GROUP,
   FEATURE_COUNTERS,
+  DENO_FEATURE_JSON_BLOCKS,
   FEATURE_ERROR_CODES,
   FEATURE_EXTENDED,
   FEATURE_GROUP_ADMIN,
@@ -86,6 +87,7 @@ export type FeatureName =
   | "headTrim"
   | "idempotentProducer"
   | "inspect"
+  | "jsonHeaders"
   | "publishConditional"
   | "publishers"
   | "publishPipeline"
@@ -116,13 +118,15 @@ export interface Negotiated {
   readonly featuresHigh: number;
   /** Frame extensions that it reads. */
   readonly extensions?: number;
+  /** Features of this implementation only. */
+  readonly privateFeatures?: number;
   /** Maximum unacknowledged publishes; 0 if the broker granted no window. */
   readonly publishWindow: number;
   /** Client ports it listens on besides the one dialled; usually empty. */
   readonly listenerPorts: readonly number[];
 }
 
-type Place = "flags" | "features" | "featuresHigh" | "extensions";
+type Place = "flags" | "features" | "featuresHigh" | "extensions" | "privateFeatures";
 
 const BITS: Readonly<Record<FeatureName, readonly [Place, number]>> = {
   ackDurability: ["featuresHigh", FEATURE_HI_ACK_DURABILITY],
@@ -149,6 +153,7 @@ const BITS: Readonly<Record<FeatureName, readonly [Place, number]>> = {
   headTrim: ["featuresHigh", FEATURE_HI_HEAD_TRIM],
   idempotentProducer: ["features", FEATURE_IDEMPOTENT_PRODUCER],
   inspect: ["featuresHigh", FEATURE_HI_INSPECT],
+  jsonHeaders: ["privateFeatures", DENO_FEATURE_JSON_BLOCKS],
   publishConditional: ["features", FEATURE_PUBLISH_CONDITIONAL],
   publishers: ["flags", FLAG_EVENT_BATCH_PUBLISHER],
   publishPipeline: ["features", FEATURE_PUBLISH_PIPELINE],
@@ -187,6 +192,7 @@ export interface Offer {
   readonly client_features: number;
   readonly client_features_hi: number;
   readonly client_flags_ext: number;
+  readonly deno_features: number;
 }
 
 const OFFERED_FLAGS = FLAG_BINARY_PUBLISH_BATCH | FLAG_BINARY_EVENT_BATCH |
@@ -229,5 +235,6 @@ export function offerOf(
     client_features: features >>> 0,
     client_features_hi: OFFERED_FEATURES_HIGH,
     client_flags_ext: EXTENSION_RECORD_HEADERS,
+    deno_features: DENO_FEATURE_JSON_BLOCKS,
   };
 }

@@ -44,6 +44,7 @@ function negotiated(message: AuthOkMessage): Negotiated {
     features,
     featuresHigh: extended ? (message.server_features_hi ?? 0) >>> 0 : 0,
     extensions: (message.server_flags & FLAG_EXTENDED) === 0 ? 0 : message.server_flags_ext ?? 0,
+    privateFeatures: message.deno_features ?? 0,
     publishWindow: message.publish_window ?? 0,
     listenerPorts: message.listener_ports ?? [],
   };

@@ -14,6 +14,7 @@ export const PUBLISH = {
   ack: true,
   delivery: true,
   retrySafe: true,
+  spread: true,
   delayMs: true,
   expectedOffset: true,
 } as const;

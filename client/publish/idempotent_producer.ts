@@ -30,7 +30,7 @@ import type { ProducerPublishOptions } from "./producer_types.ts";
 import { framePayloadBytes } from "./publish_frame.ts";
 import type { PublishResult } from "./publish_options.ts";
 import type { PublishScope } from "./publish_call.ts";
-import { blocksOf, payloadOf, refuseBlocks } from "./record_blocks.ts";
+import { blocksOf, payloadOf } from "./record_blocks.ts";
 import type { RecordLike } from "./record_blocks.ts";
 
 /** Frame overhead per batch: header, producer id and sequence number. */
@@ -277,7 +277,6 @@ class Producer implements IdempotentProducer, ShardHost {
     const bytes = payloads.map((payload) => payloadOf(payload, operation));
     const named = namedShard(options, operation);
     const blocks = blocksOf(payloads, options, settings.tracing, operation);
-    if (named !== 0) refuseBlocks(blocks, "shard", operation);
     const scope = this.#scope;
     const frame = { scope, payloads: bytes, key, shard: named, blocks, ack: 2 } as const;
     const budgetBytes = framePayloadBytes(frame) + AROUND_BYTES;

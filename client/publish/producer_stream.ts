@@ -12,6 +12,7 @@ import { readAnswer } from "./publish_answer.ts";
 import type { PublishAnswer } from "./publish_answer.ts";
 import type { PublishScope } from "./publish_call.ts";
 import { blocksFor, DeclaredShardCount, unserved } from "./publish_frame.ts";
+import { blocksMember } from "./record_blocks.ts";
 
 /** Batches per producer that a shard remembers for deduplication. */
 export const MAX_WINDOW = 64;
@@ -103,6 +104,7 @@ export class ProducerStream implements ChannelUser {
         namespace,
         stream,
         payloads,
+        ...blocksMember(batch.content.blocks),
         ...(key === null ? {} : { key }),
         ...(shard === 0 ? {} : { shard }),
         request_id: BigInt(batch.requestId),

@@ -1,6 +1,5 @@
 // Encodes a publish frame (spec/wire.md §5.1 to §5.3) directly into the stream's buffer. Its size
-// is computed first, to reserve budget. Only JSON can name a shard, and only a binary frame can
-// carry header blocks.
+// is computed first, to reserve budget. Only JSON can name a shard.
 
 import { encodeMessage, encodePublishScoped } from "@felix/wire";
 import type { ByteWriter } from "@felix/wire";
@@ -8,7 +7,7 @@ import type { BrokerRefusal } from "../errors/broker_failure.ts";
 import { UnsupportedError } from "../errors/classes.ts";
 import { serves } from "../config/features.ts";
 import type { Channel } from "../connection/channel.ts";
-import type { RecordBlocks } from "./record_blocks.ts";
+import { blocksMember, type RecordBlocks } from "./record_blocks.ts";
 import type { StreamScope } from "./stream_scope.ts";
 
 /** Maximum overhead of a JSON publish besides its names and records. */
@@ -34,7 +33,9 @@ export function framePayloadBytes(content: FrameContent): number {
   let bytes = content.scope.bytes.length + 4;
   if (content.shard !== 0) {
     bytes = JSON_AROUND_BYTES + ESCAPE_BYTES * bytes;
-    for (const payload of content.payloads) bytes += 3 + 4 * Math.ceil(payload.length / 3);
+    for (const each of [...content.payloads, ...blocksMember(content.blocks).blocks ?? []]) {
+      bytes += 3 + 4 * Math.ceil(each.length / 3);
+    }
     return bytes;
   }
   if (content.ack !== 0) bytes += 9;
@@ -47,8 +48,9 @@ export function framePayloadBytes(content: FrameContent): number {
 /** The error if the broker lacks a feature that the frame needs; otherwise `null`. */
 export function unserved(content: FrameContent, channel: Channel): UnsupportedError | null {
   const { shard, blocks, scope } = content;
-  if (shard === 0 && (blocks === null || blocks.isTraceOnly)) return null;
-  const feature = shard === 0 ? "recordHeaders" : "explicitShard";
+  const isPlain = blocks === null || blocks.isTraceOnly;
+  if (shard === 0 && isPlain) return null;
+  const feature = shard === 0 ? "recordHeaders" : isPlain ? "explicitShard" : "jsonHeaders";
   if (serves(channel.negotiated!, feature)) return null;
   const { broker } = channel;
   const about = { operation: "publish", resource: scope.resource, broker, feature };
@@ -85,6 +87,7 @@ export function appendPublish(channel: Channel, content: FrameContent, requestId
     type: "publish_batch",
     ...namesOf(scope),
     payloads,
+    ...blocksMember(content.blocks),
     shard,
     ...(ack === 0 ? { ack: "none" } : { request_id: BigInt(requestId), ack: "per_batch" }),
   }, channel.out);

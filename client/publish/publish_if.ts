@@ -9,12 +9,14 @@ import { askShard } from "../routing/ask_shard.ts";
 import type { Route } from "../routing/route.ts";
 import type { CallOptions, Offset } from "../types.ts";
 import type { PublishResult } from "./publish_options.ts";
+import { blocksMember, type RecordBlocks } from "./record_blocks.ts";
 
 /** The records and expected offset of a conditional publish. */
 export interface ConditionalPublish {
   /** Operation name in errors and hooks. */
   readonly operation: string;
   readonly payloads: readonly Uint8Array[];
+  readonly blocks: RecordBlocks | null;
   readonly shard: number;
   readonly expectedOffset: Offset;
 }
@@ -23,18 +25,21 @@ export interface ConditionalPublish {
 export async function publishIf(
   context: LeaderContext,
   route: Route,
-  { operation, payloads, shard, expectedOffset }: ConditionalPublish,
+  { operation, payloads, blocks, shard, expectedOffset }: ConditionalPublish,
   options: CallOptions,
 ): Promise<PublishResult> {
+  const member = blocksMember(blocks);
   const { answer, broker, attempts } = await askShard(context, route, shard, {
     operation,
     feature: "publishConditional",
+    alsoNeeds: member.blocks === undefined ? [] : ["jsonHeaders"],
     answers: ["publish_ok", "publish_refused"],
     idempotent: false,
     message: (fields) => ({
       type: "publish_if",
       ...fields,
       payloads,
+      ...member,
       expected_offset: expectedOffset,
     }),
   }, options);

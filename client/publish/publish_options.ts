@@ -16,6 +16,8 @@ export interface PublishOptions extends CallOptions, ShardChoice, RecordFields {
    * until it is acknowledged, and sets `mayBeDuplicated`.
    */
   readonly delivery?: "report" | "atLeastOnce";
+  /** Without a `key`: sends the call to a random shard instead of shard 0; default false. */
+  readonly spread?: boolean;
   /** Retry when the broker confirms that nothing was applied; default true. */
   readonly retrySafe?: boolean;
   /**

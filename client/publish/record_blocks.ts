@@ -102,9 +102,7 @@ export function blocksOf(
   return isTraceOnly && trace === undefined ? null : { each, isTraceOnly };
 }
 
-/** Rejects keys and headers where the message cannot carry them. @throws {InvalidArgumentError} */
-export function refuseBlocks(blocks: RecordBlocks | null, option: string, operation: string): void {
-  if (blocks === null || blocks.isTraceOnly) return;
-  const message = `a publish with ${option} cannot carry headers or a recordKey`;
-  throw new InvalidArgumentError({ message, operation });
+/** The `blocks` member of a JSON publish, which a trace context alone does not get. */
+export function blocksMember(blocks: RecordBlocks | null): { blocks?: readonly Uint8Array[] } {
+  return blocks === null || blocks.isTraceOnly ? {} : { blocks: blocks.each };
 }

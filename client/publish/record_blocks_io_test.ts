@@ -92,11 +92,11 @@ networkTest("headers that cannot be sent fail their call and no other", async ()
     for (const headers of [{ "": "" }, { "felix.a": "" }, { a: "x".repeat(65_536) }, ["ab"]]) {
       await assertRejects(() => way.publish("p", { headers } as object), InvalidArgumentError);
     }
-    await assertRejects(() => way.publish("p", { headers, shard: 1 }), InvalidArgumentError);
+    await assertRejects(() => way.publish("p", { headers, shard: 1 }), UnsupportedError);
   }
   await assertRejects(
     () => orders.publish("p", { headers, expectedOffset: 0n }),
-    InvalidArgumentError,
+    UnsupportedError,
   );
   assertEquals(broker.memory.texts("orders"), ["before", "after", "before", "after"]);
 });

@@ -20,7 +20,7 @@ import { commit, readState } from "../publish/commit.ts";
 import type { CommitOptions, CommitResult, StateOptions, StateValue } from "../publish/commit.ts";
 import { publishMany } from "../publish/publish_many.ts";
 import type { PublishManyOptions } from "../publish/publish_many.ts";
-import { blocksOf, payloadOf, refuseBlocks } from "../publish/record_blocks.ts";
+import { blocksOf, payloadOf } from "../publish/record_blocks.ts";
 import type { KeyedRecord, RecordLike } from "../publish/record_blocks.ts";
 import { trim } from "../publish/trim.ts";
 import type { TrimOptions, TrimResult } from "../publish/trim.ts";
@@ -291,7 +291,7 @@ export class FelixStream implements StreamHandle {
     ack: AckMode,
   ): Promise<PublishResult> {
     checkPublishOptions(options, ack, operation);
-    const key = routingKey(options.key, operation);
+    const key = routingKey(options.key, operation) ?? this.#spreadKey(options, operation);
     const shard = namedShard(options, operation);
     const payloads = records.map((record) => payloadOf(record, operation));
     const blocks = blocksOf(records, options, this.#parts.publisher.tracing, operation);
@@ -302,12 +302,24 @@ export class FelixStream implements StreamHandle {
       return publishDelayed(this.#parts.jobs, this.#scope.route, delayed, options);
     }
     if (expectedOffset !== undefined) {
-      refuseBlocks(blocks, "expectedOffset", operation);
-      return this.#sendIf({ operation, payloads, shard, expectedOffset }, key, options);
+      return this.#sendIf({ operation, payloads, blocks, shard, expectedOffset }, key, options);
     }
-    if (shard !== 0) refuseBlocks(blocks, "shard", operation);
     const request = { operation, key, shard, blocks, ack: ACK_BYTE[ack] };
     return this.#parts.publisher.publish(this.#scope, payloads, request, options);
+  }
+
+  /** A random routing key, which the broker maps to a shard without this client's help. */
+  #spreadKey(
+    { spread, shard, expectedOffset }: PublishOptions,
+    operation: string,
+  ): Uint8Array | null {
+    if (!spread) return null;
+    if ((shard ?? expectedOffset) !== undefined) {
+      const message = "spread cannot be combined with shard or expectedOffset";
+      throw new InvalidArgumentError({ message, operation });
+    }
+    const random = this.#parts.core.random() * 2 ** 32;
+    return Uint8Array.of(random >>> 24, random >>> 16, random >>> 8, random);
   }
 
   async #sendIf(

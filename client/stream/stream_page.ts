@@ -1,7 +1,7 @@
 // Paged reads of a stream and offset lookup by time. Neither holds anything open; use a
 // subscription to follow new records.
 
-import type { StreamRecord as WireRecord } from "@felix/wire";
+import { decodeRecordBlock, JOB_STAMP_HEADER, type StreamRecord as WireRecord } from "@felix/wire";
 import { fromUtf8, timeOf } from "../internal/bytes.ts";
 import { CursorError, InvalidArgumentError } from "../errors/classes.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
@@ -20,7 +20,7 @@ export interface ReadOptions extends CallOptions {
   readonly end?: Offset;
   /** Records at most; default: as many as the broker puts into a page. */
   readonly maxRecords?: number;
-  /** Payload bytes at most; the first record comes whatever its size. */
+  /** Bytes of payloads, keys and headers at most; the first record comes whatever its size. */
   readonly maxBytes?: number;
 }
 
@@ -34,6 +34,12 @@ export interface StoredRecord {
   readonly time?: Date | undefined;
   /** The publisher's identity, if the broker stored it. */
   readonly publisher?: string;
+  /** The key stored with it. Brokers before 0.3.0 send none in pages, and no headers. */
+  readonly recordKey: Uint8Array | undefined;
+  /** Its headers in their order, in a form that `publish` takes; a name may repeat. */
+  readonly headers: readonly (readonly [name: string, value: Uint8Array])[];
+  /** The last header of that name as UTF-8 text. */
+  header(name: string): string | undefined;
   /** The payload as UTF-8 text. */
   text(): string;
   /** The payload as JSON. @throws {SyntaxError} it is not valid JSON */
@@ -91,15 +97,27 @@ async function readFrom(
       ...(end === undefined ? {} : { end }),
       max_records: maxRecords,
       max_bytes: BigInt(maxBytes),
+      with_blocks: true,
     }),
   }, options);
   return { records: answer.records.map(recordOf), next: answer.next_offset };
 }
 
-function recordOf({ offset, payload, publisher, timestamp_micros }: WireRecord): StoredRecord {
+function recordOf(
+  { offset, payload, publisher, timestamp_micros, block }: WireRecord,
+): StoredRecord {
+  const { key, headers: all = [] } = block ? decodeRecordBlock(block) : {};
+  // A job's stamp is for brokers, and would be refused if the headers were published again.
+  const headers = all.filter(({ name }) => name !== JOB_STAMP_HEADER);
   return {
     offset,
     payload,
+    recordKey: key,
+    headers: headers.map(({ name, value }) => [name, value]),
+    header(wanted) {
+      const found = headers.findLast(({ name }) => name === wanted);
+      return found && fromUtf8(found.value);
+    },
     time: timeOf(timestamp_micros),
     ...(publisher === undefined ? {} : { publisher }),
     text: () => fromUtf8(payload),

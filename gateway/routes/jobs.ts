@@ -6,7 +6,7 @@ import { z } from "zod";
 import { CONTENT, contentOf, ENCODING, HEADERS, ONE_CONTENT, payloadOf } from "../content.ts";
 import { invalid, Problem } from "../problem.ts";
 import { json, NO_CONTENT } from "../reply.ts";
-import { type Call, integer, query, type Route, route, WAIT_MS, WHOLE } from "../route.ts";
+import { type Call, FLAG, integer, query, type Route, route, WAIT_MS, WHOLE } from "../route.ts";
 
 const JOBS = "/v1/queues/{queue}/jobs";
 const MAX_JOBS = 1000;
@@ -163,11 +163,7 @@ const cancel = route({
   summary: "Cancel a job",
   query: query({
     ...GROUP,
-    force: z.preprocess(
-      (text) => text === "true" || (text === "false" ? false : text),
-      z.boolean().default(false),
-    )
-      .describe("Cancels it even if it is running."),
+    force: FLAG.describe("Cancels it even if it is running."),
   }),
   responses: { 204: ["Cancelled", null] },
   async handle(call) {

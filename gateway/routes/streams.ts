@@ -1,6 +1,6 @@
 // Publishing and paged reads (spec/http.md §5).
 
-import type { PublishResult, StoredRecord, StreamHandle } from "@felix/client";
+import type { FelixEvent, PublishResult, StoredRecord, StreamHandle } from "@felix/client";
 import { z } from "zod";
 import {
   CONTENT,
@@ -13,7 +13,7 @@ import {
 } from "../content.ts";
 import { describe, invalid, Problem, problemReply } from "../problem.ts";
 import { json, type Reply } from "../reply.ts";
-import { integer, query, type Route, route, WHOLE } from "../route.ts";
+import { FLAG, integer, query, type Route, route, WHOLE } from "../route.ts";
 
 const PATH = "/v1/streams/{stream}/records";
 const MAX_RECORDS = 1000;
@@ -43,10 +43,7 @@ const PUBLISHED = z.object({ shard: z.int().nullable(), offset: z.int().nullable
 /** A record for a response. */
 export function recordOf(
   shard: number,
-  record:
-    & Pick<StoredRecord, "payload" | "time">
-    & { readonly offset: bigint | null }
-    & Parameters<typeof fieldsOf>[0],
+  record: StoredRecord | FelixEvent,
   encoding: z.infer<typeof ENCODING>,
 ): object {
   const { offset, time, payload } = record;
@@ -60,12 +57,13 @@ const publish = route({
   summary: "Publish a record, or an array of them",
   query: query({
     shard: integer(SHARD.optional()).describe("Puts all records on this shard, or none."),
+    spread: FLAG.describe("Sends records without a key to a random shard instead of shard 0."),
     expectedOffset: integer(WHOLE.optional())
       .describe("Writes only if this is the next offset of `shard`, by default 0."),
   }),
   body: z.union([NEW_RECORD, z.array(NEW_RECORD).min(1).max(MAX_RECORDS)]),
   responses: { 201: ["Committed", z.union([PUBLISHED, z.array(PUBLISHED)])] },
-  async handle({ felix, params, query: { shard, expectedOffset }, body, header }) {
+  async handle({ felix, params, query: { shard, spread, expectedOffset }, body, header }) {
     if (header("idempotency-key") !== undefined) {
       throw invalid("a publish has no Idempotency-Key: add a job instead, or set expectedOffset");
     }
@@ -75,11 +73,13 @@ const publish = route({
     ));
     const reply = (places: readonly object[]) =>
       json(201, Array.isArray(body) ? places : places[0]);
-    if ((shard ?? expectedOffset) === undefined) return await publishByKey(stream, records, reply);
+    if ((shard ?? expectedOffset) === undefined) {
+      return await publishByKey(stream, records, spread, reply);
+    }
     const condition = expectedOffset === undefined
       ? {}
       : { expectedOffset: BigInt(expectedOffset) };
-    const first = await stream.publishBatch(records, { shard: shard ?? 0, ...condition });
+    const first = await stream.publishBatch(records, { shard: shard ?? 0, spread, ...condition });
     return reply(records.map((_, at) => placeOf(first, at)));
   },
 });
@@ -87,9 +87,10 @@ const publish = route({
 async function publishByKey(
   stream: StreamHandle,
   records: Parameters<StreamHandle["publishMany"]>[0],
+  spread: boolean,
   reply: (places: readonly object[]) => Reply,
 ): Promise<Reply> {
-  const outcomes = await stream.publishMany(records);
+  const outcomes = await stream.publishMany(records, { spread });
   const results = outcomes.map((each) =>
     each.status === "fulfilled" ? placeOf(each.value, 0) : { error: describe(each.reason) }
   );

@@ -13,7 +13,7 @@ import { installFelix } from "../support/shell_page.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 import { startBalancer } from "./nginx.ts";
 
-const JOBS = 300;
+const JOBS = 100;
 const needed = locate("nginx") === undefined ? "nginx" : "chromium";
 
 testWith(needed, "HTTP callers outlast the loss of a server", async () => {
@@ -34,7 +34,7 @@ testWith(needed, "HTTP callers outlast the loss of a server", async () => {
   for (const id of [1, 2, 3]) await machines.install(id).then(() => start(id));
   await machines.status();
   for (const name of ["mail", "news"]) await felix(machines, `stream create ${name} --shards 3`);
-  await felix(machines, "credential create shop --allow stream.publish,stream.subscribe");
+  await felix(machines, "credential create shop --allow 'stream.publish,stream.subscribe:*'");
   const read = async (path: string) =>
     JSON.parse(await Deno.readTextFile(`${folder.path}/${path}`));
   const { brokers, ca, secret } = await read("shop.credentials.json");

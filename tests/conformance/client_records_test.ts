@@ -44,6 +44,25 @@ testsOnOneBroker("records", { durable: true, env: { FELIX_RECORD_PUBLISHERS: "tr
     }
   },
 
+  "keys and headers go to any shard, with a condition too, and pages return them":
+    needingPermissions(async (broker) => {
+      await using client = await connectTo(broker);
+      const wide = client.stream("wide");
+      const fields = (text: string) => ({ shard: 5, recordKey: text, headers: { h: text } });
+      await wide.publish("a", fields("a"));
+      await (await wide.producer()).publish("b", fields("b"));
+      await wide.publish("c", { ...fields("c"), expectedOffset: 2n });
+      await wide.publish("d", { ...fields("d"), delayMs: 1 });
+      await Array.fromAsync(await wide.subscribe({ shard: 5, end: 4n }));
+      const { records } = await wide.read({ shard: 5 });
+      assertEquals(
+        records.map(({ recordKey, headers }) => [recordKey, headers]),
+        [..."abcd"].map((text) => [utf8(text), [["h", utf8(text)]]]),
+      );
+      assertEquals(records[0]!.header("h"), "a");
+      assertEquals((await wide.read({ shard: 5, maxBytes: 10 })).records.length, 1);
+    }),
+
   "records go to the requested shard": needingPermissions(async (broker) => {
     await using client = await connectTo(broker);
     const wide = client.stream("wide");

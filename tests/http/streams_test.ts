@@ -65,6 +65,16 @@ Deno.test("streams and caches over HTTP", async (test) => {
     await poll(async () => await broker.metric("felix_sub_connection_subscribers") === 0);
   });
 
+  await test.step("records without a key are spread on request", async () => {
+    const shards = new Set<number>();
+    await poll(async () => {
+      const { json } = await api("POST streams/wide/records?spread=true", { text: "x" });
+      return shards.add(json.shard).size === 8;
+    }, { everyMs: 0 });
+    const both = await api("POST streams/wide/records?spread=true&shard=1", { text: "x" });
+    assertEquals(codeOf(both), "400 invalid_argument");
+  });
+
   await test.step("cache entries have versions, and are never served as a page", async () => {
     const path = "caches/sessions/entries/a%2Fb%20%C3%A9";
     assertEquals(codeOf(await api(`GET ${path}`)), "404 key_not_found");

@@ -83,6 +83,8 @@ export interface StreamRecord {
   readonly publisher?: string;
   /** Append time, microseconds since the Unix epoch. */
   readonly timestamp_micros: bigint;
+  /** This implementation only, after `with_blocks`: its key and headers, if it has any. */
+  readonly block?: Uint8Array;
 }
 
 /** A claimed record. */

@@ -38,6 +38,8 @@ export interface PublishBatchMessage {
   readonly stream: string;
   /** The records' bytes. */
   readonly payloads: readonly Uint8Array[];
+  /** This implementation only: each record's key and headers (§5.7). */
+  readonly blocks?: readonly Uint8Array[];
   /** Key. */
   readonly key?: Uint8Array;
   /** Shard index. */
@@ -120,6 +122,8 @@ export interface PublishIdempotentMessage {
   readonly stream: string;
   /** The records' bytes. */
   readonly payloads: readonly Uint8Array[];
+  /** This implementation only: each record's key and headers (§5.7). */
+  readonly blocks?: readonly Uint8Array[];
   /** Key. */
   readonly key?: Uint8Array;
   /** Shard index. */
@@ -156,6 +160,8 @@ export interface PublishIfMessage {
   readonly stream: string;
   /** The records' bytes. */
   readonly payloads: readonly Uint8Array[];
+  /** This implementation only: each record's key and headers (§5.7). */
+  readonly blocks?: readonly Uint8Array[];
   /** Key. */
   readonly key?: Uint8Array;
   /** Shard index. */

@@ -20,6 +20,8 @@ export interface AuthMessage {
   readonly client_features_hi?: number;
   /** Frame extensions that the client can read; counts only with `FLAG_EXTENDED`. */
   readonly client_flags_ext?: number;
+  /** This implementation only: the private features that the client knows. */
+  readonly deno_features?: number;
 }
 
 /** Accepts an `auth` that brought `client_flags` (§3.2). */
@@ -38,6 +40,8 @@ export interface AuthOkMessage {
   readonly listener_ports?: readonly number[];
   /** Maximum acked publishes that may be in flight. */
   readonly publish_window?: number;
+  /** This implementation only: those of the client's private features that the broker serves. */
+  readonly deno_features?: number;
 }
 
 /** Accepts an `auth` without flags, and a `cache_put` without a request id. */

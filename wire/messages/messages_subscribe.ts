@@ -233,6 +233,8 @@ export interface StreamReadMessage {
   readonly max_bytes: bigint;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
+  /** This implementation only: asks for keys and headers, which then count towards `max_bytes`. */
+  readonly with_blocks?: boolean;
 }
 
 /** A page of records. */

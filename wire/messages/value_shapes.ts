@@ -82,6 +82,7 @@ export const STREAM_RECORD: JsonShape = object(
   required("payload", BYTES),
   optional("publisher", TEXT),
   required("timestamp_micros", U64),
+  optional("block", BYTES),
 );
 /** JSON shape of `DeadLetterRecord`. */
 export const DEAD_LETTER_RECORD: JsonShape = object(

@@ -33,6 +33,7 @@ export const SESSION_MESSAGES: readonly MessageSchema[] = [
     optional("client_features", U32),
     optional("client_features_hi", U32),
     optional("client_flags_ext", U32),
+    optional("deno_features", U32),
   ),
   message(
     "auth_ok",
@@ -42,6 +43,7 @@ export const SESSION_MESSAGES: readonly MessageSchema[] = [
     optional("server_flags_ext", U32),
     optional("listener_ports", list(U16)),
     optional("publish_window", U32),
+    optional("deno_features", U32),
   ),
   message("ok"),
   message(

@@ -118,6 +118,7 @@ export const SUBSCRIBE_MESSAGES: readonly MessageSchema[] = [
     omitted("max_records", U32, 0),
     omitted("max_bytes", U64, 0n),
     required("request_id", U64),
+    optional("with_blocks", BOOL),
   ),
   message(
     "stream_records",

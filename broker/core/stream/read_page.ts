@@ -3,8 +3,9 @@
 
 import { TrimmedError } from "@felix/storage";
 import { invariant } from "../core_error.ts";
-import { eventOf, originOf } from "./event_of.ts";
+import { blockOf, eventOf, originOf } from "./event_of.ts";
 import type { RecordOrigin } from "./event_of.ts";
+import { NO_BLOCK } from "./record_batch.ts";
 import type { StreamShard } from "./stream_shard.ts";
 
 /** Payload bytes of one page; a single record may be larger. */
@@ -20,12 +21,16 @@ export interface PageRequest {
   readonly maxRecords: number;
   /** Maximum payload bytes, up to `MAX_PAGE_BYTES`; a page has at least one record. */
   readonly maxBytes: number;
+  /** Whether records get their keys and headers, which then count as payload. */
+  readonly withBlocks?: boolean;
 }
 
 /** A record of a page. */
 export interface ReadRecord extends RecordOrigin {
   readonly offset: number;
   readonly payload: Uint8Array;
+  /** Its key and headers, if they were asked for and it has any. */
+  readonly block?: Uint8Array;
 }
 
 /** The outcome of a read. */
@@ -59,7 +64,7 @@ export async function readPage(shard: StreamShard, request: PageRequest): Promis
 
 async function read(
   { log }: StreamShard,
-  { from, maxRecords, maxBytes }: PageRequest,
+  { from, maxRecords, maxBytes, withBlocks }: PageRequest,
   until: number,
 ): Promise<PageResult & { kind: "page" }> {
   invariant(log !== null, "B12: a durable stream has a log");
@@ -73,10 +78,11 @@ async function read(
     for (const record of page.records) {
       const payload = eventOf(record, log.label);
       if (payload === null) continue;
-      bytes += payload.length;
+      const block = withBlocks ? blockOf(record) : NO_BLOCK;
+      bytes += payload.length + block.length;
       const { offset } = record;
       if (bytes > maxBytes && records.length > 0) return { kind: "page", records, next: offset };
-      records.push({ offset, payload, ...originOf(record) });
+      records.push({ offset, payload, ...originOf(record), ...block.length > 0 && { block } });
     }
     next = page.next;
   }

@@ -33,7 +33,7 @@ import type { Answer } from "./publish_answer.ts";
 import { PublishOrder } from "./publish_order.ts";
 import { PublishForwards } from "../forwarding/publish_forwards.ts";
 import { type PublishHead, PublishRequest, refusalOf } from "./publish_request.ts";
-import { batchRefusal, notEnabled, publisherOn, writes } from "../record_forms.ts";
+import { batchRefusal, jsonBatchOf, notEnabled, publisherOn, writes } from "../record_forms.ts";
 import { REFUSAL, streamNotFound, unlessStale } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 import { PublishScopes } from "./publish_scopes.ts";
@@ -193,12 +193,16 @@ export class Publisher {
     if (acked && requestId === undefined) {
       return { refusal: single ? REFUSAL.noRequestId : REFUSAL.noRequestIdBatch, ends: false };
     }
-    const batch = recordBatchOf(single ? [message.payload] : message.payloads);
+    const batch = single
+      ? recordBatchOf([message.payload])
+      : jsonBatchOf(message.payloads, message.blocks);
     const { key, shard } = message;
     const isRouted = !single && key !== undefined && shard === undefined;
     const head = { requestId: requestId ?? 0n, binary: false, acked, condition: stamp };
-    if (isRouted && this.#shardCount.isStale(scope)) this.#reject(head, REFUSAL.staleShardCount);
-    else this.#submit(head, batch, this.#target(scope, key ?? null, shard, acked));
+    if ("code" in batch) this.#reject(head, batch);
+    else if (isRouted && this.#shardCount.isStale(scope)) {
+      this.#reject(head, REFUSAL.staleShardCount);
+    } else this.#submit(head, batch, this.#target(scope, key ?? null, shard, acked));
     return "taken";
   }
 

@@ -62,6 +62,7 @@ async function read(
     end: end === undefined ? Infinity : Number(end),
     maxRecords: max_records || Infinity,
     maxBytes: maxBytesOf(request),
+    withBlocks: request.with_blocks ?? false,
   });
   if (result.kind !== "page") return cursorError(result, shard, client);
   return pageMessage(result, request_id);
@@ -91,11 +92,12 @@ export function cursorError(
 function pageMessage(result: PageResult & { kind: "page" }, request_id: bigint): Message {
   return {
     type: "stream_records",
-    records: result.records.map(({ offset, payload, publisher, timestampMicros }) => ({
+    records: result.records.map(({ offset, payload, publisher, timestampMicros, block }) => ({
       offset: BigInt(offset),
       payload,
       ...(publisher === null ? {} : { publisher }),
       timestamp_micros: BigInt(timestampMicros),
+      ...block && { block },
     })),
     next_offset: BigInt(result.next),
     request_id,

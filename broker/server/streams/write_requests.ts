@@ -4,14 +4,13 @@
 
 import { encodeCommitBody, encodeTrimBody } from "@felix/storage";
 import type { CommitMessage, Message, PublishIfMessage, TrimBeforeMessage } from "@felix/wire";
-import { recordBatchOf } from "../../core/mod.ts";
 import type { LogCondition, PublishOutcome, StreamShard } from "../../core/mod.ts";
 import { confirmed } from "../confirmed.ts";
 import type { BrokerContext } from "../context.ts";
 import { isRedirectedForShutdown } from "../redirect.ts";
 import { keyRefusal } from "../key_limit.ts";
 import { refusalOf, submitAlone } from "./publish_request.ts";
-import { batchRefusal, publisherOn } from "../record_forms.ts";
+import { batchRefusal, featureRefusal, jsonBatchOf, publisherOn } from "../record_forms.ts";
 import { REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 import type { LogCall, Reply } from "../request_types.ts";
@@ -26,7 +25,10 @@ export type WriteRequest = PublishIfMessage | CommitMessage | TrimBeforeMessage;
 export function writeBytes(request: WriteRequest): number {
   if (request.type === "trim_before") return request.headers?.length ?? 0;
   if (request.type === "publish_if") {
-    return request.payloads.reduce((sum, { length }) => sum + length, 0);
+    return [...request.payloads, ...request.blocks ?? []].reduce(
+      (sum, { length }) => sum + length,
+      0,
+    );
   }
   return request.changes.reduce(
     (sum, change) => sum + change.key.length + (change.op === "put" ? change.value.length : 0),
@@ -47,14 +49,21 @@ export async function answerWrite(request: WriteRequest, call: LogCall): Reply {
     if (condition.before > kept) return { code: "invalid_request", message, reason: "has_jobs" };
   }
   const publisher = publisherOn(context, shard, client.principal);
-  const batch = { ...recordBatchOf(payloads), publisher };
+  const records = jsonBatchOf(payloads, request.type === "publish_if" ? request.blocks : undefined);
+  if ("code" in records) return records;
+  const batch = { ...records, publisher };
   const refusal = isRedirectedForShutdown(context, client)
     ? REFUSAL.draining
-    : batchRefusal(shard, batch);
+    : featureRefusal(context, batch.blocks ? "record_headers" : undefined) ??
+      batchRefusal(shard, batch);
   if (refusal !== null) return refusal;
   // A trim frees space, so no quota refuses it.
   const quota = condition.kind === "trim" ? null : context.quotas?.of(client.grants);
-  const overQuota = quota?.write(batch.count, batch.payloadBytes, true);
+  const overQuota = quota?.write(
+    batch.count,
+    batch.payloadBytes + (batch.blocks?.length ?? 0),
+    true,
+  );
   if (overQuota) return overQuota;
   const outcome = await submitAlone(context, { shard, batch, budget, condition, acked: true });
   if (request.type === "trim_before") return await trimmed(context, shard, request, outcome);
