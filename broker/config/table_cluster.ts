@@ -128,6 +128,12 @@ export const INTERNAL_SETTINGS = {
       "unreachable. `available`: they are served as long as a majority of the replicas " +
       "follows the leader; `strict`: they become unavailable.",
   }),
+  cacheReadMode: setting("FELIX_CACHE_READ_MODE", choice("lease", "round"), "lease", {
+    summary:
+      "How the leader of a cache with `consistency: Quorum` keeps reads linearizable. `lease`: it " +
+      "answers locally under a lease from its followers, which requires every broker's clock to " +
+      "run within 10 % of real time; `round`: every read waits for a majority, and no clock matters.",
+  }),
   copies: {
     maxRebuilds: setting("FELIX_REPLICATION_REBUILD_MAX_CONCURRENT", COUNT_OR_ZERO, "1", {
       summary:

@@ -32,6 +32,8 @@ export interface QuorumCommitter extends Committer {
    * timeout also covers `work`, which waits for the same followers. @throws {CommitUnknownError}
    */
   confirm(work?: Promise<unknown>): Promise<void>;
+  /** Whether a cache read that has just been made may be answered without waiting for `confirm`. */
+  tryConfirm?(): boolean;
 }
 
 /** Records were written, but it is unknown whether they will be committed. */

@@ -12,6 +12,8 @@ export interface ReplicationReadings extends Pick<ReplicationCounters, "shipped"
   readonly followers: FollowerStatus;
   /** Writes with an unknown outcome, by reason. */
   readonly failed: Readonly<Record<string, number>>;
+  /** Reads of `Quorum` caches, by what confirmed the leadership. */
+  readonly cacheReads: Readonly<Record<string, number>>;
   /** Shards that this broker has started to serve as leader. */
   readonly opened: number;
   /** Shards assigned to this broker as leader, by phase. */
@@ -35,6 +37,7 @@ const NO_REPLICAS: ReplicationReadings = {
   ...new ReplicationCounters(),
   followers: { lagRecords: 0, halted: 0 },
   failed: { timed_out: 0, not_leading: 0 },
+  cacheReads: { lease: 0, round: 0 },
   opened: 0,
   phases: { opening: 0, fencing: 0, active: 0, draining: 0, failed: 0 },
   rebuilding: 0,
@@ -124,6 +127,12 @@ function replicationFamilies(copies: () => ReplicationReadings): Family[] {
       "Publish writes not confirmed by a quorum; their outcome is unknown",
       "reason",
       () => Object.entries(copies().failed),
+    ),
+    labelled(
+      "felix_broker_cache_quorum_reads_total",
+      "Reads of replicated caches, by whether a lease or a round to the followers confirmed them",
+      "path",
+      () => Object.entries(copies().cacheReads),
     ),
     gauge(
       "felix_broker_replication_lag_records",

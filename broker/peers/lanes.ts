@@ -22,6 +22,8 @@ export function laneOf(message: PeerMessage, streams: number): number {
     }
     case Kind.fence:
     case Kind.inSync:
+    case Kind.leaseRequest:
+    case Kind.leaseRelease:
     case Kind.replicateFetch:
     case Kind.replicateLabelledFetch:
     case Kind.replicateTimedFetch:

@@ -6,14 +6,14 @@ import type { PeerFailure } from "./counters.ts";
 import { dial } from "./dial.ts";
 import { FrameStream } from "./frame_stream.ts";
 import { CONTROL, laneOf } from "./lanes.ts";
-import { decodeFrame, Kind, ProtocolError } from "./protocol/mod.ts";
+import { decodeFrame, Kind, ProtocolError, READ_LEASE, readableBy } from "./protocol/mod.ts";
 import type { PeerMessage } from "./protocol/mod.ts";
 import type { PeerSetup } from "./setup.ts";
 import { proofOf } from "./tickets.ts";
 import type { Tickets } from "./tickets.ts";
 
 /** The capability bits of this release (spec/replication.md §4.1). */
-export const CAPABILITIES = 0x20ffn;
+export const CAPABILITIES: bigint = 0x20ffn | READ_LEASE;
 
 /** A response, or the reason for its absence. */
 export type PeerOutcome = PeerMessage | PeerFailure;
@@ -47,6 +47,7 @@ export class Link {
   #connection: Connection | null = null;
   #cancelSweep: (() => void) | null = null;
   #correlation = 0;
+  #peerBits = 0n;
   #hasEnded = false;
   readonly #onEnd: (wasReady: boolean) => void;
 
@@ -75,6 +76,7 @@ export class Link {
   ask(message: PeerMessage, incarnation: number | null, timeoutMs: number): Promise<PeerOutcome> {
     const { nowMs, settings } = this.#setup;
     if (this.#hasEnded) return Promise.resolve("unreachable");
+    message = readableBy(this.#peerBits, message);
     const correlation = ++this.#correlation;
     try {
       const lane = this.#lane(laneOf(message, settings.streamsPerConnection));
@@ -160,6 +162,7 @@ export class Link {
   async #greet(): Promise<boolean> {
     const { node } = this.#setup;
     const hello = await this.#say({ kind: Kind.helloCapable, node, bits: CAPABILITIES });
+    if (hello?.kind === Kind.helloCapableOk) this.#peerBits = hello.bits;
     return hello?.kind === Kind.helloCapableOk && hello.node === this.#node && !this.#hasEnded;
   }
 

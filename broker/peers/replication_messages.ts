@@ -19,6 +19,8 @@ import type {
 /** Wire value for an unknown generation of the last record; no real generation reaches it. */
 const LOST = Number.MAX_SAFE_INTEGER;
 
+const LEASE_KINDS = { request: Kind.leaseRequest, release: Kind.leaseRelease } as const;
+
 /** A decoded request to a replica. */
 export interface ReplicationRequest {
   readonly ref: ShardRef;
@@ -43,7 +45,7 @@ export function requestMessage(
     case "rebuild":
       return { kind: Kind.replicateRebuild, shard: ref, log, base: request.base };
     case "fence":
-      return { kind: Kind.fence, shard: ref, log };
+      return { kind: request.lease ? LEASE_KINDS[request.lease] : Kind.fence, shard: ref, log };
     case "in_sync":
       return { kind: Kind.inSync, shard: ref, log };
     case "fetch": {
@@ -74,6 +76,10 @@ export function readRequest({ message, incarnation }: PeerFrame): ReplicationReq
       return made(message.log, { kind: "rebuild", base: message.base });
     case Kind.fence:
       return made(message.log, { kind: "fence" });
+    case Kind.leaseRequest:
+      return made(message.log, { kind: "fence", lease: "request" });
+    case Kind.leaseRelease:
+      return made(message.log, { kind: "fence", lease: "release" });
     case Kind.inSync:
       return made(message.log, { kind: "in_sync" });
     case Kind.replicateTimedFetch: {
@@ -94,7 +100,8 @@ export function answerMessage({ ref, log }: ReplicationRequest, answer: LogAnswe
       const { end, lastGeneration, isUnverified } = answer;
       // A commit offset past the end signals that the replica may lack committed records.
       const commit = isUnverified ? end + 1 : answer.commit;
-      return { kind: Kind.fenceOk, end, commit, lastGeneration: lastGeneration ?? LOST };
+      const kind = answer.isLeaseGranted ? Kind.leaseGranted : Kind.fenceOk;
+      return { kind, end, commit, lastGeneration: lastGeneration ?? LOST };
     }
     case "fetched":
       return { kind: kindFor(answer.batch), shard: ref, log, ...answer.batch };
@@ -110,11 +117,13 @@ export function readAnswer(message: PeerMessage): LogAnswer | null {
   switch (message.kind) {
     case Kind.replicateOk:
       return { kind: "stored", durable: message.durable };
-    case Kind.fenceOk: {
+    case Kind.fenceOk:
+    case Kind.leaseGranted: {
       const { end, commit, lastGeneration } = message;
       const last = lastGeneration === LOST ? null : lastGeneration;
       const known = commit > end ? { commit: 0, isUnverified: true } : { commit };
-      return { kind: "fenced", end, lastGeneration: last, ...known };
+      const lease = message.kind === Kind.leaseGranted && { isLeaseGranted: true };
+      return { kind: "fenced", end, lastGeneration: last, ...known, ...lease };
     }
     case Kind.replicateTimedRecords:
     case Kind.replicateExtendedRecords:

@@ -13,7 +13,16 @@ import type { ShardLeader } from "./replica_setup.ts";
 /** A write that waits this long is a sign that the followers do not answer. */
 const STALL_MS = 1000;
 
-type Committing = Pick<ShardLeader, "committed" | "commit" | "confirm" | "isQuorum">;
+type Committing = Pick<
+  ShardLeader,
+  "committed" | "commit" | "confirm" | "holdsReadLease" | "isQuorum"
+>;
+
+/** Reads of `Quorum` caches, by what confirmed the leadership. */
+export interface ConfirmedReads {
+  lease: number;
+  round: number;
+}
 
 /** Writes with an unknown outcome, by reason. */
 export interface CommitFailures {
@@ -51,6 +60,7 @@ export class CommitTracker implements QuorumCommitter {
   readonly #later: Later;
   readonly #timeoutMs: number;
   readonly #failed: CommitFailures;
+  readonly #reads: ConfirmedReads;
   #isStalled = false;
   /** The last confirmation: requests that wait for the same round and write share its timer. */
   #last: { round: Promise<void>; work: unknown; done: Promise<void> } | null = null;
@@ -62,12 +72,14 @@ export class CommitTracker implements QuorumCommitter {
     later: Later,
     timeoutMs: number,
     failed: CommitFailures,
+    reads: ConfirmedReads = { lease: 0, round: 0 },
   ) {
     this.#leader = leader;
     this.#name = name;
     this.#later = later;
     this.#timeoutMs = timeoutMs;
     this.#failed = failed;
+    this.#reads = reads;
   }
 
   get durable(): number {
@@ -111,9 +123,17 @@ export class CommitTracker implements QuorumCommitter {
     return promise;
   }
 
+  tryConfirm(): boolean {
+    if (!this.#leader.isQuorum) return true;
+    if (!this.#leader.holdsReadLease?.()) return false;
+    this.#reads.lease++;
+    return true;
+  }
+
   confirm(work?: Promise<unknown>): Promise<void> {
     // With `Leader` consistency the lease bounds how long a deposed leader answers.
     if (!this.#leader.isQuorum) return Promise.resolve();
+    this.#reads.round++;
     const round = this.#leader.confirm();
     if (this.#last?.round !== round || this.#last.work !== work) {
       this.#last = { round, work, done: this.#confirm(round, work) };

@@ -6,6 +6,7 @@ import type { SegmentLog, ShardKey } from "@felix/storage";
 import type { AssignedShard } from "./assigned_shard.ts";
 import { ReplicationCounters } from "./replication_counters.ts";
 import type { Leader } from "./leader.ts";
+import { LeaseGrants } from "./lease_grants.ts";
 import { refusal } from "./messages.ts";
 import type { Leadership, LogAnswer, LogRequest, ShardLogName } from "./messages.ts";
 import { Replica } from "./replica.ts";
@@ -54,6 +55,7 @@ export class ReplicationDriver {
   readonly counters: ReplicationCounters = new ReplicationCounters();
   readonly #setup: DriverSetup;
   readonly #replicas = new Map<string, Replica>();
+  readonly #grants: LeaseGrants | null;
   /** Replicas whose report may have changed since it was last taken. */
   readonly #changed = new Set<Replica>();
   /** Replicas that stopped taking writes because the broker shuts down. */
@@ -76,6 +78,7 @@ export class ReplicationDriver {
       };
     };
     this.#setup = { ...setup, askAbout };
+    this.#grants = setup.clocks ? new LeaseGrants(setup.clocks.nowMs, setup.later) : null;
   }
 
   /** Applies a shard's current assignment. */
@@ -91,7 +94,7 @@ export class ReplicationDriver {
     // A shard without followers is served without replication, once its generation has started.
     const isAlone = followers.length === 0;
     if (isAlone && (!await this.#lacksGeneration(shard.kind, assigned) || this.#isStopped)) return;
-    const replica: Replica = new Replica(this.#setup, shard.kind, assigned, () => {
+    const replica: Replica = new Replica(this.#setup, shard.kind, assigned, this.#grants, () => {
       const isFirst = this.#changed.size === 0;
       this.#changed.add(replica);
       if (isFirst) this.#setup.onChange?.();
@@ -243,6 +246,7 @@ export class ReplicationDriver {
     this.#isStopped = true;
     this.#cancelTick?.();
     for (const replica of this.#replicas.values()) replica.stop();
+    this.#grants?.stop();
   }
 
   get #isDiskStalled(): boolean {
@@ -259,6 +263,7 @@ export class ReplicationDriver {
       replica.tick(this.#isDiskStalled);
       if (this.#lapse === null) replica.leader?.checkLease(null);
     }
+    this.#grants?.sweep();
     if (this.#probeQueue.length === 0) this.#probeQueue = this.#leaderships();
     for (const leader of this.#probeQueue.splice(-PROBES_PER_TICK)) leader.probe();
     const { later } = this.#setup;

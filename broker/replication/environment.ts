@@ -11,3 +11,11 @@ export type AskReplica = (node: string, request: LogRequest) => Promise<LogAnswe
 
 /** Runs `run` after a delay; returns a function that cancels it. */
 export type Later = (delayMs: number, run: () => void) => () => void;
+
+/** The clocks of a broker, in milliseconds. */
+export interface Clocks {
+  /** Monotonic; it may stand still while the host is suspended. */
+  readonly nowMs: () => number;
+  /** Unix time; it may be stepped. */
+  readonly wallMs: () => number;
+}

@@ -12,6 +12,7 @@ import { LogShipper } from "./log_shipper.ts";
 import type { FollowerState } from "./log_shipper.ts";
 import { CommitWaiters } from "./commit_waiters.ts";
 import type { ShardLogName } from "./messages.ts";
+import { ReadLease } from "./read_lease.ts";
 import { NotLeadingError } from "./replica_setup.ts";
 import type { ReplicaSetup, ReplicatedShard, ShardLeader } from "./replica_setup.ts";
 import { votingFollowers } from "./rules/check_sender.ts";
@@ -76,6 +77,8 @@ export class Leader implements ShardLeader {
   readonly #events: LeaderEvents;
   readonly #logs = new Map<ShardLogName, LedLog>();
   readonly #rounds = new LeadershipRounds(() => this.#askMajority());
+  /** `null`: every read needs a round. */
+  readonly #readLease: ReadLease | null;
   /** Followers with a probe in flight. */
   readonly #probed = new Set<string>();
   #set: ReplicaSet;
@@ -92,6 +95,10 @@ export class Leader implements ShardLeader {
     this.#shard = shard;
     this.#set = set;
     this.#events = events;
+    const { clocks, usesReadLeases } = setup;
+    this.#readLease = clocks && usesReadLeases && shard.kind === "cache"
+      ? new ReadLease(clocks, () => this.confirm())
+      : null;
   }
 
   /** The replica set of its current generation. */
@@ -140,6 +147,7 @@ export class Leader implements ShardLeader {
   begin(set: ReplicaSet, logs: readonly StartedLog[]): void {
     invariant(this.#phase !== "ended", "P4: a leadership that has ended never resumes");
     this.#set = set;
+    this.#readLease?.reset();
     if (set.isDraining) this.#phase = "draining";
     for (const log of logs) this.#ship(log);
     invariant(this.#logs.size === logs.length, "P3: a generation starts in every log of the shard");
@@ -223,6 +231,19 @@ export class Leader implements ShardLeader {
 
   confirm(): Promise<void> {
     return this.#rounds.confirm();
+  }
+
+  holdsReadLease(): boolean {
+    return this.#phase === "serving" && this.#readLease?.covers() === true;
+  }
+
+  /** Gives up the read lease permanently, so that the next leader need not wait for it to expire. */
+  releaseReadLease(): void {
+    if (!this.#readLease?.release()) return;
+    const ask = this.#askAbout(this.#shard.kind);
+    for (const node of votingFollowers(this.#set)) {
+      void ask(node, { kind: "fence", lease: "release" });
+    }
   }
 
   /**
@@ -366,7 +387,10 @@ export class Leader implements ShardLeader {
       const voters = votingFollowers(set);
       const needed = { promises: majorityOf(voters.length + 1), logs: 0 };
       const own = { node: this.#setup.self, ...this.#logs.get(kind)!.copy.end };
-      const answer = await fenceMajority(own, voters, needed, this.#askAbout(kind));
+      let ask = this.#askAbout(kind);
+      // The survivor of a pair may continue without an election, which no grant would delay.
+      if (voters.length > 1) ask = this.#readLease?.requesting(ask, needed.promises - 1) ?? ask;
+      const answer = await fenceMajority(own, voters, needed, ask);
       isConfirmed = typeof answer !== "string";
       if (isConfirmed || this.#set !== set) continue;
       if (answer === "superseded") this.#events.onDeposed();

@@ -38,8 +38,11 @@ export type LogRequest =
   | { readonly kind: "bootstrap"; readonly base: number }
   /** Rebuild from `base`, without dropping committed records. */
   | { readonly kind: "rebuild"; readonly base: number }
-  /** Reject older leaders from now on, and report where your log ends. */
-  | { readonly kind: "fence" }
+  /**
+   * Reject older leaders from now on, and report where your log ends. With `lease`, a cache's leader
+   * also requests a read lease, or gives it up for the rest of its generation.
+   */
+  | { readonly kind: "fence"; readonly lease?: "request" | "release" }
   /** You reported that you may lack records; you now hold all that are committed. */
   | { readonly kind: "in_sync" }
   /** Send me what you hold from `from` on. */
@@ -78,6 +81,8 @@ export type LogAnswer =
     readonly lastGeneration: number | null;
     /** The replica may lack records that it once confirmed. */
     readonly isUnverified?: boolean;
+    /** The replica has granted the read lease that was requested. */
+    readonly isLeaseGranted?: boolean;
   }
   | { readonly kind: "fetched"; readonly batch: ReplicationBatch }
   | ReplicationRefusal;

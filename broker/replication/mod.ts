@@ -9,7 +9,7 @@ export type { ReplicationLimits } from "./replication_throttle.ts";
 export { ReplicationCounters } from "./replication_counters.ts";
 export { ReplicationDriver } from "./driver.ts";
 export type { DriverSetup, FollowerStatus, KnownLease } from "./driver.ts";
-export type { AskReplica, Later } from "./environment.ts";
+export type { AskReplica, Clocks, Later } from "./environment.ts";
 export type { FollowerState } from "./log_shipper.ts";
 export type {
   Leadership,

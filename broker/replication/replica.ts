@@ -1,7 +1,7 @@
 // The life of one shard's replica on this broker, as one state machine over all of the shard's logs
 // (spec/replication.md §9.1). Assignments, other brokers' requests and a tick drive it. Losing a
 // role takes effect at once; whatever needs the disk or the network runs one step at a time. The
-// invariants P1 to P7 are listed in README.md.
+// invariants P1 to P8 are listed in README.md.
 
 import { StorageError } from "@felix/storage";
 import type { SegmentLog } from "@felix/storage";
@@ -11,6 +11,7 @@ import type { AssignedShard } from "./assigned_shard.ts";
 import { elect, startGroupLog } from "./election.ts";
 import { Leader } from "./leader.ts";
 import type { LeadState, StartedLog } from "./leader.ts";
+import type { LeaseGrants } from "./lease_grants.ts";
 import { EMPTY_LOG, refusal } from "./messages.ts";
 import type {
   Leadership,
@@ -80,6 +81,7 @@ export class Replica {
   /** The shard, with the incarnation that its records belong to. */
   readonly shard: ReplicatedShard;
   readonly #setup: ReplicaSetup;
+  readonly #grants: LeaseGrants | null;
   readonly #onChange: () => void;
   #state: State = { kind: "closed" };
   #assigned: AssignedShard;
@@ -103,11 +105,13 @@ export class Replica {
     setup: ReplicaSetup,
     kind: ReplicatedShard["kind"],
     assigned: AssignedShard,
+    grants: LeaseGrants | null,
     onChange: () => void,
   ) {
     this.shard = { ...assigned.shard, kind };
     this.#setup = setup;
     this.#assigned = assigned;
+    this.#grants = grants;
     this.#onChange = onChange;
     this.#reconcile();
   }
@@ -203,12 +207,19 @@ export class Replica {
 
   /** Answers a broker that leads the shard, or is about to. */
   async answer(sender: Leadership, name: ShardLogName, request: LogRequest): Promise<LogAnswer> {
+    const lease = request.kind === "fence" && name === "cache" ? request.lease : undefined;
+    // Also from a leader that has been replaced: its successor may be waiting.
+    if (lease === "release") this.#grants?.release(this.shard, sender);
     const logs = this.#logs;
     if (logs === null || !this.isMember) return this.#refuseClosed(sender, request);
     const refused = checkSender(this.set, this.#setup.self, sender, request.kind);
     if (refused !== null) return refused;
     // Local writers stop before the logs become the other leader's.
     if (sender.generation > (this.leader?.set ?? this.set).generation) this.#stepDown();
+    // Granted in the same turn as the ballot is checked, so every later election sees the grant.
+    const isLeaseGranted = lease === "request" && this.#grants !== null &&
+      logs.main.log.generations.accepts(sender.generation, sender.node);
+    if (isLeaseGranted) this.#grants.grant(this.shard, sender);
     try {
       const answer = name === this.shard.kind
         ? await logs.main.answer(sender, request)
@@ -220,8 +231,13 @@ export class Replica {
       if (answer.kind === "refused" && this.#logs === logs && this.#checkLogs(logs)) {
         return this.#refuseClosed(sender, request);
       }
-      const isUnverified = answer.kind === "fenced" && logs.isUnverified;
-      return isUnverified ? { ...answer, isUnverified } : answer;
+      if (answer.kind !== "fenced") return answer;
+      const fenced = logs.isUnverified ? { ...answer, isUnverified: true } : answer;
+      if (isLeaseGranted) return { ...fenced, isLeaseGranted };
+      // P8: the new ballot has stopped renewals; the vote is withheld until the grant has ended.
+      if (!this.#grants?.blocks(this.shard, sender.node)) return fenced;
+      const hasEnded = await this.#grants.waitOut(this.shard, sender.node);
+      return hasEnded ? fenced : refusal("unavailable", "this broker is shutting down");
     } catch (error) {
       if (!(error instanceof StorageError)) throw error;
       return refusal(error.code === "closed" ? "unavailable" : "storage_failed", error.message);
@@ -252,6 +268,7 @@ export class Replica {
 
   /** Takes no more writes, because another broker is to lead next. */
   quiesce(): void {
+    this.leader?.releaseReadLease();
     if (this.shard.kind === "cache") this.#leave();
     else this.#hold ??= { release: this.#setup.server.hold(this.shard), ticks: HOLD_TICKS };
   }
@@ -303,6 +320,7 @@ export class Replica {
     this.#state = next;
     const wasLeader = before.kind === "leader";
     if (wasLeader) before.leader.end();
+    if (wasLeader && next.kind !== "stopped") before.leader.releaseReadLease();
     const isHandingOver = wasLeader && this.#hold !== null;
     const isActive = ["follower", "candidate", "leader"].includes(next.kind);
     if (!isActive || wasLeader && !isHandingOver) this.#leave();
@@ -434,10 +452,15 @@ export class Replica {
 
   async #apply(logs: ShardLogs): Promise<void> {
     const { set } = this;
+    const { self } = this.#setup;
+    // P8: its own vote waits too, outside the step, so that other shards' elections do not.
+    if (this.#isNamedLeader && this.#hasPeers && this.#grants?.blocks(this.shard, self)) {
+      return void this.#grants.waitOut(this.shard, self).then(() => this.#reconcile());
+    }
     const isCurrent = (): boolean =>
       this.#logs === logs && this.set === set && this.#state.kind !== "stopped";
     try {
-      if (isCurrent()) await holdRetention(logs, set, this.#setup.self);
+      if (isCurrent()) await holdRetention(logs, set, self);
       if (!isCurrent()) return;
       if (!this.#isNamedLeader || await this.#lead(logs, set)) this.#applied = set;
     } catch (error) {

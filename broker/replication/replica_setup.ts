@@ -2,7 +2,7 @@
 
 import type { LogStore, RetentionPolicy, SegmentLog, ShardKey } from "@felix/storage";
 import type { ReplicationThrottle } from "./replication_throttle.ts";
-import type { AskReplica, Later } from "./environment.ts";
+import type { AskReplica, Clocks, Later } from "./environment.ts";
 import type { Leadership, ShardLogName } from "./messages.ts";
 
 /** A shard of a stream or a cache. */
@@ -44,6 +44,8 @@ export interface ShardLeader {
   replicate(name: ShardLogName, next: number): Promise<void>;
   /** Resolves when a majority, asked after this call, has confirmed the leadership. */
   confirm(): Promise<void>;
+  /** Whether a read lease covers a cache read that has just been made, in place of `confirm`. */
+  holdsReadLease?(): boolean;
 }
 
 /** The part of the broker that serves shards to clients. */
@@ -77,5 +79,9 @@ export interface ReplicaSetup {
   /** Sends a leader's requests about one log to other brokers. */
   readonly askAbout: (shard: ShardKey, leader: Leadership, log: ShardLogName) => AskReplica;
   readonly later: Later;
+  /** Without them this broker neither grants nor uses read leases. */
+  readonly clocks?: Clocks;
+  /** Whether it requests read leases for the caches that it leads. It grants them either way. */
+  readonly usesReadLeases?: boolean;
   readonly log: Readonly<Record<"info" | "warn" | "error", LogLine>>;
 }

@@ -25,7 +25,7 @@ export interface CacheDefinition {
 export interface LedLog {
   readonly log: SegmentLog;
   readonly committer: LogCommitter;
-  readonly lead: Pick<QuorumCommitter, "isStalled" | "within" | "confirm">;
+  readonly lead: Pick<QuorumCommitter, "isStalled" | "within" | "confirm" | "tryConfirm">;
 }
 
 /** The logs of a replicated cache shard. */

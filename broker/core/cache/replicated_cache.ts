@@ -1,6 +1,6 @@
-// A replicated cache shard and its counters, as requests use them (spec/replication.md §8.3, §9.2).
+// A replicated cache shard and its counters, as requests use them (spec/replication.md §8.3, §9.6).
 // Rules: a write is answered when it is committed or has timed out; a read is answered only after
-// the leadership has been confirmed.
+// the leadership has been confirmed, by a lease or a round, and that follows the read.
 
 import { StorageError } from "@felix/storage";
 import type { CacheCondition, CacheLog, CounterLog } from "@felix/storage";
@@ -14,7 +14,7 @@ import type {
 import { CommitUnknownError, NotReadyError } from "../committer.ts";
 import type { QuorumCommitter } from "../committer.ts";
 
-type Quorum = Pick<QuorumCommitter, "isStalled" | "within" | "confirm">;
+type Quorum = Pick<QuorumCommitter, "isStalled" | "within" | "confirm" | "tryConfirm">;
 
 /** A write that appended nothing was decided by local state, so it is confirmed like a read. */
 async function write<Result>(
@@ -39,7 +39,7 @@ function isApplied({ applied }: WriteResult): boolean {
 async function read<Result>(quorum: Quorum, work: Promise<Result>): Promise<Result> {
   try {
     const result = await quorum.within(work);
-    await quorum.confirm();
+    if (!quorum.tryConfirm?.()) await quorum.confirm();
     return result;
   } catch (error) {
     const isLost = error instanceof StorageError && error.code === "stale_generation";
@@ -57,7 +57,10 @@ export class ReplicatedCache {
   }
 
   get(key: string, nowMs: number): Promise<VersionedValue | null> {
-    return read(this.quorum, this.log.get(key, nowMs));
+    const entry = this.log.find(key, nowMs);
+    const isInMemory = entry === null || entry.value !== null;
+    const found = this.log.get(key, nowMs);
+    return isInMemory && this.quorum.tryConfirm?.() ? found : read(this.quorum, found);
   }
 
   getInOrder(key: string, nowMs: number): Promise<VersionedValue | null> {

@@ -61,6 +61,9 @@ export const Kind = {
   extendedForwardPublish: 1004,
   replicateExtendedRecords: 1005,
   inSync: 1006,
+  leaseRequest: 1010,
+  leaseGranted: 1011,
+  leaseRelease: 1012,
 } as const;
 
 /** One of `Kind`. */

@@ -30,9 +30,16 @@ export interface ReplicateRebuild {
   readonly base: number;
 }
 
-/** Fences older leaders or, with `inSync`, tells a replica that it has all committed records. */
+/**
+ * Fences older leaders, and may request or release a read lease. With `inSync` it tells a replica
+ * that it has all committed records instead.
+ */
 export interface Fence {
-  readonly kind: typeof Kind.fence | typeof Kind.inSync;
+  readonly kind:
+    | typeof Kind.fence
+    | typeof Kind.inSync
+    | typeof Kind.leaseRequest
+    | typeof Kind.leaseRelease;
   readonly shard: ShardRef;
   readonly log: LogName;
 }
@@ -63,9 +70,9 @@ export interface ReplicateError {
   readonly detail: string;
 }
 
-/** Confirms a fence and reports the state of the replica's log. */
+/** Confirms a fence, or grants a read lease, and reports the state of the replica's log. */
 export interface FenceOk {
-  readonly kind: typeof Kind.fenceOk;
+  readonly kind: typeof Kind.fenceOk | typeof Kind.leaseGranted;
   readonly end: number;
   readonly commit: number;
   readonly lastGeneration: number;
@@ -162,8 +169,8 @@ const refusal: BodyCodec<ReplicateError> = {
 };
 
 const fenceOk: BodyCodec<FenceOk> = {
-  read: (body) => ({
-    kind: Kind.fenceOk,
+  read: (body, kind) => ({
+    kind: kind as FenceOk["kind"],
     end: body.u64(),
     commit: body.u64(),
     lastGeneration: body.u64(),
@@ -181,10 +188,13 @@ export const REPLICATION: readonly (readonly [Kind, BodyCodec<ReplicationMessage
   [Kind.replicateRebuild, rebuild],
   [Kind.fence, fence],
   [Kind.inSync, fence],
+  [Kind.leaseRequest, fence],
+  [Kind.leaseRelease, fence],
   [Kind.replicateFetch, fetch],
   [Kind.replicateLabelledFetch, fetch],
   [Kind.replicateTimedFetch, fetch],
   [Kind.replicateOk, ok],
   [Kind.replicateError, refusal],
   [Kind.fenceOk, fenceOk],
+  [Kind.leaseGranted, fenceOk],
 ];

@@ -177,6 +177,7 @@ export class PeerLink {
       askAbout: (shard, leader, log) => async (node, request) =>
         await this.#peers?.ask(node, shard, log, leader, request) ?? null,
       later,
+      clocks: { nowMs: () => performance.now(), wallMs: () => Date.now() },
       onChange: () => this.#reporter?.wake(),
     });
   }

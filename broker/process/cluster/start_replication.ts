@@ -27,7 +27,8 @@ export interface ReplicaStorage {
 }
 
 /** Options for `startReplication`. */
-export interface ReplicationOptions extends Pick<DriverSetup, "askAbout" | "later" | "onChange"> {
+export interface ReplicationOptions
+  extends Pick<DriverSetup, "askAbout" | "later" | "clocks" | "onChange"> {
   readonly settings: BrokerSettings;
   readonly storage: ReplicaStorage;
   readonly map: ClusterMap;
@@ -47,13 +48,15 @@ export function startReplication(options: ReplicationOptions): Replication {
   const { later, log } = rest;
   const pace = new ReplicationThrottle(internal.copies);
   const failed = { timed_out: 0, not_leading: 0 };
+  const cacheReads = { lease: 0, round: 0 };
   let opened = 0;
   const server: ShardServer = {
     serve(shard, leader) {
       opened++;
       log.debug("serving a shard as its leader", { shard: labelOf(shard) });
+      const reads = shard.kind === "cache" ? cacheReads : undefined;
       const tracker = (name: OwnLogName): CommitTracker =>
-        new CommitTracker(leader, name, later, internal.quorumTimeoutMs, failed);
+        new CommitTracker(leader, name, later, internal.quorumTimeoutMs, failed, reads);
       if (shard.kind === "stream") {
         return shards.lead(
           shard,
@@ -87,10 +90,12 @@ export function startReplication(options: ReplicationOptions): Replication {
     assignmentOf: (shard) => map.replicasOf(shard),
     server,
     pace,
+    usesReadLeases: internal.cacheReadMode === "lease",
   });
   const readings: ReplicationReadings = {
     ...driver.counters,
     failed,
+    cacheReads,
     get followers() {
       return driver.standing();
     },

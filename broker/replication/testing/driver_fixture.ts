@@ -8,6 +8,7 @@ import { assignedShard } from "../assigned_shard.ts";
 import type { AssignedCopies, AssignedShard } from "../assigned_shard.ts";
 import { DEFAULT_REPLICATION_LIMITS, ReplicationThrottle } from "../replication_throttle.ts";
 import { ReplicationDriver } from "../driver.ts";
+import type { Clocks } from "../environment.ts";
 import type { Leader } from "../leader.ts";
 import type { LogAnswer, LogRequest, ShardLogName } from "../messages.ts";
 import type { ReplicatedShard } from "../replica_setup.ts";
@@ -50,6 +51,8 @@ export class TestDrivers {
   cutOff: readonly string[] = [];
   /** Answers in place of `node`, unless the result is `undefined`; `null`: the request is lost. */
   intercept?: (node: string, log: string, request: LogRequest) => LogAnswer | null | undefined;
+  /** If set, brokers that start from now on grant and use read leases. */
+  clocks?: Clocks;
   readonly #drivers = new Map<string, TestDriver>();
   #later: (() => void)[] = [];
 
@@ -76,6 +79,7 @@ export class TestDrivers {
       store,
       pace,
       server: NO_CLIENTS,
+      ...this.clocks && { clocks: this.clocks, usesReadLeases: true },
       log: { info: () => {}, warn: note, error: note },
       retentionOf: () => ({}),
       assignmentOf: () => assigned,

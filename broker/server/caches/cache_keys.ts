@@ -39,7 +39,7 @@ export async function listKeys(request: CacheKeysMessage, { context, client }: C
   for (let units = 0; count < Math.min(found.length, limit) && units < MAX_UNITS;) {
     units += found[count++]!.length;
   }
-  if (isReplicated) await served.quorum.confirm();
+  if (isReplicated && !served.quorum.tryConfirm?.()) await served.quorum.confirm();
   const keys = found.slice(0, count);
   return { type: "deno.cache_key_page", request_id, keys, more: count < found.length };
 }

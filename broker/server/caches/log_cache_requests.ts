@@ -72,15 +72,18 @@ export class LogCacheRequests {
   }
 
   /**
-   * A key's value, if no response is pending and the key is in memory or absent. Otherwise
-   * `undefined`, and the request must take the ordered path.
+   * A key's value, if no response is pending, the key is in memory or absent, and no leadership
+   * round is needed. Otherwise `undefined`, and the request must take the ordered path.
    */
-  quickValue(log: ServedCache, key: string): QuickValue | undefined {
-    // A replicated cache has to confirm its leadership before it answers a read.
-    if (this.#answers.owed > 0 || log instanceof ReplicatedCache) return undefined;
+  quickValue(served: ServedCache, key: string): QuickValue | undefined {
+    if (this.#answers.owed > 0) return undefined;
+    const isReplicated = served instanceof ReplicatedCache;
+    const log = isReplicated ? served.log : served;
     const entry = log.find(key, this.#context.wallMs());
     if (entry !== null && entry.value === null) return undefined;
     const value = entry === null ? null : log.valueOf(entry) as Uint8Array;
+    // After the read, because the process may be paused at any point.
+    if (isReplicated && !served.quorum.tryConfirm?.()) return undefined;
     this.#countGet(value);
     return { value, version: this.#versions ? entry?.version ?? null : null };
   }

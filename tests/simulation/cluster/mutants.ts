@@ -26,6 +26,42 @@ export const MUTANTS: readonly Mutant[] = [
     to: "true",
     profile: "a deposed leader",
   },
+  // Read leases.
+  {
+    name: "a follower votes for another leader while its grant lasts",
+    file: "replication/replica.ts",
+    from: "if (!this.#grants?.blocks(this.shard, sender.node)) return fenced;",
+    to: "if (true) return fenced;",
+    profile: "no stale read",
+  },
+  {
+    name: "a candidate ignores its own grant",
+    file: "replication/replica.ts",
+    from: "this.#hasPeers && this.#grants?.blocks(this.shard, self)",
+    to: "false",
+    profile: "no stale read",
+  },
+  {
+    name: "a restarted follower forgets its grants",
+    file: "replication/lease_grants.ts",
+    from: "this.#unknownUntilMs = nowMs() + GRANT_MS;",
+    to: "this.#unknownUntilMs = 0;",
+    profile: "no stale read",
+  },
+  {
+    name: "a lease has no margin for clock drift",
+    file: "replication/read_lease.ts",
+    from: "LEASE_MS = 400;",
+    to: "LEASE_MS = 500;",
+    profile: "no stale read",
+  },
+  {
+    name: "a lease is measured from the arrival of the grant",
+    file: "replication/read_lease.ts",
+    from: "this.#sentMs = sentMs;\n        this.#sentWallMs = sentWallMs;",
+    to: "this.#sentMs = this.#clocks.nowMs(); this.#sentWallMs = this.#clocks.wallMs();",
+    profile: "no stale read",
+  },
   // The replication protocol.
   {
     name: "a restarted leader keeps its generation",

@@ -1,0 +1,38 @@
+// A read lease counts only if it is still valid after the value was read.
+
+import { assertEquals } from "@std/assert";
+import type { CacheLog } from "@felix/storage";
+import { ReplicatedCache } from "./replicated_cache.ts";
+
+const FOUND = { value: new Uint8Array(1), version: 1 };
+
+/** A cache whose one value is in memory or on disk, and what it asked of its leader. */
+function newCache(isInMemory: boolean) {
+  const state = { isLeased: true, calls: [] as string[] };
+  const log = {
+    find: () => ({ value: isInMemory ? FOUND.value : null }),
+    get: () => Promise.resolve(FOUND),
+  } as unknown as CacheLog;
+  const cache = new ReplicatedCache(log, {
+    isStalled: false,
+    within: (work) => (state.calls.push("timer"), work),
+    confirm: () => (state.calls.push("round"), Promise.resolve()),
+    tryConfirm: () => state.isLeased,
+  });
+  return { cache, state };
+}
+
+Deno.test("a read from memory under a lease needs no timer and no round", async () => {
+  const { cache, state } = newCache(true);
+  assertEquals([await cache.get("key", 0), state.calls], [FOUND, []]);
+});
+
+Deno.test("a lease that ends during a read from disk does not cover it", async () => {
+  const { cache, state } = newCache(false);
+  await cache.get("key", 0);
+  assertEquals(state.calls.splice(0), ["timer"]);
+  const reading = cache.get("key", 0);
+  state.isLeased = false;
+  await reading;
+  assertEquals(state.calls, ["timer", "round"]);
+});

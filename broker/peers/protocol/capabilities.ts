@@ -1,0 +1,14 @@
+// Capability bits that decide what may be sent to a peer (spec/replication.md §4.1). Rule: a broker
+// never receives a kind that it has not announced.
+
+import type { PeerMessage } from "./frames.ts";
+import { Kind } from "./kinds.ts";
+
+/** The peer grants read leases. */
+export const READ_LEASE: bigint = 1n << 33n;
+
+/** `message`, or its replacement for a peer with the capability `bits` that could not read it. */
+export function readableBy(bits: bigint, message: PeerMessage): PeerMessage {
+  const isLease = message.kind === Kind.leaseRequest || message.kind === Kind.leaseRelease;
+  return isLease && (bits & READ_LEASE) === 0n ? { ...message, kind: Kind.fence } : message;
+}
