@@ -16,7 +16,9 @@ const PUT = { ...KEY, value: btoa("new"), ttl_ms: null };
 /** Elections take a fraction of a lease, so that only the grants delay them. */
 const QUICK = {
   profile: { latencyMs: 0.2, syncMs: 0.5 },
-  settings: { brokers: { FELIX_LEADER_SUSPECT_AFTER_MS: "60" } },
+  settings: {
+    brokers: { FELIX_LEADER_SUSPECT_AFTER_MS: "60", FELIX_INTERNAL_HANDSHAKE_TIMEOUT_MS: "200" },
+  },
 };
 
 async function createCache(cluster: SimulatedCluster) {
