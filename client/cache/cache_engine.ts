@@ -24,8 +24,6 @@ const BUSY_REQUESTS = 64;
 /** Minimum time without a response before a stream is abandoned. */
 const STALL_MS = 30_000;
 
-const encoder = new TextEncoder();
-
 interface BrokerStreams {
   readonly open: CacheStream[];
   opening: Promise<void> | null;
@@ -153,7 +151,7 @@ export class CacheEngine implements CacheStreamHost {
     let broker: Broker | null = null;
     call.work.viaOwner = false;
     if (route.hasOwners) {
-      call.work.shard = route.shardOf(encoder.encode(call.work.key)) ?? 0;
+      call.work.shard = route.shardOfText(call.work.key);
       broker = this.#routes.reachedOwnerOf(route, call.work.shard);
       call.work.viaOwner = broker !== null;
     }

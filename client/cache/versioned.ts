@@ -28,8 +28,6 @@ interface CacheFields {
   readonly request_id: bigint;
 }
 
-const encoder = new TextEncoder();
-
 /** Sends a request to the leader of `key`'s shard. */
 async function ask<T extends Message["type"]>(
   context: LeaderContext,
@@ -40,7 +38,7 @@ async function ask<T extends Message["type"]>(
   options: CallOptions,
 ): Promise<ShardAnswer<T>> {
   const { operation, idempotent } = request;
-  const shard = route.shardOf(encoder.encode(key)) ?? 0;
+  const shard = route.shardOfText(key);
   const { answer } = await askShard(context, route, shard, {
     operation,
     idempotent,

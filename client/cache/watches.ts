@@ -18,8 +18,6 @@ import type { FeedItem } from "./watch_types.ts";
 /** Default buffer size of one watch, across all its shards. */
 const BUFFER_BYTES = 8 * 1024 * 1024;
 
-const encoder = new TextEncoder();
-
 /** Internal settings of a watch. */
 export interface WatchPurpose<I extends FeedItem> {
   /** Selects the items to yield. */
@@ -117,7 +115,7 @@ export class Watches {
     if (route.width === null && this.#queries.canAsk("cacheShards")) {
       await this.#width(route, guard);
     }
-    return [route.shardOf(encoder.encode(key)) ?? 0];
+    return [route.shardOfText(key)];
   }
 
   async #width(route: Route, guard: CallGuard): Promise<number> {

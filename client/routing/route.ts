@@ -6,6 +6,10 @@ import type { BrokerAddress } from "../internal/address.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import type { StreamRouting } from "../types.ts";
 
+const encoder = new TextEncoder();
+/** Reused, because allocating the bytes of a key costs more than the rest of routing a request. */
+const keyBytes = new Uint8Array(3 * 1024);
+
 /** A shard's last reported owner. */
 export interface KnownOwner {
   readonly nodeId: string;
@@ -64,6 +68,15 @@ export class Route {
     if (key === null) return 0;
     if (this.width === null) return null;
     return shardForKey(key, this.width, this.mapping === "jumpHash" ? "jump_hash" : "modulo");
+  }
+
+  /** The shard of a cache key; 0 if the shard count is unknown. */
+  shardOfText(key: string): number {
+    if (this.width === null || this.width === 1) return 0;
+    const bytes = key.length * 3 <= keyBytes.length
+      ? keyBytes.subarray(0, encoder.encodeInto(key, keyBytes).written)
+      : encoder.encode(key);
+    return this.shardOf(bytes)!;
   }
 
   /** The remembered owner of a shard. */
