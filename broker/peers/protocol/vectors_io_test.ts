@@ -154,6 +154,9 @@ const MESSAGES: readonly PeerMessage[] = [
       timed[1]!,
     ]),
   },
+  { kind: 1010, shard: orders, log: "cache" },
+  { kind: 1011, end: 102, commit: 101, lastGeneration: 7 },
+  { kind: 1012, shard: orders, log: "cache" },
 ];
 
 Deno.test("every frame of the specification has its message here", () => {
