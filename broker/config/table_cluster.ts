@@ -130,9 +130,10 @@ export const INTERNAL_SETTINGS = {
   }),
   cacheReadMode: setting("FELIX_CACHE_READ_MODE", choice("lease", "round"), "lease", {
     summary:
-      "How the leader of a cache with `consistency: Quorum` keeps reads linearizable. `lease`: it " +
-      "answers locally under a lease from its followers, which requires every broker's clock to " +
-      "run within 10 % of real time; `round`: every read waits for a majority, and no clock matters.",
+      "How the leader of a cache with `consistency: Quorum` keeps reads linearizable. `lease`: " +
+      "it answers locally under a lease from its followers, which requires every broker's clock " +
+      "to run within 10 % of real time; `round`: every read waits for a majority, and no clock " +
+      "matters.",
   }),
   copies: {
     maxRebuilds: setting("FELIX_REPLICATION_REBUILD_MAX_CONCURRENT", COUNT_OR_ZERO, "1", {

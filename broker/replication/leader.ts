@@ -237,7 +237,7 @@ export class Leader implements ShardLeader {
     return this.#phase === "serving" && this.#readLease?.covers() === true;
   }
 
-  /** Gives up the read lease permanently, so that the next leader need not wait for it to expire. */
+  /** Gives up the read lease permanently, so that the next leader need not wait for it. */
   releaseReadLease(): void {
     if (!this.#readLease?.release()) return;
     const ask = this.#askAbout(this.#shard.kind);

@@ -25,7 +25,7 @@ export class LeaseGrants {
     this.#unknownUntilMs = nowMs() + GRANT_MS;
   }
 
-  /** Replaces any earlier grant: `holder` is serving, so the leases of its predecessors are over. */
+  /** Replaces any earlier grant: `holder` is serving, so its predecessors' leases are over. */
   grant(shard: ReplicatedShard, holder: Leadership): void {
     this.#grants.set(labelOf(shard), { holder, untilMs: this.#nowMs() + GRANT_MS });
   }

@@ -39,8 +39,8 @@ export type LogRequest =
   /** Rebuild from `base`, without dropping committed records. */
   | { readonly kind: "rebuild"; readonly base: number }
   /**
-   * Reject older leaders from now on, and report where your log ends. With `lease`, a cache's leader
-   * also requests a read lease, or gives it up for the rest of its generation.
+   * Reject older leaders from now on, and report where your log ends. With `lease`, a cache's
+   * leader also requests a read lease, or gives it up for the rest of its generation.
    */
   | { readonly kind: "fence"; readonly lease?: "request" | "release" }
   /** You reported that you may lack records; you now hold all that are committed. */

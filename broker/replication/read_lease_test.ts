@@ -72,7 +72,7 @@ Deno.test("a round without a read requests no lease, and leaves nothing to relea
   assertEquals([lease.requesting(granting, 1), lease.release()], [granting, false]);
 });
 
-Deno.test("a grant blocks other candidates until it expires or its holder releases it", async () => {
+Deno.test("a grant blocks other candidates until it expires or is released", async () => {
   let nowMs = 0;
   const grants = new LeaseGrants(() => nowMs, () => () => {});
   assertEquals([grants.blocks(CACHE, "a"), grants.blocks(SHARD, "a")], [true, false]);
