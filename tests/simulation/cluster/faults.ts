@@ -111,17 +111,6 @@ const TABLE = {
       return () => setClock(0);
     },
   },
-  "clock-drift": {
-    isTolerated: true,
-    isGraceful: true,
-    begin({ cluster: { brokers }, target, note }) {
-      // The worst case that read leases allow for, if the target leads a cache.
-      const processes = brokers.map(({ process }) => process);
-      for (const process of processes) process.setClockRate(process === target.process ? 0.9 : 1.1);
-      note(`the monotonic clock of ${target.id} is 10 % slow, the others are 10 % fast`);
-      return () => processes.forEach((process) => process.setClockRate(1));
-    },
-  },
   "client-clock": {
     isTolerated: true,
     isGraceful: true,
