@@ -1,3 +1,5 @@
+// Payloads pass through the JSON of requests and responses unchanged (spec/http.md §4).
+
 import { assertEquals, assertThrows } from "@std/assert";
 import fc from "fast-check";
 import { contentOf, parseBody, payloadOf } from "./content.ts";

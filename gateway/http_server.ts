@@ -1,6 +1,6 @@
 // HTTP/1.1 on the sockets that the broker's listener hands over (spec/http.md §8). A paused TLS
-// socket keeps receiving in Deno, so every socket is always read, and closed if it is too far ahead.
-// Rule: a connection that waits for its peer has a deadline.
+// socket keeps receiving in Deno, so every socket is always read, and closed if it is too far
+// ahead. Rule: a connection that waits for its peer has a deadline.
 
 import type { HttpConnection } from "@felix/transport";
 import { Buffer } from "node:buffer";

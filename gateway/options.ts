@@ -18,7 +18,7 @@ export interface GatewayOptions {
   readonly address: string;
   /** Opens a connection to the broker within its process, for a client at this IP address. */
   connectLocally(clientAddress: string): Connection;
-  /** The broker's current certificate chain and key, in PEM. Other brokers' are taken to be alike. */
+  /** The broker's current certificate chain and key, in PEM. Others' are taken to be alike. */
   certificate(): { readonly cert: string; readonly key: string };
   /** Further CAs of other brokers' certificates, in PEM. */
   caCerts(): readonly string[];

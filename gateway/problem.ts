@@ -1,5 +1,5 @@
-// Errors as `application/problem+json` (RFC 9457, spec/http.md §3). Rule: `outcome` is `refused` only
-// if the request has changed nothing.
+// Errors as `application/problem+json` (RFC 9457, spec/http.md §3). Rule: `outcome` is `refused`
+// only if the request has changed nothing.
 
 import { CursorError, FelixError, OffsetMismatchError } from "@felix/client/errors";
 import { STATUS_CODES } from "node:http";

@@ -199,7 +199,8 @@ export interface ProcessMetrics {
 /** All counters of one broker process. */
 export interface BrokerMetrics {
   readonly connections: ConnectionMetrics;
-  readonly http: GatewayCounters;
+  /** Absent in counters that a program has built for an earlier release. */
+  readonly http?: GatewayCounters;
   readonly publish: PublishMetrics;
   /** The publish pipeline's own counters. */
   readonly pipeline: PublishCounters;

@@ -268,12 +268,12 @@ function tenantFamilies({ tenants }: BrokerMetrics): Family[] {
 
 function connectionFamilies({ connections, http, wire, auth }: BrokerMetrics): Family[] {
   return [
-    gauge("felix_http_connections", "Connections of the HTTP API", () => http.connections),
+    gauge("felix_http_connections", "Connections of the HTTP API", () => http?.connections ?? 0),
     labelled(
       "felix_http_responses_total",
       "Responses of the HTTP API",
       "status",
-      () => [...http.responses].map(([status, count]) => [String(status), count]),
+      () => [...http?.responses ?? []].map(([status, count]) => [String(status), count]),
     ),
     gauge("felix_quic_connections", "Client connections open", () => connections.open),
     counter(

@@ -12,7 +12,7 @@ import type { PeerMessage } from "./protocol/mod.ts";
 import type { PeerSetup } from "./setup.ts";
 import type { Tickets } from "./tickets.ts";
 
-/** How long new requests are held back so that a QUIC connection can drain, and how it is polled. */
+/** How long new requests are held back so that a QUIC connection can drain. */
 const DRAIN = { maxMs: 250, pollMs: 5 };
 
 /** Sends requests to one other broker. */

@@ -189,6 +189,7 @@ export async function listen(
       health: () => readHealth(store, certificates),
       httpApi: {
         version: VERSION,
+        counters: metrics.http!,
         certificate: () => tls,
         caCerts: () => clusterCas(settings),
         controlPlane: settings.controlplaneUrl === null

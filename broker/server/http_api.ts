@@ -7,7 +7,7 @@ import type { HttpConnection } from "@felix/transport";
 /** The part of the gateway's options that the process supplies. */
 export type HttpApiOptions = Pick<
   GatewayOptions,
-  "version" | "certificate" | "caCerts" | "controlPlane"
+  "version" | "certificate" | "caCerts" | "controlPlane" | "counters"
 >;
 
 /** The HTTP API of a broker. */

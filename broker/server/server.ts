@@ -190,7 +190,7 @@ class BrokerServer implements RunningBroker {
   }
 
   #gatewayOptions(): GatewayOptions {
-    const { settings, httpApi, clientCa = null, metrics, log } = this.#options;
+    const { settings, httpApi, clientCa = null, log } = this.#options;
     const faults = new LogGate();
     return {
       ...httpApi!,
@@ -205,7 +205,6 @@ class BrokerServer implements RunningBroker {
       needsClientCertificate: clientCa !== null,
       maxBodyBytes: settings.maxFrameBytes,
       maxConnectionsPerIp: settings.maxConnectionsPerIp,
-      counters: metrics.http,
       onFault: (error) => {
         if (faults.open(performance.now())) {
           log.error("http request failed", { code: "internal", error });

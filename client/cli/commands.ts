@@ -25,6 +25,7 @@ import { GROUP_STATE_COMMANDS } from "./queues/group_state.ts";
 import { INSPECT_COMMAND } from "./inspect_command.ts";
 import { JOB_COMMANDS } from "./queues/job_commands.ts";
 import { KEYGEN_COMMANDS } from "./keygen_commands.ts";
+import { PUSH_COMMAND } from "./queues/push_command.ts";
 import { QUEUE_COMMANDS } from "./queues/queue_commands.ts";
 import { READ_COMMAND } from "./streams/read_command.ts";
 import { STREAM_COMMANDS } from "./streams/stream_commands.ts";
@@ -57,6 +58,7 @@ const CONNECTED: readonly Command[] = [
   ...COMMIT_COMMANDS,
   ...JOB_COMMANDS,
   ...QUEUE_COMMANDS,
+  PUSH_COMMAND,
   ...GROUP_STATE_COMMANDS,
   ...GROUP_POSITION_COMMANDS,
   ...GROUP_CLAIM_COMMANDS,

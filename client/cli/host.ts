@@ -23,6 +23,8 @@ export interface CommandHost {
   writePrivateFile(path: string, text: string): Promise<void>;
   /** Reads a file, or standard input, in chunks. */
   read(path: string | undefined): AsyncIterable<Uint8Array>;
+  /** Calls `stop` at the first SIGINT or SIGTERM instead of exiting; returns how to undo that. */
+  onStop?(stop: () => void): () => void;
   /** Absent in a program that does not include the web console. */
   readonly serveConsole?: ServeConsole | undefined;
   /** Absent in a program that does not include the control plane. */

@@ -36,6 +36,19 @@ async function* read(path: string | undefined): AsyncIterable<Uint8Array> {
   yield* path === undefined ? Deno.stdin.readable : (await Deno.open(path)).readable;
 }
 
+function onStop(stop: () => void): () => void {
+  const signals = Deno.build.os === "windows"
+    ? ["SIGINT"] as const
+    : ["SIGINT", "SIGTERM"] as const;
+  const forget = () => signals.forEach((signal) => Deno.removeSignalListener(signal, listener));
+  const listener = (): void => {
+    forget();
+    stop();
+  };
+  for (const signal of signals) Deno.addSignalListener(signal, listener);
+  return forget;
+}
+
 /** Replaces a file atomically. */
 async function writePrivateFile(path: string, text: string): Promise<void> {
   await Deno.mkdir(dirname(path), { recursive: true, mode: 0o700 });
@@ -70,6 +83,7 @@ export async function runFelix(
       readFile: (path) => Deno.readFile(path),
       writePrivateFile,
       read,
+      onStop,
       serveConsole,
       loadRepairs,
     },

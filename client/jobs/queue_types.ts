@@ -269,6 +269,8 @@ export interface AddedJob<Data = unknown, Result = unknown> extends JobHandle<Da
 export interface Job<Data = unknown> {
   /** The id that `add` returned. */
   readonly id: string;
+  /** Names this job only, even if its id is used again. */
+  readonly ref: string;
   /** Its data. */
   readonly data: Data;
   /** Its key. */

@@ -91,6 +91,10 @@ export class RunningJob<Data> implements types.Job<Data> {
     this.#onPark = onPark;
   }
 
+  get ref(): string {
+    return positionId(this.#claim.shard, this.#claim.offset);
+  }
+
   /** The options that the job was added with. */
   get meta(): JobMeta {
     return this.#meta;

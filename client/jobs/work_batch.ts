@@ -68,9 +68,9 @@ export function batching<Data, Result>(
 
 /** A wait of one job would hold up the whole batch. */
 function withoutSteps<Data>(job: Job<Data>): BatchJob<Data> {
-  const { id, data, key, name, attempts, schedule, signal } = job;
+  const { id, ref, data, key, name, attempts, schedule, signal } = job;
   return {
-    ...{ id, data, key, name, attempts, schedule, signal },
+    ...{ id, ref, data, key, name, attempts, schedule, signal },
     header: (name) => job.header(name),
     progress: (value) => job.progress(value),
     log: (line) => job.log(line),

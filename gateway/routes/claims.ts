@@ -1,4 +1,5 @@
-// Working on jobs (spec/http.md §6.1). The gateway holds no claim: a receipt names it at any broker.
+// Working on jobs (spec/http.md §6.1). The gateway holds no claim: a receipt names it at any
+// broker.
 
 import { z } from "zod";
 import { CONTENT, contentOf, ENCODING, HEADERS, jsonOf } from "../content.ts";

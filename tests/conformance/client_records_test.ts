@@ -55,7 +55,7 @@ testsOnOneBroker("records", { durable: true, env: { FELIX_RECORD_PUBLISHERS: "tr
       await wide.publish("d", { ...fields("d"), delayMs: 1 });
       await Array.fromAsync(await wide.subscribe({ shard: 5, end: 4n }));
       const { records } = await wide.read({ shard: 5 });
-      assertEquals(
+      assertEquals<unknown>(
         records.map(({ recordKey, headers }) => [recordKey, headers]),
         [..."abcd"].map((text) => [utf8(text), [["h", utf8(text)]]]),
       );

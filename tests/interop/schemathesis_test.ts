@@ -23,18 +23,21 @@ import schemathesis
 
 @schemathesis.hook
 def before_call(context, case, kwargs):
+    path, query = case.path_parameters or {}, case.query or {}
     for name, value in {"queue": "mail", "stream": "wide", "cache": "sessions"}.items():
-        if name in (case.path_parameters or {}) and len(str(case.path_parameters[name])) % 50:
-            case.path_parameters[name] = value
-    if isinstance(case.query, dict) and isinstance(case.query.get("namespace"), str) and case.query["namespace"]:
-        case.query["namespace"] = "default"
-    for part in (case.query, case.body):
-        if case.path.endswith("/claims") and part is case.body and isinstance(part, dict):
-            part.setdefault("waitMs", 0)
-        if isinstance(part, dict) and type(part.get("waitMs")) is int and 0 < part["waitMs"] <= 55000:
+        if name in path and len(str(path[name])) % 50:
+            path[name] = value
+    if isinstance(query.get("namespace"), str) and query["namespace"]:
+        query["namespace"] = "default"
+    if case.path.endswith("/claims"):
+        if not isinstance(case.body, (dict, list, str, int, float, type(None))):
+            case.body, case.media_type = {}, "application/json"
+        if isinstance(case.body, dict):
+            case.body.setdefault("waitMs", 0)
+    for part in (query, case.body):
+        wait = part.get("waitMs") if isinstance(part, dict) else None
+        if type(wait) is int and 0 < wait <= 55000:
             part["waitMs"] = 1
-    if case.path.endswith("/claims") and not isinstance(case.body, (dict, list, str, int, float, type(None))):
-        case.body, case.media_type = {"waitMs": 0}, "application/json"
 `;
 
 Deno.test("schemathesis finds no server error and no mismatch", async () => {

@@ -261,7 +261,7 @@ Deno.test("a log that lacks committed records fails to open", async () => {
   assert(error.code === "corruption" && error.message.includes("committed"), error.message);
 });
 
-Deno.test("records of a known generation do not wait while the commit offset is saved", async () => {
+Deno.test("a known generation does not wait while the commit offset is saved", async () => {
   const disk = new SimulatedDisk();
   const log = await openLog(disk);
   await log.generations.label(0, [{ generation: 1, start: 0 }]);
