@@ -4,6 +4,7 @@
 import { Hono } from "@hono/hono";
 import type { HttpConnection } from "@felix/transport";
 import type { IncomingMessage, ServerResponse } from "node:http";
+import { setTimeout as sleep } from "node:timers/promises";
 import { type Caller, Callers } from "./callers.ts";
 import { type Budget, Exchange, overloaded } from "./exchange.ts";
 import { HttpServer, type Link } from "./http_server.ts";
@@ -16,6 +17,8 @@ import { problemEvent } from "./routes/events.ts";
 import { ROUTES } from "./routes/all.ts";
 
 const SWEEP_MS = 1000;
+/** Time for busy connections to get a last response, so that their callers move on. */
+const DRAIN_GRACE_MS = 500;
 /** Bodies and unsent responses of all callers. */
 const MAX_HELD_BYTES = 256 * 1024 * 1024;
 const PREFLIGHT = {
@@ -55,6 +58,7 @@ export class Gateway {
     this.#callers = new Callers(options);
     this.#server = new HttpServer(options, (request, response, link) => {
       const exchange = new Exchange(request, response);
+      if (this.#isDraining) exchange.interrupt();
       const serving = this.#serve(exchange, request, response, link);
       this.#exchanges.set(exchange, serving);
     });
@@ -70,11 +74,17 @@ export class Gateway {
     this.#server.serve(connection);
   }
 
-  /** Refuses new requests and ends those that wait; resolves when all are answered. */
+  /**
+   * Ends the requests that wait, and closes each connection after its next response. Resolves when
+   * the idle connections are closed too.
+   */
   async drain(): Promise<void> {
     this.#isDraining = true;
     for (const exchange of this.#exchanges.keys()) exchange.interrupt();
-    await Promise.all(this.#exchanges.values());
+    // A request that crossed the close of its connection would have an unknown outcome.
+    if (this.#options.counters.connections > 0) await sleep(DRAIN_GRACE_MS);
+    while (this.#exchanges.size > 0) await Promise.all(this.#exchanges.values());
+    this.#server.close();
   }
 
   /** Closes all connections and clients. */
@@ -92,7 +102,7 @@ export class Gateway {
         return MATCHED;
       });
     for (const route of ROUTES) on(route.method, route.path, { route });
-    on("GET", "/v1/health", { reply: () => json(200, { status: "ok" }) });
+    on("GET", "/v1/health", { reply: () => this.#health() });
     on("GET", "/v1/openapi.json", {
       reply: () => this.#document ??= json(200, openApiDocument(this.#options.version)),
     });
@@ -124,7 +134,7 @@ export class Gateway {
       }
       const bytes = (reply.body as string | Uint8Array | undefined)?.length ?? 0;
       // A write has been applied by now, so only a read can still be refused.
-      if (!exchange.hold(bytes, request.method !== "GET")) throw overloaded();
+      if (!exchange.hold(bytes, bytes === 0 || request.method !== "GET")) throw overloaded();
     } catch (error) {
       reply = this.#replyTo(error, exchange, route);
     }
@@ -143,6 +153,10 @@ export class Gateway {
 
   /** @throws {Problem} */
   #match(exchange: Exchange, { method = "GET", url = "" }: IncomingMessage, link: Link): Match {
+    if (link.isOverLimit) {
+      const message = "too many connections from this address (FELIX_MAX_CONNECTIONS_PER_IP)";
+      throw new Problem(429, "overloaded", message);
+    }
     const origin = exchange.header("origin");
     if (origin !== undefined) {
       if (!link.connection.admitsOrigin(origin)) {
@@ -161,19 +175,15 @@ export class Gateway {
     if ((match.route ?? match.reply) === undefined) {
       throw new Problem(404, "unknown_route", "there is no such route: see /v1/openapi.json");
     }
-    if (match.route === undefined) this.#checkOpen(link);
     return match;
   }
 
-  #checkOpen({ isOverLimit }: Link): void {
+  #health(): Reply {
     if (this.#isDraining) throw new Problem(503, "draining", "this broker is shutting down");
-    if (!isOverLimit) return;
-    const message = "too many connections from this address (FELIX_MAX_CONNECTIONS_PER_IP)";
-    throw new Problem(429, "overloaded", message);
+    return json(200, { status: "ok" });
   }
 
   #callerOf(exchange: Exchange, { route, query }: Match, link: Link): Caller {
-    this.#checkOpen(link);
     const token = route!.isEventStream && query!["access_token"]?.[0];
     const authorization = exchange.header("authorization") ?? (token ? `Bearer ${token}` : "");
     const addressOf = () => link.connection.clientOf(exchange.header("x-forwarded-for"));

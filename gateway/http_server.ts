@@ -41,6 +41,7 @@ export class Link extends Duplex {
   constructor(connection: HttpConnection) {
     super();
     this.connection = connection;
+    this.setMaxListeners(4 * MAX_PIPELINED);
     this.#socket = connection.socket as Socket;
     this.push(connection.received);
     this.#socket.on("data", this.#onData).on("end", this.#onEnd).on("close", this.#onEnd).resume();

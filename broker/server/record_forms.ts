@@ -70,7 +70,7 @@ export function publisherOn(
   return log === null || writes(context, "publisher_principal") ? principal : null;
 }
 
-/** The batch of a JSON publish, or the refusal of its blocks. */
+/** Builds the batch of a JSON publish; refuses it if its keys and headers are malformed. */
 export function jsonBatchOf(
   payloads: readonly Uint8Array[],
   blocks: readonly Uint8Array[] | undefined,

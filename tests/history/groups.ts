@@ -53,7 +53,7 @@ type GroupOperation = Extract<Operation, GroupCall>;
 const isOfGroup = (entry: History[number]): entry is GroupOperation | GroupSettings =>
   "group" in entry;
 
-/** The poll of `first`, reduced to these deliveries. */
+/** A copy of the poll that delivered `first`, with only the given deliveries as its claims. */
 export function pollOf(first: Delivery, ...others: Delivery[]): Poll {
   return { ...first.poll, claims: [first, ...others].map(({ claim }) => claim) };
 }

@@ -118,8 +118,15 @@ Deno.test("callers of the HTTP API", async (test) => {
     await events.send(headOf(broker, "GET streams/events/events"));
     await events.until(/id: \d+\n/);
     const waiting = api("POST queues/sms/claims", { waitMs: 50_000 });
+    using idle = await RawHttp.open(broker);
+    await idle.send(headOf(broker, "GET health"));
+    await idle.until(/}\n/);
     await sleep(300);
-    assertEquals(await broker.stop(), 0);
+    const stopped = broker.stop();
+    await waiting;
+    await idle.send(headOf(broker, "POST caches/sessions/counters/last", "Content-Length: 0"));
+    assertMatch(await idle.until(/}\n/), /^HTTP\/1.1 200[^]*connection: close/);
+    assertEquals(await stopped, 0);
     assertEquals([(await waiting).status, (await waiting).json], [200, []]);
     assertMatch(await events.until(), /\r\n0\r\n\r\n$/);
     assert(!/"level":"(error|ERROR)"|forced/.test(broker.stdout), broker.stdout);

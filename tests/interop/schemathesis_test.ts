@@ -21,10 +21,12 @@ const CHECKS = [
 const HOOKS = `
 import schemathesis
 
+NAMES = {"queue": "mail", "stream": "wide", "cache": "sessions", "receipt": "WzAsMCwxXQ"}
+
 @schemathesis.hook
 def before_call(context, case, kwargs):
     path, query = case.path_parameters or {}, case.query or {}
-    for name, value in {"queue": "mail", "stream": "wide", "cache": "sessions"}.items():
+    for name, value in NAMES.items():
         if name in path and len(str(path[name])) % 50:
             path[name] = value
     if isinstance(query.get("namespace"), str) and query["namespace"]:
@@ -36,7 +38,7 @@ def before_call(context, case, kwargs):
             case.body.setdefault("waitMs", 0)
     for part in (query, case.body):
         wait = part.get("waitMs") if isinstance(part, dict) else None
-        if type(wait) is int and 0 < wait <= 55000:
+        if type(wait) in (int, float) and 0 < wait <= 55000:
             part["waitMs"] = 1
 `;
 

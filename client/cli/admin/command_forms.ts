@@ -10,7 +10,7 @@ import { table } from "../output/text.ts";
 import { visible } from "../output/visible_text.ts";
 import { adminOptions } from "./access.ts";
 
-/** The description common to all templates. */
+/** The members of a `Command` that the caller of each helper in this file supplies. */
 type Described = Pick<Command, "name" | "aliases" | "summary" | "flags" | "examples"> & {
   /** Default: no arguments. */
   readonly takes?: string;

@@ -1,6 +1,5 @@
 // The brokers of the cluster, and draining them.
 
-import type { NodeInfo } from "@felix/client/admin";
 import type { JSX } from "preact";
 import { useScope } from "../scope.ts";
 import { Action } from "../ui/action.tsx";
@@ -10,10 +9,11 @@ import { Badge, Card } from "../ui/layout.tsx";
 import { useQuery } from "../ui/query.ts";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { PagedTable } from "../ui/table.tsx";
+import { type Machine, machinesOf } from "./machines.ts";
 
 const TONES = { live: "good", draining: "warn", down: "bad", left: undefined } as const;
 
-/** Every broker that has registered. */
+/** Every machine whose brokers have registered. */
 export function Brokers(): JSX.Element {
   const { admin } = useScope();
   const nodes = useQuery(() => Array.fromAsync(admin.nodes.list()), []);
@@ -28,23 +28,20 @@ export function Brokers(): JSX.Element {
       </Card>
     );
   }
-  const state = ({ node: { status: { lifecycle } } }: NodeInfo) => (
-    <Badge tone={TONES[lifecycle]}>{lifecycle}</Badge>
-  );
   return (
     <Card title="Brokers">
       <Loaded query={nodes}>
         {(rows) => (
           <PagedTable
             label="Brokers"
-            rows={rows}
+            rows={machinesOf(rows)}
             rowKey={({ node }) => node.nodeId}
             empty={
               <Empty title="No brokers" advice="Start one with `felix server` or `felix broker`." />
             }
             columns={[
               ["Name", ({ node }) => node.nodeId],
-              ["State", state],
+              ["State", stateOf],
               [
                 "Client address",
                 ({ node }) => <span class="mono">{node.spec.clientAddr ?? "–"}</span>,
@@ -58,15 +55,7 @@ export function Brokers(): JSX.Element {
                 ({ placement }) => `${duration(placement.heartbeatAgeMs)} ago`,
                 "number",
               ],
-              ["Actions", (info) => (
-                <BrokerAction
-                  info={info}
-                  hasWorkers={rows.some(({ node }) =>
-                    node.nodeId.startsWith(`${info.node.nodeId}.worker-`)
-                  )}
-                  onDone={nodes.reload}
-                />
-              ), "actions"],
+              ["Actions", (info) => <BrokerAction info={info} onDone={nodes.reload} />, "actions"],
             ]}
           />
         )}
@@ -75,8 +64,23 @@ export function Brokers(): JSX.Element {
   );
 }
 
+/** One badge for each state that a worker of the machine is in. */
+function stateOf(machine: Machine): JSX.Element {
+  const all = [machine, ...machine.workers];
+  const groups = Map.groupBy(all, ({ node }) => node.status.lifecycle);
+  return (
+    <>
+      {[...groups].map(([lifecycle, { length }]) => (
+        <Badge key={lifecycle} tone={TONES[lifecycle]}>
+          {all.length === 1 ? lifecycle : `${length} of ${all.length} workers ${lifecycle}`}
+        </Badge>
+      ))}
+    </>
+  );
+}
+
 function BrokerAction(
-  { info, hasWorkers, onDone }: { info: NodeInfo; hasWorkers: boolean; onDone: () => void },
+  { info, onDone }: { info: Machine; onDone: () => void },
 ): JSX.Element {
   const { admin } = useScope();
   const { nodeId, status: { lifecycle } } = info.node;
@@ -89,7 +93,7 @@ function BrokerAction(
           title={`Drain ${nodeId}?`}
           tone="danger"
           effect={"Its shards move to other brokers. It serves them until they have moved." +
-            (hasWorkers ? " The other workers of this machine are drained too." : "")}
+            (info.workers.length > 0 ? " The other workers of this machine are drained too." : "")}
           command={() => commandLine(["node", "drain", nodeId])}
           run={() => admin.nodes.drain(nodeId).then(() => `Draining ${nodeId}`)}
           onDone={onDone}

@@ -1,6 +1,6 @@
-// `deno task bench everyday [ROW...] [--smoke]`: ordinary code on default settings, whose callers each
-// await one call. Felix has TLS and fsync. Beside it are one Redis with an fsync for every write and
-// no TLS and, for three servers, JetStream with three replicas, TLS and fsync.
+// `deno task bench everyday [ROW...] [--smoke]`: ordinary code on default settings, whose callers
+// each await one call. Felix has TLS and fsync. Beside it are one Redis with an fsync for every
+// write and no TLS and, for three servers, JetStream with three replicas, TLS and fsync.
 
 import { connect, type FelixClient } from "@felix/client";
 import { jetstream, jetstreamManager } from "@nats-io/jetstream";

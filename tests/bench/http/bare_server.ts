@@ -1,4 +1,4 @@
-// The baseline of `deno task bench http`: a Hono handler on the runtime's own server, with TLS, that
+// The baseline of `deno task bench http`: a Hono handler on the runtime's own server, with TLS. It
 // parses a job, appends it to a file, and responds after one fsync for all that arrived meanwhile.
 
 import { Hono } from "@hono/hono";
