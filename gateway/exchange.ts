@@ -84,7 +84,10 @@ export class Exchange {
         this.#request.off("data", onData);
         reject(isTooLarge ? tooLarge() : overloaded());
       };
-      this.#request.on("data", onData).on("end", () => resolve(Buffer.concat(chunks)));
+      this.#request.on("data", onData).on(
+        "end",
+        () => resolve(chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks)),
+      );
       this.#request.on(
         "error",
         () => reject(new Problem(400, "invalid_request", "the body ended early")),

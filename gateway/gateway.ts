@@ -21,8 +21,9 @@ const SWEEP_MS = 1000;
 const DRAIN_GRACE_MS = 500;
 /** Bodies and unsent responses of all callers. */
 const MAX_HELD_BYTES = 256 * 1024 * 1024;
+const METHODS = ["GET", "POST", "PUT", "DELETE"];
 const PREFLIGHT = {
-  "access-control-allow-methods": "GET, POST, PUT, DELETE",
+  "access-control-allow-methods": METHODS.join(", "),
   "access-control-allow-headers":
     "authorization, content-type, idempotency-key, if-match, if-none-match, last-event-id",
   "access-control-max-age": "7200",
@@ -37,7 +38,7 @@ interface Match {
   reply?: () => Reply;
 }
 
-/** Responses are written to the socket directly: a `Response` for each costs a third of an add. */
+/** Responses are written to the socket directly, without a `Response` for each. */
 const MATCHED = new Response(null);
 
 /** The HTTP API of one broker. */
@@ -106,11 +107,6 @@ export class Gateway {
     on("GET", "/v1/openapi.json", {
       reply: () => this.#document ??= json(200, openApiDocument(this.#options.version)),
     });
-    for (const [path, routes] of Map.groupBy(ROUTES, ({ path }) => path)) {
-      const allow = routes.map(({ method }) => method).join(", ");
-      const refusal = new Problem(405, "method_not_allowed", `use ${allow}`, { allow });
-      on("ALL", path, { reply: () => problemReply(refusal)! });
-    }
     this.#router.notFound(() => MATCHED);
   }
 
@@ -167,13 +163,18 @@ export class Gateway {
       exchange.headers["vary"] = "origin";
       if (method === "OPTIONS") return { reply: () => ({ ...NO_CONTENT, headers: PREFLIGHT }) };
     }
+    const match = this.#route(method, url);
+    if ((match.route ?? match.reply) !== undefined) return match;
+    const allow = METHODS.filter((other) => this.#route(other, url).route).join(", ");
+    if (allow !== "") throw new Problem(405, "method_not_allowed", `use ${allow}`, { allow });
+    throw new Problem(404, "unknown_route", "there is no such route: see /v1/openapi.json");
+  }
+
+  #route(method: string, url: string): Match {
     const match: Match = {};
     // Routing reads only these two, and a `Request` refuses some methods.
     if (url.startsWith("/")) {
       void this.#router.fetch({ method, url: `http://felix${url}` } as Request, match);
-    }
-    if ((match.route ?? match.reply) === undefined) {
-      throw new Problem(404, "unknown_route", "there is no such route: see /v1/openapi.json");
     }
     return match;
   }

@@ -70,7 +70,9 @@ export class Link extends Duplex {
   override _read(): void {}
 
   override _writev(chunks: { chunk: Uint8Array }[], done: (error?: Error | null) => void): void {
-    const bytes = chunks.map(({ chunk }) => chunk);
+    // `node:http` ends each response with an empty chunk.
+    const bytes = chunks.map(({ chunk }) => chunk).filter(({ length }) => length > 0);
+    if (bytes.length === 0) return done();
     this.#send(bytes.length === 1 ? bytes[0]! : Buffer.concat(bytes), done);
   }
 

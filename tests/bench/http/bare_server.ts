@@ -1,9 +1,12 @@
-// The baseline of `deno task bench http`: a Hono handler on the runtime's own server, with TLS. It
-// parses a job, appends it to a file, and responds after one fsync for all that arrived meanwhile.
+// The baseline of `deno task bench http`: a Hono handler with TLS that parses a job, appends it to
+// a file, and responds after one fsync for all that arrived meanwhile. It runs on `node:https`, as
+// a server that shares its port must, or on the faster `Deno.serve`.
 
 import { Hono } from "@hono/hono";
+import { serve } from "@hono/node-server";
+import { createServer } from "node:https";
 
-const [port, certFile, keyFile, path] = Deno.args as [string, string, string, string];
+const [kind, port, certFile, keyFile, path] = Deno.args as [string, string, string, string, string];
 const file = await Deno.open(path, { create: true, append: true });
 const encoder = new TextEncoder();
 let [count, lines] = [0, ""];
@@ -28,4 +31,6 @@ const [cert, key] = [certFile, keyFile].map((each) => Deno.readTextFileSync(each
   string,
   string,
 ];
-Deno.serve({ hostname: "127.0.0.1", port: Number(port), cert, key }, app.fetch);
+const address = { hostname: "127.0.0.1", port: Number(port) };
+if (kind === "Deno.serve") Deno.serve({ ...address, cert, key }, app.fetch);
+else serve({ ...address, fetch: app.fetch, createServer, serverOptions: { cert, key } });

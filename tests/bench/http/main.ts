@@ -1,5 +1,6 @@
 // `deno task bench http [CONNECTIONS...]`: single adds over keep-alive HTTPS connections, beside a
-// bare Hono handler that appends with a group fsync. The two take turns.
+// bare Hono handler that appends with a group fsync. They take turns; the last figure is
+// Felix's rate divided by that line's.
 
 import { once } from "node:events";
 import { connect, type TLSSocket } from "node:tls";
@@ -53,17 +54,18 @@ async function open({ port, ca }: Server): Promise<TLSSocket> {
 await using broker = await DevBroker.start({ durable: true });
 await using folder = await temporaryFolder("felix-bench-");
 const { certFile, keyFile, caFile } = await provideCertificates(folder.path);
-const [port] = await freePorts(1);
-const args = moduleArguments("http/bare_server.ts", [
-  `${port}`,
-  certFile,
-  keyFile,
-  `${folder.path}/jobs`,
-]);
-const child = new Child({ command: Deno.execPath(), args, quiet: true });
-await using _ = { [Symbol.asyncDispose]: () => child.terminate() };
-const bare = { port: port!, ca: await Deno.readTextFile(caFile), pid: child.pid };
-await poll(async () => (await open(bare)).destroy());
+await using children = new AsyncDisposableStack();
+const servers = new Map<string, Server>([["Felix", broker]]);
+for (const kind of ["node:https", "Deno.serve"]) {
+  const [port] = await freePorts(1);
+  const given = [kind, `${port}`, certFile, keyFile, `${folder.path}/${port}`];
+  const args = moduleArguments("http/bare_server.ts", given);
+  const child = new Child({ command: Deno.execPath(), args, quiet: true });
+  children.defer(() => child.terminate());
+  const server = { port: port!, ca: await Deno.readTextFile(caFile), pid: child.pid };
+  await poll(async () => (await open(server)).destroy());
+  servers.set(`Hono on ${kind}`, server);
+}
 const request = new TextEncoder().encode(
   [
     "POST /v1/queues/events/jobs HTTP/1.1",
@@ -77,20 +79,21 @@ const request = new TextEncoder().encode(
 );
 
 for (const length of Deno.args.length > 0 ? Deno.args.map(Number) : [1, 16, 64]) {
-  const servers: Server[] = [broker, bare];
-  const pools = await Promise.all(
-    servers.map((server) => Promise.all(Array.from({ length }, () => open(server)))),
-  );
-  const turn = async (ms: number) =>
-    [await run(broker, pools[0]!, request, ms), await run(bare, pools[1]!, request, ms)] as const;
-  await turn(4000);
-  const rounds: Awaited<ReturnType<typeof turn>>[] = [];
-  while (rounds.length < ROUNDS) rounds.push(await turn(1000));
-  const [ours, theirs] = [0, 1].map((at) =>
-    `${Math.round(median(rounds.map((round) => round[at]!.rate))!)}/s, ` +
-    `${Math.round(median(rounds.map((round) => round[at]!.micros))!)} µs of CPU each`
-  );
-  const ratio = median(rounds.map(([one, other]) => one.rate / other.rate))!.toFixed(2);
-  print(`${length} connections: Felix ${ours}; bare Hono ${theirs}; ratio ${ratio}`);
-  for (const socket of pools.flat()) socket.destroy();
+  const loads = await Promise.all([...servers].map(async ([name, server]) => {
+    const sockets = await Promise.all(Array.from({ length }, () => open(server)));
+    return { name, server, sockets, results: [] as Awaited<ReturnType<typeof run>>[] };
+  }));
+  for (const { server, sockets } of loads) await run(server, sockets, request, 5000);
+  for (let round = 0; round < ROUNDS; round++) {
+    for (const { server, sockets, results } of loads) {
+      results.push(await run(server, sockets, request, 1000));
+    }
+  }
+  for (const { name, sockets, results } of loads) {
+    const rate = Math.round(median(results.map(({ rate }) => rate))!);
+    const micros = Math.round(median(results.map(({ micros }) => micros))!);
+    const ratio = median(results.map(({ rate }, round) => loads[0]!.results[round]!.rate / rate))!;
+    print(`${length} connections, ${name}: ${rate}/s, ${micros} µs each; ${ratio.toFixed(2)}`);
+    for (const socket of sockets) socket.destroy();
+  }
 }
