@@ -34,7 +34,11 @@ export type { KeyPage, KeysOptions } from "./cache/cache_keys.ts";
 export type { CacheMirror } from "./cache/cache_mirror.ts";
 export type { CacheChange } from "./cache/mirror_state.ts";
 export type { CacheChangeItem, CacheWatch, WatchItem, WatchOptions } from "./cache/watch_types.ts";
-export type { CounterHandle } from "./cache/counter_handle.ts";
+export type {
+  CounterAddOptions,
+  CounterHandle,
+  CounterWithExpiry,
+} from "./cache/counter_handle.ts";
 export type { Claim, ClaimControl, DeadLetter, RecordReference } from "./groups/claim_types.ts";
 export type {
   GroupDescription,

@@ -62,7 +62,7 @@ export type {
 export type { CacheCondition, WriteResult } from "./projections/cache/cache_writes.ts";
 export { CommitState } from "./projections/commit_state.ts";
 export type { StateValue } from "./projections/commit_state.ts";
-export { CounterLog } from "./projections/counter_log.ts";
+export { CounterLog, type CounterState } from "./projections/counter_log.ts";
 export { localCommitter } from "./projections/ordered_writes.ts";
 export type { LogCommitter } from "./projections/ordered_writes.ts";
 export type { CompactionEnvironment } from "./projections/compactor.ts";

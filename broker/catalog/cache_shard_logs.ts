@@ -23,6 +23,8 @@ export class CacheShardLogs implements CacheOnLogs {
   #values: CacheLog | null = null;
   #sums: CounterLog | null = null;
   #counters: Promise<ServedCounters> | null = null;
+  /** Whether `#sums` has been replayed and accepts writes. */
+  #areSumsOpen = false;
   #turn: Promise<void> = Promise.resolve();
   /** The end of the latest pause that began while the shard was not served. */
   #pauseEnd: Promise<void> | null = null;
@@ -62,6 +64,7 @@ export class CacheShardLogs implements CacheOnLogs {
       if (!isLed()) return await this.#end();
       this.served = new ReplicatedCache(values, cache.lead);
       this.#counters = Promise.resolve(new ReplicatedCounters(sums, counters.lead));
+      this.#areSumsOpen = true;
     });
   }
 
@@ -87,6 +90,10 @@ export class CacheShardLogs implements CacheOnLogs {
     return opening;
   }
 
+  sweepCounters(nowMs: number, max: number): void {
+    if (this.#areSumsOpen) this.#sums?.sweep(nowMs, max);
+  }
+
   pause(log: "cache" | "counters"): () => void {
     if (this.served !== null) {
       return (log === "cache" ? this.#values : this.#sums)?.projection.pause() ?? (() => {});
@@ -109,6 +116,7 @@ export class CacheShardLogs implements CacheOnLogs {
   async #openCounters(): Promise<CounterLog> {
     const sums = this.#sumsOn(await this.#options.store.openLog("counters", this.#key));
     await sums.projection.begin();
+    this.#areSumsOpen = this.#sums === sums;
     return sums;
   }
 
@@ -119,6 +127,7 @@ export class CacheShardLogs implements CacheOnLogs {
     this.#values = null;
     this.#sums = null;
     this.#counters = null;
+    this.#areSumsOpen = false;
     // Answer the writes that were already accepted.
     if (isServed) await Promise.all([values, sums].map((log) => log?.projection.writes.settled()));
     await values?.close();

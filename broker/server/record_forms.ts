@@ -22,6 +22,7 @@ export const RECORD_FORMS = [
   "publisher_principal",
   "deno_jobs",
   "deno_job_records",
+  "deno_counter_expiry",
 ] as const;
 
 export type RecordForm = typeof RECORD_FORMS[number];

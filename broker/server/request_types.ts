@@ -40,11 +40,11 @@ interface Row {
    * baseline.
    */
   readonly inMemory?: "always" | "baseline";
+  /** The fleet feature that must be enabled. */
+  readonly feature?: RecordForm;
 }
 
 interface HandledRow<Request, Given> extends Row {
-  /** The fleet feature that must be enabled. */
-  readonly feature?: RecordForm;
   /** Payload bytes held by the request or its response while that is pending. */
   bytes?(request: Request): number;
   handle(request: Request, call: Given): Reply;

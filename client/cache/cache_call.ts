@@ -1,16 +1,16 @@
 // Types of a single cache request.
 
-import type { Message } from "@felix/wire";
+import type { CounterValueMessage, Message } from "@felix/wire";
 import type { FeatureName } from "../config/features.ts";
 import type { CallWork, PendingCall } from "../connection/pending_call.ts";
 import type { Route } from "../routing/route.ts";
 import type { CachePieces } from "./cache_frames.ts";
 
 /** The operation of a request. */
-export type CacheKind = "get" | "put" | "delete" | "counterAdd" | "counterGet";
+export type CacheKind = "get" | "put" | "delete" | "counterAdd" | "counterGet" | "counterDelete";
 
-/** A request's result: a value, a counter's sum or `null`. */
-export type CacheAnswer = Uint8Array | bigint | null;
+/** A request's result: a value, a counter or `null`. */
+export type CacheAnswer = Uint8Array | CounterValueMessage | null;
 
 /** Each kind's operation name, and whether it is read-only. */
 const KINDS: Readonly<Record<CacheKind, { readonly operation: string; readonly reads: boolean }>> =
@@ -20,6 +20,7 @@ const KINDS: Readonly<Record<CacheKind, { readonly operation: string; readonly r
     delete: { operation: "cache.delete", reads: false },
     counterAdd: { operation: "counter.add", reads: false },
     counterGet: { operation: "counter.get", reads: true },
+    counterDelete: { operation: "counter.delete", reads: false },
   };
 
 /** The operation name used in errors and hooks. */

@@ -303,7 +303,7 @@ export class FelixCache implements CacheHandle {
 }
 
 /** A time to live in whole milliseconds; `null`: none. @throws {InvalidArgumentError} */
-function wholeTtl(ttlMs: number | undefined, operation: string): number | null {
+export function wholeTtl(ttlMs: number | undefined, operation: string): number | null {
   if (ttlMs === undefined) return null;
   if (ttlMs > 0 && ttlMs < 2 ** 64) return Math.max(1, Math.round(ttlMs));
   const message = `ttlMs must be positive and below 2^64, not ${ttlMs}`;

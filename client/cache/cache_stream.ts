@@ -21,6 +21,7 @@ const ANSWERS: Readonly<Record<CacheKind, Message["type"]>> = {
   delete: "cache_value",
   counterAdd: "counter_value",
   counterGet: "counter_value",
+  counterDelete: "counter_value",
 };
 
 /** Callbacks of a cache stream. */
@@ -145,7 +146,7 @@ export class CacheStream implements ChannelUser {
       case "cache_ok":
         return this.#settle(message, null);
       case "counter_value":
-        return this.#settle(message, message.value ?? null);
+        return this.#settle(message, message.value === undefined ? null : message);
       default:
         throw this.#unexpected(message.type, undefined);
     }

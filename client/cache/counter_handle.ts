@@ -1,18 +1,38 @@
 // A cache's 64-bit counters. An `add` that may have been applied is never retried, because it could
 // count twice (spec/client.md §10).
 
+import type { CounterValueMessage } from "@felix/wire";
 import { requireKey } from "../internal/bytes.ts";
 import { checkTimeout } from "../call/call_guard.ts";
-import { InvalidArgumentError } from "../errors/classes.ts";
+import { InvalidArgumentError, UnsupportedError } from "../errors/classes.ts";
+import { FelixError } from "../errors/felix_error.ts";
 import * as known from "../internal/known_options.ts";
 import type { OptionNames } from "../internal/option_names.ts";
 import type { CallOptions } from "../types.ts";
 import { CacheRequest, operationOf } from "./cache_call.ts";
 import type { CacheScope, OtherRequest } from "./cache_call.ts";
 import type { CacheEngine } from "./cache_engine.ts";
+import { wholeTtl } from "./cache_handle.ts";
 
 const LEAST = -(2n ** 63n);
 const MOST = 2n ** 63n - 1n;
+
+/** Settings of an add. */
+export interface CounterAddOptions extends CallOptions {
+  /**
+   * Time to live in milliseconds, at least 1. It applies only if the counter has no expiry, so
+   * later adds do not extend it. An expired counter starts again from 0.
+   */
+  readonly ttlMs?: number;
+}
+
+/** A counter right after an add. */
+export interface CounterWithExpiry {
+  /** The new sum. */
+  readonly value: bigint;
+  /** Milliseconds until it expires; `null` if it never does, or without `cache.read`. */
+  readonly remainingMs: number | null;
+}
 
 /**
  * The counters of a cache: signed 64-bit integers. Counters and cache values have separate key
@@ -36,10 +56,26 @@ export interface CounterHandle {
    * ```
    * @throws {InvalidArgumentError} `delta` is not a safe integer or a 64-bit bigint
    * @throws {OutcomeUnknownError} it may have been added; it was not sent again
-   * @throws {UnsupportedError} the broker does not support counters
+   * @throws {UnsupportedError} the broker does not support counters, or `ttlMs`
    */
-  add(key: string, delta: bigint | number, options?: CallOptions): Promise<bigint>;
-  /** The sum; `null` when the counter was never written. @throws {UnsupportedError} */
+  add(key: string, delta: bigint | number, options?: CounterAddOptions): Promise<bigint>;
+  /**
+   * Adds `delta` like `add`, and returns the new sum with the time until the counter expires.
+   * @throws {OutcomeUnknownError} it may have been added; it was not sent again
+   * @throws {UnsupportedError} the broker or the cluster does not support expiring counters
+   */
+  addWithExpiry(
+    key: string,
+    delta: bigint | number,
+    options?: CounterAddOptions,
+  ): Promise<CounterWithExpiry>;
+  /**
+   * Deletes a counter and returns its last sum; `null` if it had none.
+   * @throws {OutcomeUnknownError} it may have been deleted; it was not sent again
+   * @throws {UnsupportedError} the broker or the cluster cannot delete counters
+   */
+  delete(key: string, options?: CallOptions): Promise<bigint | null>;
+  /** The sum; `null` if the counter is absent or expired. @throws {UnsupportedError} */
   get(key: string, options?: CallOptions): Promise<bigint | null>;
 }
 
@@ -62,24 +98,55 @@ export class FelixCounters implements CounterHandle {
     this.#optionNames = optionNames;
   }
 
-  async add(key: string, delta: bigint | number, options: CallOptions = {}): Promise<bigint> {
-    this.#optionNames.check("counter.add", options, known.CALL);
-    const wide = checkedDelta(delta);
-    const scope = this.#names(key);
-    // `CacheStream` treats a response without a sum as a protocol error.
-    return await this.#ask("counterAdd", key, {
+  async add(key: string, delta: bigint | number, options: CounterAddOptions = {}): Promise<bigint> {
+    if (options.ttlMs !== undefined) return (await this.addWithExpiry(key, delta, options)).value;
+    this.#optionNames.check("counter.add", options, known.COUNTER_ADD);
+    const fields = { ...this.#names(key), delta: checkedDelta(delta) };
+    const answer = await this.#ask("counterAdd", key, {
       feature: "counters",
-      message: (request_id) => ({ type: "counter_add", ...scope, delta: wide, request_id }),
-    }, options) as bigint;
+      message: (request_id) => ({ type: "counter_add", ...fields, request_id }),
+    }, options);
+    // `CacheStream` treats a response without a sum as a protocol error.
+    return answer!.value!;
+  }
+
+  async addWithExpiry(
+    key: string,
+    delta: bigint | number,
+    options: CounterAddOptions = {},
+  ): Promise<CounterWithExpiry> {
+    this.#optionNames.check("counter.add", options, known.COUNTER_ADD);
+    const ttlMs = wholeTtl(options.ttlMs, "counter.add");
+    const fields = {
+      ...this.#names(key),
+      delta: checkedDelta(delta),
+      ...(ttlMs === null ? {} : { ttl_ms: BigInt(ttlMs) }),
+    };
+    // A message type of its own: an older broker would ignore an unknown field of `counter_add`.
+    const answer = await this.#ask("counterAdd", key, {
+      feature: "counters",
+      message: (request_id) => ({ type: "deno.counter_add", ...fields, request_id }),
+    }, options);
+    const { value, remaining_ms } = answer!;
+    return { value: value!, remainingMs: remaining_ms === undefined ? null : Number(remaining_ms) };
   }
 
   async get(key: string, options: CallOptions = {}): Promise<bigint | null> {
     this.#optionNames.check("counter.get", options, known.CALL);
-    const scope = this.#names(key);
-    return await this.#ask("counterGet", key, {
+    const answer = await this.#ask("counterGet", key, {
       feature: "counters",
-      message: (request_id) => ({ type: "counter_get", ...scope, request_id }),
+      message: (request_id) => ({ type: "counter_get", ...this.#names(key), request_id }),
     }, options);
+    return answer?.value ?? null;
+  }
+
+  async delete(key: string, options: CallOptions = {}): Promise<bigint | null> {
+    this.#optionNames.check("counter.delete", options, known.CALL);
+    const answer = await this.#ask("counterDelete", key, {
+      feature: "counters",
+      message: (request_id) => ({ type: "deno.counter_delete", ...this.#names(key), request_id }),
+    }, options);
+    return answer?.value ?? null;
   }
 
   #names(key: string): { tenant_id: string; namespace: string; cache: string; key: string } {
@@ -87,16 +154,29 @@ export class FelixCounters implements CounterHandle {
   }
 
   async #ask(
-    kind: "counterAdd" | "counterGet",
+    kind: "counterAdd" | "counterGet" | "counterDelete",
     key: string,
     other: OtherRequest,
     options: CallOptions,
-  ): Promise<bigint | null> {
-    requireKey(key, "key", operationOf(kind));
-    checkTimeout(options.timeoutMs, operationOf(kind));
+  ): Promise<CounterValueMessage | null> {
+    const operation = operationOf(kind);
+    requireKey(key, "key", operation);
+    checkTimeout(options.timeoutMs, operation);
     const request = new CacheRequest(this.#scope, kind, key, false, null, null, other);
-    // `CacheStream` accepts only `counter_value` for these requests.
-    return await this.#engine.request(request, options) as bigint | null;
+    try {
+      // `CacheStream` accepts only `counter_value` for these requests.
+      return await this.#engine.request(request, options) as CounterValueMessage | null;
+    } catch (error) {
+      if (!(error instanceof FelixError) || error.brokerCode !== "feature_not_enabled") throw error;
+      throw new UnsupportedError({
+        message: "the cluster cannot expire or delete counters yet: run " +
+          "`felix feature finalize deno_counter_expiry` once every broker is upgraded",
+        operation,
+        resource: this.#scope.resource,
+        feature: "deno_counter_expiry",
+        cause: error,
+      });
+    }
   }
 }
 

@@ -128,3 +128,26 @@ networkTest("no counter request is sent to a broker without counters", async () 
   await client.close();
   await assertRejects(() => counters.get("k"), ClosedError);
 });
+
+networkTest("an older broker or fleet refuses a TTL and a delete as unsupported", async () => {
+  for (const isFleet of [false, true]) {
+    await using broker = await ScriptedBroker.start({
+      message(stream, message) {
+        const { type } = message;
+        if (type !== "deno.counter_add" && type !== "deno.counter_delete") return false;
+        stream.send(
+          isFleet
+            ? { type: "error", message: "off", code: "feature_not_enabled", retry: "fatal" }
+            : { type: "unsupported", request_type: type, request_id: message.request_id },
+        );
+        return true;
+      },
+    });
+    await using client = await connectTo(broker);
+    const counters = client.counters("sessions");
+    await assertRejects(() => counters.add("k", 1, { ttlMs: 0 }), InvalidArgumentError);
+    await assertRejects(() => counters.add("k", 1, { ttlMs: 1000 }), UnsupportedError);
+    await assertRejects(() => counters.delete("k"), UnsupportedError);
+    assertEquals(await counters.get("k"), null);
+  }
+});

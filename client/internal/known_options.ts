@@ -53,6 +53,7 @@ export const SHARDED = { ...FOLLOW, shards: true, resume: true } as const;
 export const DELETE = { ...CALL, idempotentRetry: true } as const;
 export const PUT = { ...DELETE, ttlMs: true } as const;
 export const PUT_IF = { ...CALL, ttlMs: true } as const;
+export const COUNTER_ADD = { ...CALL, ttlMs: true } as const;
 export const MIRROR = { ...CALL, prefix: true } as const;
 export const WATCH = {
   ...MIRROR,

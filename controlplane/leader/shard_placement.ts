@@ -40,6 +40,7 @@ const FROM_THE_START = [
   "group_journal",
   "deno_jobs",
   "deno_job_records",
+  "deno_counter_expiry",
 ];
 /** Maximum assignments per command. */
 export const WRITES_AT_ONCE = 500;

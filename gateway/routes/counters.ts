@@ -2,7 +2,7 @@
 
 import { z } from "zod";
 import { Problem } from "../problem.ts";
-import { json } from "../reply.ts";
+import { json, NO_CONTENT } from "../reply.ts";
 import { query, type Route, route } from "../route.ts";
 
 const PATH = "/v1/caches/{cache}/counters/{key}";
@@ -28,12 +28,27 @@ const add = route({
   path: PATH,
   summary: "Add to a counter",
   query: query({}),
-  body: z.strictObject({ delta: z.int().default(1) }),
+  body: z.strictObject({ delta: z.int().default(1), ttlMs: z.int().min(1).optional() }),
   responses: { 200: ["Its new value", VALUE] },
-  async handle({ felix, params, body: { delta } }) {
-    return json(200, { value: await felix.counters(params["cache"]!).add(params["key"]!, delta) });
+  async handle({ felix, params, body: { delta, ttlMs } }) {
+    const options = ttlMs === undefined ? {} : { ttlMs };
+    const value = await felix.counters(params["cache"]!).add(params["key"]!, delta, options);
+    return json(200, { value });
+  },
+});
+
+const remove = route({
+  id: "deleteCounter",
+  method: "DELETE",
+  path: PATH,
+  summary: "Delete a counter",
+  query: query({}),
+  responses: { 204: ["It is deleted, or did not exist", null] },
+  async handle({ felix, params }) {
+    await felix.counters(params["cache"]!).delete(params["key"]!);
+    return NO_CONTENT;
   },
 });
 
 /** The routes of counters. */
-export const COUNTER_ROUTES: readonly Route[] = [get, add];
+export const COUNTER_ROUTES: readonly Route[] = [get, add, remove];

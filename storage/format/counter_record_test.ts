@@ -16,6 +16,11 @@ const unhex = (value: string) => Uint8Array.fromHex(value.replaceAll(" ", ""));
 const vectors: [CounterRecord, string][] = [
   [{ op: "delta", key: "k", amount: -3n }, "01 00 fdffffffffffffff 01000000 6b"],
   [{ op: "checkpoint", key: "k", amount: 42n }, "01 01 2a00000000000000 01000000 6b"],
+  [
+    { op: "checkpoint", key: "k", amount: 42n, expiresAtMs: 1000 },
+    "02 01 2a00000000000000 01000000 e803000000000000 6b",
+  ],
+  [{ op: "delete", key: "k", amount: 0n }, "02 02 0000000000000000 01000000 0000000000000000 6b"],
 ];
 
 Deno.test("counter records have the reference bytes", () => {
@@ -40,7 +45,9 @@ Deno.test("each invalid counter record yields a specific fault", () => {
   const faults: [string, CounterRecordFault][] = [
     ["", "truncated"],
     ["01 00 0000000000000000 010000", "truncated"],
-    ["02 00 0000000000000000 01000000 6b", "unknown_version"],
+    ["03 00 0000000000000000 01000000 6b", "unknown_version"],
+    ["02 01 0000000000000000 01000000 6b", "truncated"],
+    ["02 00 0000000000000000 01000000 0000000000000000 6b", "unknown_op"],
     ["01 02 0000000000000000 01000000 6b", "unknown_op"],
     ["01 00 0000000000000000 02000000 6b", "key_beyond_record"],
     ["01 00 0000000000000000 01000000 6b 76", "trailing_bytes"],

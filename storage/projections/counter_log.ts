@@ -1,12 +1,15 @@
 // One shard of a cache's counters, as a projection of its log (spec/storage.md §13.2,
-// spec/semantics.md §7). Each key's sum equals the total of its committed adds, across restarts and
-// compactions, and always fits in 64 bits.
+// spec/semantics.md §7). Each key's sum equals the total of its committed adds since it was last deleted or
+// expired, across restarts and compactions, and always fits in 64 bits. Replay reads no clock: the
+// leader decides that a counter has expired, and writes a checkpoint or a delete.
 
 import { decodeCounterRecord, encodeCounterRecord } from "../format/counter_record.ts";
+import type { CounterRecord } from "../format/counter_record.ts";
 import { RecordKind } from "../format/record.ts";
 import type { LogRecord } from "../format/record.ts";
 import type { SegmentLog } from "../log/segment_log.ts";
 import { StorageError } from "../storage_error.ts";
+import { ExpiryQueue } from "./cache/expiry_queue.ts";
 import type { Compactable, CompactionEnvironment } from "./compactor.ts";
 import type { Write } from "./ordered_writes.ts";
 import { Projection } from "./projection.ts";
@@ -18,12 +21,52 @@ const MAX_SUM = 2n ** 63n - 1n;
 /** Checkpoints that one step of a compaction writes. */
 const CHECKPOINTS_PER_STEP = 64;
 
-interface Counter {
-  sum: bigint;
-  /** Offset of the oldest record that the sum needs. */
-  since: number;
-  /** Payload size of one record of this key. */
-  readonly bytes: number;
+/** A counter's sum and expiry. */
+export interface CounterState {
+  /** The total of its adds. */
+  readonly sum: bigint;
+  /** Milliseconds since the Unix epoch; 0: never. */
+  readonly expiresAtMs: number;
+}
+
+/** A committed counter. A checkpoint replaces the object. */
+class Counter implements CounterState {
+  constructor(
+    readonly key: string,
+    public sum: bigint,
+    readonly expiresAtMs: number,
+    /** Offset of the oldest record that the sum needs. */
+    readonly since: number,
+    /** Payload size of that record. */
+    readonly bytes: number,
+  ) {}
+
+  expired(nowMs: number): boolean {
+    return live(this, nowMs) === null;
+  }
+}
+
+/** A record to append, and the key's state after it; `null`: deleted. */
+interface Change {
+  readonly record: CounterRecord;
+  readonly state: CounterState | null;
+}
+
+/** Decides a write from the key's newest state; `null`: write nothing. */
+type Decide = (state: CounterState | null) => Change | null;
+
+function live(state: CounterState | null, nowMs: number): CounterState | null {
+  return state !== null && state.expiresAtMs !== 0 && state.expiresAtMs <= nowMs ? null : state;
+}
+
+function restated(key: string, { sum, expiresAtMs }: CounterState): Change {
+  const record = { op: "checkpoint", key, amount: sum } as const;
+  const state = { sum, expiresAtMs };
+  return { record: expiresAtMs === 0 ? record : { ...record, expiresAtMs }, state };
+}
+
+function deleted(key: string): Change {
+  return { record: { op: "delete", key, amount: 0n }, state: null };
 }
 
 /** A shard of counters on a log; made by `CounterLog.open`. */
@@ -32,6 +75,7 @@ export class CounterLog implements Compactable {
   readonly #counters = new Map<string, Counter>();
   /** Each key's newest write that is in the log but not applied yet. */
   readonly #staged = new Map<string, CounterWrite>();
+  readonly #expiry = new ExpiryQueue<Counter>((counter) => this.#isCurrent(counter));
   /** Keeps the sums in sync with the log. */
   readonly projection: Projection;
 
@@ -58,7 +102,7 @@ export class CounterLog implements Compactable {
     return new CounterLog(log, environment);
   }
 
-  /** Number of keys that were ever added to. */
+  /** Number of keys with a sum, including expired ones that are not swept yet. */
   get size(): number {
     return this.#counters.size;
   }
@@ -68,35 +112,64 @@ export class CounterLog implements Compactable {
     return this.projection.compactor.passes;
   }
 
-  /** The sum of a key; `null`: never added to. */
-  get(key: string): bigint | null {
-    return this.#counters.get(key)?.sum ?? null;
+  /** The sum of a key; `null`: it has none. Without `nowMs`, expiry is ignored. */
+  get(key: string, nowMs = 0): bigint | null {
+    return live(this.#counters.get(key) ?? null, nowMs)?.sum ?? null;
   }
 
-  /** The sum of a key after all earlier adds; waits for them to commit. */
-  getInOrder(key: string): Promise<bigint | null> {
-    return new Promise((resolve, reject) => {
-      const prepare = (): null => {
-        const staged = this.#staged.get(key);
-        if (staged === undefined) resolve(this.get(key));
-        else staged.onSettled((error) => error === null ? resolve(staged.sum) : reject(error));
-        return null;
-      };
-      this.projection.writes.submit({ prepare, apply() {}, fail() {} });
-    });
+  /** The sum of a key after all earlier writes; waits for them to commit. */
+  async getInOrder(key: string, nowMs = 0): Promise<bigint | null> {
+    return live((await this.#write(key, () => null)).before, nowMs)?.sum ?? null;
+  }
+
+  /** Adds to a key, ignoring expiry, and resolves to the new sum; see `addAt`. */
+  async add(key: string, delta: bigint): Promise<bigint | null> {
+    return (await this.addAt(key, delta, null, 0))?.sum ?? null;
   }
 
   /**
-   * Adds to a key and resolves to the new sum once committed. On a 64-bit overflow, writes nothing
-   * and resolves to `null`. Rejects with a `StorageError`.
+   * Adds to a key and resolves to its state once committed. An expired counter starts from 0, and
+   * `ttlMs` applies only to a counter without an expiry. On a 64-bit overflow, writes nothing and
+   * resolves to `null`. Rejects with a `StorageError`.
    */
-  add(key: string, delta: bigint): Promise<bigint | null> {
-    try {
-      this.#log.checkSpace(key.length);
-    } catch (error) {
-      return Promise.reject(error);
+  async addAt(
+    key: string,
+    delta: bigint,
+    ttlMs: number | null,
+    nowMs: number,
+  ): Promise<CounterState | null> {
+    this.#log.checkSpace(key.length);
+    const wantedMs = ttlMs === null
+      ? 0
+      : Math.min(Math.max(1, Math.ceil(nowMs + ttlMs)), Number.MAX_SAFE_INTEGER);
+    const { after } = await this.#write(key, (stored) => {
+      const current = live(stored, nowMs);
+      const sum = (current?.sum ?? 0n) + delta;
+      if (sum < MIN_SUM || sum > MAX_SUM) return null;
+      const state = { sum, expiresAtMs: current?.expiresAtMs || wantedMs };
+      const continues = current === stored && state.expiresAtMs === (stored?.expiresAtMs ?? 0);
+      if (!continues) return restated(key, state);
+      return { record: { op: "delta", key, amount: delta }, state };
+    });
+    return after;
+  }
+
+  /** Deletes a counter and resolves to its last sum; `null`: it had none. @throws {StorageError} */
+  async delete(key: string, nowMs: number): Promise<bigint | null> {
+    const { before } = await this.#write(key, (state) => state && deleted(key));
+    return live(before, nowMs)?.sum ?? null;
+  }
+
+  /** Starts to delete up to `max` expired counters. After a failure, a later sweep retries. */
+  sweep(nowMs: number, max: number): void {
+    for (let left = max; left > 0; left--) {
+      const counter = this.#expiry.takeExpired(nowMs);
+      if (counter === null) return;
+      const { key } = counter;
+      this.#write(key, (state) => live(state, nowMs) === state ? null : deleted(key)).catch(() => {
+        if (this.#isCurrent(counter)) this.#expiry.add(counter);
+      });
     }
-    return this.#write(key, delta);
   }
 
   /** Resolves when no compaction runs. */
@@ -114,7 +187,9 @@ export class CounterLog implements Compactable {
     const below = [...this.#counters].filter(([, { since }]) => since < cut);
     for (let at = 0; at < below.length; at += CHECKPOINTS_PER_STEP) {
       const step = below.slice(at, at + CHECKPOINTS_PER_STEP);
-      await Promise.all(step.map(([key]) => this.#write(key, null)));
+      await Promise.all(
+        step.map(([key]) => this.#write(key, (state) => state && restated(key, state))),
+      );
       await spend(step.reduce((bytes, [, counter]) => bytes + counter.bytes, 0));
     }
   }
@@ -130,17 +205,24 @@ export class CounterLog implements Compactable {
     return Promise.resolve();
   }
 
-  #write(key: string, delta: bigint | null): Promise<bigint | null> {
+  #write(key: string, decide: Decide): Promise<Written> {
     return new Promise((resolve, reject) => {
-      const newest = (): bigint => this.#staged.get(key)?.sum ?? this.#counters.get(key)?.sum ?? 0n;
-      const apply = (write: CounterWrite, offset: number): void => {
-        const restated = delta === null;
-        this.#take(key, write.sum, offset, restated, write.bytes);
-      };
       this.projection.writes.submit(
-        new CounterWrite({ key, delta, newest, apply, staged: this.#staged, resolve, reject }),
+        new CounterWrite({
+          key,
+          decide,
+          committed: this.#counters,
+          staged: this.#staged,
+          apply: this.#take,
+          resolve,
+          reject,
+        }),
       );
     });
+  }
+
+  #isCurrent(counter: Counter): boolean {
+    return this.#counters.get(counter.key) === counter;
   }
 
   #clear(): void {
@@ -157,43 +239,49 @@ export class CounterLog implements Compactable {
       const where = `${this.#log.label}: offset ${offset}`;
       throw new StorageError("corruption", `${where} is not a valid counter record: ${change}`);
     }
-    const { key, op, amount } = change;
-    const sum = op === "checkpoint" ? amount : (this.get(key) ?? 0n) + amount;
-    this.#take(key, sum, offset, op === "checkpoint", payload.length);
+    this.#take(change, offset, payload.length);
   }
 
-  #take(key: string, sum: bigint, offset: number, restated: boolean, bytes: number): void {
-    this.projection.compactor.logBytes += bytes;
-    const counter = this.#counters.get(key);
-    if (counter === undefined) {
-      this.#counters.set(key, { sum, since: offset, bytes });
-      this.projection.compactor.liveBytes += bytes;
+  readonly #take = (record: CounterRecord, offset: number, bytes: number): void => {
+    const { op, key, amount, expiresAtMs = 0 } = record;
+    const { compactor } = this.projection;
+    compactor.logBytes += bytes;
+    const known = this.#counters.get(key);
+    if (op === "delta" && known !== undefined) {
+      known.sum += amount;
       return;
     }
-    counter.sum = sum;
-    if (restated) counter.since = offset;
-  }
+    compactor.liveBytes -= known?.bytes ?? 0;
+    if (op === "delete") return void this.#counters.delete(key);
+    const counter = new Counter(key, amount, expiresAtMs, offset, bytes);
+    this.#counters.set(key, counter);
+    compactor.liveBytes += bytes;
+    if (expiresAtMs !== 0) this.#expiry.add(counter);
+  };
+}
+
+/** A key's state around a write. `after` is `null` if it was deleted or nothing was written. */
+interface Written {
+  readonly before: CounterState | null;
+  readonly after: CounterState | null;
 }
 
 interface CounterRequest {
   readonly key: string;
-  /** `null`: a checkpoint of the sum. */
-  readonly delta: bigint | null;
-  /** The key's sum including staged writes. */
-  readonly newest: () => bigint;
-  readonly apply: (write: CounterWrite, offset: number) => void;
+  readonly decide: Decide;
+  readonly committed: ReadonlyMap<string, CounterState>;
   readonly staged: Map<string, CounterWrite>;
-  readonly resolve: (sum: bigint | null) => void;
+  readonly apply: (record: CounterRecord, offset: number, bytes: number) => void;
+  readonly resolve: (written: Written) => void;
   readonly reject: (error: StorageError) => void;
 }
 
 /** One pending write to a counter log. */
 class CounterWrite implements Write {
-  /** The key's sum after this write. */
-  sum = 0n;
-  /** Payload size. */
-  bytes = 0;
   readonly #request: CounterRequest;
+  #before: CounterState | null = null;
+  #change: Change | null = null;
+  #bytes = 0;
   #previous: CounterWrite | null = null;
   #settled = false;
   #listeners: ((error: StorageError | null) => void)[] | null = null;
@@ -202,33 +290,34 @@ class CounterWrite implements Write {
     this.#request = request;
   }
 
-  /** Calls `listener` once the write commits, or with the error if it fails. */
-  onSettled(listener: (error: StorageError | null) => void): void {
-    (this.#listeners ??= []).push(listener);
-  }
-
   prepare(): Uint8Array | null {
-    const { key, delta, newest, staged, resolve } = this.#request;
-    this.sum = newest() + (delta ?? 0n);
-    if (this.sum < MIN_SUM || this.sum > MAX_SUM) {
-      resolve(null);
+    const { key, decide, committed, staged, resolve, reject } = this.#request;
+    const previous = staged.get(key);
+    const newest = previous ? previous.#change!.state : committed.get(key) ?? null;
+    // A copy: a committed sum changes in place.
+    const before = this.#before = newest && { sum: newest.sum, expiresAtMs: newest.expiresAtMs };
+    this.#change = decide(before);
+    if (this.#change === null) {
+      // The result depends on the staged write, so it holds only once that has committed.
+      const finish = (error: StorageError | null): void =>
+        error === null ? resolve({ before, after: null }) : reject(error);
+      if (previous) (previous.#listeners ??= []).push(finish);
+      else finish(null);
       return null;
     }
-    this.#previous = staged.get(key) ?? null;
+    this.#previous = previous ?? null;
     staged.set(key, this);
-    const payload = encodeCounterRecord(
-      delta === null
-        ? { op: "checkpoint", key, amount: this.sum }
-        : { op: "delta", key, amount: delta },
-    );
-    this.bytes = payload.length;
+    const payload = encodeCounterRecord(this.#change.record);
+    this.#bytes = payload.length;
     return payload;
   }
 
   apply(offset: number): void {
+    const { record, state } = this.#change!;
+    this.#previous = null;
     this.#settle(null);
-    this.#request.apply(this, offset);
-    this.#request.resolve(this.sum);
+    this.#request.apply(record, offset, this.#bytes);
+    this.#request.resolve({ before: this.#before, after: state });
   }
 
   fail(error: StorageError): void {

@@ -113,3 +113,48 @@ Deno.test("an ordered get sees earlier adds and no later ones", async () => {
   await counters.close();
   await store.close();
 });
+
+Deno.test("the first TTL fixes the expiry, and an expired counter starts from 0", async () => {
+  const disk = new SimulatedDisk();
+  let { counters, store } = await open(disk);
+  const adds = [[null, 0], [100, 10], [100, 109], [null, 109], [100, 110], [null, 210]] as const;
+  const states = await Promise.all(adds.map(([ttl, now]) => counters.addAt("k", 1n, ttl, now)));
+  assertEquals(
+    states.map((state) => `${state?.sum} until ${state?.expiresAtMs}`),
+    ["1 until 0", "2 until 110", "3 until 110", "4 until 110", "1 until 210", "1 until 0"],
+  );
+  await counters.addAt("window", 7n, 100, 0);
+  await counters.add("gone", 3n);
+  const work = [counters.delete("gone", 0), counters.delete("gone", 0), counters.add("gone", 1n)];
+  assertEquals(await Promise.all([...work, counters.delete("gone", 0)]), [3n, null, 1n, 1n]);
+  await counters.close();
+  await store.close();
+  ({ counters, store } = await open(disk));
+  assertEquals([counters.get("k", 1e9), counters.get("gone")], [1n, null]);
+  assertEquals([counters.get("window", 99), await counters.getInOrder("window", 100)], [7n, null]);
+  await counters.close();
+  await store.close();
+});
+
+Deno.test("expired and deleted counters free memory and disk; others keep their expiry", async () => {
+  const disk = new SimulatedDisk();
+  let { counters, store } = await open(disk);
+  await counters.addAt("kept", 5n, 1000, 0);
+  for (let at = 0; at < 300; at++) await counters.addAt(`k${at}`, 1n, at % 2 ? 10 : null, 0);
+  for (let at = 0; at < 300; at += 2) await counters.delete(`k${at}`, 0);
+  // The sweep finds this counter expired, but must not delete its next window.
+  const restarted = counters.addAt("k1", 2n, 1000, 10);
+  counters.sweep(10, 1000);
+  await restarted;
+  await counters.projection.writes.settled();
+  await counters.compacted();
+  assertEquals(counters.size, 2);
+  assert(counters.compactions > 0 && counters.projection.compactor.logBytes < 2000);
+  await counters.close();
+  await store.close();
+  ({ counters, store } = await open(disk));
+  assertEquals([counters.size, counters.get("k1", 999), counters.get("kept", 999)], [2, 2n, 5n]);
+  assertEquals(counters.get("kept", 1000), null);
+  await counters.close();
+  await store.close();
+});

@@ -111,6 +111,10 @@ async function caches(felix: Felix): Promise<void> {
     '{"key":"logins","value":5}\n',
   );
   await fails(felix, 5, "counter get sessions nobody");
+  assertEquals(await done(felix, "counter del sessions logins"), "deleted logins\n");
+  await fails(felix, 5, "counter del sessions logins");
+  assertEquals(await done(felix, "counter add sessions logins --ttl-ms 1"), "1\n");
+  await fails(felix, 5, "counter get sessions logins");
 }
 
 async function elsewhere(felix: Felix, task: Felix, broker: DevBroker): Promise<void> {

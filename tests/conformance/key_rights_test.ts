@@ -54,6 +54,19 @@ async function onLogs(broker: DevBroker, namespace: string): Promise<void> {
     await ask("counter_add", { key, delta: 2, ...GET });
     assertEquals(await ask("counter_add", { key, delta: 2, ...GET }, "value"), told);
   }
+  for (
+    const [key, sum, last] of [["ann:n", 6, 6], ["in/n", 2, undefined], [
+      "one",
+      "forbidden",
+      "forbidden",
+    ]]
+  ) {
+    assertEquals(
+      await ask("deno.counter_add", { key, delta: 2, ttl_ms: 60_000, ...GET }, "value"),
+      sum,
+    );
+    assertEquals(await ask("deno.counter_delete", { key, ...GET }, "value"), last);
+  }
   assertEquals(await ask("counter_get", { key: "in/n", ...GET }), "forbidden");
   for (const filter of [{ key: "one" }, { prefix: "ann:" }, { prefix: "ann:x" }]) {
     assertEquals(await ask("cache_watch", filter), "cache_watch_started");

@@ -95,5 +95,13 @@ Deno.test("streams and caches over HTTP", async (test) => {
     assertEquals((await add()).json, { value: 1 });
     await add(Number.MAX_SAFE_INTEGER);
     assertEquals((await add(1)).text, '{"value":9007199254740993}\n');
+    for (const _ of [1, 2]) {
+      assertEquals((await api("DELETE caches/sessions/counters/n")).status, 204);
+    }
+    assertEquals((await api("POST caches/sessions/counters/n", { ttlMs: 0 })).status, 400);
+    assertEquals((await api("POST caches/sessions/counters/n", { ttlMs: 1 })).json, { value: 1 });
+    await poll(async () => (await api("GET caches/sessions/counters/n")).status === 404, {
+      what: "the expiry",
+    });
   });
 });

@@ -67,7 +67,9 @@ import type {
   CacheWatchLaggedMessage,
   CacheWatchMessage,
   CacheWatchStartedMessage,
+  CounterAddExpiringMessage,
   CounterAddMessage,
+  CounterDeleteMessage,
   CounterGetMessage,
   CounterValueMessage,
 } from "./messages_cache.ts";
@@ -201,6 +203,8 @@ export type Message =
   | CacheEventMessage
   | CacheWatchLaggedMessage
   | CounterAddMessage
+  | CounterAddExpiringMessage
+  | CounterDeleteMessage
   | CounterGetMessage
   | CounterValueMessage
   | GroupPollMessage

@@ -235,12 +235,28 @@ export interface CounterGetMessage {
   readonly request_id: bigint;
 }
 
-/** The response with a counter's value, which is absent if it was never written. */
+/** Adds to a counter, sets its expiry if it has none, and asks for its remaining time. */
+export interface CounterAddExpiringMessage extends Omit<CounterAddMessage, "type"> {
+  /** Message type. */
+  readonly type: "deno.counter_add";
+  /** Time to live in milliseconds; absent: no expiry is set. */
+  readonly ttl_ms?: bigint;
+}
+
+/** Deletes a counter; answered by `counter_value` with its last sum. */
+export interface CounterDeleteMessage extends Omit<CounterGetMessage, "type"> {
+  /** Message type. */
+  readonly type: "deno.counter_delete";
+}
+
+/** The response with a counter's value, which is absent if there is no such counter. */
 export interface CounterValueMessage {
   /** Message type. */
   readonly type: "counter_value";
   /** The value. */
   readonly value?: bigint;
+  /** Milliseconds until it expires; only in the response to `deno.counter_add`. */
+  readonly remaining_ms?: bigint;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
 }

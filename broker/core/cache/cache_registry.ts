@@ -44,6 +44,8 @@ export interface CacheOnLogs {
   readonly storedBytes?: number;
   /** Its counters, opened on first use. @throws {StorageError} */
   counters(): Promise<ServedCounters>;
+  /** Removes up to `max` expired counters, if it is served and its counters are open. */
+  sweepCounters?(nowMs: number, max: number): void;
   /** Serves it without replication. @throws {StorageError} */
   take(): Promise<void>;
   /** Loads it, and serves it if this broker still leads by then. @throws {StorageError} */
@@ -131,10 +133,13 @@ export class CacheRegistry {
     return [...this.#caches.values()];
   }
 
-  /** Removes up to `maxEntries` expired entries from every durable shard. */
+  /** Removes up to `maxEntries` expired entries, and as many counters, from every durable shard. */
   sweepLogs(wallMs: number, maxEntries: number): void {
     for (const { logs } of this.#caches.values()) {
-      for (const { served } of logs ?? []) served?.sweep(wallMs, maxEntries);
+      for (const shard of logs ?? []) {
+        shard.served?.sweep(wallMs, maxEntries);
+        shard.sweepCounters?.(wallMs, maxEntries);
+      }
     }
   }
 

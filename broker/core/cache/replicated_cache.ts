@@ -3,7 +3,7 @@
 // the leadership has been confirmed.
 
 import { StorageError } from "@felix/storage";
-import type { CacheCondition, CacheLog, CounterLog } from "@felix/storage";
+import type { CacheCondition, CacheLog, CounterLog, CounterState } from "@felix/storage";
 import type {
   KeyFilter,
   VersionedValue,
@@ -103,12 +103,21 @@ export type ServedCache = CacheLog | ReplicatedCache;
 export class ReplicatedCounters {
   constructor(readonly log: CounterLog, readonly quorum: Quorum) {}
 
-  add(key: string, delta: bigint): Promise<bigint | null> {
-    return write(this.quorum, () => this.log.add(key, delta));
+  addAt(
+    key: string,
+    delta: bigint,
+    ttlMs: number | null,
+    nowMs: number,
+  ): Promise<CounterState | null> {
+    return write(this.quorum, () => this.log.addAt(key, delta, ttlMs, nowMs));
   }
 
-  getInOrder(key: string): Promise<bigint | null> {
-    return read(this.quorum, this.log.getInOrder(key));
+  delete(key: string, nowMs: number): Promise<bigint | null> {
+    return write(this.quorum, () => this.log.delete(key, nowMs));
+  }
+
+  getInOrder(key: string, nowMs: number): Promise<bigint | null> {
+    return read(this.quorum, this.log.getInOrder(key, nowMs));
   }
 }
 

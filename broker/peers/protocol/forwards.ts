@@ -14,7 +14,15 @@ import type { PayloadRun } from "./payloads.ts";
 import { malformed } from "./protocol_error.ts";
 
 const ACK_MODES = ["none", "on_accept", "on_commit"] as const;
-const CACHE_OPERATIONS = ["put", "get", "delete", "counter_add", "counter_get"] as const;
+const CACHE_OPERATIONS = [
+  "put",
+  "get",
+  "delete",
+  "counter_add",
+  "counter_get",
+  "deno.counter_add",
+  "deno.counter_delete",
+] as const;
 
 /** When a publish is acknowledged. */
 export type AckMode = typeof ACK_MODES[number];
@@ -71,7 +79,7 @@ export interface ForwardCacheOp {
   readonly shard: ShardRef;
   readonly operation: CacheOperation;
   readonly key: string;
-  /** Time to live of a put; 0 for no expiry. */
+  /** Time to live of a put or of `deno.counter_add`; 0 for no expiry. */
   readonly ttlMs: bigint;
   readonly value: Uint8Array;
   /** The client's own token; `null` where there is none. */

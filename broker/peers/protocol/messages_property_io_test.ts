@@ -76,7 +76,15 @@ const epochs = fc.uniqueArray(safe, { maxLength: 8 }).chain((generations) =>
 
 const cacheOp = {
   shard,
-  operation: fc.constantFrom("put", "get", "delete", "counter_add", "counter_get"),
+  operation: fc.constantFrom(
+    "put",
+    "get",
+    "delete",
+    "counter_add",
+    "counter_get",
+    "deno.counter_add",
+    "deno.counter_delete",
+  ),
   key: fc.string({ maxLength: 1000 }),
   ttlMs: big,
   value: bytes,

@@ -50,6 +50,7 @@ Deno.test("forwarding: cache requests behave as they do on the leader", async ()
   const { all, brokers: [a, b] } = await LinkedBrokers.start(["a", "b"]);
   await using _ = all;
   await all.tell({ a: "b", b: "b" });
+  for (const { map } of [a!, b!]) map.features = new Set(["deno_counter_expiry"]);
   const requests = [
     { type: "cache_get" },
     { type: "cache_put", value: valueOf("1"), ttl_ms: null },
@@ -64,6 +65,9 @@ Deno.test("forwarding: cache requests behave as they do on the leader", async ()
     { type: "counter_add", delta: 5 },
     { type: "counter_add", delta: -7 },
     { type: "counter_get" },
+    { type: "deno.counter_delete" },
+    { type: "deno.counter_delete" },
+    { type: "deno.counter_add", delta: -2, ttl_ms: 60_000 },
     { type: "counter_add", delta: "-9223372036854775807" },
   ];
   const answers: string[][] = [];
@@ -88,6 +92,30 @@ Deno.test("forwarding: cache requests behave as they do on the leader", async ()
   const { version } = await stream.ask({ type: "cache_get", ...KEY, request_id: 2 });
   const removed = await stream.ask({ type: "cache_delete_if", ...KEY, version, request_id: 3 });
   assertEquals(removed["applied"], true);
+});
+
+Deno.test("forwarding: counters expire or are deleted only once the fleet has enabled it", async () => {
+  const { all, brokers: [a, b] } = await LinkedBrokers.start(["a", "b"]);
+  await using _ = all;
+  await all.tell({ a: "b", b: "b" });
+  const add = { type: "deno.counter_add", ...KEY, delta: 1, ttl_ms: 60_000, request_id: 1 };
+  for (const broker of [a!, b!]) {
+    await using client = await clientOf(broker);
+    const stream = await client.stream();
+    for (const request of [add, { type: "deno.counter_delete", ...KEY, request_id: 2 }]) {
+      assertEquals((await stream.ask(request))["code"], "feature_not_enabled");
+    }
+  }
+  for (const { map } of [a!, b!]) map.features = new Set(["deno_counter_expiry"]);
+  await using client = await clientOf(a!);
+  const stream = await client.stream();
+  const answer = { type: "counter_value", request_id: 1 };
+  assertEquals(await stream.ask(add), { ...answer, value: 1, remaining_ms: 60_000 });
+  assertEquals(await stream.ask({ ...add, type: "counter_add" }), { ...answer, value: 2 });
+  const logs = b!.catalog.caches.find("t1", "ns", "kv")!.logs![0]!;
+  const before = logs.storedBytes;
+  await stream.ask({ ...add, key: "brief", ttl_ms: 1 });
+  await poll(() => logs.storedBytes === before, { what: "the sweep" });
 });
 
 Deno.test("forwarding: brokers without storage serve each other's caches, too", async () => {

@@ -1,5 +1,6 @@
 // Builds responses to cache requests, whether served locally or forwarded (spec/wire.md §4.6).
 
+import type { CounterState } from "@felix/storage";
 import type { CacheDeleteMessage, CacheGetMessage, Message } from "@felix/wire";
 
 /** A key's current or removed value. `version` is set for clients that support versions. */
@@ -40,6 +41,20 @@ export function conditionResult(
 }
 
 /** A counter's value; `null` if it does not exist. */
-export function counterValue(requestId: bigint, sum: bigint | null): Message {
-  return { type: "counter_value", request_id: requestId, ...(sum === null ? {} : { value: sum }) };
+export function counterValue(
+  requestId: bigint,
+  sum: bigint | null,
+  remainingMs: bigint | null = null,
+): Message {
+  return {
+    type: "counter_value",
+    request_id: requestId,
+    ...(sum === null ? {} : { value: sum }),
+    ...(remainingMs === null ? {} : { remaining_ms: remainingMs }),
+  };
+}
+
+/** Milliseconds until a counter expires; `null`: never. */
+export function remainingMsOf({ expiresAtMs }: CounterState, nowMs: number): bigint | null {
+  return expiresAtMs === 0 ? null : BigInt(Math.max(0, Math.floor(expiresAtMs - nowMs)));
 }

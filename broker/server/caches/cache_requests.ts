@@ -19,7 +19,7 @@ import type { ClientInfo } from "../negotiation.ts";
 import type { OrderedAnswers } from "../output/ordered_answers.ts";
 import type { Outbox } from "../output/outbox.ts";
 import type { ClientQuota } from "../quotas/client_quota.ts";
-import { MAX_RECORD_BYTES } from "../record_forms.ts";
+import { featureRefusal, MAX_RECORD_BYTES } from "../record_forms.ts";
 import { QuickCache } from "./cache_fast_path.ts";
 import { cacheNotFound, errorMessage, REFUSAL, unlessStale } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
@@ -89,7 +89,7 @@ export class CacheRequests {
   }
 
   /** Serves one request. Returns whether the stream stays open. */
-  serve(request: CacheRequest, { permission }: KeyRow): boolean {
+  serve(request: CacheRequest, { permission, feature }: KeyRow): boolean {
     if (request.tenant_id !== this.#client.tenant) return this.#end(REFUSAL.tenantMismatch);
     this.#remember(request.namespace, request.cache);
     const permissions = permission === "cache.read" ? this.#readable : this.#writable;
@@ -111,8 +111,9 @@ export class CacheRequests {
       );
     } else {
       const shard = cacheShardOf(request.key, cache.definition.shards);
-      const stores = "value" in request || request.type === "counter_add";
-      const refusal = (stores ? keyRefusal(this.#context, request.key) : null) ??
+      const stores = "value" in request || "delta" in request;
+      const refusal = featureRefusal(this.#context, feature) ??
+        (stores ? keyRefusal(this.#context, request.key) : null) ??
         (isRedirectedForShutdown(this.#context, this.#client) ? REFUSAL.draining : null) ??
         (stores ? this.#charge(request, cache, shard) : null);
       if (refusal !== null) this.#fail(refusal);

@@ -9,14 +9,22 @@ import type {
   CacheGetMessage,
   CachePutIfMessage,
   CachePutMessage,
+  CounterAddExpiringMessage,
   CounterAddMessage,
+  CounterDeleteMessage,
   CounterGetMessage,
   Message,
 } from "@felix/wire";
 import type { WriteResult } from "@felix/storage";
 import { ReplicatedCache } from "../../core/mod.ts";
 import type { ServedCache, ServedCounters } from "../../core/mod.ts";
-import { cacheOk, cacheValue, conditionResult, counterValue } from "./cache_answers.ts";
+import {
+  cacheOk,
+  cacheValue,
+  conditionResult,
+  counterValue,
+  remainingMsOf,
+} from "./cache_answers.ts";
 import type { BrokerContext } from "../context.ts";
 import { offers } from "../negotiation.ts";
 import type { ClientInfo } from "../negotiation.ts";
@@ -37,6 +45,8 @@ export type LogCacheRequest =
   | CachePutIfMessage
   | CacheDeleteIfMessage
   | CounterAddMessage
+  | CounterAddExpiringMessage
+  | CounterDeleteMessage
   | CounterGetMessage;
 
 /** A value that is available without waiting. */
@@ -127,19 +137,22 @@ export class LogCacheRequests {
         return this.#conditional("cache delete", 0, write, request_id);
       }
       case "counter_add":
-        this.#context.metrics.cache.counterAdds++;
-        return this.#add("counter add", ANSWER_BYTES, this.#addTo(counters, request), (sum) => {
-          // The response needs a number. A client without read permission gets its own delta back.
-          const told = mayRead ? sum : request.delta;
-          if (sum !== null) return this.#send(counterValue(request.request_id, told));
-          const message = "counter add not served: the sum would overflow 64 bits";
-          this.#fail({ code: "invalid_request", message });
-        });
-      case "counter_get":
+      case "deno.counter_add":
+        return this.#addTo(counters, request, mayRead, now);
+      case "counter_get": {
         this.#context.metrics.cache.counterGets++;
-        return this.#add("counter get", ANSWER_BYTES, this.#sumOf(counters, request), (sum) => {
+        const read = counters().then((opened) => opened.getInOrder(request.key, now));
+        return this.#add("counter get", ANSWER_BYTES, read, (sum) => {
           this.#send(counterValue(request.request_id, sum));
         });
+      }
+      case "deno.counter_delete": {
+        this.#context.metrics.cache.deletes++;
+        const write = counters().then((opened) => opened.delete(request.key, now));
+        return this.#add("counter delete", ANSWER_BYTES, write, (sum) => {
+          this.#send(counterValue(request.request_id, mayRead ? sum : null));
+        });
+      }
     }
   }
 
@@ -180,12 +193,28 @@ export class LogCacheRequests {
     });
   }
 
-  async #addTo(counters: OpenCounters, request: CounterAddMessage): Promise<bigint | null> {
-    return await (await counters()).add(request.key, request.delta);
-  }
-
-  async #sumOf(counters: OpenCounters, request: CounterGetMessage): Promise<bigint | null> {
-    return await (await counters()).getInOrder(request.key);
+  #addTo(
+    counters: OpenCounters,
+    request: CounterAddMessage | CounterAddExpiringMessage,
+    mayRead: boolean,
+    now: number,
+  ): void {
+    const { type, key, delta, request_id } = request;
+    this.#context.metrics.cache.counterAdds++;
+    const ttlMs = "ttl_ms" in request && request.ttl_ms !== undefined
+      ? Number(request.ttl_ms)
+      : null;
+    const write = counters().then((opened) => opened.addAt(key, delta, ttlMs, now));
+    this.#add("counter add", ANSWER_BYTES, write, (state) => {
+      if (state === null) {
+        const message = "counter add not served: the sum would overflow 64 bits";
+        return this.#fail({ code: "invalid_request", message });
+      }
+      // The response needs a number. A client without read permission gets its own delta back.
+      if (!mayRead) return this.#send(counterValue(request_id, delta));
+      const remainingMs = type === "counter_add" ? null : remainingMsOf(state, now);
+      this.#send(counterValue(request_id, state.sum, remainingMs));
+    });
   }
 
   #add<Result>(

@@ -83,9 +83,10 @@ export class CacheForwards {
   /** Client metrics are counted on the broker that the client is connected to. */
   #count({ type }: LogCacheRequest, result: Forwarded): void {
     const { cache } = this.#context.metrics;
-    if (type === "counter_add") cache.counterAdds++;
+    if (type === "counter_add" || type === "deno.counter_add") cache.counterAdds++;
     else if (type === "counter_get") cache.counterGets++;
     else if (type === "cache_delete" || type === "cache_delete_if") cache.deletes++;
+    else if (type === "deno.counter_delete") cache.deletes++;
     else if (type !== "cache_get") cache.puts++;
     else {
       cache.gets++;
@@ -118,8 +119,15 @@ function forwardOf(request: LogCacheRequest, sendsVersions: boolean): CacheForwa
       return { ...plain, operation: "delete", condition: { version: request.version } };
     case "counter_add":
       return { ...plain, operation: "counter_add", value: bytesOfNumber(request.delta) };
+    case "deno.counter_add": {
+      const ttlMs = request.ttl_ms === undefined
+        ? null
+        : Math.min(Number(request.ttl_ms), Number.MAX_SAFE_INTEGER);
+      return { ...plain, operation: request.type, value: bytesOfNumber(request.delta), ttlMs };
+    }
     case "counter_get":
-      return { ...plain, operation: "counter_get" };
+    case "deno.counter_delete":
+      return { ...plain, operation: request.type };
   }
 }
 
@@ -136,11 +144,15 @@ function answerTo(request: LogCacheRequest, result: Forwarded, mayRead: boolean)
     case "cache_put_if":
     case "cache_delete_if":
       return conditionResult(request.request_id, isApplied, version);
-    case "counter_add": {
+    case "counter_add":
+    case "deno.counter_add": {
       // The response needs a number. A client without read permission gets its own delta back.
       const sum = mayRead && value !== null ? numberIn(value) : request.delta;
-      return counterValue(request.request_id, sum);
+      const remainingMs = mayRead && value?.length === 16 ? numberIn(value.subarray(8)) : null;
+      return counterValue(request.request_id, sum, remainingMs);
     }
+    case "deno.counter_delete":
+      return counterValue(request.request_id, mayRead && value !== null ? numberIn(value) : null);
     case "counter_get":
       return counterValue(request.request_id, value === null ? null : numberIn(value));
   }

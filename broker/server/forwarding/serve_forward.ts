@@ -7,6 +7,7 @@ import { objectPath } from "../../auth/object_path.ts";
 import { CacheLimitError, CommitUnknownError, RECORD_PREFIX_BYTES } from "../../core/mod.ts";
 import type { CacheStore, PublishOutcome, ServedCache, ServedCounters } from "../../core/mod.ts";
 import { bytesOfNumber, numberIn } from "./cache_forwards.ts";
+import { remainingMsOf } from "../caches/cache_answers.ts";
 import { coversKey, keyPermissions } from "../caches/cache_permissions.ts";
 import type { NamedShard } from "../cluster_view.ts";
 import type { BrokerContext } from "../context.ts";
@@ -19,7 +20,13 @@ import type {
   ServeForward,
 } from "./types.ts";
 import { submitAlone } from "../streams/publish_request.ts";
-import { batchRefusal, MAX_RECORD_BYTES, principalOf, publisherOn } from "../record_forms.ts";
+import {
+  batchRefusal,
+  MAX_RECORD_BYTES,
+  principalOf,
+  publisherOn,
+  writes,
+} from "../record_forms.ts";
 import { QUOTA_REASON, retryOf } from "../refusal.ts";
 import { verifyUnrevoked } from "../revocation.ts";
 import { storageRefusal } from "../storage_refusal.ts";
@@ -132,14 +139,19 @@ async function serveCache(
   if (logs === null) return inMemory(cache.shards[shard], request, now, mayRead);
   const log = logs[shard]?.served;
   if (!log) return MOVED;
-  if (request.operation === "put" || request.operation === "counter_add") {
+  const { operation } = request;
+  // The forwarding broker may have learned first that the feature is enabled.
+  if (operation.startsWith("deno.") && !writes(context, "deno_counter_expiry")) {
+    return refused("unavailable", "deno_counter_expiry is not enabled here yet");
+  }
+  if (operation === "put" || operation === "counter_add" || operation === "deno.counter_add") {
     const overQuota = chargeStored(context, grants, request.key.length + request.value.length);
     if (overQuota !== null) return overQuota;
   }
   try {
-    return await (request.operation === "counter_add" || request.operation === "counter_get"
-      ? onCounters(await logs[shard]!.counters(), request, mayRead)
-      : onLog(log, request, now, mayRead));
+    return await (operation === "get" || operation === "put" || operation === "delete"
+      ? onLog(log, request, now, mayRead)
+      : onCounters(await logs[shard]!.counters(), request, now, mayRead));
   } catch (error) {
     if (error instanceof CommitUnknownError) {
       return refused("storage_failed", `${error.code}: ${error.message}`);
@@ -191,19 +203,25 @@ async function onLog(
 
 async function onCounters(
   counters: ServedCounters,
-  { operation, key, value }: CacheForward,
+  { operation, key, value, ttlMs }: CacheForward,
+  now: number,
   mayRead: boolean,
 ): Promise<Served> {
-  if (operation === "counter_get") {
-    const sum = await counters.getInOrder(key);
-    return done(sum === null ? null : bytesOfNumber(sum));
+  if (operation === "counter_get" || operation === "deno.counter_delete") {
+    const isGet = operation === "counter_get";
+    const sum = await (isGet ? counters.getInOrder(key, now) : counters.delete(key, now));
+    return done(sum === null || !mayRead ? null : bytesOfNumber(sum));
   }
   if (value.length !== 8) return refused("malformed", "a counter delta must be 8 bytes");
-  const sum = await counters.add(key, numberIn(value));
-  if (sum === null) {
+  const isPlain = operation === "counter_add";
+  const state = await counters.addAt(key, numberIn(value), isPlain ? null : ttlMs, now);
+  if (state === null) {
     return refused("malformed", "counter add not served: the sum would overflow 64 bits");
   }
-  return done(mayRead ? bytesOfNumber(sum) : null);
+  if (!mayRead) return done(null);
+  const sum = bytesOfNumber(state.sum);
+  const remainingMs = isPlain ? null : remainingMsOf(state, now);
+  return done(remainingMs === null ? sum : Uint8Array.of(...sum, ...bytesOfNumber(remainingMs)));
 }
 
 function inMemory(

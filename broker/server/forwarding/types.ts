@@ -28,11 +28,18 @@ export interface PublishForward {
 /** An operation on a key of a cache, or on a counter. */
 export interface CacheForward {
   readonly kind: "cache";
-  readonly operation: "put" | "get" | "delete" | "counter_add" | "counter_get";
+  readonly operation:
+    | "put"
+    | "get"
+    | "delete"
+    | "counter_add"
+    | "counter_get"
+    | "deno.counter_add"
+    | "deno.counter_delete";
   readonly key: string;
-  /** The TTL of a put, in milliseconds; `null` for none. */
+  /** The TTL of a put or of `deno.counter_add`, in milliseconds; `null` for none. */
   readonly ttlMs: number | null;
-  /** The value of a put, or the delta of `counter_add` as a signed 8-byte integer. */
+  /** The value of a put, or the delta of an add as a signed 8-byte integer. */
   readonly value: Uint8Array;
   /** `null`: unconditional. `told`: unconditional, and the response includes the version. */
   readonly condition: "absent" | "told" | { readonly version: bigint } | null;

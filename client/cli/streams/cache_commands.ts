@@ -93,8 +93,9 @@ async function add(call: Call): Promise<void> {
   const [cache, key, text = "1"] = call.args as [string, string, string?];
   if (!/^[+-]?\d+$/.test(text)) misused(`DELTA is a whole number, not ${JSON.stringify(text)}`);
   const delta = BigInt(text.replace("+", ""));
+  const ttlMs = call.flags.count("ttl-ms");
   await using client = await call.connect();
-  const value = await client.counters(cache).add(key, delta);
+  const value = await client.counters(cache).add(key, delta, ttlMs === undefined ? {} : { ttlMs });
   call.print({ key, value }, `${value}\n`);
 }
 
@@ -104,6 +105,13 @@ async function sum(call: Call): Promise<void> {
   const value = await client.counters(cache).get(key);
   if (value === null) throw missing(cache, key);
   call.print({ key, value }, `${value}\n`);
+}
+
+async function removeCounter(call: Call): Promise<void> {
+  const [cache, key] = call.args as [string, string];
+  await using client = await call.connect();
+  if (await client.counters(cache).delete(key) === null) throw missing(cache, key);
+  call.printLine({ key, done: "deleted" }, `deleted ${key}`);
 }
 
 /** Commands about keys of caches, counters included. */
@@ -159,6 +167,9 @@ export const CACHE_COMMANDS: readonly Command[] = [
     name: "counter add",
     takes: "CACHE KEY [DELTA]",
     summary: "add DELTA, or 1, and print the sum",
+    flags: {
+      "ttl-ms": { takes: "MS", summary: "expire after this time, unless it has an expiry" },
+    },
     examples: ["counter add sessions logins", "counter add sessions balance -5"],
     run: add,
   },
@@ -168,5 +179,12 @@ export const CACHE_COMMANDS: readonly Command[] = [
     summary: "print a counter's value",
     examples: ["counter get sessions logins"],
     run: sum,
+  },
+  {
+    name: "counter del",
+    takes: "CACHE KEY",
+    summary: "delete a counter",
+    examples: ["counter del sessions logins"],
+    run: removeCounter,
   },
 ];

@@ -65,7 +65,7 @@ export class CacheLog implements CacheIndex, Compactable {
   /** `null` for a packed log, or if a `replayed` callback needs the whole log replayed. */
   readonly snapshots: IndexSnapshots | null;
   /** For a packed log, every entry with a TTL; otherwise only those that have expired. */
-  readonly #expiry: ExpiryQueue;
+  readonly #expiry: ExpiryQueue<CacheEntry>;
   /** Keeps the index in sync with the log. */
   readonly projection: Projection;
   readonly #watchers: CacheWatchers;
@@ -79,7 +79,7 @@ export class CacheLog implements CacheIndex, Compactable {
     this.#environment = environment;
     this.#table = environment.packed ? null : new CacheEntries(environment.values);
     this.#entries = this.#table ?? new PackedEntries();
-    this.#expiry = new ExpiryQueue((entry) => this.isCurrent(entry));
+    this.#expiry = new ExpiryQueue<CacheEntry>((entry) => this.isCurrent(entry));
     this.#watchers = new CacheWatchers(this);
     this.snapshots = replayed === undefined && this.#table !== null
       ? new IndexSnapshots(log, this.#table, environment.snapshotFloorRecords)

@@ -1,19 +1,23 @@
-// A binary heap of a cache log's entries, ordered by expiry. Replaced entries are removed lazily:
+// A binary heap of cache entries or counters, ordered by expiry. Replaced entries are removed lazily:
 // when they reach the top, or when they outnumber the others.
-
-import type { CacheEntry } from "./cache_entry.ts";
 
 const MIN_CLEAN = 64;
 
+/** Anything with an expiry time. */
+export interface Expiring {
+  readonly expiresAtMs: number;
+  expired(nowMs: number): boolean;
+}
+
 /** Entries by their expiry. */
-export class ExpiryQueue {
-  readonly #isCurrent: (entry: CacheEntry) => boolean;
-  #heap: CacheEntry[] = [];
+export class ExpiryQueue<Entry extends Expiring> {
+  readonly #isCurrent: (entry: Entry) => boolean;
+  #heap: Entry[] = [];
   /** Heap size at which replaced entries are purged. */
   #cleanAt = MIN_CLEAN;
 
   /** `isCurrent`: the entry has not been replaced. */
-  constructor(isCurrent: (entry: CacheEntry) => boolean) {
+  constructor(isCurrent: (entry: Entry) => boolean) {
     this.#isCurrent = isCurrent;
   }
 
@@ -23,14 +27,14 @@ export class ExpiryQueue {
   }
 
   /** Adds an entry that has an expiry time. */
-  add(entry: CacheEntry): void {
+  add(entry: Entry): void {
     if (this.#heap.length >= this.#cleanAt) this.#clean();
     this.#heap.push(entry);
     this.#up(this.#heap.length - 1);
   }
 
   /** Removes and returns the next entry that has expired at `nowMs`; `null` if there is none. */
-  takeExpired(nowMs: number): CacheEntry | null {
+  takeExpired(nowMs: number): Entry | null {
     for (let first = this.#heap[0]; first?.expired(nowMs); first = this.#heap[0]) {
       this.#removeFirst();
       if (this.#isCurrent(first)) return first;

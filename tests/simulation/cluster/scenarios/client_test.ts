@@ -105,6 +105,39 @@ const SCRIPTS: Record<string, (cluster: Cluster) => Promise<void>> = {
   "calls reach the successor of a killed leader in 5 s": (cluster) => failover(cluster, "kill"),
   "calls reach the successor of a paused leader in 5 s": (cluster) => failover(cluster, "pause"),
 
+  async "counters keep their expiry and stay deleted through a failover"(cluster) {
+    const leader = await oneLeader(cluster);
+    const counters = (await cluster.connect({ addresses: cluster.brokers[1]!.address })).counters(
+      CACHE,
+    );
+    const window = { ttlMs: 60_000 };
+    assertEquals(await counters.addWithExpiry("hits", 1, window), {
+      value: 1n,
+      remainingMs: 60_000,
+    });
+    await counters.add("short", 1, { ttlMs: 2000 });
+    await counters.add("gone", 5);
+    assertEquals(await counters.delete("gone"), 5n);
+    // One wrong clock expires nothing early.
+    leader.process.wallOffsetMs = 3_600_000;
+    await sleep(10_000);
+    assertEquals(await counters.add("hits", 1, window), 2n);
+    leader.process.kill();
+    await sleep(10_000);
+    assertEquals([await counters.get("short"), await counters.get("gone")], [null, null]);
+    const { value, remainingMs } = await counters.addWithExpiry("hits", 1, window);
+    assert(
+      value === 3n && remainingMs! > 30_000 && remainingMs! <= 40_000,
+      `${value}, ${remainingMs} ms`,
+    );
+    await sleep(41_000);
+    assertEquals(await counters.get("hits"), null);
+    assertEquals(await counters.addWithExpiry("hits", 1, window), {
+      value: 1n,
+      remainingMs: 60_000,
+    });
+  },
+
   async "calls and readers leave a leader that is cut off from its cluster"(cluster) {
     const leader = await oneLeader(cluster);
     const connect = () => cluster.connect({ addresses: leader.address });
