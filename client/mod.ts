@@ -28,7 +28,12 @@ export { connect } from "./connect.ts";
 export { configFromEnv, connectFromEnv } from "./connect_from_environment.ts";
 export type { FelixClient, HandleOptions, NamespaceView } from "./client_types.ts";
 export type { StreamHandle } from "./stream/stream_handle.ts";
-export type { CacheHandle, CachePutOptions, CacheWriteOptions } from "./cache/cache_handle.ts";
+export type {
+  CacheHandle,
+  CacheLoadOptions,
+  CachePutOptions,
+  CacheWriteOptions,
+} from "./cache/cache_handle.ts";
 export type { CacheEntry } from "./cache/versioned.ts";
 export type { KeyPage, KeysOptions } from "./cache/cache_keys.ts";
 export type { CacheMirror } from "./cache/cache_mirror.ts";

@@ -18,6 +18,7 @@ import type { CacheAnswer, CacheCall, CacheRequest, CacheScope } from "./cache_c
 import { CachePieces } from "./cache_frames.ts";
 import { CacheStream } from "./cache_stream.ts";
 import type { CacheStreamHost } from "./cache_stream.ts";
+import { SharedLoads } from "./shared_loads.ts";
 
 /** Unanswered requests from which a stream counts as busy. */
 const BUSY_REQUESTS = 64;
@@ -34,6 +35,8 @@ interface BrokerStreams {
 /** All cache requests of one client. */
 export class CacheEngine implements CacheStreamHost {
   readonly stallMs: number;
+  /** The `getOrSet` calls in flight. */
+  readonly loads: SharedLoads = new SharedLoads();
   readonly #core: ClientCore;
   readonly #fleet: BrokerSet;
   readonly #routes: Routes;

@@ -40,6 +40,16 @@ export interface CachePutOptions extends CacheWriteOptions {
   readonly ttlMs?: number;
 }
 
+/** Settings of `getOrSet`. Without `timeoutMs` or `signal`, it waits as long as the loader runs. */
+export interface CacheLoadOptions extends CallOptions {
+  /** Time to live of the loaded value in milliseconds; by default it never expires. */
+  readonly ttlMs?: number;
+  /** How long others wait for a crashed loader, in milliseconds; default 10,000. */
+  readonly lockMs?: number;
+}
+
+const DEFAULT_LOCK_MS = 10_000;
+
 /** A cache. */
 export interface CacheHandle {
   /** Its namespace. */
@@ -94,6 +104,17 @@ export interface CacheHandle {
   ): Promise<bigint | null>;
   /** Removes a key if it has this version; returns whether it did. @throws {UnsupportedError} */
   deleteIf(key: string, version: bigint, options?: CallOptions): Promise<boolean>;
+  /**
+   * Gets a key's value, or loads and stores it. Of all callers in all processes, one runs `load`
+   * and the others wait. If `load` throws, nothing is stored and the callers in this client get
+   * its error. Its signal fires once no caller waits any more.
+   * @throws {UnsupportedError} the broker lacks versions
+   */
+  getOrSet(
+    key: string,
+    load: (signal: AbortSignal) => BytesLike | Promise<BytesLike>,
+    options?: CacheLoadOptions,
+  ): Promise<Uint8Array>;
   /** Gets several keys concurrently; missing keys are omitted. */
   getMany(keys: readonly string[], options?: CallOptions): Promise<Map<string, Uint8Array>>;
   /**
@@ -228,6 +249,19 @@ export class FelixCache implements CacheHandle {
     return await deleteIf(this.#context, this.#scope, key, version, options);
   }
 
+  async getOrSet(
+    key: string,
+    load: (signal: AbortSignal) => BytesLike | Promise<BytesLike>,
+    options: CacheLoadOptions = {},
+  ): Promise<Uint8Array> {
+    const operation = "cache.getOrSet";
+    this.#core.hooks.optionNames.check(operation, options, known.GET_OR_SET);
+    this.#check(operation, key, null, options);
+    const ttlMs = wholeTtl(options.ttlMs, operation);
+    const lockMs = wholeTtl(options.lockMs, operation, "lockMs") ?? DEFAULT_LOCK_MS;
+    return await this.#engine.loads.join({ cache: this, key, load, ttlMs, lockMs }, options);
+  }
+
   async getMany(
     keys: readonly string[],
     options: CallOptions = {},
@@ -288,6 +322,7 @@ export class FelixCache implements CacheHandle {
     } catch (error) {
       return Promise.reject(error);
     }
+    if (!request.reads) this.#engine.loads.invalidate(this, request.key);
     // `CacheStream` accepts only `cache_value` or `cache_ok` for these requests.
     return this.#engine.request(request, options) as Promise<Uint8Array | null>;
   }
@@ -303,9 +338,13 @@ export class FelixCache implements CacheHandle {
 }
 
 /** A time to live in whole milliseconds; `null`: none. @throws {InvalidArgumentError} */
-export function wholeTtl(ttlMs: number | undefined, operation: string): number | null {
+export function wholeTtl(
+  ttlMs: number | undefined,
+  operation: string,
+  name = "ttlMs",
+): number | null {
   if (ttlMs === undefined) return null;
   if (ttlMs > 0 && ttlMs < 2 ** 64) return Math.max(1, Math.round(ttlMs));
-  const message = `ttlMs must be positive and below 2^64, not ${ttlMs}`;
+  const message = `${name} must be positive and below 2^64, not ${ttlMs}`;
   throw new InvalidArgumentError({ message, operation });
 }

@@ -54,6 +54,7 @@ export const DELETE = { ...CALL, idempotentRetry: true } as const;
 export const PUT = { ...DELETE, ttlMs: true } as const;
 export const PUT_IF = { ...CALL, ttlMs: true } as const;
 export const COUNTER_ADD = { ...CALL, ttlMs: true } as const;
+export const GET_OR_SET = { ...CALL, ttlMs: true, lockMs: true } as const;
 export const MIRROR = { ...CALL, prefix: true } as const;
 export const WATCH = {
   ...MIRROR,

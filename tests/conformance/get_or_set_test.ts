@@ -1,0 +1,95 @@
+// `getOrSet` with two clients of one broker (spec/client.md §9).
+
+import { assert, assertEquals, assertRejects } from "@std/assert";
+import { InvalidArgumentError, TimeoutError } from "@felix/client/errors";
+import { connectTo } from "../support/dev_client.ts";
+import { poll, sleep } from "../support/poll.ts";
+import { DevBroker } from "../support/servers.ts";
+
+const text = async (value: Promise<Uint8Array>) => new TextDecoder().decode(await value);
+
+/** A loader that finishes when the test says so. */
+function heldLoader() {
+  const started = Promise.withResolvers<AbortSignal>();
+  const { promise, resolve: finish, reject: fail } = Promise.withResolvers<string>();
+  const load = (signal: AbortSignal) => (started.resolve(signal), promise);
+  return { load, started: started.promise, finish, fail };
+}
+
+Deno.test("getOrSet", async (test) => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using first = await connectTo(broker);
+  await using second = await connectTo(broker);
+  const [a, b] = [first.cache("wide"), second.cache("wide")];
+
+  await test.step("runs one loader for all callers, and its value gets the TTL", async () => {
+    let loads = 0;
+    const load = () => sleep(50).then(() => `load ${++loads}`);
+    const calls = [a, b, a, b, a].map((cache) => text(cache.getOrSet("k", load, { ttlMs: 1000 })));
+    assertEquals(new Set(await Promise.all(calls)), new Set(["load 1"]));
+    assertEquals((await a.keys()).keys, ["k"]);
+    await poll(async () => await a.get("k") === null, { what: "the expiry" });
+    await assertRejects(() => a.getOrSet("k", load, { lockMs: 0 }), InvalidArgumentError);
+  });
+
+  await test.step("renews the lock of a slow loader", async () => {
+    const slow = heldLoader();
+    const call = text(a.getOrSet("slow", slow.load, { lockMs: 600 }));
+    await slow.started;
+    const waiter = text(b.getOrSet("slow", () => "second"));
+    await sleep(1300);
+    slow.finish("first");
+    assertEquals([await call, await waiter], ["first", "first"]);
+  });
+
+  await test.step("a failed loader fails its client's callers and frees the lock", async () => {
+    const { load, started, fail } = heldLoader();
+    const calls = [load, () => "unused"].map((each) =>
+      assertRejects(() => first.cache("wide").getOrSet("failed", each), RangeError)
+    );
+    await started;
+    fail(new RangeError("no"));
+    await Promise.all(calls);
+    assertEquals((await a.keys({ prefix: "failed" })).keys, []);
+  });
+
+  await test.step("takes over from a crashed loader", async () => {
+    const crashing = await connectTo(broker);
+    const { load, started, finish } = heldLoader();
+    const call = assertRejects(() => crashing.cache("wide").getOrSet("c", load, { lockMs: 300 }));
+    await started;
+    await crashing.close();
+    assertEquals(await text(b.getOrSet("c", () => "second")), "second");
+    finish("late");
+    await call;
+  });
+
+  await test.step("does not overwrite a put, a delete, or the loss of its lock", async () => {
+    const writes = [
+      [(key: string) => b.put(key, "new"), "new"],
+      [(key: string) => a.delete(key), null],
+      [(key: string) => b.delete(`${key}\u001flock`), null],
+    ] as const;
+    for (const [at, [write, stored]] of writes.entries()) {
+      const { load, started, finish } = heldLoader();
+      const call = text(a.getOrSet(`w${at}`, load));
+      await started;
+      await write(`w${at}`);
+      finish("stale");
+      assertEquals([await call, await b.getText(`w${at}`)], [stored ?? "stale", stored]);
+    }
+  });
+
+  await test.step("a timeout ends one caller's wait, and the last one ends the load", async () => {
+    const { load, started } = heldLoader();
+    const abort = new AbortController();
+    const patient = assertRejects(() => a.getOrSet("hung", load, { signal: abort.signal }));
+    const signal = await started;
+    await assertRejects(() => a.getOrSet("hung", load, { timeoutMs: 20 }), TimeoutError);
+    assert(!signal.aborted);
+    abort.abort();
+    await patient;
+    assert(signal.aborted);
+    assertEquals(await text(b.getOrSet("hung", () => "next", { timeoutMs: 5000 })), "next");
+  });
+});
