@@ -4,6 +4,7 @@
 //   cjs/                       one CommonJS bundle behind all entry points, and the declarations
 
 import { dirname, join, relative } from "@std/path";
+import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { writeLibrary } from "./library.ts";
 import { run } from "./run.ts";
@@ -17,6 +18,7 @@ const CLI = "./cli";
 /** The declarations have the documentation; the scripts need not repeat it. */
 const DOC_COMMENT = /^( *)\/\*\*[\s\S]*?\*\/ ?/gm;
 const LINE_COMMENT = /^ *\/\/ (?!@).*\n/gm;
+const RELATIVE_MODULE = /["'](\.\.?\/[^"']+?)(?:\.d)?\.[jt]s["']/g;
 /** Optional packages are imported by a computed name, which bundlers must leave alone. */
 const COMPUTED_IMPORT = /\bimport\((?=\w+\))/g;
 const BUNDLER_HINTS = "/* @vite-ignore */ /* webpackIgnore: true */";
@@ -77,7 +79,12 @@ export async function writeClient(root: string, folder: string): Promise<void> {
   const entries = Object.entries<string>(exports)
     .map(([name, source]) => [name, join("client", source.replace(/\.ts$/, ""))] as const);
   await writeCommonJs(folder, entries.filter(([name]) => name !== CLI).map(([, path]) => path));
-  const declarations = files.filter((file) => file.endsWith(".d.ts"));
+  const declarations = await declarationsFrom(folder, entries.map(([, path]) => `${path}.d.ts`));
+  for (const file of files) {
+    if (file.endsWith(".d.ts") && !declarations.includes(file)) {
+      await Deno.remove(join(folder, file));
+    }
+  }
   await rewrite(
     folder,
     declarations,
@@ -89,6 +96,19 @@ export async function writeClient(root: string, folder: string): Promise<void> {
     await Deno.rename(join(folder, file), join(folder, "cjs", file));
   }
   await write(join(folder, "package.json"), JSON.stringify(manifestOf(entries, browser), null, 2));
+}
+
+/** The declaration files `entries`, and all that they refer to. */
+async function declarationsFrom(folder: string, entries: readonly string[]): Promise<string[]> {
+  const reached = new Set(entries);
+  for (const file of reached) {
+    const text = await Deno.readTextFile(join(folder, file));
+    for (const [, path] of text.matchAll(RELATIVE_MODULE)) {
+      const target = join(dirname(file), `${path}.d.ts`);
+      if (existsSync(join(folder, target))) reached.add(target);
+    }
+  }
+  return [...reached];
 }
 
 function manifestOf(

@@ -40,8 +40,16 @@ export async function writeGuides(
   await Deno.mkdir(join(folder, "docs"), { recursive: true });
   for (const [source, target] of shipped) {
     const page = await Deno.readTextFile(join(root, source));
-    await Deno.writeTextFile(join(folder, target), relink(page, source, shipped));
+    await Deno.writeTextFile(join(folder, target), unpadTables(relink(page, source, shipped)));
   }
+}
+
+/** Removes the padding that aligns the columns of tables. */
+export function unpadTables(page: string): string {
+  return page.replace(
+    /^\|.*\|$/gm,
+    (row) => row.replace(/ +\|/g, " |").replace(/-{4,}(?=:? \|)/g, "---"),
+  );
 }
 
 /** The page `source` with links for the package; `shipped` maps repository to package paths. */

@@ -1,7 +1,7 @@
 // Links in the documentation of a package lead to files of that package.
 
 import { assertEquals } from "@std/assert";
-import { relink } from "./guides.ts";
+import { relink, unpadTables } from "./guides.ts";
 
 const SHIPPED = new Map([["client/README.md", "README.md"], ["docs/a.md", "docs/a.md"]]);
 
@@ -14,4 +14,11 @@ Deno.test("links follow the pages into the package, and those to other files bec
   assertEquals(relink("![a picture](a.png)\n\nText", "docs/a.md", SHIPPED), "Text");
   const unchanged = "[a](a.md) [here](#top) [Deno](https://deno.com)";
   assertEquals(relink(unchanged, "docs/a.md", SHIPPED), unchanged);
+});
+
+Deno.test("tables lose their padding, and other lines keep theirs", () => {
+  assertEquals(
+    unpadTables("| a     | b     |\n| ----- | ----: |\nls   | wc\n"),
+    "| a | b |\n| --- | ---: |\nls   | wc\n",
+  );
 });

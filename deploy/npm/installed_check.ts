@@ -208,6 +208,51 @@ Deno.test("the local package works in Jest and Vitest", async (context) => {
   await checkTestRunners(context, folder.path);
 });
 
+const ADAPTED = [
+  "keyv@5.6.0",
+  "@keyv/test-suite@2.1.2",
+  "vitest@4.1.12",
+  "cache-manager@7.2.9",
+  "express@5.3.0",
+  "express-session@1.19.0",
+  "@types/express-session@1.19.0",
+  "express-rate-limit@8.7.6",
+  "@types/node@20.19.43",
+  "typescript@5.9.3",
+];
+
+const ADAPTER_TYPES = `
+import type { FelixClient } from "@felix/client";
+import { rateLimitStore } from "@felix/client/express-rate-limit";
+import { sessionStore } from "@felix/client/express-session";
+import { keyvStore } from "@felix/client/keyv";
+import { rateLimit } from "express-rate-limit";
+import session from "express-session";
+import type { KeyvStoreAdapter } from "keyv";
+
+declare const client: FelixClient;
+export const store: KeyvStoreAdapter = keyvStore(client.cache("a"));
+session({ secret: "s", store: sessionStore(session, client.cache("a")) });
+rateLimit({ store: rateLimitStore(client.counters("a")) });
+`;
+
+Deno.test("the adapters work with Keyv, express-session and express-rate-limit", async () => {
+  await using folder = await temporaryFolder();
+  const { path } = folder;
+  // Keyv's suite depends on sqlite3, whose add-on it does not use.
+  await run("npm", ["install", "--ignore-scripts", CLIENT_TARBALL, ...ADAPTED], path);
+  await Deno.writeTextFile(`${path}/types.mts`, ADAPTER_TYPES);
+  await run("npx", ["tsc", "--strict", "--noEmit", "--module", "nodenext", "types.mts"], path);
+  await Deno.copyFile(`${ROOT}deploy/npm/adapters_check.mjs`, `${path}/adapters.test.mjs`);
+  // Without `require(esm)`, Node loads the CommonJS build.
+  const env = "NODE_OPTIONS=--no-experimental-require-module";
+  const deno = `'${Deno.execPath()}' run -A --config '${ROOT}deno.json'`;
+  const dev = `${deno} '${ROOT}broker/dev/dev.ts' --port 0 --metrics-port 0`;
+  await serve(dev, path, () => Deno.stat(`${path}/.felix/dev.json`), async () => {
+    await run("env", [env, "npx", "vitest", "run"], path);
+  });
+});
+
 Deno.test("the commands in the local package's dev greeting work", async () => {
   const tarball = `${ROOT}dist/felix-${VERSION}.tgz`;
   for (const start of [`npx -y "file:${tarball}"`, "npx felix"]) {

@@ -1,0 +1,67 @@
+/**
+ * An `express-rate-limit` store on Felix counters: one fixed window per key across processes.
+ *
+ * @example
+ * ```ts ignore
+ * app.use(rateLimit({ limit: 100, store: rateLimitStore(client.counters("limits")) }));
+ * ```
+ * @module
+ */
+
+import type { CounterHandle } from "../cache/counter_handle.ts";
+import { InvalidArgumentError } from "../errors/classes.ts";
+
+/** A client's current window. */
+export interface RateLimitWindow {
+  /** Requests counted so far. */
+  totalHits: number;
+  /** When the window ends, by the local clock. */
+  resetTime: Date;
+}
+
+/** What `express-rate-limit` calls on a store. */
+export interface RateLimitStore {
+  /** Put before every key. */
+  readonly prefix: string;
+  /** Receives the limiter's window length. */
+  init(options: { readonly windowMs: number }): void;
+  /** The current window; `undefined` if there is none. */
+  get(key: string): Promise<RateLimitWindow | undefined>;
+  /** Counts a request. @throws {InvalidArgumentError} the token cannot read the counter */
+  increment(key: string): Promise<RateLimitWindow>;
+  /** Takes back a request. */
+  decrement(key: string): Promise<void>;
+  /** Ends the current window. */
+  resetKey(key: string): Promise<void>;
+}
+
+/** Creates a store for one limiter. Limiters that share a cache each need their own `prefix`. */
+export function rateLimitStore(
+  counters: CounterHandle,
+  options: { readonly prefix?: string } = {},
+): RateLimitStore {
+  const { prefix = "rate-limit:" } = options;
+  let ttlMs = 60_000;
+
+  async function add(key: string, delta: number): Promise<RateLimitWindow> {
+    const { value, remainingMs } = await counters.addWithExpiry(prefix + key, delta, { ttlMs });
+    // Without `cache.read` the sum is always the delta, so the limit would never be reached.
+    if (remainingMs === null) {
+      const message = `a rate limit needs the permission cache.read for ${counters.cache} too`;
+      throw new InvalidArgumentError({ message, operation: "rateLimitStore" });
+    }
+    return { totalHits: Number(value), resetTime: new Date(Date.now() + remainingMs) };
+  }
+
+  return {
+    prefix,
+    init: ({ windowMs }) => void (ttlMs = windowMs),
+    get: async (key) => await counters.get(prefix + key) === null ? undefined : await add(key, 0),
+    increment: (key) => add(key, 1),
+    async decrement(key) {
+      // If the request's window has ended, the next one must not start below zero.
+      if ((await add(key, -1)).totalHits < 0) await add(key, 1);
+    },
+    resetKey: async (key) => void await counters.delete(prefix + key),
+  };
+}
