@@ -1,7 +1,7 @@
 // One shard of a cache's counters, as a projection of its log (spec/storage.md §13.2,
-// spec/semantics.md §7). Each key's sum equals the total of its committed adds since it was last deleted or
-// expired, across restarts and compactions, and always fits in 64 bits. Replay reads no clock: the
-// leader decides that a counter has expired, and writes a checkpoint or a delete.
+// spec/semantics.md §7). Each key's sum equals the total of its committed adds since it was last
+// deleted or expired, across restarts and compactions, and always fits in 64 bits. Replay reads no
+// clock: the leader decides that a counter has expired, and writes a checkpoint or a delete.
 
 import { decodeCounterRecord, encodeCounterRecord } from "../format/counter_record.ts";
 import type { CounterRecord } from "../format/counter_record.ts";

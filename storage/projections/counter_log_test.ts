@@ -136,7 +136,7 @@ Deno.test("the first TTL fixes the expiry, and an expired counter starts from 0"
   await store.close();
 });
 
-Deno.test("expired and deleted counters free memory and disk; others keep their expiry", async () => {
+Deno.test("expired and deleted counters free memory and disk; others keep their TTL", async () => {
   const disk = new SimulatedDisk();
   let { counters, store } = await open(disk);
   await counters.addAt("kept", 5n, 1000, 0);

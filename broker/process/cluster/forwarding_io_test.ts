@@ -94,7 +94,7 @@ Deno.test("forwarding: cache requests behave as they do on the leader", async ()
   assertEquals(removed["applied"], true);
 });
 
-Deno.test("forwarding: counters expire or are deleted only once the fleet has enabled it", async () => {
+Deno.test("forwarding: counter expiry and delete wait for their fleet feature", async () => {
   const { all, brokers: [a, b] } = await LinkedBrokers.start(["a", "b"]);
   await using _ = all;
   await all.tell({ a: "b", b: "b" });

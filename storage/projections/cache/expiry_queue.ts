@@ -1,5 +1,5 @@
-// A binary heap of cache entries or counters, ordered by expiry. Replaced entries are removed lazily:
-// when they reach the top, or when they outnumber the others.
+// A binary heap of cache entries or counters, ordered by expiry. Replaced entries are removed
+// lazily: when they reach the top, or when they outnumber the others.
 
 const MIN_CLEAN = 64;
 
