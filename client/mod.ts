@@ -28,13 +28,22 @@ export { connect } from "./connect.ts";
 export { configFromEnv, connectFromEnv } from "./connect_from_environment.ts";
 export type { FelixClient, HandleOptions, NamespaceView } from "./client_types.ts";
 export type { StreamHandle } from "./stream/stream_handle.ts";
-export type { CacheHandle, CachePutOptions, CacheWriteOptions } from "./cache/cache_handle.ts";
+export type {
+  CacheHandle,
+  CacheLoadOptions,
+  CachePutOptions,
+  CacheWriteOptions,
+} from "./cache/cache_handle.ts";
 export type { CacheEntry } from "./cache/versioned.ts";
 export type { KeyPage, KeysOptions } from "./cache/cache_keys.ts";
 export type { CacheMirror } from "./cache/cache_mirror.ts";
 export type { CacheChange } from "./cache/mirror_state.ts";
 export type { CacheChangeItem, CacheWatch, WatchItem, WatchOptions } from "./cache/watch_types.ts";
-export type { CounterHandle } from "./cache/counter_handle.ts";
+export type {
+  CounterAddOptions,
+  CounterHandle,
+  CounterWithExpiry,
+} from "./cache/counter_handle.ts";
 export type { Claim, ClaimControl, DeadLetter, RecordReference } from "./groups/claim_types.ts";
 export type {
   GroupDescription,
@@ -119,6 +128,7 @@ export type {
   CommonOptions,
   Connection,
   ConnectOptions as TransportConnectOptions,
+  HttpConnection,
   IncomingConnection,
   Listener,
   ListenOptions,
