@@ -198,6 +198,9 @@ export class Gateway {
     if (exchange.header("content-encoding") !== undefined) {
       throw new Problem(415, "unsupported", "the body must not be compressed");
     }
+    if (route.withoutKey !== undefined && exchange.header("idempotency-key") !== undefined) {
+      throw invalid(`this request cannot honour an Idempotency-Key: ${route.withoutKey}`);
+    }
     const given = Object.entries(lists).map(([name, [value, ...more]]) => {
       if (more.length > 0) throw invalid(`query.${name}: given more than once`);
       return [name, value];

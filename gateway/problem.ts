@@ -16,6 +16,8 @@ export const PROBLEM = z.object({
     .describe("`refused`: nothing was changed. `unknown`: a write may have been applied."),
   retryable: z.boolean().describe("Sending it again may succeed, and cannot apply it twice."),
   reason: z.string().optional(),
+  results: z.array(z.object({})).optional()
+    .describe("For each record of a publish that partly failed: its place, or its `error`."),
   available: z.int().optional().describe(
     "The nearest offset that can be read, or the shard's next.",
   ),
@@ -35,6 +37,12 @@ const STATUS_OF: Readonly<Record<string, number>> = {
   overloaded: 429,
   unsupported: 501,
   feature_not_enabled: 501,
+};
+
+/** By reason or code. */
+const HINTS: Readonly<Record<string, string>> = {
+  not_found: "; create it with `felix stream create` or `felix cache create`, or check permissions",
+  token_expired: ": the token has expired",
 };
 
 /** A refusal by the gateway itself. */
@@ -71,7 +79,7 @@ export function describe(error: unknown): z.infer<typeof PROBLEM> | null {
     title: STATUS_CODES[status]!,
     status,
     code: error.outcomeUnknown ? "outcome_unknown" : error.code,
-    detail: error.message,
+    detail: error.message + (HINTS[String(reason)] ?? HINTS[error.code] ?? ""),
     outcome: error.outcomeUnknown ? "unknown" : "refused",
     retryable: status === 429 || status === 503,
     ...reason !== undefined && { reason: String(reason) },

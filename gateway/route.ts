@@ -40,6 +40,8 @@ export interface Route<Query = unknown, Body = unknown> {
   readonly headers?: Readonly<Record<string, string>>;
   /** Accepts the token as `access_token` in the query, since `EventSource` cannot set headers. */
   readonly isEventStream?: true;
+  /** Repeating it applies it twice, so an `Idempotency-Key` is refused with this advice. */
+  readonly withoutKey?: string;
   readonly responses: Readonly<Record<number, readonly [description: string, Payload]>>;
   handle(call: Call<Query, Body>): Promise<Reply>;
 }
@@ -90,6 +92,10 @@ export function bodyOf({ body: schema }: Route, bytes: Uint8Array): unknown {
 export function checked<Value>(schema: z.ZodType<Value>, value: unknown, part: string): Value {
   const { data, error } = schema.safeParse(value);
   if (error === undefined) return data;
-  const { path, message } = error.issues[0]!;
-  throw invalid(`${[part, ...path].join(".")}: ${message}`.slice(0, 500));
+  const { code, path, message } = error.issues[0]!;
+  const shape = schema instanceof z.ZodObject ? schema.shape : {};
+  const hint = code === "unrecognized_keys" && "data" in shape
+    ? '; the payload goes in "data"'
+    : "";
+  throw invalid(`${[part, ...path].join(".")}: ${message}`.slice(0, 500) + hint);
 }

@@ -114,7 +114,7 @@ export class Membership {
       const incarnation = await this.#register(signal);
       if (incarnation === null) return;
       const next = await this.#beat(incarnation, signal);
-      if (next === "stay_out") {
+      if (next === "stay_out" && !signal.aborted) {
         this.#options.log.warn(
           "this broker was removed from the cluster; a restart brings it back",
         );

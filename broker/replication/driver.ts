@@ -5,7 +5,7 @@
 import type { SegmentLog, ShardKey } from "@felix/storage";
 import type { AssignedShard } from "./assigned_shard.ts";
 import { ReplicationCounters } from "./replication_counters.ts";
-import type { Leader } from "./leader.ts";
+import type { Leader } from "./leading/leader.ts";
 import { LeaseGrants } from "./lease_grants.ts";
 import { refusal } from "./messages.ts";
 import type { Leadership, LogAnswer, LogRequest, ShardLogName } from "./messages.ts";

@@ -4,7 +4,7 @@
 import type { AskReplica } from "./environment.ts";
 import { fenceMajority } from "./fence_majority.ts";
 import type { Stragglers } from "./fence_majority.ts";
-import type { StartedLog } from "./leader.ts";
+import type { StartedLog } from "./leading/leader.ts";
 import { EMPTY_LOG } from "./messages.ts";
 import type { Leadership, ShardLogName } from "./messages.ts";
 import type { ReplicaSetup, ReplicatedShard } from "./replica_setup.ts";

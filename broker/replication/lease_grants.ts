@@ -4,7 +4,7 @@
 
 import type { Clocks, Later } from "./environment.ts";
 import type { Leadership } from "./messages.ts";
-import { GRANT_MS } from "./read_lease.ts";
+import { GRANT_MS } from "./leading/read_lease.ts";
 import { labelOf } from "./replica_setup.ts";
 import type { ReplicatedShard } from "./replica_setup.ts";
 

@@ -10,7 +10,7 @@ export { ReplicationCounters } from "./replication_counters.ts";
 export { ReplicationDriver } from "./driver.ts";
 export type { DriverSetup, FollowerStatus, KnownLease } from "./driver.ts";
 export type { AskReplica, Clocks, Later } from "./environment.ts";
-export type { FollowerState } from "./log_shipper.ts";
+export type { FollowerState } from "./leading/log_shipper.ts";
 export type {
   Leadership,
   LogAnswer,
@@ -23,8 +23,8 @@ export type {
 } from "./messages.ts";
 export { refusal } from "./messages.ts";
 export type { ReplicaSet } from "./rules/check_sender.ts";
-export { CommitTracker, journalLeader, logCommitter } from "./commit_tracker.ts";
-export type { Leader, LeadState } from "./leader.ts";
+export { CommitTracker, journalLeader, logCommitter } from "./leading/commit_tracker.ts";
+export type { Leader, LeadState } from "./leading/leader.ts";
 export type { LeadPhase, Replica, ReplicaStatus } from "./replica.ts";
 export { labelOf, NotLeadingError } from "./replica_setup.ts";
 export type { ReplicaSetup, ReplicatedShard, ShardLeader, ShardServer } from "./replica_setup.ts";
@@ -48,7 +48,7 @@ export type { ReplicaStatus as CopyStanding } from "./replica.ts";
 /** @deprecated Use `FollowerStatus`. */
 export type { FollowerStatus as FollowerStanding } from "./driver.ts";
 /** @deprecated Use `logCommitter`. */
-export { logCommitter as logKeeper } from "./commit_tracker.ts";
+export { logCommitter as logKeeper } from "./leading/commit_tracker.ts";
 
 /** @deprecated Use `ReplicationRefusal`. */
 export type { ReplicationRefusal as Refusal } from "./messages.ts";

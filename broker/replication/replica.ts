@@ -9,8 +9,8 @@ import { invariant } from "../core/mod.ts";
 import { backoffMs } from "./backoff.ts";
 import type { AssignedShard } from "./assigned_shard.ts";
 import { elect, startGroupLog } from "./election.ts";
-import { Leader } from "./leader.ts";
-import type { LeadState, StartedLog } from "./leader.ts";
+import { Leader } from "./leading/leader.ts";
+import type { LeadState, StartedLog } from "./leading/leader.ts";
 import type { LeaseGrants } from "./lease_grants.ts";
 import { EMPTY_LOG, refusal } from "./messages.ts";
 import type {

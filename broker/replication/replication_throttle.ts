@@ -1,7 +1,7 @@
 // Limits the concurrency and bandwidth of rebuilds and moves (spec/replication.md §8.4, §12.6), so
 // that clients come first. Rule: a replica that a majority needs is never throttled.
 
-import type { RecentTotal } from "./recent_records.ts";
+import type { RecentTotal } from "./leading/recent_records.ts";
 import { Semaphore } from "./semaphore.ts";
 
 /** The limits of one broker. */

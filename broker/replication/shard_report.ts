@@ -3,8 +3,8 @@
 
 import type { ShardKey } from "@felix/storage";
 import type { AssignedShard } from "./assigned_shard.ts";
-import type { Leader } from "./leader.ts";
-import type { FollowerState } from "./log_shipper.ts";
+import type { Leader } from "./leading/leader.ts";
+import type { FollowerState } from "./leading/log_shipper.ts";
 
 /** A halted replica. */
 export interface HaltedReplica {

@@ -114,7 +114,10 @@ export class FelixJobClaim<Result> implements types.JobClaim<Result> {
       refuse(retry ? null : "a job that is not retried has no delayMs", operation);
     }
     const waitMs = retry ? delayMs ?? await this.#backoffMs(call) : null;
-    await this.#claim.fail(waitMs, describeError(error), call);
+    await this.#claim.fail(waitMs, describeError(error), call).catch((refusal) => {
+      // As for the other outcomes, a job that is already finished stays as it is.
+      if (retry || refusal.code !== "invalid_request") throw refusal;
+    });
     const { shard, offset, meta } = this.#held;
     if (meta.parent === undefined) return;
     const page = await this.#link.ask(shard, "deno.job_get", { offset, wait_ms: 0 }, call)

@@ -364,7 +364,10 @@ export interface FailOptions extends CallOptions {
   readonly delayMs?: number;
 }
 
-/** A claim on a job. Its calls throw `StaleClaimError` once the job has been claimed again. */
+/**
+ * A claim on a job. Its calls throw `StaleClaimError` while another claim holds the job. The first
+ * outcome that finishes a job stands; later ones resolve and change nothing.
+ */
 export interface JobClaim<Result = unknown> {
   /** Names the claim for `queue.claimed`, in any client. It is opaque, and safe in a URL. */
   readonly receipt: string;

@@ -6,7 +6,7 @@ import { assert, assertEquals, assertExists, assertMatch } from "@std/assert";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { freePorts, freeUdpPort } from "../../tests/support/free_ports.ts";
-import { foundAndReplace, Machines } from "../../tests/support/machines.ts";
+import { foundAndReplace, Machines } from "../../tests/support/clusters/machines.ts";
 import { poll } from "../../tests/support/poll.ts";
 import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
 import { run } from "./run.ts";

@@ -27,6 +27,7 @@ const add = route({
   method: "POST",
   path: PATH,
   summary: "Add to a counter",
+  withoutKey: "use a cache entry with If-Match instead",
   query: query({}),
   body: z.strictObject({ delta: z.int().default(1), ttlMs: z.int().min(1).optional() }),
   responses: { 200: ["Its new value", VALUE] },

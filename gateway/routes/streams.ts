@@ -1,6 +1,7 @@
 // Publishing and paged reads (spec/http.md §5).
 
 import type { FelixEvent, PublishResult, StoredRecord, StreamHandle } from "@felix/client";
+import { Buffer } from "node:buffer";
 import { z } from "zod";
 import {
   CONTENT,
@@ -11,12 +12,13 @@ import {
   ONE_CONTENT,
   payloadOf,
 } from "../content.ts";
-import { describe, invalid, Problem, problemReply } from "../problem.ts";
+import { describe, Problem, problemReply } from "../problem.ts";
 import { json, type Reply } from "../reply.ts";
 import { FLAG, integer, query, type Route, route, WHOLE } from "../route.ts";
 
 const PATH = "/v1/streams/{stream}/records";
 const MAX_RECORDS = 1000;
+const MAX_RECORD_BYTES = 8 * 1024 * 1024;
 const PAGE_BYTES = 1024 * 1024;
 
 /** A shard's number. */
@@ -62,15 +64,17 @@ const publish = route({
       .describe("Writes only if this is the next offset of `shard`, by default 0."),
   }),
   body: z.union([NEW_RECORD, z.array(NEW_RECORD).min(1).max(MAX_RECORDS)]),
+  withoutKey: "add a job instead, or set expectedOffset",
   responses: { 201: ["Committed", z.union([PUBLISHED, z.array(PUBLISHED)])] },
-  async handle({ felix, params, query: { shard, spread, expectedOffset }, body, header }) {
-    if (header("idempotency-key") !== undefined) {
-      throw invalid("a publish has no Idempotency-Key: add a job instead, or set expectedOffset");
-    }
+  async handle({ felix, params, query: { shard, spread, expectedOffset }, body }) {
     const stream = felix.stream(params["stream"]!);
     const records = [body].flat().map(({ key, headers, ...content }) => (
       { payload: payloadOf(content), ...key && { key, recordKey: key }, headers }
     ));
+    // A broker would refuse only the records that share its key.
+    if (records.some(({ payload }) => Buffer.byteLength(payload) > MAX_RECORD_BYTES)) {
+      throw new Problem(413, "limit_exceeded", "a record is larger than 8 MiB");
+    }
     const reply = (places: readonly object[]) =>
       json(201, Array.isArray(body) ? places : places[0]);
     if ((shard ?? expectedOffset) === undefined) {

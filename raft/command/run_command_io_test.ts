@@ -1,7 +1,7 @@
 // A member's response cannot inject rows or terminal escapes into the output of `felix raft`.
 
 import { assertEquals } from "@std/assert";
-import { raftCommand } from "../../tests/support/raft_command.ts";
+import { raftCommand } from "../../tests/support/clusters/raft_command.ts";
 
 const FORGED = "x\n127.0.0.1:1  member 9\x1b[2J";
 const SHOWN = "x\\n127.0.0.1:1  member 9\\x1b[2J";

@@ -1,7 +1,7 @@
 // The Raft listener under large bodies and resumed TLS sessions (spec/raft.md §7).
 
 import { assert, assertEquals, assertLess } from "@std/assert";
-import { answeredInTurn, memoryGrowthMib } from "../../tests/support/tls_probes.ts";
+import { answeredInTurn, memoryGrowthMib } from "../../tests/support/clusters/tls_probes.ts";
 import { peerHeaders } from "./access.ts";
 import { CountingLink, Hearer, identityOf } from "./testing/peers_fixture.ts";
 import { MEMBER_TLS } from "./testing/tls_fixture.ts";

@@ -2,7 +2,7 @@
 
 import { assertEquals, assertLess } from "@std/assert";
 import { otherCertificates, testCertificates } from "../../tests/support/certificates.ts";
-import { answeredInTurn, memoryGrowthMib } from "../../tests/support/tls_probes.ts";
+import { answeredInTurn, memoryGrowthMib } from "../../tests/support/clusters/tls_probes.ts";
 import { Listener } from "./listener.ts";
 
 const ADDRESS = { hostname: "127.0.0.1", port: 0 };

@@ -5,11 +5,11 @@ import { chromium, type WebSocket } from "playwright-core";
 import { CuttableLink } from "../cluster/replication/cuttable_link.ts";
 import { locate, testWith } from "../deploy/program.ts";
 import { freePorts } from "../support/free_ports.ts";
-import { freeBasePort, Machines } from "../support/machines.ts";
-import { felix, PATIENT } from "../support/operations_page.ts";
+import { freeBasePort, Machines } from "../support/clusters/machines.ts";
+import { felix, PATIENT } from "../support/clusters/operations_page.ts";
 import { poll, sleep } from "../support/poll.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
-import { installFelix } from "../support/shell_page.ts";
+import { installFelix } from "../support/clusters/shell_page.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 import { startNginx } from "./nginx.ts";
 

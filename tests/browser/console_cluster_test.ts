@@ -4,9 +4,9 @@
 import { AdminClient } from "@felix/client/admin";
 import { assertEquals } from "@std/assert";
 import { testWith } from "../deploy/program.ts";
-import { freeBasePort, Machines } from "../support/machines.ts";
+import { freeBasePort, Machines } from "../support/clusters/machines.ts";
 import { ServerProcess } from "../support/server_process.ts";
-import { installFelix } from "../support/shell_page.ts";
+import { installFelix } from "../support/clusters/shell_page.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 import { ConsoleTab, launchChromium, printedLink } from "./console_tab.ts";
 

@@ -5,7 +5,7 @@ import { connect } from "@felix/client";
 import { type Transport, webSocketTransport } from "@felix/transport";
 import { assertEquals } from "@std/assert";
 import { testWith } from "../deploy/program.ts";
-import { startDevCluster } from "../support/dev_cluster.ts";
+import { startDevCluster } from "../support/clusters/dev_cluster.ts";
 import { poll } from "../support/poll.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 import { startNginx } from "./nginx.ts";

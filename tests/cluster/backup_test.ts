@@ -3,10 +3,10 @@
 import { connect } from "@felix/client";
 import type { FelixClient } from "@felix/client";
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
-import { freeBasePort, Machines } from "../support/machines.ts";
+import { freeBasePort, Machines } from "../support/clusters/machines.ts";
 import { poll } from "../support/poll.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
-import { installFelix, shellBlocks } from "../support/shell_page.ts";
+import { installFelix, shellBlocks } from "../support/clusters/shell_page.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 
 const DEADLINE_MS = 120_000;

@@ -4,11 +4,11 @@
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { testCertificates } from "../support/certificates.ts";
 import { freePorts } from "../support/free_ports.ts";
-import { IdentityProvider } from "../support/identity_provider.ts";
+import { IdentityProvider } from "../support/clusters/identity_provider.ts";
 import { poll } from "../support/poll.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
-import { installFelix, Shell, shellBlocks, stopServers } from "../support/shell_page.ts";
-import type { Block } from "../support/shell_page.ts";
+import { installFelix, Shell, shellBlocks, stopServers } from "../support/clusters/shell_page.ts";
+import type { Block } from "../support/clusters/shell_page.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 
 const MACHINES = [1, 2, 3];

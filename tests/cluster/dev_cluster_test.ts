@@ -3,12 +3,12 @@
 // stops.
 
 import { assertEquals, assertExists, assertMatch } from "@std/assert";
-import { connectToCluster, startDevCluster } from "../support/dev_cluster.ts";
-import type { ClusterFile } from "../support/dev_cluster.ts";
+import { connectToCluster, startDevCluster } from "../support/clusters/dev_cluster.ts";
+import type { ClusterFile } from "../support/clusters/dev_cluster.ts";
 import { done, felixIn } from "../support/felix_command.ts";
 import { poll } from "../support/poll.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
-import { installFelix, Shell, shellBlocks } from "../support/shell_page.ts";
+import { installFelix, Shell, shellBlocks } from "../support/clusters/shell_page.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 
 /** Runs the page's failover commands in `folder`; returns the killed broker's index. */

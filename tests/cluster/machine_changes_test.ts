@@ -3,7 +3,7 @@
 
 import { AdminClient } from "@felix/client/admin";
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
-import { Machines } from "../support/machines.ts";
+import { Machines } from "../support/clusters/machines.ts";
 import {
   boot,
   commandsOf,
@@ -13,7 +13,7 @@ import {
   found,
   PATIENT,
   underLoad,
-} from "../support/operations_page.ts";
+} from "../support/clusters/operations_page.ts";
 import { poll } from "../support/poll.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 

@@ -2,8 +2,14 @@
 // commands, on `felix server` processes and under a load whose acks are checked.
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { Machines } from "../support/machines.ts";
-import { commandsOf, felix, found, PATIENT, underLoad } from "../support/operations_page.ts";
+import { Machines } from "../support/clusters/machines.ts";
+import {
+  commandsOf,
+  felix,
+  found,
+  PATIENT,
+  underLoad,
+} from "../support/clusters/operations_page.ts";
 import { poll } from "../support/poll.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";

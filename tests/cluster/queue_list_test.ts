@@ -1,7 +1,7 @@
 // Queues in a real cluster: every broker lists all of them, and their gauges count each job once.
 
 import { assertEquals } from "@std/assert";
-import { connectToCluster, startDevCluster } from "../support/dev_cluster.ts";
+import { connectToCluster, startDevCluster } from "../support/clusters/dev_cluster.ts";
 import { poll } from "../support/poll.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 

@@ -4,7 +4,7 @@
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { freePorts } from "../support/free_ports.ts";
 import { poll } from "../support/poll.ts";
-import { raftCommand } from "../support/raft_command.ts";
+import { raftCommand } from "../support/clusters/raft_command.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 import { agreed, endOf, StoreProcess, threeMembers } from "./store_process.ts";

@@ -4,11 +4,11 @@ import { assert, assertEquals, assertInstanceOf, assertRejects } from "@std/asse
 import { connect, type FelixClient } from "@felix/client";
 import { AdminClient } from "@felix/client/admin";
 import { AuthError, SubscriptionLostError } from "@felix/client/errors";
-import { felix, PATIENT } from "../support/operations_page.ts";
+import { felix, PATIENT } from "../support/clusters/operations_page.ts";
 import { poll, within } from "../support/poll.ts";
 import { metricIn } from "../support/servers.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
-import { startThreeServers } from "../support/three_servers.ts";
+import { startThreeServers } from "../support/clusters/three_servers.ts";
 
 const DELETED = "the token's credential was deleted";
 

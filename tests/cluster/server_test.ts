@@ -2,9 +2,9 @@
 
 import { connect } from "@felix/client";
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
-import { foundAndReplace, freeBasePort, Machines } from "../support/machines.ts";
+import { foundAndReplace, freeBasePort, Machines } from "../support/clusters/machines.ts";
 import { poll } from "../support/poll.ts";
-import { installFelix } from "../support/shell_page.ts";
+import { installFelix } from "../support/clusters/shell_page.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 
 Deno.test("four commands make a cluster that loses a machine and no record", async () => {

@@ -6,10 +6,16 @@ import { AdminClient } from "@felix/client/admin";
 import { machineOf } from "@felix/service";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { freePortRange } from "../support/free_ports.ts";
-import { Machines } from "../support/machines.ts";
-import { boot, credentialsOf, felix, PATIENT, underLoad } from "../support/operations_page.ts";
+import { Machines } from "../support/clusters/machines.ts";
+import {
+  boot,
+  credentialsOf,
+  felix,
+  PATIENT,
+  underLoad,
+} from "../support/clusters/operations_page.ts";
 import { poll } from "../support/poll.ts";
-import { installFelix } from "../support/shell_page.ts";
+import { installFelix } from "../support/clusters/shell_page.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 
 const SOLO_SHARDS = 6;

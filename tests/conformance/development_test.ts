@@ -9,7 +9,7 @@ import { startFelix, TestBrokerError } from "../../testing.ts";
 import { testWithPermissions } from "../support/permissions.ts";
 import { poll } from "../support/poll.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
-import { installFelix, Shell } from "../support/shell_page.ts";
+import { installFelix, Shell } from "../support/clusters/shell_page.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 
 async function codeOf(call: Promise<unknown>): Promise<unknown> {

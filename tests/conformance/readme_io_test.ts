@@ -9,7 +9,7 @@ import { freePorts } from "../support/free_ports.ts";
 import { poll } from "../support/poll.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
 import { DevBroker } from "../support/servers.ts";
-import { installFelix, Shell, shellBlocks, stopServers } from "../support/shell_page.ts";
+import { installFelix, Shell, shellBlocks, stopServers } from "../support/clusters/shell_page.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 
 const PROMISED = "hello\njob: hello\nonline\n";

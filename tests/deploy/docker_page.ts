@@ -5,7 +5,7 @@ import { assertEquals, assertMatch } from "@std/assert";
 import { parse } from "yaml";
 import { freePorts } from "../support/free_ports.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
-import { Shell, shellBlocks, stopServers } from "../support/shell_page.ts";
+import { Shell, shellBlocks, stopServers } from "../support/clusters/shell_page.ts";
 import { type Image, placed } from "./image.ts";
 
 interface Service {

@@ -3,7 +3,11 @@
 
 import { assertEquals } from "@std/assert";
 import { parse, stringify } from "yaml";
-import { type ClusterFile, connectToCluster, startDevCluster } from "../support/dev_cluster.ts";
+import {
+  type ClusterFile,
+  connectToCluster,
+  startDevCluster,
+} from "../support/clusters/dev_cluster.ts";
 import { poll } from "../support/poll.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";

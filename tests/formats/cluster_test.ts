@@ -3,7 +3,7 @@
 
 import { assertEquals } from "@std/assert";
 import type { FelixClient } from "@felix/client";
-import { connectToCluster, startDevCluster } from "../support/dev_cluster.ts";
+import { connectToCluster, startDevCluster } from "../support/clusters/dev_cluster.ts";
 import { poll } from "../support/poll.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 import { expected, moveMembers, type StoredCluster, unpack } from "./archive.ts";

@@ -37,6 +37,8 @@ Deno.test("callers of the HTTP API", async (test) => {
     const mistakes: [string, unknown, RegExp][] = [
       ["POST queues/mail/jobs", { data: 1, delay: 5 }, /^400 .*"delay"/],
       ["POST queues/mail/jobs", [{ data: 1 }, { data: 1, priority: 9 }], /^400 body\.1\.priority/],
+      ["POST queues/mail/jobs", { to: "ada" }, /^400 .*goes in "data"/],
+      ["GET streams/missing/records", undefined, /^404 .*felix stream create/],
       ["POST queues/mail/jobs", "{", /^400 the body is not JSON/],
       ["GET streams/events/records?form=1", undefined, /^400 query.*"form"/],
       ["GET streams/events/records?from=1&from=2", undefined, /^400 .*more than once/],

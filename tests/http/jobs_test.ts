@@ -54,7 +54,10 @@ Deno.test("jobs over HTTP", async (test) => {
     const { state, errors } = (await api("GET queues/mail/jobs/f")).json;
     assertEquals([state, errors.length, errors[0].message], ["dead", 2, "no 1"]);
     await api("POST queues/mail/jobs", { id: "g", data: 1 });
-    await settle("mail", (await claim("mail"))[0], "fail", { retry: false });
+    const [doomed] = await claim("mail");
+    for (const _ of ["once", "repeated"]) {
+      assertEquals(await settle("mail", doomed, "fail", { retry: false }), "204");
+    }
     assertEquals((await api("GET queues/mail")).json.dead, 2);
   });
 

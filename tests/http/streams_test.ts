@@ -34,6 +34,9 @@ Deno.test("streams and caches over HTTP", async (test) => {
       "idempotency-key": "1",
     });
     assertEquals(codeOf(keyed), "400 invalid_request");
+    const mixed = [{ key: "a", text: "x" }, { key: "b", text: "x".repeat(9e6) }];
+    assertEquals(codeOf(await api("POST streams/events/records", mixed)), "413 limit_exceeded");
+    assertEquals((await api("GET streams/events/records")).json.next, 4);
   });
 
   await test.step("events of all shards resume after any id, without a gap", async () => {
@@ -102,7 +105,8 @@ Deno.test("streams and caches over HTTP", async (test) => {
 
   await test.step("counters keep all their digits", async () => {
     const add = (delta?: number) => api("POST caches/sessions/counters/n", { delta });
-    assertEquals((await add()).json, { value: 1 });
+    const keyed = await api("POST caches/sessions/counters/n", {}, { "idempotency-key": "1" });
+    assertEquals([codeOf(keyed), (await add()).json], ["400 invalid_request", { value: 1 }]);
     await add(Number.MAX_SAFE_INTEGER);
     assertEquals((await add(1)).text, '{"value":9007199254740993}\n');
     for (const _ of [1, 2]) {

@@ -1,9 +1,9 @@
 // The allowed dependencies between packages (docs/architecture.md, "Packages"), and a pure check of
 // every file against them. The code calls a package a "room" and its entry point a "door".
 
-import { importCircles, resolveRelative } from "./import_circles.ts";
+import { importCircles, resolveRelative } from "./source/import_circles.ts";
 import { isForTests, type RepositoryFile } from "./repository.ts";
-import { moduleReferences } from "./source_text.ts";
+import { moduleReferences } from "./source/source_text.ts";
 
 /** What one package may import besides its own files. */
 export interface RoomRule {

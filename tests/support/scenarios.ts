@@ -3,7 +3,7 @@
 // `CA1-CA3` or `ID1 to ID6`; every other one is in the list of those not built, with a reason.
 
 import type { RepositoryFile } from "./repository.ts";
-import { stringLiterals } from "./source_text.ts";
+import { stringLiterals } from "./source/source_text.ts";
 
 /**
  * Scenarios of a kind: `ST` streams, `ID` producers and commits, `CA` caches and counters, `QU`

@@ -2,7 +2,7 @@
 // pure function from a file to its faults, as `path:line: what`.
 
 import type { RepositoryFile } from "./repository.ts";
-import { lineOf } from "./source_text.ts";
+import { lineOf } from "./source/source_text.ts";
 
 /** Maximum line width. */
 const MAX_COLUMNS = 100;

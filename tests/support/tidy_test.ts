@@ -3,10 +3,10 @@
 
 import { assertEquals } from "@std/assert";
 import { fileURLToPath } from "node:url";
-import plugin from "./lint_plugin.ts";
+import plugin from "./source/lint_plugin.ts";
 import { REPOSITORY_ROOT, repositoryFiles } from "./repository.ts";
-import { lineOf } from "./source_text.ts";
-import { checkPublicDocs, exportedDeclarations } from "./tidy_docs.ts";
+import { lineOf } from "./source/source_text.ts";
+import { checkPublicDocs, exportedDeclarations } from "./source/tidy_docs.ts";
 import { checkColumns, checkMachineText, checkOpening, TIDY_RULES, type TidyRule } from "./tidy.ts";
 
 const opening = "// What it owns\n// and the rule it keeps.\n\n";

@@ -106,6 +106,10 @@ export type ServedCache = CacheLog | ReplicatedCache;
 export class ReplicatedCounters {
   constructor(readonly log: CounterLog, readonly quorum: Quorum) {}
 
+  add(key: string, delta: bigint): Promise<bigint | null> {
+    return write(this.quorum, () => this.log.add(key, delta));
+  }
+
   addAt(
     key: string,
     delta: bigint,
@@ -119,7 +123,7 @@ export class ReplicatedCounters {
     return write(this.quorum, () => this.log.delete(key, nowMs));
   }
 
-  getInOrder(key: string, nowMs: number): Promise<bigint | null> {
+  getInOrder(key: string, nowMs = 0): Promise<bigint | null> {
     return read(this.quorum, this.log.getInOrder(key, nowMs));
   }
 }

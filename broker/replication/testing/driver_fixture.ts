@@ -3,13 +3,13 @@
 
 import { LogStore, SimulatedDisk } from "@felix/storage";
 import type { NewRecord, StagedAppend } from "@felix/storage";
-import { NO_CLIENTS, writeTo } from "../../../tests/support/bare_replicas.ts";
+import { NO_CLIENTS, writeTo } from "../../../tests/support/clusters/bare_replicas.ts";
 import { assignedShard } from "../assigned_shard.ts";
 import type { AssignedCopies, AssignedShard } from "../assigned_shard.ts";
 import { DEFAULT_REPLICATION_LIMITS, ReplicationThrottle } from "../replication_throttle.ts";
 import { ReplicationDriver } from "../driver.ts";
 import type { Clocks } from "../environment.ts";
-import type { Leader } from "../leader.ts";
+import type { Leader } from "../leading/leader.ts";
 import type { LogAnswer, LogRequest, ShardLogName } from "../messages.ts";
 import type { ReplicatedShard } from "../replica_setup.ts";
 import type { ShardReport } from "../shard_report.ts";

@@ -95,7 +95,7 @@ async function post(
   const response = await fetch(url, {
     method: "POST",
     headers: {
-      "content-type": "application/json",
+      "content-type": isJson(fromUtf8(body)) ? "application/json" : "application/octet-stream",
       "webhook-id": id,
       "webhook-timestamp": timestamp,
       "webhook-signature": signatureOf(keys, id, timestamp, body),

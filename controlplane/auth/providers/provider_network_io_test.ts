@@ -1,7 +1,7 @@
 // Over loopback: a request goes to the checked address, whatever the name resolves to.
 
 import { assertEquals, assertRejects } from "@std/assert";
-import { IdentityProvider } from "../../../tests/support/identity_provider.ts";
+import { IdentityProvider } from "../../../tests/support/clusters/identity_provider.ts";
 import { ProviderDocumentError, ProviderDocuments } from "./provider_documents.ts";
 import { providerNetwork } from "./provider_network.ts";
 

@@ -5,13 +5,13 @@
 import { connect } from "@felix/client";
 import { assertEquals } from "@std/assert";
 import { startNginx } from "../../browser/nginx.ts";
-import { credentialsOf, felix, PATIENT } from "../../support/operations_page.ts";
+import { credentialsOf, felix, PATIENT } from "../../support/clusters/operations_page.ts";
 import { poll, sleep } from "../../support/poll.ts";
 import { print } from "../../support/print.ts";
 import { REPOSITORY_ROOT } from "../../support/repository.ts";
 import { metricIn } from "../../support/servers.ts";
 import { temporaryFolder } from "../../support/temporary_folder.ts";
-import { startThreeServers } from "../../support/three_servers.ts";
+import { startThreeServers } from "../../support/clusters/three_servers.ts";
 import { Child } from "../child.ts";
 import type { ChatCounts, ChatSession } from "./users.ts";
 

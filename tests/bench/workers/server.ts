@@ -4,11 +4,11 @@
 
 import { AdminClient } from "@felix/client/admin";
 import { freePortRange } from "../../support/free_ports.ts";
-import { Machines } from "../../support/machines.ts";
-import { boot, credentialsOf, felix, PATIENT } from "../../support/operations_page.ts";
+import { Machines } from "../../support/clusters/machines.ts";
+import { boot, credentialsOf, felix, PATIENT } from "../../support/clusters/operations_page.ts";
 import { poll } from "../../support/poll.ts";
 import { print } from "../../support/print.ts";
-import { installFelix } from "../../support/shell_page.ts";
+import { installFelix } from "../../support/clusters/shell_page.ts";
 import { temporaryFolder } from "../../support/temporary_folder.ts";
 import type { IngestCell, LoadResult, Target } from "../cell.ts";
 import { Child, cpuMicroseconds } from "../child.ts";

@@ -10,7 +10,7 @@ import type {
 import { poll } from "../../support/poll.ts";
 import { SimulatedBroker } from "./broker.ts";
 import { SimulatedControlPlane, TENANT } from "./control_plane.ts";
-import { eventually } from "./liveness.ts";
+import { eventually } from "./workload/liveness.ts";
 import type { Profile } from "./profile.ts";
 import { currentProcess, type Scheduler, type SimulatedProcess } from "./scheduler.ts";
 

@@ -5,8 +5,8 @@ import { sleep } from "../../support/poll.ts";
 import type { Random } from "../random.ts";
 import type { SimulatedBroker } from "./broker.ts";
 import { SCRATCH, type SimulatedCluster } from "./cluster.ts";
-import { LIVENESS_MS } from "./liveness.ts";
-import { eventually, ignoreFailedCall } from "./liveness.ts";
+import { LIVENESS_MS } from "./workload/liveness.ts";
+import { eventually, ignoreFailedCall } from "./workload/liveness.ts";
 
 /** The context that a fault acts on. */
 export interface Scene {

@@ -57,14 +57,14 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: "a lease has no margin for clock drift",
-    file: "replication/read_lease.ts",
+    file: "replication/leading/read_lease.ts",
     from: "LEASE_MS = 400;",
     to: "LEASE_MS = 500;",
     profile: "no stale read",
   },
   {
     name: "a lease is measured from the arrival of the grant",
-    file: "replication/read_lease.ts",
+    file: "replication/leading/read_lease.ts",
     from: "this.#sentMs = sentMs;\n        this.#sentWallMs = sentWallMs;",
     to: "this.#sentMs = this.#clocks.nowMs(); this.#sentWallMs = this.#clocks.wallMs();",
     profile: "no stale read",
@@ -87,7 +87,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: "a group's change is answered before a majority has it",
-    file: "replication/leader.ts",
+    file: "replication/leading/leader.ts",
     from: "if (this.isQuorum) await waiters.wait(next);",
     to: 'if (this.isQuorum && name !== "group_cursors") await waiters.wait(next);',
     profile: "an answered seek",

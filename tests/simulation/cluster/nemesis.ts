@@ -6,9 +6,9 @@ import { sleep } from "../../support/poll.ts";
 import type { Random } from "../random.ts";
 import type { SimulatedCluster } from "./cluster.ts";
 import { type FaultName, FAULTS } from "./faults.ts";
-import { eventually, LIVENESS_MS } from "./liveness.ts";
+import { eventually, LIVENESS_MS } from "./workload/liveness.ts";
 import { replicaDifference } from "./replicas.ts";
-import type { Workload } from "./workload.ts";
+import type { Workload } from "./workload/workload.ts";
 
 /** From the first fault of a round to the recovery. */
 export interface Round {

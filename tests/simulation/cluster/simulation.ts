@@ -5,16 +5,16 @@ import { describeHistory } from "../../history/report.ts";
 import { PollTimeout, sleep } from "../../support/poll.ts";
 import { Random } from "../random.ts";
 import { SCRATCH, SimulatedCluster } from "./cluster.ts";
-import { setCompactionFloor } from "./compaction.ts";
+import { setCompactionFloor } from "./workload/compaction.ts";
 import type { FaultName } from "./faults.ts";
-import { eventually, Stalled } from "./liveness.ts";
+import { eventually, Stalled } from "./workload/liveness.ts";
 import { Nemesis } from "./nemesis.ts";
 import { type Profile, profileOf } from "./profile.ts";
 import { anyFileOf, replicaDifference } from "./replicas.ts";
 import { type Scenario, SCENARIO_PROFILE, type ScenarioTask } from "./scenario.ts";
 import { type Period, Scheduler, SimulatedProcess } from "./scheduler.ts";
 import { judgeHistory, lossPeriods } from "./verdict.ts";
-import { Workload } from "./workload.ts";
+import { Workload } from "./workload/workload.ts";
 
 /** What to simulate. */
 export interface Task {

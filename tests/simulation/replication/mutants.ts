@@ -56,7 +56,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: "a leader counts what its own device may lose",
-    file: "log_shipper.ts",
+    file: "leading/log_shipper.ts",
     from: "log.isSynced ? log.durable : log.tail",
     to: "log.tail",
     profile: "flicker",
@@ -98,7 +98,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: "a leader takes its own word that it leads",
-    file: "leader.ts",
+    file: "leading/leader.ts",
     from: "promises: majorityOf(voters.length + 1), logs: 0",
     to: "promises: majorityOf(voters.length - 2), logs: 0",
     profile: "partition",

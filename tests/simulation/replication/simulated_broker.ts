@@ -28,7 +28,7 @@ import type {
 } from "@felix/broker/replication";
 import { silentLog } from "@felix/service";
 import type { ShardAssignment } from "@felix/controlplane/metadata";
-import { NO_CLIENTS, writeTo } from "../../support/bare_replicas.ts";
+import { NO_CLIENTS, writeTo } from "../../support/clusters/bare_replicas.ts";
 import type { ShardRequest, Surroundings } from "./surroundings.ts";
 
 /** The shard, as brokers name it. */

@@ -5,7 +5,7 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import { poll, sleep } from "../../../support/poll.ts";
 import type { SimulatedBroker } from "../broker.ts";
 import type { SimulatedCluster } from "../cluster.ts";
-import { eventually, ignoreFailedCall } from "../liveness.ts";
+import { eventually, ignoreFailedCall } from "../workload/liveness.ts";
 import type { Scenarios } from "../scenario.ts";
 import { connectRaw, create, moveTo, nextLeader } from "./scene.ts";
 import { asSteps } from "./steps.ts";

@@ -4,12 +4,12 @@ import { assertEquals } from "@std/assert";
 import { poll, sleep } from "../../../support/poll.ts";
 import type { SimulatedBroker } from "../broker.ts";
 import { FLOWS, LIMITED, type SimulatedCluster, TIMED, WORKED } from "../cluster.ts";
-import { FlowJobs } from "../flow_jobs.ts";
-import { type JobKind, JobWorkers } from "../job_workers.ts";
-import { LimitedJobs } from "../limited_jobs.ts";
+import { FlowJobs } from "../workload/flow_jobs.ts";
+import { type JobKind, JobWorkers } from "../workload/job_workers.ts";
+import { LimitedJobs } from "../workload/limited_jobs.ts";
 import type { Scenario, Scenarios } from "../scenario.ts";
-import { TimedJobs } from "../timed_jobs.ts";
-import { WorkedJobs } from "../worked_jobs.ts";
+import { TimedJobs } from "../workload/timed_jobs.ts";
+import { WorkedJobs } from "../workload/worked_jobs.ts";
 import { create, moveTo, nextLeader } from "./scene.ts";
 import { asSteps } from "./steps.ts";
 

@@ -1,0 +1,413 @@
+// One unbroken leadership of a shard, over all of its logs (spec/replication.md §8, §9.3). It spans
+// the generations in which only the replica set changes. Rules: a shard is served only once a
+// majority holds what the election found; every waiting write is told when the leadership ends.
+
+import type { SegmentLog } from "@felix/storage";
+import { invariant } from "../../core/mod.ts";
+import type { ReplicaLog } from "../replica_log.ts";
+import type { AskReplica } from "../environment.ts";
+import { fenceMajority } from "../fence_majority.ts";
+import { LeadershipRounds } from "./leadership_rounds.ts";
+import { LogShipper } from "./log_shipper.ts";
+import type { FollowerState } from "./log_shipper.ts";
+import { CommitWaiters } from "./commit_waiters.ts";
+import type { ShardLogName } from "../messages.ts";
+import { ReadLease } from "./read_lease.ts";
+import { NotLeadingError } from "../replica_setup.ts";
+import type { ReplicaSetup, ReplicatedShard, ShardLeader } from "../replica_setup.ts";
+import { votingFollowers } from "../rules/check_sender.ts";
+import type { ReplicaSet } from "../rules/check_sender.ts";
+import { majorityOf } from "../rules/high_watermark.ts";
+import { isGroupLog } from "../shard_logs.ts";
+
+/** Wait before a leadership round that too few answered is repeated. */
+const CONFIRM_RETRY_MS = 50;
+
+/** A log, and where the leader's generation starts in it. */
+export interface StartedLog {
+  readonly name: ShardLogName;
+  readonly copy: ReplicaLog;
+  readonly start: number;
+}
+
+/** How far one log is replicated. */
+export interface LeadState {
+  readonly generation: number;
+  readonly isDraining: boolean;
+  /** One past the last record that is as durable here as the fsync mode promises. */
+  readonly kept: number;
+  /** High watermark: one past the last record that a majority holds; 0: none. */
+  readonly mark: number;
+  readonly followers: readonly FollowerState[];
+}
+
+/** What a leader needs to decide whether it may still serve after the broker's lease has lapsed. */
+export interface LapsedLease {
+  readonly nowMs: number;
+  /** Maximum time without a response from a majority. */
+  readonly maxSilenceMs: number;
+  /** `Leader` shards stop at once. */
+  readonly isStrict: boolean;
+  /** When a broker last answered any request. */
+  readonly heardMs: (node: string) => number;
+}
+
+/** A leader's callbacks to its replica. */
+export interface LeaderEvents {
+  /** `isServing` has changed. */
+  onServing(): void;
+  /** A follower's position may have changed. */
+  onProgress(): void;
+  /** A follower has accepted a newer leader. */
+  onDeposed(): void;
+  /** Starts the generation in a group log and passes it to `add`. */
+  start(name: ShardLogName): Promise<void>;
+}
+
+interface LedLog {
+  readonly copy: ReplicaLog;
+  readonly shipper: LogShipper;
+  readonly waiters: CommitWaiters;
+}
+
+/** Leads the logs of one shard, from an election until `end`. */
+export class Leader implements ShardLeader {
+  readonly #setup: ReplicaSetup;
+  readonly #shard: ReplicatedShard;
+  readonly #events: LeaderEvents;
+  readonly #logs = new Map<ShardLogName, LedLog>();
+  readonly #rounds = new LeadershipRounds(() => this.#askMajority());
+  /** `null`: every read needs a round. */
+  readonly #readLease: ReadLease | null;
+  /** Followers with a probe in flight. */
+  readonly #probed = new Set<string>();
+  #set: ReplicaSet;
+  /** `settling`: no majority holds the logs yet. `suspended`: another broker may lead by now. */
+  #phase: "settling" | "serving" | "suspended" | "draining" | "ended" = "settling";
+  /** While the lease is lapsed: when the last successful leadership round began. */
+  #doubt: { confirmedMs: number; isAsking: boolean } | null = null;
+  #endSleep: (() => void) | null = null;
+  #isOpeningDeferred = false;
+
+  /** Replicates nothing before `begin`. */
+  constructor(setup: ReplicaSetup, shard: ReplicatedShard, set: ReplicaSet, events: LeaderEvents) {
+    this.#setup = setup;
+    this.#shard = shard;
+    this.#set = set;
+    this.#events = events;
+    const { clocks, usesReadLeases } = setup;
+    this.#readLease = clocks && usesReadLeases && shard.kind === "cache"
+      ? new ReadLease(clocks, () => this.confirm())
+      : null;
+  }
+
+  /** The replica set of its current generation. */
+  get set(): ReplicaSet {
+    return this.#set;
+  }
+
+  get isServing(): boolean {
+    return this.#phase === "serving";
+  }
+
+  get isQuorum(): boolean {
+    return this.#set.isQuorum;
+  }
+
+  /** The shipper of each log, the main log's first. */
+  get shippers(): LogShipper[] {
+    return Array.from(this.#logs.values(), ({ shipper }) => shipper);
+  }
+
+  /** How far the main log is replicated. */
+  get state(): LeadState {
+    const { generation, isDraining } = this.#set;
+    const { kept, mark, followers } = this.#logs.get(this.#shard.kind)!.shipper;
+    return { generation, isDraining, kept, mark, followers };
+  }
+
+  /** Whether any replica that may be elected next would find every acknowledged record. */
+  get isReplicated(): boolean {
+    return this.shippers.every((shipper) =>
+      this.isQuorum
+        ? shipper.isCommitted
+        : shipper.followers.every(({ node, isVoter, cursor }) =>
+          !isVoter || cursor.halted !== null || shipper.isInSync(node)
+        )
+    );
+  }
+
+  /** Whether the followers that answer could elect a leader without this broker. */
+  get isReplaceable(): boolean {
+    const voters = this.state.followers.filter(({ isVoter }) => isVoter);
+    return voters.filter(({ isReached }) => isReached).length >= majorityOf(voters.length + 1);
+  }
+
+  /** Starts a generation on every log, the main one first. Waiting writes continue to wait. */
+  begin(set: ReplicaSet, logs: readonly StartedLog[]): void {
+    invariant(this.#phase !== "ended", "P4: a leadership that has ended never resumes");
+    this.#set = set;
+    this.#readLease?.reset();
+    if (set.isDraining) this.#phase = "draining";
+    for (const log of logs) this.#ship(log);
+    invariant(this.#logs.size === logs.length, "P3: a generation starts in every log of the shard");
+    for (const shipper of this.shippers) shipper.wake();
+    this.#probeUnverified();
+    this.#settle();
+  }
+
+  /**
+   * Prevents the shard from starting to serve until the result is called. Only existing writers can
+   * be paused, so none may appear while a generation start is being appended.
+   */
+  deferOpening(): () => void {
+    this.#isOpeningDeferred = true;
+    return () => {
+      this.#isOpeningDeferred = false;
+      this.#settle();
+    };
+  }
+
+  /** Replicates a group log that was created during the current generation. */
+  add(log: StartedLog): void {
+    this.#ship(log).wake();
+  }
+
+  /** Whether a log is being replicated. */
+  has(name: ShardLogName): boolean {
+    return this.#logs.has(name);
+  }
+
+  /** The shard was raised to `Quorum` within the generation. */
+  raise(set: ReplicaSet): void {
+    this.#set = set;
+  }
+
+  /** Stops shipping, fails every waiting write and closes the logs to local writers. */
+  end(): void {
+    this.#phase = "ended";
+    this.#endSleep?.();
+    for (const { copy, shipper, waiters } of this.#logs.values()) {
+      copy.log.isFollowing = true;
+      shipper.end();
+      waiters.fail(new NotLeadingError(true));
+    }
+  }
+
+  logOf(name: ShardLogName): SegmentLog {
+    return this.#logs.get(name)!.copy.log;
+  }
+
+  async open(name: ShardLogName): Promise<SegmentLog> {
+    const { copy, waiters } = await this.#started(name);
+    // Once a majority has its first record, every later leader starts a generation in this log too,
+    // which outranks what a deposed leader still holds. An election in a pair reads both logs.
+    if (votingFollowers(this.#set).length > 1) await waiters.wait(1);
+    return copy.log;
+  }
+
+  committed(name: ShardLogName): number {
+    const shipper = this.#logs.get(name)?.shipper;
+    if (shipper === undefined || this.#phase === "ended") return 0;
+    return this.isQuorum ? shipper.mark : shipper.kept;
+  }
+
+  async commit(name: ShardLogName, next: number): Promise<void> {
+    const { copy, shipper, waiters } = this.#logs.get(name) ?? await this.#started(name);
+    // Followers fsync while this broker does.
+    shipper.wake();
+    await copy.log.commit({ next }, false);
+    if (this.#phase === "ended") throw new NotLeadingError(true);
+    this.#logs.get(name)!.shipper.wake();
+    if (this.isQuorum) await waiters.wait(next);
+  }
+
+  async replicate(name: ShardLogName, next: number): Promise<void> {
+    const { copy, waiters } = await this.#started(name);
+    await copy.log.flush();
+    this.#logs.get(name)!.shipper.wake();
+    await waiters.wait(next);
+  }
+
+  confirm(): Promise<void> {
+    return this.#rounds.confirm();
+  }
+
+  holdsReadLease(): boolean {
+    return this.#phase === "serving" && this.#readLease?.covers() === true;
+  }
+
+  /** Gives up the read lease permanently, so that the next leader need not wait for it. */
+  releaseReadLease(): void {
+    if (!this.#readLease?.release()) return;
+    const ask = this.#askAbout(this.#shard.kind);
+    for (const node of votingFollowers(this.#set)) {
+      void ask(node, { kind: "fence", lease: "release" });
+    }
+  }
+
+  /**
+   * Suspends the shard while neither the control plane nor a majority vouches for this leader.
+   * `null`: the lease is valid.
+   */
+  checkLease(lapsed: LapsedLease | null): void {
+    if (lapsed === null) this.#doubt = null;
+    const isCutOff = lapsed !== null && this.#isCutOff(lapsed);
+    if (isCutOff && this.#phase === "serving") this.#enter("suspended");
+    // Readers start at the end of the log, so all of it has to be committed first.
+    const mayResume = !isCutOff && this.#phase === "suspended" && !this.#isOpeningDeferred &&
+      this.#logs.entries().every(([name, { copy }]) => this.committed(name) >= copy.log.tail);
+    if (mayResume) this.#enter("serving");
+  }
+
+  /** Asks followers where their logs end: an idle shard would not learn that one has lost data. */
+  probe(): void {
+    for (const node of this.#set.followers) void this.#probe(node);
+  }
+
+  /** Called once a second. */
+  tick(): void {
+    for (const shipper of this.shippers) shipper.tick();
+    this.#probeUnverified();
+  }
+
+  /** An unverified follower is not admitted and does not vote, so it does not wait for its turn. */
+  #probeUnverified(): void {
+    const { shipper } = this.#logs.get(this.#shard.kind)!;
+    for (const { node, isUnverified } of shipper.followers) {
+      if (isUnverified && shipper.holds(node, shipper.inherited)) void this.#probe(node);
+    }
+  }
+
+  async #probe(node: string): Promise<void> {
+    if (this.#probed.has(node)) return;
+    this.#probed.add(node);
+    const { shippers } = this;
+    const ask = this.#askAbout(this.#shard.kind);
+    const found = await Promise.all(shippers.map((shipper) => shipper.probe(node)));
+    if (found.length === this.#logs.size && found.every((each) => each === "caught_up")) {
+      await ask(node, { kind: "in_sync" });
+      await shippers[0]!.probe(node);
+    }
+    this.#probed.delete(node);
+  }
+
+  #isCutOff({ nowMs, maxSilenceMs, isStrict, heardMs }: LapsedLease): boolean {
+    const doubt = this.#doubt ??= { confirmedMs: nowMs, isAsking: false };
+    if (!doubt.isAsking) {
+      doubt.isAsking = true;
+      // A round fails only when the leadership has ended.
+      this.confirm().then(
+        () => Object.assign(doubt, { confirmedMs: nowMs, isAsking: false }),
+        () => {},
+      );
+    }
+    const isSilent = nowMs - doubt.confirmedMs > maxSilenceMs;
+    if (!this.isQuorum) return isStrict || isSilent;
+    // Safety does not depend on this, so rounds that are merely slow stop nothing.
+    const voters = votingFollowers(this.#set);
+    const heard = voters.filter((node) => nowMs - heardMs(node) <= maxSilenceMs);
+    return isSilent && heard.length + 1 < majorityOf(voters.length + 1);
+  }
+
+  async #started(name: ShardLogName): Promise<LedLog> {
+    if (!this.#logs.has(name)) await this.#events.start(name);
+    if (this.#phase === "ended") throw new NotLeadingError(true);
+    return this.#logs.get(name)!;
+  }
+
+  #ship({ name, copy, start }: StartedLog): LogShipper {
+    const { self, later, pace } = this.#setup;
+    const { generation, followers, learners, isDraining } = this.#set;
+    const { log } = copy;
+    const { accepted, leader } = log.generations;
+    invariant(accepted === generation && leader === self, "P1: a leader holds its own ballot");
+    const before = this.#logs.get(name);
+    before?.shipper.end();
+    const waiters = before?.waiters ?? new CommitWaiters();
+    const shipper: LogShipper = new LogShipper({
+      copy,
+      start,
+      followers: followers.map((node) => ({ node, isVoter: !learners.includes(node) })),
+      ask: this.#askAbout(name),
+      later,
+      pace,
+      isCompacted: name !== "stream",
+      isUrgent: isDraining,
+      // A cursor must not arrive before a dead letter that it has passed.
+      mayShip: (node) =>
+        name !== "group_cursors" || this.isQuorum ||
+        this.#logs.get("group_dead_letters")?.shipper.isInSync(node) !== false,
+      onHighWatermark: (mark) => {
+        invariant(mark <= log.tail, "P2: the leader holds every committed record");
+        // Group logs record no commit offset: a leader of the previous release overwrites them.
+        if (!isGroupLog(name)) log.generations.advance(mark).catch(() => {});
+        waiters.raise(mark);
+        this.#settle();
+      },
+      onAnswer: () => {
+        if (name === "group_dead_letters") this.#logs.get("group_cursors")?.shipper.wake();
+        this.#probeUnverified();
+        this.#events.onProgress();
+      },
+      onFull: () => {
+        // A write that no majority can store would only time out, with an unknown outcome.
+        const voters = shipper.followers.filter(({ isVoter }) => isVoter);
+        const withSpace = 1 + voters.filter(({ isFull }) => !isFull).length;
+        log.areReplicasFull = this.isQuorum && withSpace < majorityOf(voters.length + 1);
+      },
+      onFenced: () => this.#events.onDeposed(),
+    });
+    log.isFollowing = false;
+    this.#logs.set(name, { copy, shipper, waiters });
+    return shipper;
+  }
+
+  #settle(): void {
+    if (this.#phase !== "settling" || this.#isOpeningDeferred) return;
+    if (this.shippers.every(({ mark, inherited }) => mark >= inherited)) this.#enter("serving");
+  }
+
+  #enter(phase: "serving" | "suspended"): void {
+    this.#phase = phase;
+    this.#events.onServing();
+  }
+
+  #askAbout(name: ShardLogName): AskReplica {
+    const { self, askAbout } = this.#setup;
+    return askAbout(this.#shard, { node: self, generation: this.#set.generation }, name);
+  }
+
+  /** Asks until a majority answers. A successor has to fence the main log, so that one suffices. */
+  async #askMajority(): Promise<void> {
+    const { kind } = this.#shard;
+    for (let isConfirmed = false; this.#phase !== "ended";) {
+      if (isConfirmed) return;
+      const set = this.#set;
+      const voters = votingFollowers(set);
+      const needed = { promises: majorityOf(voters.length + 1), logs: 0 };
+      const own = { node: this.#setup.self, ...this.#logs.get(kind)!.copy.end };
+      let ask = this.#askAbout(kind);
+      // The survivor of a pair may continue without an election, which no grant would delay.
+      if (voters.length > 1) ask = this.#readLease?.requesting(ask, needed.promises - 1) ?? ask;
+      const answer = await fenceMajority(own, voters, needed, ask);
+      isConfirmed = typeof answer !== "string";
+      if (isConfirmed || this.#set !== set) continue;
+      if (answer === "superseded") this.#events.onDeposed();
+      else await this.#sleep(CONFIRM_RETRY_MS);
+    }
+    throw new NotLeadingError(false);
+  }
+
+  /** Resolves after `delayMs`, or at once when the leadership ends. */
+  #sleep(delayMs: number): Promise<void> {
+    return new Promise((resolve) => {
+      if (this.#phase === "ended") return resolve();
+      const cancel = this.#setup.later(delayMs, resolve);
+      this.#endSleep = () => {
+        cancel();
+        resolve();
+      };
+    });
+  }
+}

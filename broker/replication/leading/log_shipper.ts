@@ -1,0 +1,432 @@
+// Ships one log to the followers at one generation (spec/replication.md §8). Rules: a follower has
+// one batch in flight and none waits for another; records are sent while the leader still fsyncs
+// them; the high watermark is computed only from responses.
+
+import { type RecordRun, StorageError } from "@felix/storage";
+import { backoffMs } from "../backoff.ts";
+import type { ReplicaLog } from "../replica_log.ts";
+import type { AskReplica, Later } from "../environment.ts";
+import { isFullRefusal } from "../messages.ts";
+import type { LogAnswer, LogRequest, ReplicationBatch } from "../messages.ts";
+import type { ReplicationThrottle } from "../replication_throttle.ts";
+import { RecentRecords } from "./recent_records.ts";
+import { afterBootstrap, afterRefusal, afterStored, freshCursor } from "../rules/cursor.ts";
+import type { Cursor } from "../rules/cursor.ts";
+import { highWatermark } from "../rules/high_watermark.ts";
+
+/** Payload bytes of one batch, unless one record is larger. */
+const BATCH_BYTES = 1024 * 1024;
+/** Back-off for a follower that did not respond. */
+const RETRY_MS = 50;
+const MAX_RETRY_MS = 2000;
+/** Back-off for a follower that has no rebuild slot yet, or refused a rebuild. */
+const REBUILD_MS = 5000;
+const MAX_REBUILD_MS = 300_000;
+
+/** A broker that holds a replica. */
+export interface FollowerName {
+  readonly node: string;
+  /** Whether it counts towards a majority; a learner does not. */
+  readonly isVoter: boolean;
+}
+
+export interface ShipperSetup {
+  readonly copy: ReplicaLog;
+  /** Where its generation begins in the log. */
+  readonly start: number;
+  readonly followers: readonly FollowerName[];
+  readonly ask: AskReplica;
+  readonly later: Later;
+  /** Called when the high watermark rises to `mark`. */
+  readonly onHighWatermark: (mark: number) => void;
+  /** Whether the log is compacted. */
+  readonly isCompacted: boolean;
+  /** Whether a follower may be sent records now; absent: always. */
+  readonly mayShip?: (node: string) => boolean;
+  /** Limits rebuilds and transfers to learners. */
+  readonly pace: ReplicationThrottle;
+  /** Whether a move waits for this transfer, which is then not throttled. */
+  readonly isUrgent?: boolean;
+  /** Called after each response or failure: a follower's position may have changed. */
+  readonly onAnswer: () => void;
+  /** `isFull` of a follower has changed. */
+  readonly onFull?: () => void;
+  /** A follower has accepted a newer leader. */
+  readonly onFenced: () => void;
+}
+
+interface Follower extends FollowerName {
+  cursor: Cursor;
+  isShipping: boolean;
+  /** It stored the last batch. A shard is not drained for a move to a follower that refuses. */
+  isReached: boolean;
+  /** Its last answer was a storage error. */
+  isFailing: boolean;
+  /** It refused the last records because its disk is full; they are retried until it has space. */
+  isFull: boolean;
+  /** It may lack records that it once confirmed; a learner does until a probe says otherwise. */
+  isUnverified: boolean;
+  /** The base offset that it has been sent. */
+  base: number;
+  /** Releases its rebuild slot; `null`: it is not being rebuilt. */
+  endRebuild: (() => void) | null;
+  /** It waits for a rebuild slot. */
+  isQueued: boolean;
+  /** Consecutive failures. */
+  failures: number;
+  cancel: (() => void) | null;
+}
+
+interface Reading {
+  readonly from: number;
+  readonly until: number;
+  readonly isWhole: boolean;
+  readonly batch: ReplicationBatch | Promise<ReplicationBatch>;
+}
+
+/** How far a follower is. */
+export type FollowerState =
+  & Pick<Follower, "node" | "isVoter" | "cursor" | "isReached">
+  & Partial<Pick<Follower, "endRebuild" | "isQueued" | "isFailing" | "isFull" | "isUnverified">>;
+
+/** Ships a log at one generation. It must be ended before the replica accepts another leader. */
+export class LogShipper {
+  /** Where the log ended once the generation had started. */
+  readonly inherited: number;
+  readonly #setup: ShipperSetup;
+  readonly #followers: readonly Follower[];
+  readonly #recent: RecentRecords;
+  #mark = 0;
+  /** Where the log ended at the last two ticks, the earlier first. */
+  #tails: readonly [number, number];
+  #ended = false;
+  /** The last batch that was read, which followers at the same offset share. */
+  #read: Reading | null = null;
+  /** The base after the last compaction, and the end of the records that it rewrote. */
+  #trimmed = { base: 0, until: 0 };
+
+  /** Nothing is sent before the first `wake`. */
+  constructor(setup: ShipperSetup) {
+    this.#setup = setup;
+    this.inherited = setup.copy.log.tail;
+    this.#tails = [this.inherited, this.inherited];
+    this.#followers = setup.followers.map((name) => ({
+      ...name,
+      cursor: freshCursor(setup.start),
+      isShipping: false,
+      isReached: false,
+      isFailing: false,
+      isFull: false,
+      isUnverified: !name.isVoter,
+      base: 0,
+      endRebuild: null,
+      isQueued: false,
+      failures: 0,
+      cancel: null,
+    }));
+    this.#recent = new RecentRecords(setup.pace.recent);
+    if (this.#followers.length > 0) setup.copy.log.onAppend = this.#onAppend;
+  }
+
+  /** One past the last record that a majority holds at this generation; 0: none. */
+  get mark(): number {
+    return this.#mark;
+  }
+
+  /** One past the last record that is as durable here as the fsync mode promises. */
+  get kept(): number {
+    const { log } = this.#setup.copy;
+    return log.isSynced ? log.durable : log.tail;
+  }
+
+  /** Whether a majority holds the whole log. */
+  get isCommitted(): boolean {
+    return this.#mark >= this.#setup.copy.log.tail;
+  }
+
+  /** Where the log ended one to two seconds ago: a follower that holds this much keeps up. */
+  get recentTail(): number {
+    return this.#tails[0];
+  }
+
+  /** Called once a second. */
+  tick(): void {
+    this.#tails = [this.#tails[1], this.#setup.copy.log.tail];
+  }
+
+  /** Whether a follower is known to hold every record below `offset`. */
+  holds(node: string, offset: number): boolean {
+    const cursor = this.#followers.find((each) => each.node === node)?.cursor;
+    const { base, tail } = this.#setup.copy.log;
+    // Where retention or compaction has left no record, none can be confirmed.
+    return cursor?.halted === null && (base === tail ? cursor.next : cursor.confirmed) >= offset;
+  }
+
+  /** How far each follower is. */
+  get followers(): readonly FollowerState[] {
+    return this.#followers;
+  }
+
+  /** Whether a follower holds all that is written here. */
+  isInSync(node: string): boolean {
+    return this.holds(node, this.#setup.copy.log.tail);
+  }
+
+  /**
+   * Asks a follower where its log ends, and resumes shipping if it lacks records or the commit
+   * offset. `caught_up`: it is unverified, and holds everything that was committed at the call.
+   */
+  async probe(node: string): Promise<"caught_up" | null> {
+    if (this.#ended) return null;
+    const { copy: { log }, ask, onFenced, onAnswer } = this.#setup;
+    const follower = this.#followers.find((each) => each.node === node)!;
+    const { cursor } = follower;
+    const needed = Math.max(this.#mark, this.inherited);
+    const { commit } = log.generations;
+    const answer = await ask(node, { kind: "fence" });
+    if (this.#ended) return null;
+    const code = answer?.kind === "refused" ? answer.code : null;
+    if (code === "fenced_epoch") {
+      onFenced();
+      return null;
+    }
+    const end = answer?.kind === "fenced" ? answer : null;
+    if (end !== null) follower.isUnverified = end.isUnverified === true;
+    // While records flow, their answers say more than this one.
+    if (follower.cursor === cursor && !follower.isShipping && this.isInSync(node)) {
+      if (code !== "malformed") follower.isReached = end !== null;
+      if (answer !== null) follower.isFailing = code === "storage_failed";
+      if (code === "log_conflict" || log.tail === 0 && end !== null && end.end > 0) {
+        follower.cursor = { ...cursor, halted: "diverged" };
+      } else if (end !== null && end.end < log.tail) {
+        follower.cursor = { next: end.end, confirmed: 0, halted: null };
+      } else if (end !== null && end.commit < commit && log.base < log.tail) {
+        // The commit offset travels with records, and the follower's retention waits for it.
+        follower.cursor = { ...cursor, next: log.tail - 1 };
+      }
+      this.wake();
+    }
+    onAnswer();
+    // Its last record has to be this leader's: a restored log may be long and still differ.
+    const isCurrent = needed <= log.base || end?.lastGeneration === log.generations.accepted;
+    return end?.isUnverified && isCurrent && end.end >= needed ? "caught_up" : null;
+  }
+
+  /** Recomputes the high watermark, and ships new records. */
+  wake(): void {
+    if (this.#ended) return;
+    this.#updateHighWatermark();
+    for (const follower of this.#followers) {
+      if (!follower.isShipping && follower.cancel === null) void this.#ship(follower);
+    }
+  }
+
+  /** Stops shipping. */
+  end(): void {
+    const { log } = this.#setup.copy;
+    if (!this.#ended) log.areReplicasFull = false;
+    this.#ended = true;
+    if (log.onAppend === this.#onAppend) log.onAppend = null;
+    this.#recent.dropBelow(Infinity);
+    for (const follower of this.#followers) {
+      follower.cancel?.();
+      follower.endRebuild?.();
+    }
+  }
+
+  readonly #onAppend = (first: number, records: RecordRun): void => {
+    this.#recent.add(first, records);
+    this.#dropShipped();
+  };
+
+  /** Keeps in memory only what a follower that keeps up has yet to store. */
+  #dropShipped(): void {
+    const { first } = this.#recent;
+    let needed = Infinity;
+    for (const { cursor: { next, halted }, cancel } of this.#followers) {
+      if (next >= first && cancel === null && halted === null) needed = Math.min(needed, next);
+    }
+    this.#recent.dropBelow(needed);
+  }
+
+  async #ship(follower: Follower): Promise<void> {
+    follower.isShipping = true;
+    while (this.#hasMore(follower)) {
+      const request = await this.#next(follower);
+      if (this.#ended) break;
+      if (request === null) {
+        this.#retry(follower, RETRY_MS, MAX_RETRY_MS);
+        break;
+      }
+      const answer = await this.#setup.ask(follower.node, request);
+      if (this.#ended) break;
+      const continues = this.#applyAnswer(follower, request, answer);
+      this.#dropShipped();
+      this.#setup.onAnswer();
+      if (!continues || this.#throttle(follower, request)) break;
+    }
+    follower.isShipping = false;
+    // An idle shard holds no records in memory.
+    if (this.#followers.every(({ isShipping }) => !isShipping)) this.#read = null;
+  }
+
+  #hasMore(follower: Follower): boolean {
+    const { node, cursor, cancel } = follower;
+    const { copy, mayShip } = this.#setup;
+    if (this.#ended || cancel !== null || cursor.halted === "fenced") return false;
+    if (cursor.halted !== null || this.#isToTrim(follower)) return true;
+    return cursor.next < copy.log.tail && mayShip?.(node) !== false;
+  }
+
+  /** Throttles a rebuild or a transfer to a learner; returns whether the follower must wait. */
+  #throttle(follower: Follower, request: LogRequest): boolean {
+    const { pace, isUrgent } = this.#setup;
+    const isRebuilt = follower.endRebuild !== null;
+    if (request.kind !== "records" || isUrgent || !isRebuilt && follower.isVoter) return false;
+    const { bodyBytes, extensionBytes } = request.batch.records;
+    const restMs = pace.restMs(bodyBytes + extensionBytes, isRebuilt);
+    if (restMs === 0) return false;
+    this.#pause(follower, restMs);
+    return true;
+  }
+
+  /** Whether a follower can drop compacted records, because it has the rewritten ones. */
+  #isToTrim({ cursor, base }: Follower): boolean {
+    const { copy: { log }, isCompacted } = this.#setup;
+    if (!isCompacted || base >= log.base) return false;
+    if (this.#trimmed.base < log.base) this.#trimmed = { base: log.base, until: this.kept };
+    return cursor.confirmed >= this.#trimmed.until;
+  }
+
+  /** The next request; `null` if the log cannot be read, or the follower must wait. */
+  async #next(follower: Follower): Promise<LogRequest | null> {
+    const { next, confirmed, halted } = follower.cursor;
+    const { copy } = this.#setup;
+    const { base, generations } = copy.log;
+    if (halted === null && this.#isToTrim(follower)) return { kind: "bootstrap", base };
+    if (halted !== null) {
+      follower.endRebuild ??= this.#setup.pace.begin();
+      follower.isQueued = follower.endRebuild === null;
+      if (follower.isQueued) return null;
+    }
+    if (halted !== null || next < base) {
+      // Never bootstrap a follower from an uncommitted base offset.
+      if (base > Math.max(this.#mark, generations.floor)) return null;
+      return { kind: halted === null ? "bootstrap" : "rebuild", base };
+    }
+    const [until, isWhole] = [copy.log.tail, confirmed === 0];
+    const known = this.#read;
+    const isKnown = known?.from === next && known.until === until && known.isWhole === isWhole;
+    const batch = isKnown ? known.batch : this.#batchAt(next, until, isWhole);
+    this.#read = { from: next, until, isWhole, batch };
+    try {
+      return { kind: "records", batch: await batch };
+    } catch (error) {
+      // Drop the failed read, or it would be shared again while other followers are shipping.
+      this.#read = null;
+      if (error instanceof StorageError) return null;
+      throw error;
+    }
+  }
+
+  #batchAt(from: number, until: number, isWhole: boolean): Reading["batch"] {
+    const { copy } = this.#setup;
+    // A failed log withholds what it has not synced.
+    const records = copy.log.failure === null ? this.#recent.read(from, BATCH_BYTES) : null;
+    return records === null
+      ? copy.read(from, BATCH_BYTES, { until, isWhole })
+      : copy.batchOf(from, records, isWhole);
+  }
+
+  /** Applies a response; returns whether to send the next request at once. */
+  #applyAnswer(follower: Follower, request: LogRequest, answer: LogAnswer | null): boolean {
+    const { cursor } = follower;
+    follower.isReached = answer?.kind === "stored";
+    if (answer !== null) {
+      follower.isFailing = answer.kind === "refused" && answer.code === "storage_failed";
+    }
+    if (answer?.kind === "stored") {
+      if (follower.isFull) this.#noteFull(follower, false);
+      follower.failures = 0;
+      if (request.kind === "bootstrap") follower.base = request.base;
+      follower.cursor = movedBy(cursor, request, answer.durable);
+      if (follower.endRebuild !== null && follower.cursor.next >= this.kept) {
+        follower.endRebuild();
+        follower.endRebuild = null;
+      }
+      this.#updateHighWatermark();
+      return true;
+    }
+    this.#noteFull(follower, isFullRefusal(answer));
+    if (answer?.kind === "refused") {
+      follower.cursor = afterRefusal(cursor, request.kind, answer);
+      if (follower.cursor.halted === "fenced") {
+        this.#setup.onFenced();
+        return false;
+      }
+      // A follower that halts again during its rebuild backs off.
+      const isAgain = follower.endRebuild !== null && follower.cursor.halted !== null;
+      if (follower.cursor !== cursor && !isAgain) {
+        // Failed sends must not lengthen the much longer back-off of a rebuild.
+        if (follower.cursor.halted !== null) follower.failures = 0;
+        return true;
+      }
+    }
+    follower.endRebuild?.();
+    follower.endRebuild = null;
+    if (follower.cursor.halted === null) this.#retry(follower, RETRY_MS, MAX_RETRY_MS);
+    else this.#retry(follower, REBUILD_MS, MAX_REBUILD_MS);
+    return false;
+  }
+
+  #noteFull(follower: Follower, isFull: boolean): void {
+    if (follower.isFull === isFull) return;
+    follower.isFull = isFull;
+    this.#setup.onFull?.();
+  }
+
+  #retry(follower: Follower, firstMs: number, maxMs: number): void {
+    const delayMs = backoffMs(firstMs, maxMs, follower.failures++);
+    this.#pause(follower, delayMs);
+  }
+
+  #pause(follower: Follower, delayMs: number): void {
+    follower.cancel = this.#setup.later(delayMs, () => {
+      follower.cancel = null;
+      this.wake();
+    });
+  }
+
+  /** Recomputes the high watermark. */
+  #updateHighWatermark(): void {
+    const { copy: { log }, start, onHighWatermark } = this.#setup;
+    const own = this.kept;
+    const voters = this.#followers.filter(({ isVoter }) => isVoter);
+    const confirmed = voters.filter(({ cursor }) => cursor.halted === null)
+      .map(({ cursor }) => Math.min(cursor.confirmed, log.tail));
+    const mark = highWatermark({
+      confirmed: [own, ...confirmed],
+      voters: voters.length + 1,
+      start,
+    });
+    if (mark <= this.#mark) return;
+    this.#mark = mark;
+    onHighWatermark(mark);
+  }
+}
+
+function movedBy(cursor: Cursor, request: LogRequest, durable: number): Cursor {
+  switch (request.kind) {
+    case "records": {
+      const { first, records } = request.batch;
+      return afterStored(cursor, durable, first + records.length);
+    }
+    case "rebuild":
+      return { next: durable, confirmed: 0, halted: null };
+    default:
+      // For a follower that is past the base, the bootstrap only announced the new base.
+      return "base" in request && cursor.next >= request.base
+        ? cursor
+        : afterBootstrap(cursor, durable);
+  }
+}

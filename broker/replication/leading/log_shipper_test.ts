@@ -1,0 +1,136 @@
+// What a leader sends when its own log fails to be read, while another follower is silent.
+
+import { assertEquals } from "@std/assert";
+import { LogStore, SimulatedDisk, StorageError } from "@felix/storage";
+import { ReplicaLog } from "../replica_log.ts";
+import { DEFAULT_REPLICATION_LIMITS, ReplicationThrottle } from "../replication_throttle.ts";
+import type { ReplicationLimits } from "../replication_throttle.ts";
+import { LogShipper } from "./log_shipper.ts";
+
+const KEY = { tenant: "t", namespace: "n", name: "s", shard: 0 };
+
+/** A log whose next read fails when the test says so. */
+class FailingLog extends ReplicaLog {
+  fails = false;
+
+  override read(...asked: Parameters<ReplicaLog["read"]>): ReturnType<ReplicaLog["read"]> {
+    if (!this.fails) return super.read(...asked);
+    this.fails = false;
+    return Promise.reject(new StorageError("io", "the device was busy"));
+  }
+}
+
+/** A leader with one record, whose followers have diverged. */
+async function leadDiverged(limits: ReplicationLimits) {
+  const disk = new SimulatedDisk();
+  const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });
+  const log = await store.openLog("streams", KEY);
+  await log.append([{ payload: new Uint8Array(1000) }]);
+  const pace = new ReplicationThrottle(limits);
+  const anew = new Set<string>();
+  const rests: number[] = [];
+  const lead = new LogShipper({
+    copy: new ReplicaLog(log),
+    start: 0,
+    followers: ["a", "b"].map((node) => ({ node, isVoter: true })),
+    ask: (node, request) => {
+      if (request.kind === "rebuild") anew.add(node);
+      if (request.kind !== "records") return Promise.resolve({ kind: "stored", durable: 0 });
+      const refused = { kind: "refused", code: "log_conflict", expected: 0, detail: "" } as const;
+      return Promise.resolve(anew.has(node) ? { kind: "stored", durable: 1 } : refused);
+    },
+    later: (delayMs) => {
+      rests.push(delayMs);
+      return () => {};
+    },
+    isCompacted: false,
+    pace,
+    onHighWatermark: () => {},
+    onAnswer: () => {},
+    onFenced: () => {},
+  });
+  lead.wake();
+  for (let turn = 0; turn < 500; turn++) await null;
+  return { lead, anew, rests, pace };
+}
+
+Deno.test("halted replicas are rebuilt, up to the concurrency limit [SH4]", async () => {
+  const none = await leadDiverged({ ...DEFAULT_REPLICATION_LIMITS, maxRebuilds: 0 });
+  assertEquals([none.anew.size, none.rests], [0, [50, 50]]);
+  const one = await leadDiverged({ ...DEFAULT_REPLICATION_LIMITS, rebuildBytesPerSecond: 500 });
+  // The other waits for a slot; a replica that is in sync is not throttled.
+  assertEquals([one.anew.size, one.rests], [1, [50]]);
+  const both = await leadDiverged({ ...DEFAULT_REPLICATION_LIMITS, maxRebuilds: 2 });
+  assertEquals([both.anew.size, both.lead.isInSync("a"), both.pace.rebuilding], [2, true, 0]);
+});
+
+Deno.test("a failed read is retried while other followers are being shipped to", async () => {
+  const disk = new SimulatedDisk();
+  const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });
+  const log = await store.openLog("streams", KEY);
+  const copy = new FailingLog(log);
+  const waiting: (() => void)[] = [];
+  const lead = new LogShipper({
+    copy,
+    start: 0,
+    followers: ["silent", "prompt"].map((node) => ({ node, isVoter: true })),
+    ask: (node, request) => {
+      if (node === "silent" || request.kind !== "records") return new Promise(() => {});
+      const { first, records } = request.batch;
+      return Promise.resolve({ kind: "stored", durable: first + records.length });
+    },
+    later: (_, run) => {
+      waiting.push(run);
+      return () => {};
+    },
+    isCompacted: false,
+    pace: new ReplicationThrottle(DEFAULT_REPLICATION_LIMITS),
+    onHighWatermark: () => {},
+    onAnswer: () => {},
+    onFenced: () => {},
+  });
+  const write = async () => {
+    await log.append([{ payload: new Uint8Array(3) }]);
+    lead.wake();
+    for (let turn = 0; turn < 200; turn++) await null;
+  };
+  await write();
+  assertEquals(lead.isInSync("prompt"), true);
+  // The next record is not kept in memory.
+  log.onAppend = null;
+  copy.fails = true;
+  await write();
+  assertEquals(lead.isInSync("prompt"), false);
+  for (const run of waiting.splice(0)) run();
+  for (let turn = 0; turn < 200; turn++) await null;
+  assertEquals(lead.isInSync("prompt"), true);
+});
+
+Deno.test("the back-off of a rebuild starts at 5 s, however many sends failed before", async () => {
+  const disk = new SimulatedDisk();
+  const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });
+  const log = await store.openLog("streams", KEY);
+  await log.append([{ payload: new Uint8Array(3) }]);
+  const conflict = { kind: "refused", code: "log_conflict", expected: 0, detail: "" } as const;
+  const answers = [null, null, null, conflict, null, null];
+  const delaysMs: number[] = [];
+  const { promise, resolve } = Promise.withResolvers<void>();
+  new LogShipper({
+    copy: new ReplicaLog(log),
+    start: 0,
+    followers: [{ node: "a", isVoter: true }],
+    ask: () => Promise.resolve(answers.shift() ?? null),
+    later: (delayMs, run) => {
+      delaysMs.push(delayMs);
+      queueMicrotask(answers.length > 0 ? run : resolve);
+      return () => {};
+    },
+    isCompacted: false,
+    pace: new ReplicationThrottle(DEFAULT_REPLICATION_LIMITS),
+    onHighWatermark: () => {},
+    onAnswer: () => {},
+    onFenced: () => {},
+  }).wake();
+  await promise;
+  assertEquals(delaysMs, [50, 100, 200, 5000, 10_000]);
+});

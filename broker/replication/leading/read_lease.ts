@@ -1,0 +1,87 @@
+// The leader's side of a read lease (spec/replication.md §9.6): while it is valid, no other broker
+// can commit, so a cache read needs no leadership round. Rules: a lease is measured from when its
+// request was sent; it ends with its generation; once released it is never used again.
+
+import type { AskReplica, Clocks } from "../environment.ts";
+
+/** How long a follower keeps a grant, from the arrival of the request. Part of the protocol. */
+export const GRANT_MS = 500;
+/** How long the leader relies on it: safe while every clock runs within 10 % of real time. */
+export const LEASE_MS = 400;
+/** Age from which a read renews the lease. */
+export const RENEW_MS = 150;
+
+/** The read lease of one leadership. Only reads request and renew it, so it has no timer. */
+export class ReadLease {
+  readonly #clocks: Clocks;
+  readonly #runRound: () => Promise<void>;
+  /** When the newest round that a majority granted was sent, on both clocks. */
+  #sentMs = -Infinity;
+  #sentWallMs = -Infinity;
+  /** When a lease was last requested, whether or not it was granted. */
+  #requestedMs = -Infinity;
+  /** Incremented by `reset`, so that grants to earlier rounds are ignored. */
+  #resets = 0;
+  #isWanted = false;
+  #isRenewing = false;
+  #isReleased = false;
+
+  /** `runRound` runs a leadership round that sends its fences through `requesting`. */
+  constructor(clocks: Clocks, runRound: () => Promise<void>) {
+    this.#clocks = clocks;
+    this.#runRound = runRound;
+  }
+
+  /** Whether it covers a read that has just been made. If not, the next round requests it. */
+  covers(): boolean {
+    if (this.#isReleased) return false;
+    const { nowMs, wallMs } = this.#clocks;
+    // The monotonic clock may stand still while the host is suspended.
+    const ageMs = Math.max(nowMs() - this.#sentMs, wallMs() - this.#sentWallMs);
+    if (ageMs >= LEASE_MS) {
+      this.#isWanted = true;
+      return false;
+    }
+    if (ageMs >= RENEW_MS && !this.#isRenewing) this.#renew();
+    return true;
+  }
+
+  /** Makes a round that starts now request the lease, if a read wants it, from `needed` voters. */
+  requesting(ask: AskReplica, needed: number): AskReplica {
+    if (!this.#isWanted || this.#isReleased) return ask;
+    this.#isWanted = false;
+    const sentMs = this.#requestedMs = this.#clocks.nowMs();
+    const sentWallMs = this.#clocks.wallMs();
+    const resets = this.#resets;
+    let grants = 0;
+    return async (node) => {
+      const answer = await ask(node, { kind: "fence", lease: "request" });
+      const isGranted = answer?.kind === "fenced" && answer.isLeaseGranted === true;
+      if (isGranted && ++grants === needed && resets === this.#resets && sentMs > this.#sentMs) {
+        this.#sentMs = sentMs;
+        this.#sentWallMs = sentWallMs;
+      }
+      return answer;
+    };
+  }
+
+  /** Forgets all grants, because the voters may have changed. */
+  reset(): void {
+    this.#resets++;
+    this.#sentMs = -Infinity;
+  }
+
+  /** Gives the lease up permanently; returns whether followers may still be keeping a grant. */
+  release(): boolean {
+    if (this.#isReleased) return false;
+    this.#isReleased = true;
+    // A grant starts when the request arrives, which may be much later than it was sent.
+    return this.#clocks.nowMs() - this.#requestedMs < 2 * GRANT_MS;
+  }
+
+  #renew(): void {
+    this.#isWanted = this.#isRenewing = true;
+    // A round fails only when the leadership has ended.
+    this.#runRound().then(() => this.#isRenewing = false, () => {});
+  }
+}

@@ -1,0 +1,160 @@
+// Parents with steps, children and sleeps, on the workers of `JobWorkers`, which crash and stall.
+// Checks that a stored step never runs again, each child is added once, and every parent finishes.
+
+import type { FelixClient, GroupWorker, Job, JobHandle, QueueHandle } from "@felix/client";
+import { CALL_MS } from "../../../cluster/campaign/ground.ts";
+import { sleep } from "../../../support/poll.ts";
+import { FLOWS, type SimulatedCluster } from "../cluster.ts";
+import type { WorkerProcess } from "./job_workers.ts";
+import { eventually, ignoreFailedCall } from "./liveness.ts";
+
+const CALL = { timeoutMs: CALL_MS };
+const DAY_MS = 86_400_000;
+/** Crashes use attempts, and must kill no job here. */
+const ATTEMPTS = 100;
+
+/** `endless` children sleep until they are cancelled; a `fragile` child dies once. */
+type Kind = "plain" | "endless" | "fragile";
+
+interface FlowData {
+  readonly name: string;
+  readonly kind: Kind;
+  /** Absent in a child. */
+  readonly children?: number;
+}
+
+/** The producer and the handler of one queue, which holds both parents and children. */
+export class FlowJobs {
+  /** What is wrong, unless acknowledged writes may have been lost. */
+  readonly problems: string[] = [];
+  readonly #cluster: SimulatedCluster;
+  readonly #queue: QueueHandle<FlowData>;
+  /** Whether outcomes expire before most parents read them. A repeated cancel would need them. */
+  readonly #hasShortTtl: boolean;
+  /** The value of each step that a handler has seen stored. */
+  readonly #stored = new Map<string, number>();
+  readonly #added = new Set<string>();
+  readonly #finished = new Set<string>();
+  readonly #broken = new Set<string>();
+  #serial = 0;
+
+  constructor(cluster: SimulatedCluster, client: FelixClient) {
+    this.#cluster = cluster;
+    this.#queue = client.queue(FLOWS);
+    this.#hasShortTtl = cluster.scheduler.random.chance(0.5);
+  }
+
+  /** Configures the queue. */
+  async start(): Promise<void> {
+    const settings = { attempts: ATTEMPTS, resultTtlMs: this.#hasShortTtl ? 500 : DAY_MS };
+    await eventually("no settings", () => this.#queue.configure(settings).then(() => null));
+  }
+
+  /** Starts a worker in the process of `host`. */
+  work(client: FelixClient, host: WorkerProcess): GroupWorker {
+    const queue = client.queue<FlowData>(FLOWS);
+    return queue.work((job) => this.#handle(queue, host, job), {
+      retry: { baseMs: 100, maxMs: 500 },
+      onError: (error) => error instanceof RangeError ? "deadLetter" : undefined,
+    });
+  }
+
+  /** Adds a parent, or cancels one that waits for endless children. */
+  async step(): Promise<void> {
+    const { random } = this.#cluster.scheduler;
+    const kind = random.pick(["plain", "plain", "fragile", "endless"] as const);
+    if (kind === "endless" && this.#hasShortTtl) return;
+    const data = { name: `flow-${this.#serial++}`, kind, children: random.pick([1, 3]) };
+    const parent = await this.#queue.add(data, CALL).catch(ignoreFailedCall);
+    if (parent === null) return;
+    if (kind !== "endless") this.#added.add(data.name);
+    else await this.#cancelIfParked(parent).catch(ignoreFailedCall);
+  }
+
+  /** Waits until no job is left, and checks parents and children. */
+  async finish(): Promise<void> {
+    const { scheduler, profile: { claimMs } } = this.#cluster;
+    const queue = this.#queue;
+    let isLate = false;
+    await eventually("parents do not finish", async () => {
+      for await (const { ref, data, dueAt } of queue.jobs("parked", CALL)) {
+        if (data?.kind === "endless" && data.children) await queue.job(ref!).cancel(CALL);
+        // A leader whose clock was ahead has stored due times that are far away.
+        else isLate ||= scheduler.hasClockJumped && +dueAt! > scheduler.wallMs() + 60_000;
+      }
+      // A cancel whose outcome was unknown has to be repeated to reach the children.
+      for await (const { ref, data } of queue.jobs("cancelled", CALL)) {
+        if (data?.children) await queue.job(ref!).cancel(CALL);
+      }
+      for await (const { ref, data, error } of queue.jobs("dead", CALL)) {
+        if (!data?.children) continue;
+        this.#check(data.kind === "fragile", `${data.name} is dead: ${error}`);
+        await (data.kind === "fragile" && error?.includes("fragile")
+          ? queue.job(ref!).retry(CALL)
+          : queue.job(ref!).cancel(CALL));
+      }
+      const { dead: _, ...open } = await queue.counts(CALL);
+      const parents = [...this.#added].filter((name) => !this.#finished.has(name));
+      const isDone = parents.length === 0 && Object.values(open).every((count) => count === 0);
+      if (isDone || isLate || this.problems.length > 0) return null;
+      await sleep(1000);
+      return `${JSON.stringify(open)}, unfinished: ${parents}`;
+    }, 8 * claimMs + 60_000).catch((error) => this.#check(false, error.message));
+    await eventually("flows cannot be listed", async () => {
+      const refs = new Map<string, string>();
+      for (const state of ["completed", "cancelled", "expired"] as const) {
+        for await (const { ref, data } of queue.jobs(state, CALL)) {
+          const isFirst = data === undefined || refs.getOrInsert(data.name, ref!) === ref;
+          this.#check(isFirst, `${data?.name} was added twice`);
+        }
+      }
+      return null;
+    });
+  }
+
+  async #cancelIfParked(parent: JobHandle): Promise<void> {
+    await sleep(1000);
+    if ((await parent.info(CALL))?.state === "parked") await parent.cancel(CALL);
+  }
+
+  async #handle(queue: QueueHandle<FlowData>, host: WorkerProcess, job: Job<FlowData>) {
+    const { scheduler, scheduler: { random } } = this.#cluster;
+    const { name, kind, children } = job.data;
+    const step = async (part: string): Promise<void> => {
+      const key = `${name} ${part}`;
+      const value = await job.step(part, async () => {
+        // A killed process still runs the microtasks of its last event.
+        if (host.process.isDead) await new Promise(() => {});
+        scheduler.trace(host.process.name, `runs ${key} (${job.id})`);
+        this.#check(!this.#stored.has(key), `the stored step ${key} ran again`);
+        await sleep(random.pick([0, 0, 50, 700]));
+        return this.#serial++;
+      });
+      const first = this.#stored.getOrInsert(key, value);
+      this.#check(first === value, `the step ${key} returned ${first}, then ${value}`);
+    };
+    await step("first");
+    if (random.chance(0.1)) throw new Error("flaky");
+    if (children === undefined) {
+      if (kind === "endless") await job.sleep("endless", 1000 * DAY_MS);
+      if (kind === "fragile" && name.endsWith(".0") && !this.#broken.has(name)) {
+        this.#broken.add(name);
+        throw new RangeError("fragile");
+      }
+      return name;
+    }
+    const names = Array.from({ length: children }, (_, at) => `${name}.${at}`);
+    const items = names.map((name) => ({ name, kind }));
+    const [results] = await Promise.all([job.children("parts", queue, items), step("beside")]);
+    this.#check(`${results}` === `${names}`, `the children of ${name} returned ${results}`);
+    void job.progress(0.5);
+    await job.sleep("nap", 800);
+    await step("last");
+    this.#finished.add(name);
+    return name;
+  }
+
+  #check(holds: boolean, problem: string): void {
+    if (!holds) this.problems.push(this.#cluster.scheduler.trace(FLOWS, problem).trim());
+  }
+}

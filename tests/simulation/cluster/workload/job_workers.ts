@@ -1,0 +1,224 @@
+// Workers on the default options of `queue.work`, each in a process of its own that may crash, be
+// stopped, stall or lose its network. They record every call of their handler, in virtual time.
+
+import type { ClientStatus, FelixClient, GroupWorker, Job } from "@felix/client";
+import { ClosedError } from "@felix/client/errors";
+import { poll, sleep } from "../../../support/poll.ts";
+import { type SimulatedCluster, WORKED } from "../cluster.ts";
+import { type Period, SimulatedProcess } from "../scheduler.ts";
+
+const WORKERS = 3;
+const RESTART_MS = 500;
+/** After a stall, a worker fires its signals with its next tick. */
+const TICK_MS = 101;
+
+/**
+ * Behaviour of a handler. `flaky` throws in its first attempt, `failing` in all. `stuck` runs until
+ * its signal fires. `poison` kills its process after `durationMs`.
+ */
+export type JobKind = "plain" | "flaky" | "failing" | "stuck" | "poison";
+
+/** The data of a job. No two jobs have the same name. */
+export interface JobData {
+  readonly name: string;
+  readonly kind: JobKind;
+  readonly durationMs: number;
+  readonly padding: string;
+}
+
+/** One process of a worker. */
+export interface WorkerProcess {
+  readonly process: SimulatedProcess;
+  /** When it was stalled, cut off, without a token or dead. */
+  readonly faults: Period[];
+  worker: GroupWorker | null;
+  /** The worker of `JobWorkers.alsoWork`. */
+  other?: GroupWorker | undefined;
+  /** When its current or latest stall ends. */
+  stalledUntilMs: number;
+  stoppedMs: number;
+}
+
+/** One call of a handler. Times that have not come are `Infinity`. */
+export interface Run {
+  /** Its result, or the message of its error. */
+  readonly label: string;
+  readonly job: Job<JobData>;
+  readonly host: WorkerProcess;
+  readonly startMs: number;
+  outcome: "running" | "returned" | "threw";
+  /** When its signal fired, if the handler listens to it. */
+  abortedMs: number;
+  /** Whether `stop()` fired the signal. */
+  wasStopped: boolean;
+}
+
+/** The workers of one queue. */
+export class JobWorkers {
+  /** By the job's name, in the order of their starts. */
+  readonly runs = new Map<string, Run[]>();
+  readonly hosts: WorkerProcess[] = [];
+  /** Whether stuck handlers return. */
+  isDraining = false;
+  /** Whether every handler succeeds at once, as after a bug fix. */
+  isFixed = false;
+  /** Starts a worker of another queue in each process, which then shares its faults. */
+  alsoWork: ((client: FelixClient, host: WorkerProcess) => GroupWorker) | null = null;
+  readonly #cluster: SimulatedCluster;
+  readonly #report: (problem: string) => void;
+  readonly #current: WorkerProcess[] = [];
+
+  /** Starts the workers. */
+  constructor(cluster: SimulatedCluster, report: (problem: string) => void) {
+    this.#cluster = cluster;
+    this.#report = report;
+    for (let slot = 0; slot < WORKERS; slot++) this.#spawn(slot, 0);
+  }
+
+  /** Applies a random fault to one worker, and waits until it has ended. */
+  async disturb(): Promise<void> {
+    const { scheduler, scheduler: { random }, profile: { claimMs } } = this.#cluster;
+    const host = random.pick(this.#current);
+    const fault = random.pick(["crash", "stop", "stop", "stall", "cut"] as const);
+    if (host.worker === null) return;
+    if (fault === "crash") return this.#crash(host);
+    if (fault === "stop") return void this.stop(host);
+    const durationMs = random.pick([300, 2000, Math.min(1.3 * claimMs, 14_000)]);
+    const endMs = this.#nowMs + durationMs;
+    scheduler.trace(host.process.name, `${fault} for ${durationMs} ms`);
+    host.faults.push({ startMs: this.#nowMs, endMs });
+    const drops = (...ends: string[]) => ends.includes(host.process.name);
+    if (fault === "cut") scheduler.partitions.add(drops);
+    else {
+      host.stalledUntilMs = endMs;
+      host.process.pause();
+    }
+    await sleep(durationMs);
+    scheduler.partitions.delete(drops);
+    host.process.resume();
+  }
+
+  /** Replaces a worker as a deploy does; resolves when the old one has stopped. */
+  stop(host: WorkerProcess): Promise<void> {
+    this.#cluster.scheduler.trace(host.process.name, "stops");
+    host.stoppedMs = this.#nowMs;
+    this.#replace(host);
+    return new Promise((resolve) =>
+      host.process.after(0, async () => {
+        await Promise.all([host.worker!.stop(), host.other?.stop()]);
+        host.process.kill();
+        resolve();
+      })
+    );
+  }
+
+  /** Ends all processes. */
+  close(): void {
+    for (const { process } of this.hosts) process.kill();
+  }
+
+  get #nowMs(): number {
+    return this.#cluster.scheduler.events.now;
+  }
+
+  #spawn(slot: number, delayMs: number): void {
+    const number = this.hosts.length;
+    const address = `198.51.${100 + (number >> 8)}.${number & 255}`;
+    const process = new SimulatedProcess(this.#cluster.scheduler, `worker${number}`, address);
+    const host: WorkerProcess = {
+      process,
+      faults: [],
+      worker: null,
+      stalledUntilMs: -Infinity,
+      stoppedMs: Infinity,
+    };
+    this.hosts.push(this.#current[slot] = host);
+    process.after(delayMs, async () => {
+      let lacking: { startMs: number; endMs: number } | null = null;
+      // Without a token, a worker cannot open the stream that it needs to report.
+      const onStatus = ({ state, error }: ClientStatus): void => {
+        if (state === "connected" && lacking !== null) {
+          [lacking.endMs, lacking] = [this.#nowMs, null];
+        }
+        if (error?.detail?.reason !== "token_unavailable" || lacking !== null) return;
+        host.faults.push(lacking = { startMs: this.#nowMs, endMs: Number.MAX_SAFE_INTEGER });
+      };
+      const connect = () => this.#cluster.connect({ hooks: { onStatus } });
+      const client = await poll(connect, { everyMs: 1000, deadlineMs: Infinity });
+      host.worker = client.queue<JobData, string>(WORKED).work((job) => this.#handle(host, job));
+      host.other = this.alsoWork?.(client, host);
+      await Promise.all([host.worker.done, host.other?.done]).catch((error) => {
+        // To a worker, a journal that was lost with the power looks like a deleted group.
+        if (error.code !== "group_removed") throw error;
+        this.#report(error.message);
+        this.#crash(host);
+      });
+    });
+  }
+
+  #replace(host: WorkerProcess): void {
+    if (this.#current.includes(host)) this.#spawn(this.#current.indexOf(host), RESTART_MS);
+  }
+
+  #crash(host: WorkerProcess): void {
+    this.#cluster.scheduler.trace(host.process.name, "crashes");
+    host.faults.push({ startMs: this.#nowMs, endMs: Infinity });
+    host.process.kill();
+    this.#replace(host);
+  }
+
+  async #handle(host: WorkerProcess, job: Job<JobData>): Promise<string> {
+    // A killed process still runs the microtasks of its last event.
+    if (host.process.isDead) return await new Promise(() => {});
+    const { scheduler } = this.#cluster;
+    const { name, kind, durationMs } = job.data;
+    const runs = this.runs.getOrInsert(name, []);
+    const run: Run = {
+      label: `run ${runs.length + 1} of ${name}`,
+      job,
+      host,
+      startMs: this.#nowMs,
+      outcome: "running",
+      abortedMs: Infinity,
+      wasStopped: false,
+    };
+    scheduler.trace(host.process.name, `${run.label} (${kind} ${job.id}, attempt ${job.attempts})`);
+    for (const older of runs) this.#checkOverlap(older, run);
+    runs.push(run);
+    if (!this.isFixed) {
+      // A worker treats a handler that never reads its signal differently.
+      if (kind === "stuck" || scheduler.random.chance(0.5)) this.#listen(run);
+      if (durationMs > 0) await sleep(durationMs);
+      while (kind === "stuck" && !this.isDraining && !job.signal.aborted) await sleep(500);
+      if (kind === "poison") {
+        this.#crash(host);
+        await new Promise(() => {});
+      }
+      if (kind === "failing" || (kind === "flaky" && job.attempts === 1)) {
+        run.outcome = "threw";
+        throw new Error(run.label);
+      }
+    }
+    run.outcome = "returned";
+    return run.label;
+  }
+
+  #listen(run: Run): void {
+    const { signal } = run.job;
+    signal.addEventListener("abort", () => {
+      run.abortedMs = this.#nowMs;
+      run.wasStopped = signal.reason instanceof ClosedError;
+      this.#cluster.scheduler.trace(run.host.process.name, `${run.label}: ${signal.reason}`);
+    });
+  }
+
+  #checkOverlap(older: Run, newer: Run): void {
+    const isRunning = ({ outcome, host }: Run) => outcome === "running" && !host.process.isDead;
+    if (!isRunning(older) || !isRunning(newer)) return;
+    const leftMs = older.host.stalledUntilMs + TICK_MS - this.#nowMs;
+    if (leftMs > 0) older.host.process.after(leftMs + 1, () => this.#checkOverlap(older, newer));
+    else if (!older.job.signal.aborted) {
+      this.#report(`${newer.label} overlaps ${older.label}, whose signal has not fired`);
+    }
+  }
+}

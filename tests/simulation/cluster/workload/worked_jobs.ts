@@ -1,0 +1,291 @@
+// The life of jobs under faults of brokers and workers: a producer that adds, cancels, promotes,
+// pauses and inspects, on a queue whose retention passes its dead and stuck jobs within a run.
+
+import type { FelixClient, JobHandle, JobOptions, QueueHandle } from "@felix/client";
+import { JobError } from "@felix/client/errors";
+import { isDeepStrictEqual } from "node:util";
+import { CALL_MS } from "../../../cluster/campaign/ground.ts";
+import { sleep } from "../../../support/poll.ts";
+import { type SimulatedCluster, WORKED } from "../cluster.ts";
+import { type Info, isLapse, type JobLife, judgeJobs, overlaps } from "./job_rules.ts";
+import { type JobData, type JobKind, JobWorkers } from "./job_workers.ts";
+import { eventually, ignoreFailedCall } from "./liveness.ts";
+import type { Period } from "../scheduler.ts";
+
+const CALL = { timeoutMs: CALL_MS };
+/** Longer than a run and any jump of a clock. */
+const DAY_MS = 86_400_000;
+const SETTINGS = { retentionMs: 2000, resultTtlMs: DAY_MS, attempts: 2 };
+const PADDING = " ".repeat(300);
+/** A call that takes this long has met an outage. */
+const SLOW_MS = 1000;
+/** A poison job takes up to three claims to die, so later ones would prolong the run. */
+const POISON_UNTIL_MS = 20_000;
+
+/** A job whose `add` succeeded. */
+export interface Added {
+  readonly data: JobData;
+  readonly handle: JobHandle<JobData, string>;
+  readonly maxAttempts: number;
+  readonly addedMs: number;
+  cancelSentMs: number;
+  cancelledMs: number;
+  /** It is delayed beyond the run, and no `promote` has succeeded. */
+  isParked: boolean;
+  /** The latest `info` that showed it as ended. */
+  ended: Info | null;
+}
+
+/** The producer and workers of one queue. */
+export class WorkedJobs {
+  /** Violations, unless acknowledged writes may have been lost. */
+  readonly problems: string[] = [];
+  readonly workers: JobWorkers;
+  readonly #cluster: SimulatedCluster;
+  readonly #queue: QueueHandle<JobData, string>;
+  readonly #added: Added[] = [];
+  /** The names of jobs that were refused because their id was taken. */
+  readonly #duplicates: string[] = [];
+  readonly #outages: Period[] = [];
+  /** From the answer to `pause` until the call of `resume`. */
+  readonly #pauses: (Period & { readonly sentMs: number })[] = [];
+  readonly #startMs = performance.now();
+  #names = 0;
+
+  /** Starts the workers. */
+  constructor(cluster: SimulatedCluster, client: FelixClient) {
+    this.#cluster = cluster;
+    this.#queue = client.queue(WORKED);
+    this.workers = new JobWorkers(cluster, (problem) => this.#check(false, problem));
+  }
+
+  /** Sets the retention. */
+  async start(): Promise<void> {
+    await eventually("no retention", () => this.#queue.configure(SETTINGS).then(() => null));
+  }
+
+  /** One random operation. */
+  async step(): Promise<void> {
+    const { random } = this.#cluster.scheduler;
+    const addAny = (options?: JobOptions) => this.#addAny(options);
+    const recent = random.pick([undefined, ...this.#added.slice(-6)]);
+    const any = random.pick([undefined, ...this.#added]);
+    await this.#watched(random.pick<() => Promise<unknown>>([
+      () => addAny(),
+      () => addAny({ id: `id-${random.below(4)}`, dedupeMs: 0, delayMs: random.pick([0, 300]) }),
+      // Fast jobs make workers prefetch the others.
+      async () => {
+        const fast = Array.from({ length: random.pick([1, 10]) }, () => this.add("plain", 0));
+        const [last] = await Promise.all([addAny(), ...fast]);
+        if (random.chance(0.3)) await this.#cancel(last);
+      },
+      async () => await this.#promote(await addAny({ delayMs: DAY_MS })),
+      () => random.chance(0.5) ? this.#cancel(recent) : this.#promote(recent),
+      () => this.inspect(any),
+      () => this.#awaitResult(recent),
+    ]));
+  }
+
+  /** Pauses the queue for a moment. */
+  async pause(): Promise<void> {
+    const sentMs = performance.now();
+    await this.#watched(async () => {
+      await this.#queue.pause(CALL);
+      this.#pauses.push({ sentMs, startMs: performance.now(), endMs: performance.now() + 800 });
+    });
+    await sleep(800);
+    await this.#watched(() => this.#queue.resume(CALL));
+  }
+
+  /** Adds a job; resolves to `undefined` if its id is taken. */
+  async add(kind: JobKind, durationMs: number, options: JobOptions = {}) {
+    const data = { name: `job-${this.#names++}`, kind, durationMs, padding: PADDING };
+    const addedMs = performance.now();
+    const handle = await this.#queue.add(data, { ...CALL, ...options });
+    if (handle.duplicate) return void this.#duplicates.push(data.name);
+    const job: Added = {
+      data,
+      handle,
+      maxAttempts: options.attempts ?? SETTINGS.attempts,
+      addedMs,
+      cancelSentMs: Infinity,
+      cancelledMs: Infinity,
+      isParked: options.delayMs === DAY_MS,
+      ended: null,
+    };
+    this.#added.push(job);
+    return job;
+  }
+
+  /** Fetches a job, and checks it against what was added and what was fetched before. */
+  async inspect(job: Added | undefined): Promise<Info | null> {
+    if (job === undefined) return null;
+    const { data, data: { name }, ended } = job;
+    const info = await job.handle.info(CALL);
+    this.#check(info !== null, `${name} (${job.handle.id}) is unknown`);
+    if (info === null) return null;
+    const isFinished = info.state === "completed" || info.state === "cancelled";
+    this.#check(
+      info.data === undefined ? isFinished : isDeepStrictEqual(info.data, data),
+      `${name} is ${info.state} with the data of ${info.data?.name}`,
+    );
+    if (ended !== null) {
+      const [before, now] = [outcomeOf(ended), outcomeOf(info)];
+      // A dead job can be cancelled, and is completed if the worker that seemed lost reports.
+      const mayChange = ended.state === "dead" &&
+        (info.state === "cancelled" || (info.state === "completed" && isLapse(ended.error)));
+      this.#check(before === now || mayChange, `${name} changed from ${before} to ${now}`);
+    }
+    if (isFinished || info.state === "dead") job.ended = info;
+    return info;
+  }
+
+  /** Waits until every job has ended, judges them, and retries the dead ones. */
+  async finish(): Promise<void> {
+    this.workers.isDraining = true;
+    // A power loss without fsync may have taken the attempt limit, which the deadlines assume.
+    await this.start();
+    for (const job of this.#added.filter(({ isParked }) => isParked)) {
+      await eventually("no promotion", () => this.#promote(job).then(() => null));
+    }
+    await this.#drain();
+    const lives: JobLife[] = [];
+    for (const [job, info] of await this.#inspectEnded(this.#added)) {
+      const runs = this.workers.runs.get(job.data.name) ?? [];
+      // A leader whose clock was ahead has stored due times that are far away.
+      const isLate = info?.state === "delayed" && this.#cluster.scheduler.hasClockJumped;
+      if (info !== null && !isLate) lives.push({ ...job, runs: [...runs], info });
+    }
+    this.#judge(lives);
+    await this.#retry(this.#added.filter(({ ended }) => ended?.state === "dead"));
+  }
+
+  #addAny(options: JobOptions = {}): Promise<Added | undefined> {
+    const { random } = this.#cluster.scheduler;
+    const all = { ...options, attempts: random.pick([undefined, undefined, 1]) };
+    const dice = random.next();
+    if (dice < 0.04 && performance.now() < this.#startMs + POISON_UNTIL_MS) {
+      return this.add("poison", random.pick([0, 900]), all);
+    }
+    if (dice > 0.96) return this.add("stuck", 0, all);
+    const kind = random.pick(["plain", "plain", "plain", "flaky", "failing"] as const);
+    return this.add(kind, random.pick([0, 0, 5, 150, 1200, 7000]), all);
+  }
+
+  async #cancel(job: Added | undefined): Promise<void> {
+    if (job === undefined) return;
+    job.cancelSentMs = Math.min(job.cancelSentMs, performance.now());
+    if (!await job.handle.cancel(CALL)) return;
+    job.cancelledMs = Math.min(job.cancelledMs, performance.now());
+  }
+
+  async #promote(job: Added | undefined): Promise<void> {
+    if (job === undefined) return;
+    await job.handle.promote(CALL);
+    job.isParked = false;
+  }
+
+  async #awaitResult(job: Added | undefined): Promise<void> {
+    if (job === undefined) return;
+    const said = await job.handle.result({ timeoutMs: SLOW_MS / 2 })
+      .catch((error) => error instanceof JobError ? error.code : ignoreFailedCall(error));
+    if (said === null) return;
+    const info = await this.inspect(job);
+    // `inspect` checks the allowed transitions of a dead job.
+    const isSame = said === (info?.result ?? `job_${info?.state}`) ||
+      (said === "job_dead" && job.ended !== null && info?.errors !== undefined);
+    this.#check(isSame, `the result of ${job.data.name} is ${said}, but it is ${info?.state}`);
+  }
+
+  /** Runs calls, and notes an outage if they fail or are slow. */
+  async #watched(calls: () => Promise<unknown>): Promise<void> {
+    const startMs = performance.now();
+    const hasFailed = await calls().then(() => true, ignoreFailedCall) === null;
+    const endMs = performance.now();
+    if (hasFailed || endMs - startMs > SLOW_MS) this.#outages.push({ startMs, endMs });
+  }
+
+  async #drain(): Promise<void> {
+    const { scheduler, profile: { claimMs } } = this.#cluster;
+    await eventually("jobs do not end", async () => {
+      // A pause that timed out may have arrived after its resume.
+      if ((await this.#queue.settings(CALL)).paused) await this.#queue.resume(CALL);
+      const { dead: _dead, delayed, ...open } = await this.#queue.counts(CALL);
+      if (Object.values(open).some((count) => count > 0)) return JSON.stringify(open);
+      if (delayed === 0 || scheduler.hasClockJumped) return null;
+      // Jobs whose `add` failed may be delayed for a day.
+      const timers = await Array.fromAsync(this.#queue.jobs("delayed", CALL));
+      const isDue = timers.some(({ dueAt }) => +dueAt! < scheduler.wallMs() + DAY_MS / 2);
+      return isDue || timers.length < delayed ? "some are delayed" : null;
+    }, 4 * claimMs);
+  }
+
+  /** Counts omit a job as soon as it is settled, but it is `active` until that is committed. */
+  async #inspectEnded(jobs: readonly Added[]): Promise<Map<Added, Info | null>> {
+    const infos = new Map<Added, Info | null>();
+    await forEach(jobs, async (job) => {
+      infos.set(job, await this.inspect(job));
+      return infos.get(job)?.state === "active" ? "it stays active" : null;
+    });
+    return infos;
+  }
+
+  #judge(lives: readonly JobLife[]): void {
+    const { scheduler, profile: { claimMs, latencyMs } } = this.#cluster;
+    const { hosts, runs } = this.workers;
+    const epochMs = scheduler.hasClockJumped ? null : scheduler.startMs;
+    const outages = this.#outages;
+    for (const problem of judgeJobs(lives, { claimMs, epochMs, hosts, outages })) {
+      this.#check(false, problem);
+    }
+    for (const name of this.#duplicates) this.#check(!runs.has(name), `the duplicate ${name} ran`);
+    for (const { label, startMs, host } of [...runs.values()].flat()) {
+      // The slowest packet takes twenty times the usual latency.
+      const pause = this.#pauses.find((pause) =>
+        startMs > pause.startMs + 20 * latencyMs && startMs < pause.endMs
+      );
+      if (pause === undefined) continue;
+      const mayBeLate = overlaps([...host.faults, ...outages], pause.sentMs - SLOW_MS, startMs);
+      this.#check(mayBeLate, `${label} started after pause() had returned`);
+    }
+  }
+
+  async #retry(dead: readonly Added[]): Promise<void> {
+    const listed = new Set<string | undefined>();
+    await eventually("dead jobs cannot be listed", async () => {
+      for await (const { data } of this.#queue.jobs("dead", CALL)) listed.add(data?.name);
+      return null;
+    });
+    this.workers.isFixed = true;
+    for (const job of dead) job.ended = null;
+    await forEach(dead, ({ handle }) => handle.retry(CALL).then(() => null));
+    await this.#drain();
+    for (const [job, info] of await this.#inspectEnded(dead)) {
+      const { name } = job.data;
+      const last = this.workers.runs.get(name)?.at(-1);
+      this.#check(listed.has(name), `${name} was not listed as dead`);
+      this.#check(
+        info?.state === "completed" && isDeepStrictEqual(last?.job.data, job.data),
+        `${name} is ${info?.state} after a retry`,
+      );
+    }
+  }
+
+  #check(holds: boolean, problem: string): void {
+    if (!holds) this.problems.push(this.#cluster.scheduler.trace(WORKED, problem).trim());
+  }
+}
+
+/** Repeats `problem` for each job until it returns `null`, for some jobs at a time. */
+async function forEach(jobs: readonly Added[], problem: (job: Added) => Promise<string | null>) {
+  for (let at = 0; at < jobs.length; at += 32) {
+    const some = jobs.slice(at, at + 32);
+    await Promise.all(some.map((job) => eventually(job.data.name, () => problem(job))));
+  }
+}
+
+/** The fields that must not change once a job has ended. */
+function outcomeOf({ state, result, attempts, startedAt, finishedAt, errors }: Info): string {
+  const failures = errors?.map(({ attempt, at, message }) => [attempt, at, message]);
+  return JSON.stringify({ state, result, attempts, startedAt, finishedAt, failures });
+}

@@ -1,0 +1,97 @@
+// The commands of docs/operations.md, and a cluster of `felix server` under load to run them on.
+
+import { connect } from "@felix/client";
+import { AdminClient } from "@felix/client/admin";
+import { assertEquals } from "@std/assert";
+import { freeBasePort } from "./machines.ts";
+import type { Machines } from "./machines.ts";
+import { poll } from "../poll.ts";
+import { REPOSITORY_ROOT } from "../repository.ts";
+import { installFelix, shellBlocks } from "./shell_page.ts";
+
+/** How long a procedure may take. */
+export const PATIENT = { everyMs: 300, deadlineMs: 120_000 };
+
+/** The shell blocks of one section of the page, with loopback addresses. */
+export async function commandsOf(heading: string): Promise<string[]> {
+  const page = await Deno.readTextFile(new URL("docs/operations.md", REPOSITORY_ROOT));
+  const section = page.slice(2).split("\n## ").find((text) => text.startsWith(`${heading}\n`))!;
+  return shellBlocks(section.replaceAll("10.0.0.", "127.0.0.")).map(({ code }) => code);
+}
+
+/** Starts three machines with the stream `orders`. */
+export async function found(machines: Machines, flags = ""): Promise<void> {
+  await installFelix(machines.folder);
+  const hosts = "--hosts 127.0.0.1,127.0.0.2,127.0.0.3";
+  await machines.shell.type(
+    `felix cluster init ${hosts} ${flags} --out prod --base-port ${await freeBasePort()}`,
+  );
+  await machines.shell.type((await commandsOf("Running a cluster"))[0]!);
+  await boot(machines, 1, 2, 3);
+  await poll(() => felix(machines, "stream create orders"), PATIENT);
+}
+
+/** Starts machines on empty disks. */
+export async function boot(machines: Machines, ...ids: number[]): Promise<void> {
+  for (const id of ids) {
+    await machines.install(id);
+    machines.start(id);
+  }
+}
+
+/** Runs a command as the administrator. */
+export function felix({ shell }: Machines, line: string): Promise<string> {
+  return shell.type(`felix --context prod/admin ${line}`);
+}
+
+/** Connects a client as the administrator. */
+export function credentialsOf({ folder }: Machines): { credentials: string } {
+  return { credentials: `${folder}/prod/admin/credentials.json` };
+}
+
+/** Publishes to `orders` before, during and after `work`; appends the acknowledged records. */
+export async function underLoad(
+  machines: Machines,
+  records: string[],
+  work: () => Promise<unknown>,
+): Promise<void> {
+  const { deadlineMs } = PATIENT;
+  const patience = { reconnect: { attempts: 1000, deadlineMs }, requestTimeoutMs: deadlineMs };
+  await using client = await poll(
+    () => connect({ ...credentialsOf(machines), ...patience }),
+    PATIENT,
+  );
+  const producer = await client.stream("orders").producer();
+  const publish = async (): Promise<void> => {
+    const record = `record ${records.length}`;
+    await producer.publish(record);
+    records.push(record);
+  };
+  await publish();
+  let isWorking = true;
+  const load = async (): Promise<void> => {
+    while (isWorking) await publish().then(() => new Promise((done) => setTimeout(done, 25)));
+  };
+  const outcomes = await Promise.allSettled([work().finally(() => isWorking = false), load()]);
+  for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
+  await publish();
+}
+
+/** Waits until exactly these machines vote and hold `orders`, in sync up to `records`. */
+export async function expectMembers(
+  machines: Machines,
+  ids: readonly number[],
+  end = 0,
+): Promise<void> {
+  using admin = new AdminClient(credentialsOf(machines));
+  await poll(async () => {
+    const { voters, learners } = await admin.consensus();
+    assertEquals([...voters, ...learners].map(({ id }) => id), ids);
+    assertEquals(learners, []);
+    const [shard] = await Array.fromAsync(admin.shards.list({ name: "orders" }));
+    const inSync = shard!.copies!.filter(({ durableOffset = -1 }) => durableOffset >= end);
+    assertEquals(inSync.map(({ nodeId }) => nodeId).sort(), ids.map((id) => `node-${id}`));
+    assertEquals(await admin.placement.moves(), []);
+    return true;
+  }, PATIENT);
+}

@@ -1,0 +1,102 @@
+// Runs a documentation page's shell blocks in order, verbatim, with bash. The line before a block
+// tells where it runs. The calling test replaces only names and ports, in one place.
+
+import { REPOSITORY_ROOT } from "../repository.ts";
+import { cleanEnvironment, ServerFailed } from "../server_process.ts";
+
+/** Timeout of one command, generous enough for a busy machine. */
+const PATIENCE_MS = 180_000;
+
+/** A shell block of a page. */
+export interface Block {
+  readonly code: string;
+  /** The last words before it, as `On each machine:`. */
+  readonly lead: string;
+}
+
+/** The shell blocks of a Markdown text. */
+export function shellBlocks(text: string): Block[] {
+  return [...text.matchAll(/([^\n]*)\n\n```sh\n([\s\S]*?)```/g)].map(([, lead, code]) => ({
+    lead: lead!,
+    code: code!,
+  }));
+}
+
+/** The modules behind the commands that have processes of their own. */
+const SERVERS = {
+  broker: "broker/main.ts",
+  controlplane: "controlplane/main.ts",
+  server: "broker/machine/main.ts",
+};
+
+/**
+ * Puts the command `felix` into `folder`, as an installation has it. Servers write their process id
+ * to `folder/pids`.
+ */
+export async function installFelix(folder: string): Promise<void> {
+  const path = (module: string) => new URL(module, REPOSITORY_ROOT).pathname;
+  const run = `exec '${Deno.execPath()}' run --quiet --no-check -A --config '${path("deno.json")}'`;
+  const servers = Object.entries(SERVERS).map(([name, module]) =>
+    `${name}) shift; echo $$ >> '${folder}/pids'; ${run} '${path(module)}' "$@" ;;`
+  );
+  const other = `*) ${run} '${path("felix.ts")}' "$@" ;;`;
+  const script = ["#!/bin/sh", 'case "$1" in', ...servers, other, "esac", ""].join("\n");
+  await Deno.writeTextFile(`${folder}/felix`, script, { mode: 0o755 });
+}
+
+/** Stops the servers of the `felix` in `folder` by their ids, and waits for `started`. */
+export async function stopServers(
+  folder: string,
+  started: readonly Deno.ChildProcess[],
+): Promise<void> {
+  const pids = await Deno.readTextFile(`${folder}/pids`).catch(() => "");
+  for (const pid of pids.split("\n").filter((line) => line !== "")) {
+    try {
+      Deno.kill(Number(pid), "SIGKILL");
+    } catch {
+      // The process has already exited.
+    }
+  }
+  await Promise.all(started.map(({ status }) => status));
+}
+
+/** A shell session in one folder; exported variables persist between commands. */
+export class Shell {
+  readonly #folder: string;
+  readonly #env: Readonly<Record<string, string>>;
+  #exported = "";
+
+  /** `commands`: a folder that is searched first; `env`: variables beside the usual ones. */
+  constructor(folder: string, commands: string, env: Readonly<Record<string, string>> = {}) {
+    this.#folder = folder;
+    const { INIT_CWD: _, ...clean } = cleanEnvironment({ ...env, NO_COLOR: "1" });
+    this.#env = { ...clean, PATH: `${commands}:${clean["PATH"]}`, FELIX_CLI_CONFIG: "none" };
+  }
+
+  /** Runs shell code and returns its output. @throws {ServerFailed} a command failed */
+  async type(code: string): Promise<string> {
+    const { success, stdout, stderr } = await this.#bash(code).output();
+    const decoder = new TextDecoder();
+    if (!success) throw new ServerFailed(`${code}\n${decoder.decode(stderr)}`);
+    for (const [line] of code.matchAll(/^export .*$/gm)) this.#exported += `${line}\n`;
+    return decoder.decode(stdout);
+  }
+
+  /** Starts a long-running command, with its output sent to `log`. */
+  leave(code: string, log: string): Deno.ChildProcess {
+    return this.#bash(`exec > '${log}' 2>&1\n${code}`, "null").spawn();
+  }
+
+  #bash(code: string, output: "piped" | "null" = "piped"): Deno.Command {
+    return new Deno.Command("bash", {
+      args: ["-euo", "pipefail", "-c", `${this.#exported}${code}`],
+      cwd: this.#folder,
+      clearEnv: true,
+      env: this.#env,
+      stdin: "null",
+      ...(output === "piped" ? { signal: AbortSignal.timeout(PATIENCE_MS) } : {}),
+      stdout: output,
+      stderr: output,
+    });
+  }
+}

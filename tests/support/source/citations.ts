@@ -1,0 +1,104 @@
+// Citations of the specification, as `spec/wire.md §4.1, §4.2` or `spec/storage.md §20 I7-I9`: each
+// one names a page, a section and a rule that exist. A pure function of texts. In the pages of
+// `spec/` themselves a section without a page is one of the same page. Elsewhere it belongs to the
+// page that was named last in the same comment or paragraph.
+
+import type { RepositoryFile } from "../repository.ts";
+import { lineOf } from "./source_text.ts";
+
+/** A numbered heading and its text, up to the next heading. */
+interface Section {
+  /** As `4.1`. */
+  readonly number: string;
+  /** The heading and its text. */
+  readonly text: string;
+}
+
+/** The specification: sections by page, as `wire.md`. */
+export type Specification = ReadonlyMap<string, readonly Section[]>;
+
+/** What one citation names. */
+export interface Citation {
+  /** As `wire.md`. */
+  readonly page: string;
+  /** As `4.1`; undefined when the whole page is meant. */
+  readonly section: string | undefined;
+  /** Number of a rule or scenario in it, as `I19`. */
+  readonly rule: string | undefined;
+  /** Line number of the citation. */
+  readonly line: number;
+}
+
+/** The pages among `files`. */
+export function specificationOf(files: readonly RepositoryFile[]): Specification {
+  const pages = files.filter(({ path }) => path.startsWith("spec/"));
+  return new Map(pages.map(({ path, text }) => [
+    path.slice("spec/".length),
+    text.split(/^(?=#+ \d)/m).map((part) => ({
+      number: /^#+ (\d+(?:\.\d+)*)/.exec(part)?.[1] ?? "",
+      text: part,
+    })),
+  ]));
+}
+
+/** Matches the end of a comment or paragraph, which resets the current page. */
+const END = {
+  source: /\*\/|\n(?![ \t]*(?:\/\/|\*|#))/.source,
+  markdown: /\n(?=[ \t]*(?:\n|\||#|[-*] |\d+\. ))/.source,
+};
+const PAGE = { outside: /\bspec\/([\w-]+\.md)/.source, inside: /(?<![\w/])([\w-]+\.md)/.source };
+/** Also the second number of `§5.1–5.6`. */
+const SECTION = /(?:§+|(?<=§[\d.]+[–-]))(\d+(?:\.\d+)*)/.source;
+const RULE = /\b([A-Z]{1,2}\d+)\b/.source;
+
+/** Separators within one citation, including comment markers after a line break. */
+const JOINT = /^[\s`,;/*#(]*(?:and|to|or|[-–])?[\s`/*#(]*$/;
+/** Marks a section number as belonging to an external document. */
+const FOREIGN = /(?:Raft|dissertation|RFC \d+),?\s$/;
+
+/** Every citation of `file`, in order. */
+function citationsIn({ path, text }: RepositoryFile): Citation[] {
+  const own = path.startsWith("spec/") ? path.slice("spec/".length) : undefined;
+  const end = path.endsWith(".md") ? END.markdown : END.source;
+  const named = own === undefined ? PAGE.outside : PAGE.inside;
+  const tokens = text.matchAll(new RegExp(`(?:${end})|${named}|${SECTION}|${RULE}`, "g"));
+  const found: Citation[] = [];
+  let page = own;
+  let section: string | undefined;
+  let last = 0;
+  for (const token of tokens) {
+    const [all, newPage, newSection, rule] = token;
+    const between = text.slice(last, token.index);
+    const joined = last > 0 && JOINT.test(between);
+    if (rule !== undefined && !joined) continue;
+    last = token.index + all.length;
+    if (newPage !== undefined) [page, section] = [newPage, undefined];
+    else if (newSection !== undefined) {
+      if (FOREIGN.test(between)) page = undefined;
+      else if (!joined) page = own ?? page;
+      section = newSection;
+    } else if (rule === undefined) [page, section, last] = [own, undefined, 0];
+    if (page === undefined || last === 0) continue;
+    found.push({ page, section, rule, line: lineOf(text, token.index) });
+  }
+  return found;
+}
+
+/** One message for each citation in `file` whose target does not exist. */
+export function checkCitations(file: RepositoryFile, specification: Specification): string[] {
+  const faults = citationsIn(file).flatMap(({ page, section, rule, line }) => {
+    const at = `${file.path}:${line}: `;
+    const sections = specification.get(page);
+    if (sections === undefined) return [`${at}there is no spec/${page}`];
+    const cited = sections.filter(({ number }) =>
+      section === undefined || `${number}.`.startsWith(`${section}.`)
+    );
+    if (cited.length === 0) return [`${at}spec/${page} has no §${section}`];
+    if (rule === undefined || cited.some(({ text }) => new RegExp(`\\b${rule}\\b`).test(text))) {
+      return [];
+    }
+    const where = section === undefined ? "" : ` §${section}`;
+    return [`${at}spec/${page}${where} has no ${rule}`];
+  });
+  return [...new Set(faults)];
+}
