@@ -33,4 +33,9 @@ const [cert, key] = [certFile, keyFile].map((each) => Deno.readTextFileSync(each
 ];
 const address = { hostname: "127.0.0.1", port: Number(port) };
 if (kind === "Deno.serve") Deno.serve({ ...address, cert, key }, app.fetch);
-else serve({ ...address, fetch: app.fetch, createServer, serverOptions: { cert, key } });
+else {serve({
+    ...address,
+    fetch: app.fetch,
+    createServer,
+    serverOptions: { cert, key, keepAliveTimeout: 600_000 },
+  });}

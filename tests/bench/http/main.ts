@@ -33,6 +33,7 @@ async function run(
   let count = 0;
   await Promise.all(sockets.map((socket) =>
     new Promise<void>((resolve, reject) => {
+      if (socket.destroyed) return reject(new Error("the server has closed a connection"));
       socket.removeAllListeners("data").on("data", (response) => {
         if (response.toString("latin1", 9, 12) !== "201") return reject(new Error(`${response}`));
         count++;
