@@ -1,7 +1,13 @@
 // One client for each token or credential in use. Rule: the gateway has no permissions of its own,
 // so brokers apply a caller's permissions, quotas and limits as to any other client.
 
-import { connect, type FelixClient } from "@felix/client";
+import {
+  connect,
+  type FelixClient,
+  type NamespaceView,
+  type QueueHandle,
+  type QueueOptions,
+} from "@felix/client";
 import { clusterTransport } from "./cluster_transport.ts";
 import { identify } from "./credentials.ts";
 import type { Budget } from "./exchange.ts";
@@ -12,6 +18,8 @@ import { Problem } from "./problem.ts";
 const IDLE_MS = { token: 60_000, credential: 600_000 };
 /** Bodies and unsent responses of one caller. */
 const MAX_HELD_BYTES = 64 * 1024 * 1024;
+/** A client remembers every name that it has used, so after this many it is replaced. */
+const MAX_VIEWS = 1000;
 const MAX_IDLE = 256;
 /** Callers of one address that are being authenticated. */
 const MAX_CONNECTING = 256;
@@ -26,6 +34,8 @@ export interface Caller extends Budget {
   /** Requests in progress. */
   requests: number;
   usedMs: number;
+  /** By the namespace, name and group that requests have used. */
+  readonly views: Map<string, NamespaceView>;
 }
 
 /** The callers of a gateway. */
@@ -44,6 +54,25 @@ export class Callers {
     const caller = this.#known.get(authorization) ?? this.#add(authorization, addressOf());
     caller.requests++;
     return caller;
+  }
+
+  /** The caller's client for one stream, cache, or queue and group. */
+  viewOf(
+    caller: Caller,
+    client: FelixClient,
+    name: string,
+    { namespace = "default", group = "" }: { namespace?: string; group?: string },
+  ): NamespaceView {
+    const key = JSON.stringify([namespace, name, group]);
+    let view = caller.views.get(key);
+    if (view !== undefined) return view;
+    const plain = client.namespace(namespace);
+    // A queue's handle knows which shard has its turn, so that none starves.
+    let handle: QueueHandle | undefined;
+    const queue = (name: string, options: QueueOptions) => handle ??= plain.queue(name, options);
+    caller.views.set(key, view = { ...plain, queue } as NamespaceView);
+    if (caller.views.size > MAX_VIEWS) this.#forget(caller);
+    return view;
   }
 
   /** Ends a request. `isRefused`: the caller's token is no longer valid. */
@@ -82,7 +111,15 @@ export class Callers {
     this.#connecting.set(address, connecting + 1);
     const client = this.#connect(authorization, address);
     const maxBytes = Math.max(MAX_HELD_BYTES, this.#options.maxBodyBytes);
-    const caller = { authorization, client, requests: 0, heldBytes: 0, maxBytes, usedMs: 0 };
+    const caller = {
+      authorization,
+      client,
+      requests: 0,
+      heldBytes: 0,
+      maxBytes,
+      usedMs: 0,
+      views: new Map(),
+    };
     this.#known.set(authorization, caller);
     void client.catch(() => this.#forget(caller)).finally(() => {
       const left = this.#connecting.get(address)! - 1;

@@ -12,7 +12,7 @@ import { openApiDocument } from "./openapi.ts";
 import type { GatewayOptions } from "./options.ts";
 import { describe, invalid, Problem, problemReply } from "./problem.ts";
 import { json, NO_CONTENT, type Reply } from "./reply.ts";
-import { bodyOf, checked, type Route } from "./route.ts";
+import { bodyOf, queryOf, type Route } from "./route.ts";
 import { problemEvent } from "./routes/events.ts";
 import { ROUTES } from "./routes/all.ts";
 
@@ -201,12 +201,9 @@ export class Gateway {
     if (route.withoutKey !== undefined && exchange.header("idempotency-key") !== undefined) {
       throw invalid(`this request cannot honour an Idempotency-Key: ${route.withoutKey}`);
     }
-    const given = Object.entries(lists).map(([name, [value, ...more]]) => {
-      if (more.length > 0) throw invalid(`query.${name}: given more than once`);
-      return [name, value];
-    });
-    const query = checked(route.query, Object.fromEntries(given), "query");
-    const felix = client.namespace((query as { namespace?: string }).namespace ?? "default");
+    const query = queryOf(route, lists);
+    const name = params["queue"] ?? params["stream"] ?? params["cache"]!;
+    const felix = this.#callers.viewOf(caller, client, name, query);
     const { header, signal } = exchange;
     return await route.handle({ felix, params, query, body: bodyOf(route, bytes), header, signal });
   }

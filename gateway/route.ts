@@ -79,6 +79,16 @@ export function integer<Schema extends z.ZodType>(schema: Schema) {
   return z.preprocess((text) => /^\d{1,16}$/.test(`${text}`) ? Number(text) : text, schema);
 }
 
+/** Validates the query of a request. @throws {Problem} */
+export function queryOf({ query }: Route, lists: Readonly<Record<string, string[]>>): object {
+  const given: Record<string, string | undefined> = {};
+  for (const name in lists) {
+    if (lists[name]!.length > 1) throw invalid(`query.${name}: given more than once`);
+    given[name] = lists[name]![0];
+  }
+  return checked(query, given, "query") as object;
+}
+
 /** Validates the body of a request. @throws {Problem} */
 export function bodyOf({ body: schema }: Route, bytes: Uint8Array): unknown {
   if (schema === undefined || schema === BYTES) return bytes;
@@ -89,7 +99,7 @@ export function bodyOf({ body: schema }: Route, bytes: Uint8Array): unknown {
 }
 
 /** Validates `value`, the request's `part`. @throws {Problem} */
-export function checked<Value>(schema: z.ZodType<Value>, value: unknown, part: string): Value {
+function checked<Value>(schema: z.ZodType<Value>, value: unknown, part: string): Value {
   const { data, error } = schema.safeParse(value);
   if (error === undefined) return data;
   const { code, path, message } = error.issues[0]!;

@@ -9,7 +9,7 @@ import { Membership } from "./membership.ts";
 type Reply = readonly [status: number, body: object] | "away";
 
 /** Plays a control plane by script; time passes only in waits. */
-function play(script: readonly Reply[]) {
+function play(script: readonly Reply[], log = silentLog) {
   const asked: string[] = [];
   const stopping = new AbortController();
   let nowMs = 0;
@@ -33,7 +33,7 @@ function play(script: readonly Reply[]) {
       features: [],
     },
     counters,
-    log: silentLog,
+    log,
     now: () => ({ monotonicMs: nowMs, wallMs: nowMs }),
     random: () => 0,
     sleep: (ms, signal) => {
@@ -106,6 +106,15 @@ Deno.test("membership: a removed broker stays out; a rejected token does not end
   await expired.run();
   assertEquals(expired.counters.heartbeatFailures.rejected, 1);
   assertEquals(expired.counters.heartbeats, 1);
+});
+
+Deno.test("membership: a broker that is stopped does not report a removal", async () => {
+  const warnings: string[] = [];
+  const log = Object.assign(Object.create(silentLog), {
+    warn: (text: string) => warnings.push(text),
+  });
+  await play([registered(7), beat("live")], log).run();
+  assertEquals(warnings, []);
 });
 
 Deno.test("membership: deregistration names the incarnation", async () => {

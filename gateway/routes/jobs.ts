@@ -90,14 +90,9 @@ const add = route({
     const { body } = call;
     // The standard's draft has it in quotes.
     const key = call.header("idempotency-key")?.replace(/^"(.*)"$/, "$1");
-    const jobs = [body].flat().map(({ data, text, base64, at, id, ...options }, index) => {
-      const keyed = key !== undefined && Array.isArray(body) ? `${key}:${index}` : key;
-      if (id !== undefined && keyed !== undefined && id !== keyed) {
-        throw invalid("give an id or an Idempotency-Key, not both");
-      }
-      const time = at === undefined ? undefined : new Date(at);
-      return { ...options, id: id ?? keyed, at: time, data: payloadOf({ data, text, base64 }) };
-    });
+    const jobs = Array.isArray(body)
+      ? body.map((job, index) => newJobOf(job, key && `${key}:${index}`))
+      : [newJobOf(body, key)];
     const queue = queueOf(call);
     const added = await queue.addMany(jobs as Parameters<typeof queue.addMany>[0]).catch(
       (error) => {
@@ -116,6 +111,18 @@ const add = route({
     return json(status, Array.isArray(body) ? receipts : receipts[0]);
   },
 });
+
+/** The job as `addMany` takes it. The usual one is changed in place, which saves a copy. */
+function newJobOf(job: z.infer<typeof NEW_JOB>, key: string | undefined): object {
+  if (key !== undefined && (job.id ??= key) !== key) {
+    throw invalid("give an id or an Idempotency-Key, not both");
+  }
+  if (job.at === undefined && job.data !== undefined) {
+    return Object.assign(job, { data: payloadOf(job) });
+  }
+  const { data: _, text: __, base64: ___, at, ...options } = job;
+  return { ...options, ...at && { at: new Date(at) }, data: payloadOf(job) };
+}
 
 const get = route({
   id: "getJob",

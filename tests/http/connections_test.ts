@@ -52,6 +52,14 @@ Deno.test("callers of the HTTP API", async (test) => {
     assertEquals((await api("GET queues/mail")).json.waiting, 0);
   });
 
+  await test.step("a client that has used many names is replaced", async () => {
+    const accepted = () => broker.metric("felix_quic_connections_accepted_total");
+    const before = await accepted();
+    for (let at = 0; at <= 1000; at++) await api(`POST queues/mail/jobs?group=g${at}`, "{}");
+    await api("GET queues/mail");
+    assertEquals(await accepted(), before + 1);
+  });
+
   await test.step("only listed origins are served", async () => {
     const from = (origin: string, method: string) =>
       api(`${method} queues/mail`, undefined, { origin });

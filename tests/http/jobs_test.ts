@@ -119,12 +119,17 @@ Deno.test("jobs over HTTP", async (test) => {
   });
 
   await test.step("a claim reaches every shard", async () => {
-    const keys = [..."abcdefghijklmnop"];
+    const keys = Array.from({ length: 64 }, (_, at) => `key-${at}`).sort();
     await api("POST queues/wide/jobs", keys.map((key) => ({ key, data: key })));
     const seen: string[] = [];
     while (seen.length < keys.length) {
       for (const job of await claim("wide", { max: 100 })) seen.push(job.data);
     }
     assertEquals(seen.sort(), keys);
+
+    await api("POST queues/wide/jobs", keys.flatMap((key) => Array(8).fill({ key, data: key })));
+    const shards = new Set<string>();
+    for (let count = 0; count < 8; count++) shards.add((await claim("wide"))[0].id.split("@")[0]);
+    assertEquals(shards.size, 8, "shards with a backlog take turns");
   });
 });
