@@ -15,6 +15,7 @@ export const BENCHMARKS: ReadonlyMap<string, string> = new Map([
   ["slow-neighbour", "slow_neighbour.ts"],
   ["steady-memory", "steady_memory.ts"],
   ["flows", "queue/flows.ts"],
+  ["timer-burst", "queue/timer_burst.ts"],
   ["million-timers", "queue/million_timers.ts"],
   ["five-million-jobs", "queue/five_million_jobs.ts"],
 ]);
