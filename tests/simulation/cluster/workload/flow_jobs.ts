@@ -67,6 +67,7 @@ export class FlowJobs {
     const data = { name: `flow-${this.#serial++}`, kind, children: random.pick([1, 3]) };
     const parent = await this.#queue.add(data, CALL).catch(ignoreFailedCall);
     if (parent === null) return;
+    this.#cluster.scheduler.trace(FLOWS, `added ${data.name} (${parent.id})`);
     if (kind !== "endless") this.#added.add(data.name);
     else await this.#cancelIfParked(parent).catch(ignoreFailedCall);
   }
@@ -76,6 +77,7 @@ export class FlowJobs {
     const { scheduler, profile: { claimMs } } = this.#cluster;
     const queue = this.#queue;
     let isLate = false;
+    let emptyRounds = 0;
     await eventually("parents do not finish", async () => {
       for await (const { ref, data, dueAt } of queue.jobs("parked", CALL)) {
         if (data?.kind === "endless" && data.children) await queue.job(ref!).cancel(CALL);
@@ -95,7 +97,10 @@ export class FlowJobs {
       }
       const { dead: _, ...open } = await queue.counts(CALL);
       const parents = [...this.#added].filter((name) => !this.#finished.has(name));
-      const isDone = parents.length === 0 && Object.values(open).every((count) => count === 0);
+      emptyRounds = Object.values(open).every((count) => count === 0) ? emptyRounds + 1 : 0;
+      const isDone = parents.length === 0 && emptyRounds > 0;
+      // A parent that is in no state cannot finish later.
+      this.#check(isDone || emptyRounds < 5, `acknowledged parents are missing: ${parents}`);
       if (isDone || isLate || this.problems.length > 0) return null;
       await sleep(1000);
       return `${JSON.stringify(open)}, unfinished: ${parents}`;
