@@ -23,7 +23,7 @@ export async function startGroup(size: number): Promise<RaftStore[]> {
         tls: null,
         initialState: "new",
         // Long enough that a test process starved of CPU does not lose its leader.
-        timing: { heartbeatMs: 30, electionMinMs: 500, electionMaxMs: 1000 },
+        timing: { heartbeatMs: 30, electionMinMs: 1500, electionMaxMs: 2500 },
         snapshots: { everyEntries: 50, everyBytes: 2 ** 20, keptEntries: 20 },
         writeTimeoutMs: 10_000,
         readyMaxLag: 1000,
