@@ -61,7 +61,7 @@ Deno.test("flag bits are those of the specification, each once", () => {
 });
 
 Deno.test("feature bits are those of the specification, each once and unsigned", () => {
-  const low = Object.entries(features).filter(([name]) => !name.startsWith("FEATURE_HI_"));
+  const low = Object.entries(features).filter(([name]) => /^FEATURE_(?!HI_)/.test(name));
   const high = Object.entries(features).filter(([name]) => name.startsWith("FEATURE_HI_"));
   assertEquals([low.length, high.length], [32, 9]);
   assertEquals(low.reduce((all, [, bit]) => all + bit, 0), 0xffff_ffff);

@@ -48,7 +48,7 @@ const REQUESTS: RequestTable = {
   cache_delete_if: { ...WRITE_KEY, inMemory: "baseline" },
   counter_get: READ_KEY,
   counter_add: WRITE_KEY,
-  "deno.counter_add": { ...WRITE_KEY, feature: "deno_counter_expiry" },
+  "deno.counter_add_expiring": { ...WRITE_KEY, feature: "deno_counter_expiry" },
   "deno.counter_delete": { ...WRITE_KEY, feature: "deno_counter_expiry" },
   "deno.cache_keys": { owner: "handler", inMemory: "always", bytes: LIST.bytes, handle: listKeys },
 

@@ -125,7 +125,7 @@ export class FelixCounters implements CounterHandle {
     // A message type of its own: an older broker would ignore an unknown field of `counter_add`.
     const answer = await this.#ask("counterAdd", key, {
       feature: "counters",
-      message: (request_id) => ({ type: "deno.counter_add", ...fields, request_id }),
+      message: (request_id) => ({ type: "deno.counter_add_expiring", ...fields, request_id }),
     }, options);
     const { value, remaining_ms } = answer!;
     return { value: value!, remainingMs: remaining_ms === undefined ? null : Number(remaining_ms) };

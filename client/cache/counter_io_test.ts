@@ -134,7 +134,7 @@ networkTest("an older broker or fleet refuses a TTL and a delete as unsupported"
     await using broker = await ScriptedBroker.start({
       message(stream, message) {
         const { type } = message;
-        if (type !== "deno.counter_add" && type !== "deno.counter_delete") return false;
+        if (type !== "deno.counter_add_expiring" && type !== "deno.counter_delete") return false;
         stream.send(
           isFleet
             ? { type: "error", message: "off", code: "feature_not_enabled", retry: "fatal" }

@@ -62,7 +62,7 @@ async function onLogs(broker: DevBroker, namespace: string): Promise<void> {
     ]]
   ) {
     assertEquals(
-      await ask("deno.counter_add", { key, delta: 2, ttl_ms: 60_000, ...GET }, "value"),
+      await ask("deno.counter_add_expiring", { key, delta: 2, ttl_ms: 60_000, ...GET }, "value"),
       sum,
     );
     assertEquals(await ask("deno.counter_delete", { key, ...GET }, "value"), last);

@@ -236,17 +236,39 @@ export interface CounterGetMessage {
 }
 
 /** Adds to a counter, sets its expiry if it has none, and asks for its remaining time. */
-export interface CounterAddExpiringMessage extends Omit<CounterAddMessage, "type"> {
+export interface CounterAddExpiringMessage {
   /** Message type. */
-  readonly type: "deno.counter_add";
+  readonly type: "deno.counter_add_expiring";
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Cache. */
+  readonly cache: string;
+  /** Key. */
+  readonly key: string;
+  /** The amount to add. */
+  readonly delta: bigint;
   /** Time to live in milliseconds; absent: no expiry is set. */
   readonly ttl_ms?: bigint;
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
 }
 
 /** Deletes a counter; answered by `counter_value` with its last sum. */
-export interface CounterDeleteMessage extends Omit<CounterGetMessage, "type"> {
+export interface CounterDeleteMessage {
   /** Message type. */
   readonly type: "deno.counter_delete";
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Cache. */
+  readonly cache: string;
+  /** Key. */
+  readonly key: string;
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
 }
 
 /** The response with a counter's value, which is absent if there is no such counter. */
@@ -255,7 +277,7 @@ export interface CounterValueMessage {
   readonly type: "counter_value";
   /** The value. */
   readonly value?: bigint;
-  /** Milliseconds until it expires; only in the response to `deno.counter_add`. */
+  /** Milliseconds until it expires; only in the response to `deno.counter_add_expiring`. */
   readonly remaining_ms?: bigint;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;

@@ -138,7 +138,7 @@ export const CACHE_MESSAGES: readonly MessageSchema[] = [
     required("request_id", U64),
   ),
   message(
-    "deno.counter_add",
+    "deno.counter_add_expiring",
     required("tenant_id", TEXT),
     required("namespace", TEXT),
     required("cache", TEXT),

@@ -20,7 +20,7 @@ const CACHE_OPERATIONS = [
   "delete",
   "counter_add",
   "counter_get",
-  "deno.counter_add",
+  "deno.counter_add_expiring",
   "deno.counter_delete",
 ] as const;
 
@@ -79,7 +79,7 @@ export interface ForwardCacheOp {
   readonly shard: ShardRef;
   readonly operation: CacheOperation;
   readonly key: string;
-  /** Time to live of a put or of `deno.counter_add`; 0 for no expiry. */
+  /** Time to live of a put or of `deno.counter_add_expiring`; 0 for no expiry. */
   readonly ttlMs: bigint;
   readonly value: Uint8Array;
   /** The client's own token; `null` where there is none. */

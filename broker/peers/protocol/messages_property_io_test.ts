@@ -82,7 +82,7 @@ const cacheOp = {
     "delete",
     "counter_add",
     "counter_get",
-    "deno.counter_add",
+    "deno.counter_add_expiring",
     "deno.counter_delete",
   ),
   key: fc.string({ maxLength: 1000 }),

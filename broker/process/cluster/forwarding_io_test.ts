@@ -67,7 +67,7 @@ Deno.test("forwarding: cache requests behave as they do on the leader", async ()
     { type: "counter_get" },
     { type: "deno.counter_delete" },
     { type: "deno.counter_delete" },
-    { type: "deno.counter_add", delta: -2, ttl_ms: 60_000 },
+    { type: "deno.counter_add_expiring", delta: -2, ttl_ms: 60_000 },
     { type: "counter_add", delta: "-9223372036854775807" },
   ];
   const answers: string[][] = [];
@@ -98,7 +98,13 @@ Deno.test("forwarding: counter expiry and delete wait for their fleet feature", 
   const { all, brokers: [a, b] } = await LinkedBrokers.start(["a", "b"]);
   await using _ = all;
   await all.tell({ a: "b", b: "b" });
-  const add = { type: "deno.counter_add", ...KEY, delta: 1, ttl_ms: 60_000, request_id: 1 };
+  const add = {
+    type: "deno.counter_add_expiring",
+    ...KEY,
+    delta: 1,
+    ttl_ms: 60_000,
+    request_id: 1,
+  };
   for (const broker of [a!, b!]) {
     await using client = await clientOf(broker);
     const stream = await client.stream();

@@ -140,7 +140,7 @@ export class LogCacheRequests {
         return this.#conditional("cache delete", 0, write, request_id);
       }
       case "counter_add":
-      case "deno.counter_add":
+      case "deno.counter_add_expiring":
         return this.#addTo(counters, request, mayRead, now);
       case "counter_get": {
         this.#context.metrics.cache.counterGets++;

@@ -83,7 +83,7 @@ export class CacheForwards {
   /** Client metrics are counted on the broker that the client is connected to. */
   #count({ type }: LogCacheRequest, result: Forwarded): void {
     const { cache } = this.#context.metrics;
-    if (type === "counter_add" || type === "deno.counter_add") cache.counterAdds++;
+    if (type === "counter_add" || type === "deno.counter_add_expiring") cache.counterAdds++;
     else if (type === "counter_get") cache.counterGets++;
     else if (type === "cache_delete" || type === "cache_delete_if") cache.deletes++;
     else if (type === "deno.counter_delete") cache.deletes++;
@@ -119,7 +119,7 @@ function forwardOf(request: LogCacheRequest, sendsVersions: boolean): CacheForwa
       return { ...plain, operation: "delete", condition: { version: request.version } };
     case "counter_add":
       return { ...plain, operation: "counter_add", value: bytesOfNumber(request.delta) };
-    case "deno.counter_add": {
+    case "deno.counter_add_expiring": {
       const ttlMs = request.ttl_ms === undefined
         ? null
         : Math.min(Number(request.ttl_ms), Number.MAX_SAFE_INTEGER);
@@ -145,7 +145,7 @@ function answerTo(request: LogCacheRequest, result: Forwarded, mayRead: boolean)
     case "cache_delete_if":
       return conditionResult(request.request_id, isApplied, version);
     case "counter_add":
-    case "deno.counter_add": {
+    case "deno.counter_add_expiring": {
       // The response needs a number. A client without read permission gets its own delta back.
       const sum = mayRead && value !== null ? numberIn(value) : request.delta;
       const remainingMs = mayRead && value?.length === 16 ? numberIn(value.subarray(8)) : null;

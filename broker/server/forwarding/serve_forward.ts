@@ -144,7 +144,9 @@ async function serveCache(
   if (operation.startsWith("deno.") && !writes(context, "deno_counter_expiry")) {
     return refused("unavailable", "deno_counter_expiry is not enabled here yet");
   }
-  if (operation === "put" || operation === "counter_add" || operation === "deno.counter_add") {
+  if (
+    operation === "put" || operation === "counter_add" || operation === "deno.counter_add_expiring"
+  ) {
     const overQuota = chargeStored(context, grants, request.key.length + request.value.length);
     if (overQuota !== null) return overQuota;
   }

@@ -34,10 +34,10 @@ export interface CacheForward {
     | "delete"
     | "counter_add"
     | "counter_get"
-    | "deno.counter_add"
+    | "deno.counter_add_expiring"
     | "deno.counter_delete";
   readonly key: string;
-  /** The TTL of a put or of `deno.counter_add`, in milliseconds; `null` for none. */
+  /** The TTL of a put or of `deno.counter_add_expiring`, in milliseconds; `null` for none. */
   readonly ttlMs: number | null;
   /** The value of a put, or the delta of an add as a signed 8-byte integer. */
   readonly value: Uint8Array;
