@@ -16,10 +16,10 @@ import { highWatermark } from "../rules/high_watermark.ts";
 
 /** Payload bytes of one batch, unless one record is larger. */
 const BATCH_BYTES = 1024 * 1024;
-/** Back-off for a follower that did not respond. */
+/** Back-off for a follower that did not respond, or has no rebuild slot yet. */
 const RETRY_MS = 50;
 const MAX_RETRY_MS = 2000;
-/** Back-off for a follower that has no rebuild slot yet, or refused a rebuild. */
+/** Back-off after a failed rebuild. */
 const REBUILD_MS = 5000;
 const MAX_REBUILD_MS = 300_000;
 
@@ -72,8 +72,10 @@ interface Follower extends FollowerName {
   endRebuild: (() => void) | null;
   /** It waits for a rebuild slot. */
   isQueued: boolean;
-  /** Consecutive failures. */
+  /** Consecutive retries with the short back-off. */
   failures: number;
+  /** Consecutive failed rebuilds. Other retries must not lengthen their much longer back-off. */
+  failedRebuilds: number;
   cancel: (() => void) | null;
 }
 
@@ -122,6 +124,7 @@ export class LogShipper {
       endRebuild: null,
       isQueued: false,
       failures: 0,
+      failedRebuilds: 0,
       cancel: null,
     }));
     this.#recent = new RecentRecords(setup.pace.recent);
@@ -255,7 +258,7 @@ export class LogShipper {
       const request = await this.#next(follower);
       if (this.#ended) break;
       if (request === null) {
-        this.#retry(follower, RETRY_MS, MAX_RETRY_MS);
+        this.#retry(follower);
         break;
       }
       const answer = await this.#setup.ask(follower.node, request);
@@ -347,7 +350,7 @@ export class LogShipper {
     }
     if (answer?.kind === "stored") {
       if (follower.isFull) this.#noteFull(follower, false);
-      follower.failures = 0;
+      follower.failures = follower.failedRebuilds = 0;
       if (request.kind === "bootstrap") follower.base = request.base;
       follower.cursor = movedBy(cursor, request, answer.durable);
       if (follower.endRebuild !== null && follower.cursor.next >= this.kept) {
@@ -367,15 +370,14 @@ export class LogShipper {
       // A follower that halts again during its rebuild backs off.
       const isAgain = follower.endRebuild !== null && follower.cursor.halted !== null;
       if (follower.cursor !== cursor && !isAgain) {
-        // Failed sends must not lengthen the much longer back-off of a rebuild.
         if (follower.cursor.halted !== null) follower.failures = 0;
         return true;
       }
     }
     follower.endRebuild?.();
     follower.endRebuild = null;
-    if (follower.cursor.halted === null) this.#retry(follower, RETRY_MS, MAX_RETRY_MS);
-    else this.#retry(follower, REBUILD_MS, MAX_REBUILD_MS);
+    if (follower.cursor.halted === null) this.#retry(follower);
+    else this.#pause(follower, backoffMs(REBUILD_MS, MAX_REBUILD_MS, follower.failedRebuilds++));
     return false;
   }
 
@@ -385,9 +387,8 @@ export class LogShipper {
     this.#setup.onFull?.();
   }
 
-  #retry(follower: Follower, firstMs: number, maxMs: number): void {
-    const delayMs = backoffMs(firstMs, maxMs, follower.failures++);
-    this.#pause(follower, delayMs);
+  #retry(follower: Follower): void {
+    this.#pause(follower, backoffMs(RETRY_MS, MAX_RETRY_MS, follower.failures++));
   }
 
   #pause(follower: Follower, delayMs: number): void {

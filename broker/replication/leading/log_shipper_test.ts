@@ -106,7 +106,7 @@ Deno.test("a failed read is retried while other followers are being shipped to",
   assertEquals(lead.isInSync("prompt"), true);
 });
 
-Deno.test("the back-off of a rebuild starts at 5 s, however many sends failed before", async () => {
+Deno.test("the back-off of a rebuild starts at 5 s, whatever was retried before", async () => {
   const disk = new SimulatedDisk();
   const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });
   const log = await store.openLog("streams", KEY);
@@ -115,22 +115,25 @@ Deno.test("the back-off of a rebuild starts at 5 s, however many sends failed be
   const answers = [null, null, null, conflict, null, null];
   const delaysMs: number[] = [];
   const { promise, resolve } = Promise.withResolvers<void>();
+  const pace = new ReplicationThrottle(DEFAULT_REPLICATION_LIMITS);
+  const releaseSlot = pace.begin()!;
   new LogShipper({
     copy: new ReplicaLog(log),
     start: 0,
     followers: [{ node: "a", isVoter: true }],
     ask: () => Promise.resolve(answers.shift() ?? null),
     later: (delayMs, run) => {
-      delaysMs.push(delayMs);
+      if (delaysMs.push(delayMs) === 5) releaseSlot();
       queueMicrotask(answers.length > 0 ? run : resolve);
       return () => {};
     },
     isCompacted: false,
-    pace: new ReplicationThrottle(DEFAULT_REPLICATION_LIMITS),
+    pace,
     onHighWatermark: () => {},
     onAnswer: () => {},
     onFenced: () => {},
   }).wake();
   await promise;
-  assertEquals(delaysMs, [50, 100, 200, 5000, 10_000]);
+  // Three failed sends, two waits for the slot, two failed rebuilds.
+  assertEquals(delaysMs, [50, 100, 200, 50, 100, 5000, 10_000]);
 });
