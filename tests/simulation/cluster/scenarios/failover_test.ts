@@ -126,6 +126,8 @@ async function askDeposedLeader(cluster: SimulatedCluster): Promise<void> {
     for (const answer of await answers()) assertMatch(answer, /: (publish_)?error /);
   };
   assertEquals((await answers()).filter((answer) => answer.includes("error")), []);
+  // A journal write that is still pending would hold back the repeated add.
+  await sleep(6000);
   // Paused, it cannot notice that it is replaced.
   cluster.cut(leader, cluster.plane, ...followers);
   leader.process.pause();
