@@ -86,7 +86,7 @@ Deno.test("callers of the HTTP API", async (test) => {
     assertMatch(await raw.until(/\r\n\r\n/), /^HTTP\/1.1 101/);
   });
 
-  await test.step("a body that is too large, or of nobody, is not kept", async () => {
+  await test.step("an oversized or unauthenticated body is not kept", async () => {
     const before = await broker.residentBytes();
     const chunk = `100000\r\n${"x".repeat(MIB)}\r\n`;
     const head = headOf(broker, "PUT caches/sessions/entries/a", "Transfer-Encoding: chunked");
