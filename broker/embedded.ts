@@ -4,6 +4,7 @@
 import type { Grants as AllGrants, TokenVerifier as VerifierOfAllGrants } from "./auth/grants.ts";
 import { TokenGrants } from "./auth/permissions.ts";
 import type { Catalog as WholeCatalog } from "./catalog/catalog.ts";
+import { NO_POLICY } from "./catalog/served_shards.ts";
 import { defaultSettings } from "./config/load.ts";
 import type { BrokerSettings as AllSettings } from "./config/settings.ts";
 import { startBroker as start } from "./server/server.ts";
@@ -32,7 +33,7 @@ type FirstSetting =
 export type BrokerSettings = WithOptional<AllSettings, Exclude<keyof AllSettings, FirstSetting>>;
 
 /** What one broker serves; without `groups` it has no consumer groups. */
-export type Catalog = WithOptional<WholeCatalog, "groups">;
+export type Catalog = WithOptional<WholeCatalog, "groups" | "shards">;
 
 /**
  * The permissions of one verified token. Without `allowsGroup`, `stream.subscribe` allows consuming
@@ -81,6 +82,7 @@ function wholeCatalog(catalog: Catalog): WholeCatalog {
     streams: catalog.streams,
     caches: catalog.caches,
     groups: catalog.groups ?? null,
+    shards: catalog.shards ?? { policyOf: () => NO_POLICY },
   };
 }
 

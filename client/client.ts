@@ -21,8 +21,15 @@ import {
 import { serves } from "./config/features.ts";
 import type { FeatureName } from "./config/features.ts";
 import { FelixGroup } from "./groups/group_handle.ts";
-import type { GroupHandle, GroupOptions, StreamGroupOptions } from "./groups/group_types.ts";
+import type {
+  GroupHandle,
+  GroupOptions,
+  KafkaGroupList,
+  KafkaGroupsOptions,
+  StreamGroupOptions,
+} from "./groups/group_types.ts";
 import { Groups } from "./groups/groups.ts";
+import { findKafkaGroups } from "./groups/kafka_groups.ts";
 import { HookRunner } from "./hooks.ts";
 import type { ClientStatus } from "./hooks.ts";
 import { inspectorOf } from "./inspect/inspector.ts";
@@ -219,6 +226,7 @@ export class Client implements FelixClient {
       queue: <Data, Result>(queue: string, options?: QueueOptions<Data>) =>
         this.queue<Data, Result>(queue, { ...options, namespace }),
       queues: (options) => this.queues({ ...options, namespace }),
+      kafkaGroups: (options) => this.kafkaGroups({ ...options, namespace }),
       group: (stream, group, options) => this.group(stream, group, { ...options, namespace }),
     };
   }
@@ -316,6 +324,15 @@ export class Client implements FelixClient {
       ({ stream, group }) => this.queue(stream, { namespace, group }),
       call,
     );
+  }
+
+  async kafkaGroups(
+    options: KafkaGroupsOptions & { readonly namespace?: string } = {},
+  ): Promise<KafkaGroupList> {
+    this.#core.hooks.optionNames.check("kafkaGroups", options, known.KAFKA_GROUPS);
+    const namespace = this.#namespace(options);
+    const find = () => findKafkaGroups(this.#fleet, this.#queries, namespace, options.topic);
+    return await this.#ask("kafkaGroups", namespace, options, find);
   }
 
   async createToken(options: CreateTokenOptions): Promise<string> {

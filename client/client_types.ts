@@ -2,7 +2,13 @@
 
 import type { CacheHandle } from "./cache/cache_handle.ts";
 import type { CounterHandle } from "./cache/counter_handle.ts";
-import type { GroupHandle, GroupOptions, StreamGroupOptions } from "./groups/group_types.ts";
+import type {
+  GroupHandle,
+  GroupOptions,
+  KafkaGroupList,
+  KafkaGroupsOptions,
+  StreamGroupOptions,
+} from "./groups/group_types.ts";
 import type { FeatureName } from "./config/features.ts";
 import type { Inspector } from "./inspect/inspect_types.ts";
 import type { QueueHandle, QueueOptions, QueueSummary, SchemaInput } from "./jobs/queue_types.ts";
@@ -46,6 +52,8 @@ export interface NamespaceView {
   ): QueueHandle<Data, Result>;
   /** Lists the job queues that the token may consume from, sorted by name and group. */
   queues(options?: CallOptions): Promise<QueueSummary[]>;
+  /** Lists the Kafka consumer groups that the token may read, with their lag. */
+  kafkaGroups(options?: KafkaGroupsOptions): Promise<KafkaGroupList>;
   /** Returns a handle for a consumer group on a stream in this namespace. */
   group(stream: string, group: string, options?: StreamGroupOptions): GroupHandle;
 }
@@ -86,6 +94,13 @@ export interface FelixClient extends AsyncDisposable {
    * @throws {UnsupportedError} a broker is older than 0.3.0
    */
   queues(options?: CallOptions & { readonly namespace?: string }): Promise<QueueSummary[]>;
+  /**
+   * The Kafka consumer groups of a namespace with their lag, in the topics on which the token may
+   * read them. @throws {UnsupportedError} the broker's release has no Kafka listener
+   */
+  kafkaGroups(
+    options?: KafkaGroupsOptions & { readonly namespace?: string },
+  ): Promise<KafkaGroupList>;
   /**
    * A short-lived token for one of the application's users, to hand to a browser. Needs a client
    * that knows its control plane, as one with `credentials` does.

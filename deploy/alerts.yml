@@ -191,6 +191,20 @@ groups:
           description: >-
             Set a retention (docs/queues.md#retention): `felix queue update QUEUE --retention-ms
             MS`.
+      # A group's coordinator is usually not the leader of its partitions.
+      - record: felix_kafka_group_lag
+        expr: clamp_min(max by (cluster, namespace, topic, partition) (felix_kafka_partition_end_offset) - on (cluster, namespace, topic, partition) group_right max by (cluster, namespace, group, topic, partition) (felix_kafka_group_committed_offset), 0)
+      - alert: FelixKafkaGroupStalled
+        expr: sum by (cluster, namespace, group, topic) (felix_kafka_group_lag unless on (cluster, namespace, group, topic, partition) changes(felix_kafka_group_committed_offset[5m]) > 0) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            The Kafka group {{ $labels.group }} has unread records in a partition of {{
+            $labels.topic }}, and commits nothing.
+          description: >-
+            Run `felix kafka group show GROUP`. Are its consumers running? Delete a group that is no
+            longer used.
       - alert: FelixTimersLate
         expr: felix_jobs_timer_lateness_seconds > 10
         for: 1m

@@ -46,6 +46,27 @@ export async function identify(
       "the user is a credential's name or TENANT/NAME, the password its secret",
     );
   }
+  return { tenant, token: (await credentialTokens(controlPlane, tenant, name, secret!)).broker };
+}
+
+/** The tokens of a credential. */
+export interface CredentialTokens {
+  /** For brokers; renews itself. */
+  readonly broker: TokenProvider;
+  /** Fetches a token for the control plane. */
+  controlPlane(): Promise<string>;
+}
+
+/**
+ * Exchanges a credential, unless it can manage permissions, tenants or brokers.
+ * @throws {Problem | AuthError} `forbidden`, `unauthenticated` or `control_plane_unavailable`
+ */
+export async function credentialTokens(
+  controlPlane: ControlPlane,
+  tenant: string,
+  name: string,
+  secret: string,
+): Promise<CredentialTokens> {
   const ask = (audience: string) => exchange(controlPlane, tenant, { name, secret, audience });
   // A token for brokers would not show all permissions.
   const { perms } = claimsOf(await ask("felix-controlplane"));
@@ -55,7 +76,10 @@ export async function identify(
     throw new Problem(403, "forbidden", message);
   }
   const initial = await ask("felix-broker");
-  return { tenant, token: refreshingToken({ initial, fetch: () => ask("felix-broker") }) };
+  return {
+    broker: refreshingToken({ initial, fetch: () => ask("felix-broker") }),
+    controlPlane: () => ask("felix-controlplane"),
+  };
 }
 
 async function exchange(plane: ControlPlane, tenant: string, body: object): Promise<string> {
@@ -81,7 +105,7 @@ async function exchange(plane: ControlPlane, tenant: string, body: object): Prom
 }
 
 /** The claims of a token, unverified; none if it is malformed. */
-function claimsOf(token: string): Record<string, unknown> {
+export function claimsOf(token: string): Record<string, unknown> {
   try {
     return Object(JSON.parse(decode(token.split(".")[1]!, "base64url")!));
   } catch {

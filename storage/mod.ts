@@ -25,7 +25,7 @@ export {
   RecordKind,
 } from "./format/record.ts";
 export type { BatchTag, LogRecord, NewRecord } from "./format/record.ts";
-export { RecordRun } from "./format/record_run.ts";
+export { type RecordColumns, RecordRun } from "./format/record_run.ts";
 export { shardDirectoryName, shardLabel } from "./format/shard_directory.ts";
 export type { ShardKey } from "./format/shard_directory.ts";
 export { encodeTrimBody } from "./format/trim_body.ts";
@@ -69,6 +69,8 @@ export type { CompactionEnvironment } from "./projections/compactor.ts";
 export { Throttle } from "./projections/throttle.ts";
 export { UseOrder } from "./projections/cache/use_order.ts";
 export { ValueMemory } from "./projections/cache/value_memory.ts";
+export { packSequence } from "./producers/record_sequence.ts";
+export type { RecordSequence } from "./producers/record_sequence.ts";
 export { ProducerTable } from "./producers/producer_table.ts";
 export type { Admission, OfferedBatch } from "./producers/producer_table.ts";
 export type { PlannedCut } from "./recovery/directory_view.ts";

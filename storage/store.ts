@@ -42,6 +42,8 @@ export interface StoreOptions {
   readonly fsyncOf?: Partial<Record<LogKind, FsyncMode>>;
   /** Free space that new data may not use; absent: none. */
   readonly reserve?: ReserveSettings;
+  /** Shards whose logs may use the reserve, as those of groups do. */
+  readonly mayUseReserve?: (key: ShardKey) => boolean;
   /** Wall clock, microseconds since 1970. */
   readonly nowMicros: () => number;
   /**
@@ -97,18 +99,21 @@ export class LogStore {
   readonly #slots = new Map<string, Slot>();
   /** Directories of logs that are damaged and do not open. */
   readonly #damaged = new Set<string>();
+  readonly #mayUseReserve: (key: ShardKey) => boolean;
   #incomingLogs = 0;
   #closed = false;
 
   private constructor(
     environment: LogEnvironment,
-    { disk, root, fsyncOf = {}, reserve = { bytes: 0, writers: 1 } }: StoreOptions,
+    { disk, root, fsyncOf = {}, mayUseReserve = () => false, reserve = { bytes: 0, writers: 1 } }:
+      StoreOptions,
     lock: DiskLock | null,
     files: RestingFiles,
   ) {
     this.replicas = new ReplicaInventory(files, root);
     this.reserve = new DiskReserve(() => disk.space?.(root), reserve, environment.counters);
     this.syncs = files.syncs;
+    this.#mayUseReserve = mayUseReserve;
     this.#environment = environment;
     this.#fsyncOf = fsyncOf;
     this.#root = root;
@@ -230,7 +235,7 @@ export class LogStore {
     if (held !== undefined) return held.opening;
     const label = kind === "streams" ? shardLabel(key) : `${kind}/${shardLabel(key)}`;
     const slot: Slot = {
-      opening: SegmentLog.open(this.#of(kind), directory, label, 0, kind === "streams"),
+      opening: SegmentLog.open(this.#of(kind, key), directory, label, 0, kind === "streams"),
       key,
       log: null,
       retention,
@@ -256,7 +261,13 @@ export class LogStore {
     const name = `${kind}.${shardDirectoryName(key)}.${this.#incomingLogs++}`;
     const directory = `${this.#root}/${INCOMING}/${name}`;
     const label = `${kind}/${shardLabel(key)}`;
-    const log = await SegmentLog.open(this.#of(kind), directory, label, base, kind === "streams");
+    const log = await SegmentLog.open(
+      this.#of(kind, key),
+      directory,
+      label,
+      base,
+      kind === "streams",
+    );
     log.segmentBytes = partBytes(retention, this.settings.segmentBytes);
     return new IncomingLog(this.#environment.disk, log, directory, this.directoryOf(kind, key));
   }
@@ -367,11 +378,12 @@ export class LogStore {
     if (failures.length > 0) throw new AggregateError(failures, "some logs did not close cleanly");
   }
 
-  #of(kind: LogKind): LogEnvironment {
+  #of(kind: LogKind, key: ShardKey): LogEnvironment {
     const { settings } = this.#environment;
     const fsync = this.#fsyncOf[kind] ?? settings.fsync;
     // These logs may use the reserve: they store acks, which let retention free space.
-    const reserve = kind === "groups" || kind === "dead-letters" ? {} : { reserve: this.reserve };
+    const isExempt = kind === "groups" || kind === "dead-letters" || this.#mayUseReserve(key);
+    const reserve = isExempt ? {} : { reserve: this.reserve };
     return { ...this.#environment, ...reserve, settings: { ...settings, fsync } };
   }
 

@@ -28,6 +28,7 @@ export * from "./messages/messages_job_steps.ts";
 export * from "./messages/messages_job_wait.ts";
 export * from "./messages/messages_backup.ts";
 export * from "./messages/messages_stats.ts";
+export * from "./messages/messages_kafka.ts";
 export * from "./messages/job_limits.ts";
 export * from "./messages/group_list.ts";
 export * from "./messages/messages.ts";

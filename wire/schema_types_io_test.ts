@@ -18,6 +18,7 @@ const FILES = [
   "messages_job_wait.ts",
   "messages_backup.ts",
   "messages_stats.ts",
+  "messages_kafka.ts",
 ];
 
 /** Members of an interface as `name?: type`, in order. */
@@ -105,7 +106,7 @@ Deno.test("every shared object shape has an interface with the same members", ()
     assert(declared !== undefined, `no interface ${name}`);
     assertEquals(declared, shape.members.map(memberText), name);
   }
-  assertEquals(objects, 31);
+  assertEquals(objects, 35);
 });
 
 Deno.test("every message is in the union and every interface of a message has a table", () => {

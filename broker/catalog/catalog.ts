@@ -2,6 +2,7 @@
 // a list adds what is new and removes what is no longer listed. A change of shard count, routing or
 // durability is refused, and the old definition stays.
 
+import { KAFKA_GROUPS } from "@felix/service";
 import type {
   CacheEnvironment,
   LogStore,
@@ -13,6 +14,7 @@ import { StorageError } from "@felix/storage";
 import { CacheRegistry, jobEnvironment, StreamRegistry } from "../core/mod.ts";
 import type { Cache, CacheDefinition, CacheOnLogs, GroupEnvironment } from "../core/mod.ts";
 import type { Stream, StreamDefinition, StreamRegistryOptions } from "../core/mod.ts";
+import { effectiveRetention } from "./catalog_file.ts";
 import type { CatalogFile, ListedStream } from "./catalog_file.ts";
 import { nextTick } from "./cron.ts";
 import { DurableCaches } from "./durable_caches.ts";
@@ -20,7 +22,7 @@ import { DurableGroups } from "./durable_groups.ts";
 import { cacheName, register, streamName, unlessDamaged, unlisted } from "./list_change.ts";
 import type { Change, RefusedChange } from "./list_change.ts";
 import { ServedShards } from "./served_shards.ts";
-import type { CatalogShard } from "./served_shards.ts";
+import type { CatalogShard, StreamPolicy } from "./served_shards.ts";
 import { ShardBackups } from "./shard_backups.ts";
 import { identityOf, LOGS_ON_DISK, shardKeysOf } from "./shard_keys.ts";
 
@@ -34,6 +36,8 @@ export interface Catalog {
   readonly caches: CacheRegistry;
   /** Consumer groups of durable streams; `null` without storage. */
   readonly groups: DurableGroups | null;
+  /** The retention and cleanup policy of its streams. */
+  readonly shards: Pick<ServedShards, "policyOf">;
   /** Backup and restore of its shards; `null` or absent: nothing is stored. */
   readonly backups?: ShardBackups | null;
 }
@@ -83,10 +87,11 @@ export class ListedCatalog implements Catalog {
   readonly #tenants = new Set<string>();
   readonly #store: LogStore | null;
   readonly #retention: RetentionPolicy;
-  /** Retention by stream identity, which also applies to shards that move here later. */
-  readonly #retentionByStream = new Map<string, RetentionPolicy>();
+  /** Policies by stream identity, which also apply to shards that move here later. */
+  readonly #policyByStream = new Map<string, StreamPolicy>();
   readonly #durableCaches: DurableCaches | null;
   readonly #serves: (shard: CatalogShard) => boolean;
+  #hasKafkaGroups = false;
 
   /**
    * An empty catalog.
@@ -107,7 +112,7 @@ export class ListedCatalog implements Catalog {
       caches: this.caches,
       groups: this.groups,
       store,
-      retentionByStream: this.#retentionByStream,
+      policyByStream: this.#policyByStream,
       serves: this.#serves,
       isReplicated: isCopied,
     });
@@ -120,13 +125,15 @@ export class ListedCatalog implements Catalog {
   }
 
   /**
-   * Updates the catalog to match `file`. A durable stream or cache that is no longer listed keeps
-   * its files, and gets its data back if it is listed again, unless `file` lists it as deleted. A
+   * Updates the catalog to match `listed`. A durable stream or cache that is no longer listed keeps
+   * its files, and gets its data back if it is listed again, unless it is listed as deleted. A
    * changed retention applies from the next retention pass.
    *
    * Without a store this is synchronous and the result can be read at once; with one, await it.
    */
-  apply(file: CatalogFile): CatalogChange & Promise<CatalogChange> {
+  apply(listed: CatalogFile): CatalogChange & Promise<CatalogChange> {
+    this.#hasKafkaGroups ||= listed.enablesKafka === true;
+    const file = this.#hasKafkaGroups ? withKafkaGroups(listed) : listed;
     const change = {
       added: [] as string[],
       removed: [] as string[],
@@ -221,7 +228,7 @@ export class ListedCatalog implements Catalog {
     const dropped = unlisted(replaced ?? this.streams.list(), streams, deleted);
     for (const { definition } of dropped) {
       this.streams.remove(definition.tenant, definition.namespace, definition.stream);
-      this.#retentionByStream.delete(identityOf(definition));
+      this.#policyByStream.delete(identityOf(definition));
       removed.push(streamName(definition));
     }
     return dropped;
@@ -270,8 +277,9 @@ export class ListedCatalog implements Catalog {
     try {
       const logs = known ? [] : await this.#openLogs(keys, change);
       if (this.#registerStream(listed, logs, change)) {
-        const policy = { ...this.#retention, ...listed.retention };
-        this.#retentionByStream.set(identityOf(listed), policy);
+        const policy = effectiveRetention(listed, this.#retention);
+        const isCompact = listed.isCompact ?? false;
+        this.#policyByStream.set(identityOf(listed), { retention: policy, isCompact });
         for (const key of keys) this.#store?.setRetention("streams", key, policy);
       } else if (!known) await this.#closeLogs(keys);
     } catch (error) {
@@ -281,7 +289,7 @@ export class ListedCatalog implements Catalog {
   }
 
   #registerStream(
-    { retention: _, ...definition }: ListedStream,
+    { retention: _, isCompact: __, ...definition }: ListedStream,
     logs: readonly (SegmentLog | null)[],
     change: Change,
   ): boolean {
@@ -352,6 +360,11 @@ export class ListedCatalog implements Catalog {
       }
     });
   }
+}
+
+function withKafkaGroups(file: CatalogFile): CatalogFile {
+  const hidden = file.tenants.map((tenant) => ({ tenant, ...KAFKA_GROUPS }));
+  return { ...file, caches: [...file.caches, ...hidden] };
 }
 
 function durableParts(

@@ -7,7 +7,12 @@ import type { CacheDefinition, StreamDefinition } from "../core/mod.ts";
 export interface ListedStream extends StreamDefinition {
   /** Retention per shard of a durable stream; the broker's default fills in absent limits. */
   readonly retention?: RetentionPolicy;
+  /** Its cleanup policy is `compact`: it keeps every record, whatever its retention. */
+  readonly isCompact?: boolean;
 }
+
+/** The value of `max_age_seconds` or `max_size_bytes` that lifts the broker's default limit. */
+export const UNLIMITED: number = Number.MAX_SAFE_INTEGER;
 
 /** What a catalog file lists. */
 export interface CatalogFile {
@@ -18,6 +23,8 @@ export interface CatalogFile {
   readonly replaces?: Pick<CatalogFile, "streams" | "caches">;
   /** Deleted since the previous list. Their files are removed too. */
   readonly deleted?: readonly (StreamDefinition | CacheDefinition)[];
+  /** Each tenant of this list and all later ones gets the hidden cache of Kafka groups. */
+  readonly enablesKafka?: true;
   /** The file is blank, as opposed to listing nothing. */
   readonly isBlank?: true;
 }
@@ -31,12 +38,26 @@ export class CatalogError extends Error {
 
 /**
  * Converts from the field names of catalog files and the control plane (spec/controlplane.md §3).
+ * `UNLIMITED` becomes `Infinity`.
  */
 export function retentionPolicy(
   { max_age_seconds, max_size_bytes }: Record<"max_age_seconds" | "max_size_bytes", number | null>,
 ): RetentionPolicy {
   return {
-    ...(max_size_bytes === null ? {} : { maxBytes: max_size_bytes }),
-    ...(max_age_seconds === null ? {} : { maxAgeMicros: max_age_seconds * 1_000_000 }),
+    ...(max_size_bytes === null ? {} : { maxBytes: limitOf(max_size_bytes) }),
+    ...(max_age_seconds === null ? {} : { maxAgeMicros: limitOf(max_age_seconds) * 1_000_000 }),
   };
+}
+
+function limitOf(bound: number): number {
+  return bound === UNLIMITED ? Infinity : bound;
+}
+
+/** The limits that apply to a stream's logs, given the broker's `defaults`. All are finite. */
+export function effectiveRetention(
+  { retention, isCompact }: Pick<ListedStream, "retention" | "isCompact">,
+  defaults: RetentionPolicy,
+): RetentionPolicy {
+  const limits = isCompact ? [] : Object.entries({ ...defaults, ...retention });
+  return Object.fromEntries(limits.filter(([, limit]) => limit !== Infinity));
 }

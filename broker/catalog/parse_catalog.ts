@@ -1,6 +1,7 @@
 // Reads a catalog file (YAML). Rule: an unknown key, a missing name, a name twice or a value out of
 // range is refused with its path; a key without a value is as good as none.
 
+import { isHiddenNamespace } from "@felix/service";
 import { parse } from "yaml";
 import * as z from "zod";
 import { MAX_SHARDS } from "../core/mod.ts";
@@ -23,10 +24,11 @@ const Stream = mapOf({
   routing: z.enum(["modulo", "jump_hash"], "must be modulo or jump_hash").nullish(),
   durable: z.boolean("must be true or false").nullish(),
   retention: mapOf({ max_size_bytes: Bound, max_age_seconds: Bound }).nullish(),
+  cleanup_policy: z.enum(["compact"], "must be compact").nullish(),
 });
 const Cache = mapOf({ name: Name, shards: Shards.nullish() });
 const Namespace = mapOf({
-  name: Name,
+  name: Name.refine((name) => !isHiddenNamespace(name), "is reserved"),
   streams: listOf(Stream, "name"),
   caches: listOf(Cache, "name"),
 });
@@ -49,7 +51,9 @@ export function catalogOf(document: unknown): CatalogFile {
   for (const tenant of data.tenants) {
     for (const namespace of tenant.namespaces) {
       const scope = { tenant: tenant.id, namespace: namespace.name };
-      for (const { name, shards, routing, durable, retention } of namespace.streams) {
+      for (
+        const { name, shards, routing, durable, retention, cleanup_policy } of namespace.streams
+      ) {
         streams.push({
           ...scope,
           stream: name,
@@ -57,6 +61,7 @@ export function catalogOf(document: unknown): CatalogFile {
           routing: routing ?? "modulo",
           durable: durable ?? false,
           retention: retention ? retentionPolicy(retention) : {},
+          ...cleanup_policy === "compact" && { isCompact: true },
         });
       }
       for (const { name, shards } of namespace.caches) {

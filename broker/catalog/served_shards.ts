@@ -12,14 +12,25 @@ export interface CatalogShard extends ShardKey {
   readonly kind: "stream" | "cache";
 }
 
+/** What a stream keeps. */
+export interface StreamPolicy {
+  /** Includes the broker's defaults; an absent limit is unlimited. */
+  readonly retention: RetentionPolicy;
+  /** Its cleanup policy is `compact`, so it has no limits. */
+  readonly isCompact: boolean;
+}
+
+/** The policy of a stream that keeps everything and is not marked as compact. */
+export const NO_POLICY: StreamPolicy = { retention: {}, isCompact: false };
+
 /** The parts of a catalog that `ServedShards` acts on. */
 export interface ServedShardsOptions {
   readonly streams: StreamRegistry;
   readonly caches: CacheRegistry;
   readonly groups: DurableGroups | null;
   readonly store: LogStore | null;
-  /** Retention by stream identity; the catalog updates it. */
-  readonly retentionByStream: ReadonlyMap<string, RetentionPolicy>;
+  /** Policies by stream identity; the catalog updates them. */
+  readonly policyByStream: ReadonlyMap<string, StreamPolicy>;
   /** Whether a shard is assigned to this broker. */
   readonly serves: (shard: CatalogShard) => boolean;
   /** Whether replication opens and closes a shard's logs. */
@@ -32,7 +43,7 @@ export class ServedShards {
   readonly caches: CacheRegistry;
   readonly #groups: DurableGroups | null;
   readonly #store: LogStore | null;
-  readonly #retentionByStream: ReadonlyMap<string, RetentionPolicy>;
+  readonly #policyByStream: ReadonlyMap<string, StreamPolicy>;
   readonly #serves: (shard: CatalogShard) => boolean;
   readonly #isReplicated: (shard: CatalogShard) => boolean;
 
@@ -41,7 +52,7 @@ export class ServedShards {
     this.caches = options.caches;
     this.#groups = options.groups;
     this.#store = options.store;
-    this.#retentionByStream = options.retentionByStream;
+    this.#policyByStream = options.policyByStream;
     this.#serves = options.serves;
     this.#isReplicated = options.isReplicated;
   }
@@ -80,8 +91,8 @@ export class ServedShards {
     const { definition } = shard.stream;
     const key = streamShardKey(definition, index);
     if (isServed) {
-      const retentionByStream = this.#retentionByStream.get(identityOf(definition));
-      const log = definition.durable ? await this.openLog(key, retentionByStream) : null;
+      const policy = this.#policyByStream.get(identityOf(definition));
+      const log = definition.durable ? await this.openLog(key, policy?.retention) : null;
       const taken = this.streams.take(shard, log);
       this.#groups?.serve(taken);
       return;
@@ -168,9 +179,14 @@ export class ServedShards {
   }
 
   /** A stream's effective retention, including the broker's defaults. */
-  retentionOf({ tenant, namespace, name }: Omit<ShardKey, "shard">): RetentionPolicy {
+  retentionOf(stream: Omit<ShardKey, "shard">): RetentionPolicy {
+    return this.policyOf(stream).retention;
+  }
+
+  /** A stream's effective retention and its cleanup policy; no limits if it is unknown. */
+  policyOf({ tenant, namespace, name }: Omit<ShardKey, "shard">): StreamPolicy {
     const stream = this.streams.find(tenant, namespace, name);
-    return (stream && this.#retentionByStream.get(identityOf(stream.definition))) ?? {};
+    return (stream && this.#policyByStream.get(identityOf(stream.definition))) ?? NO_POLICY;
   }
 
   /** Whether a shard is served here now. */

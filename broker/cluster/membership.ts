@@ -15,6 +15,8 @@ export interface Registration {
   readonly advertise_addr: string;
   /** Where clients reach it, `host:port`. */
   readonly client_addr: string;
+  /** Where Kafka clients reach it, `host:port`; absent without a listener. */
+  readonly kafka_addr?: string;
   readonly region: string;
   readonly zone?: string;
   /** Id of its data directory. */
@@ -33,8 +35,10 @@ export interface MembershipOptions {
   readonly registration: Registration;
   readonly counters: MembershipCounters;
   readonly log: Logger;
-  /** Receives the enabled fleet features, with every response. */
-  readonly onFeatures?: (features: ReadonlySet<string>) => void;
+  /** Receives the enabled fleet features, with every response, and when its request was sent. */
+  readonly onFeatures?: (features: ReadonlySet<string>, sent: Instant) => void;
+  /** Receives the cluster's id, with every registration. */
+  readonly onClusterId?: (id: string) => void;
   /** The machine's state, for a heartbeat that is sent now. */
   readonly health?: (sent: Instant) => object;
   /** Receives the `clock_offset_ms` of each heartbeat's response. */
@@ -48,6 +52,8 @@ export interface MembershipOptions {
 
 /** Fields of the responses to both registrations and heartbeats. */
 interface Terms {
+  /** Only in the response to a registration, and not from earlier releases. */
+  readonly cluster_id?: string;
   readonly heartbeat_interval_ms: number;
   readonly expiry_timeout_ms: number;
   readonly fleet_features?: readonly string[];
@@ -221,7 +227,8 @@ export class Membership {
   #take(sent: Instant, lifecycle: string, terms: Terms) {
     this.#terms = terms;
     this.#features = this.#features.union(new Set(terms.fleet_features));
-    this.#options.onFeatures?.(this.#features);
+    this.#options.onFeatures?.(this.#features, sent);
+    if (terms.cluster_id !== undefined) this.#options.onClusterId?.(terms.cluster_id);
     this.#accepted = sent;
     const expiryTimeoutMs = terms.expiry_timeout_ms;
     return this.lease.answer(sent, this.#options.now(), { lifecycle, expiryTimeoutMs });

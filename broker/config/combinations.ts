@@ -27,6 +27,7 @@ export function checkCombinations(settings: ResolvedSettings): void {
   checkClientCa(settings);
   checkCipherSuites(settings);
   checkWeb(settings);
+  checkKafka(settings);
   checkSizes(settings);
   checkPorts(settings);
   atMost(
@@ -195,6 +196,30 @@ function checkWeb(settings: ResolvedSettings): void {
   throw conflict(
     `${name} needs the TCP listener, and FELIX_TCP_LISTENER is off: unset one of them`,
   );
+}
+
+function checkKafka(settings: ResolvedSettings): void {
+  const name = "FELIX_KAFKA_LISTEN";
+  const listen = settings.addressOrNull(name);
+  const isPlaintext = settings.boolean("FELIX_KAFKA_PLAINTEXT");
+  const isAnonymous = settings.textOrNull("FELIX_KAFKA_ANONYMOUS_TOKEN") !== null;
+  const isLoopback = /^(127\.|::1$)/.test(listen?.hostname ?? "");
+  if ((isPlaintext || isAnonymous) && !isLoopback) {
+    const unsafe = isPlaintext ? "FELIX_KAFKA_PLAINTEXT" : "FELIX_KAFKA_ANONYMOUS_TOKEN";
+    throw conflict(`${unsafe} needs a loopback address in ${name}, such as 127.0.0.1:9092`);
+  }
+  if (listen === null) return;
+  if (settings.textOrNull("FELIX_DURABLE_STORAGE_DIR") === null) {
+    throw new ConfigError("missing", `${name} is set, so FELIX_DURABLE_STORAGE_DIR must be set`);
+  }
+  if (settings.number("FELIX_BROKER_WORKERS") > 1) {
+    throw conflict(
+      `${name} supports only one worker: unset FELIX_BROKER_WORKERS, or use felix server --workers`,
+    );
+  }
+  if (isPlaintext && settings.textOrNull("FELIX_TLS_CLIENT_CA") !== null) {
+    throw conflict("FELIX_KAFKA_PLAINTEXT would bypass FELIX_TLS_CLIENT_CA: unset one of them");
+  }
 }
 
 function checkSizes(settings: ResolvedSettings): void {

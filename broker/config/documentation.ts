@@ -47,7 +47,8 @@ tenants:
 \`\`\`
 
 \`shards\` is 1 to 1024, \`routing\` is \`modulo\` or \`jump_hash\`, and \`durable: true\` needs
-\`FELIX_DURABLE_STORAGE_DIR\`. On SIGHUP the file is reloaded: new entries are
+\`FELIX_DURABLE_STORAGE_DIR\`. A stream with \`cleanup_policy: compact\` keeps every record,
+whatever the retention. On SIGHUP the file is reloaded: new entries are
 added, missing ones are removed, and a changed shard count, routing or durability is refused and
 logged.
 `;

@@ -15,6 +15,7 @@ import { checkCombinations, combinationWarnings } from "./combinations.ts";
 import type { BrokerSettings } from "./settings.ts";
 import { SETTINGS } from "./table.ts";
 import { CLUSTER_SETTINGS, INTERNAL_SETTINGS } from "./table_cluster.ts";
+import { KAFKA_SETTINGS } from "./table_kafka.ts";
 import { IDENTITY_SETTINGS, LIFECYCLE_SETTINGS, LISTENER_SETTINGS } from "./table_process.ts";
 import { QUOTA_SETTINGS } from "./table_quotas.ts";
 import { GROUP_SETTINGS, STORAGE_SETTINGS } from "./table_storage.ts";
@@ -125,6 +126,7 @@ function toBrokerSettings(
     ...valuesOf(QUOTA_SETTINGS, resolved),
     ...valuesOf(DELIVERY_SETTINGS, resolved),
     ...valuesOf(LIFECYCLE_SETTINGS, resolved),
+    kafka: valuesOf(KAFKA_SETTINGS, resolved),
     internalTransport: transport,
     internal: {
       ...internal,

@@ -50,7 +50,28 @@ const REFUSED: readonly [string, LoadOptions, ConfigErrorCode, string][] = [
   ["set of an unknown key", { args: ["--set", "x=1"] }, "unknown_key", "unknown key"],
   ["secret as argument", { args: ["--set", "FELIX_NODE_TOKEN=1"] }, "bad_argument", "secret"],
   ["member without address", { env: { FELIX_NODE_ID: "b1" } }, "missing", "must be set"],
-  ["Kafka", { env: { FELIX_KAFKA_LISTEN: "0.0.0.0:9092" } }, "not_available", "Kafka"],
+  ["Kafka in memory", { env: { FELIX_KAFKA_LISTEN: "0.0.0.0:9092" } }, "missing", "STORAGE_DIR"],
+  [
+    "Kafka in plain text beyond loopback",
+    { env: { FELIX_KAFKA_LISTEN: "0.0.0.0:9092", FELIX_KAFKA_PLAINTEXT: "true" } },
+    "conflict",
+    "loopback",
+  ],
+  [
+    "anonymous Kafka clients beyond loopback",
+    { env: { FELIX_KAFKA_LISTEN: "[::]:9092", FELIX_KAFKA_ANONYMOUS_TOKEN: "abc" } },
+    "conflict",
+    "loopback",
+  ],
+  [
+    "Kafka with workers",
+    {
+      env: { FELIX_KAFKA_LISTEN: "127.0.0.1:9092", FELIX_QUIC_BIND: "127.0.0.1:5000" },
+      yaml: "workers: 2\nstorage:\n  dir: /data",
+    },
+    "conflict",
+    "one worker",
+  ],
   [
     "client CA without TCP",
     { env: { FELIX_TLS_CLIENT_CA: "/ca", FELIX_TCP_LISTENER: "off" } },

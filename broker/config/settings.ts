@@ -4,6 +4,7 @@
 
 import type { Values } from "@felix/service";
 import type { CLUSTER_SETTINGS, INTERNAL_SETTINGS } from "./table_cluster.ts";
+import type { KAFKA_SETTINGS } from "./table_kafka.ts";
 import type { IDENTITY_SETTINGS, LIFECYCLE_SETTINGS, LISTENER_SETTINGS } from "./table_process.ts";
 import type { QUOTA_SETTINGS } from "./table_quotas.ts";
 import type { GROUP_SETTINGS, STORAGE_SETTINGS } from "./table_storage.ts";
@@ -25,6 +26,9 @@ export interface InternalSettings
   readonly dialBind: string | null;
 }
 
+/** The settings of the Kafka listener, which is off while `listen` is `null`. */
+export type KafkaSettings = Values<typeof KAFKA_SETTINGS>;
+
 /** All settings of a broker process; docs/configuration.md describes each. */
 export interface BrokerSettings
   extends
@@ -38,6 +42,8 @@ export interface BrokerSettings
     Values<typeof QUOTA_SETTINGS>,
     Values<typeof DELIVERY_SETTINGS>,
     Values<typeof LIFECYCLE_SETTINGS> {
+  /** The Kafka listener. */
+  readonly kafka: KafkaSettings;
   /** Connections to the other brokers. */
   readonly internal: InternalSettings;
   /** The transport that is tried first with other brokers (spec/replication.md §4.4). */

@@ -3,6 +3,7 @@
 import { settingsIn, SettingsTable } from "@felix/service";
 import type { Setting, SettingGroup } from "@felix/service";
 import { CLUSTER_SETTINGS, INTERNAL_SETTINGS } from "./table_cluster.ts";
+import { KAFKA_SETTINGS } from "./table_kafka.ts";
 import { INEFFECTIVE_SETTINGS, REFUSED_SETTINGS } from "./table_not_applied.ts";
 import { IDENTITY_SETTINGS, LIFECYCLE_SETTINGS, LISTENER_SETTINGS } from "./table_process.ts";
 import { QUOTA_SETTINGS } from "./table_quotas.ts";
@@ -20,6 +21,7 @@ const GROUPS: Readonly<Record<string, SettingGroup>> = {
   "Streams, caches and delivery": DELIVERY_SETTINGS,
   "Durable storage": STORAGE_SETTINGS,
   "Consumer groups": GROUP_SETTINGS,
+  "Kafka listener": KAFKA_SETTINGS,
   "Lifecycle and logs": LIFECYCLE_SETTINGS,
 };
 

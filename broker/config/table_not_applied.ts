@@ -7,7 +7,6 @@ import {
   choice,
   COUNT,
   COUNT_OR_ZERO,
-  HOST_PORT,
   integer,
   PATH,
   setting,
@@ -17,10 +16,6 @@ import type { Kind, Setting, SettingDetails } from "@felix/service";
 
 /** Settings that prevent startup when set. */
 export const REFUSED_SETTINGS: readonly Setting[] = [
-  setting("FELIX_KAFKA_LISTEN", TEXT, null, {
-    effect: "refused",
-    summary: "this build has no Kafka listener; unset it",
-  }),
   setting("FELIX_TLS_CLIENT_CERT_BIND_SUBJECT", BOOLEAN, null, {
     effect: "refused",
     harmless: false,
@@ -135,7 +130,6 @@ export const INEFFECTIVE_SETTINGS: readonly Setting[] = [
     FELIX_REGION_BRIDGES: null,
     FELIX_SERVICE_INSTANCE_ID: null,
     FELIX_KAFKA_ANONYMOUS_TENANT: null,
-    FELIX_KAFKA_DEFAULT_NAMESPACE: null,
   }),
   ...without("absent", integer(1, 100), {
     FELIX_DURABLE_ROLLOVER_THRESHOLD_PERCENT: null,
@@ -146,9 +140,6 @@ export const INEFFECTIVE_SETTINGS: readonly Setting[] = [
   }),
   ...without("absent", choice("majority", "lease"), {
     FELIX_QUORUM_READS: null,
-  }),
-  ...without("absent", HOST_PORT, {
-    FELIX_KAFKA_ADVERTISE_ADDR: null,
   }),
 ];
 

@@ -21,6 +21,10 @@ export interface QuorumCommitter extends Committer {
   readonly isQuorum: boolean;
   /** Whether the followers have stopped responding. New writes are refused until they respond. */
   readonly isStalled: boolean;
+  /** A majority has every offset below this, whatever the consistency. */
+  readonly replicated?: number;
+  /** Resolves when `replicated` reaches `next`, without a timeout. @throws {CommitUnknownError} */
+  replicate?(next: number): Promise<void>;
   /** Called when `isStalled` changes. Set by the shard. */
   onStalled: (() => void) | null;
   /**

@@ -2,7 +2,7 @@
 // streams, caches and users' tokens (spec/operations.md §17). It edits the broker's catalog, so
 // `dev` needs no control plane process.
 
-import { ALL_BROKER_ACTIONS } from "@felix/service";
+import { ALL_BROKER_ACTIONS, STREAM_NAME } from "@felix/service";
 import * as z from "zod";
 import { CatalogError } from "../catalog/catalog_file.ts";
 import { namespaceIn } from "./dev_catalog.ts";
@@ -24,12 +24,14 @@ const Name = z.string().regex(
   /^[A-Za-z0-9][A-Za-z0-9._-]{0,127}$/,
   "1 to 128 letters, digits, '-', '_' and '.', the first a letter or digit",
 );
+const StreamName = z.string().regex(STREAM_NAME.pattern, STREAM_NAME.rule);
 const Bound = z.int().min(1).nullable().default(null);
 const Settings = z.object({
   shards: z.int().min(1).max(1024).default(1),
   durable: z.boolean().optional(),
   routing: z.enum(["modulo", "jump_hash"]).default("modulo"),
   retention: z.object({ max_age_seconds: Bound, max_size_bytes: Bound }).optional(),
+  cleanup_policy: z.enum(["compact"]).optional(),
   replication_factor: z.int().min(1).max(9).default(1),
 });
 
@@ -51,21 +53,27 @@ class Refused extends Error {
   }
 }
 
+/** Whether a broker token allows `stream.manage` on a stream. */
+export type ManagesStream = (token: string, scope: Scope, stream: string) => Promise<boolean>;
+
 /** The request handler; `isOperator` checks a bearer token. */
 export function adminApi(
   catalog: DevCatalog,
   isOperator: (token: string) => Promise<boolean>,
   mint: MintToken,
+  managesStream: ManagesStream = () => Promise.resolve(false),
 ): (request: Request) => Promise<Response> {
   return async (request) => {
     try {
       if (/^\/v1\/system\/(live|ready|health)$/.test(new URL(request.url).pathname)) {
         return Response.json({ status: "ok" });
       }
-      if (!await isOperator(request.headers.get("authorization")?.replace(/^Bearer /i, "") ?? "")) {
+      const token = request.headers.get("authorization")?.replace(/^Bearer /i, "") ?? "";
+      const body: unknown = await request.json().catch(() => null);
+      const topic = changedStream(request, body);
+      if (!await isOperator(token) && !(topic && await managesStream(token, ...topic))) {
         throw new Refused(401, "unauthorized", "use the token in operatorTokenFile of dev.json");
       }
-      const body: unknown = await request.json().catch(() => null);
       const isForUser = new URL(request.url).pathname === `/v1/tenants/${TENANT}/token/user`;
       if (isForUser && request.method === "POST") return await userToken(body, mint);
       return await catalog.inTurn(() => answer(catalog, request, body));
@@ -74,6 +82,16 @@ export function adminApi(
       return Response.json({ code, message, request_id: null }, { status });
     }
   };
+}
+
+/** The stream that a request creates or deletes, as the Kafka listener does for its clients. */
+function changedStream({ method, url }: Request, body: unknown): [Scope, string] | null {
+  const { tenant, namespace, kind, name } = ROUTE.exec(url)?.pathname.groups ?? {};
+  if (tenant === undefined || namespace === undefined || kind !== "streams") return null;
+  const created = z.object({ stream: z.string() }).safeParse(body).data?.stream;
+  const isCreation = method === "POST" && name === undefined;
+  const stream = isCreation ? created : method === "DELETE" ? name : undefined;
+  return stream === undefined ? null : [{ tenant, namespace }, stream];
 }
 
 /** Mints a user token, as a control plane would for a caller with full access to the tenant. */
@@ -171,11 +189,23 @@ class ResourceList {
   }
 
   async create(body: unknown): Promise<Response> {
-    const name = z.object({ [this.#noun]: Name }).parse(body)[this.#noun]!;
-    const { shards, routing, retention = null, durable = true } = this.#settings(body);
-    const entry = this.kind === "caches"
-      ? { name, shards }
-      : { name, shards, routing, retention, durable: durable && !this.catalog.isInMemory };
+    const name = z.object({ [this.#noun]: this.kind === "streams" ? StreamName : Name }).parse(
+      body,
+    )[this.#noun]!;
+    const { shards, routing, retention = null, durable = true, cleanup_policy } = this.#settings(
+      body,
+    );
+    if (cleanup_policy !== undefined && this.kind === "streams" && !durable) {
+      throw new Refused(400, "validation_error", "cleanup_policy: only for a durable stream");
+    }
+    const entry: Entry = this.kind === "caches" ? { name, shards } : {
+      name,
+      shards,
+      routing,
+      retention,
+      durable: durable && !this.catalog.isInMemory,
+      ...cleanup_policy && { cleanup_policy },
+    };
     if (entry.durable === false && durable) {
       this.#warnings.push("dev runs with --memory: the stream is not durable and has no queues");
     }
@@ -195,8 +225,9 @@ class ResourceList {
     const { retention } = this.#settings(body);
     const asked: Record<string, unknown> = { ...body as object };
     const current: Record<string, unknown> = { routing: "modulo", ...this.#body(existing) };
-    const fixed = (this.kind === "streams" ? ["shards", "routing", "durable"] : ["shards"])
-      .find((field) => (asked[field] ?? current[field]) !== current[field]);
+    const fixed =
+      (this.kind === "streams" ? ["shards", "routing", "durable", "cleanup_policy"] : ["shards"])
+        .find((field) => (asked[field] ?? current[field]) !== current[field]);
     if (fixed !== undefined) {
       const message = `${fixed} is fixed at creation: create a new ${this.#noun}`;
       throw new Refused(409, "conflict", message);
@@ -254,7 +285,7 @@ class ResourceList {
     return Response.json(this.#body(entry), { status, headers: { "x-felix-warnings": warnings } });
   }
 
-  #body({ name, shards, durable, routing, retention }: Entry): object {
+  #body({ name, shards, durable, routing, retention, cleanup_policy }: Entry): object {
     const common = {
       tenant_id: this.scope.tenant,
       namespace: this.scope.namespace,
@@ -269,6 +300,7 @@ class ResourceList {
       delivery: "AtLeastOnce",
       durable: durable ?? false,
       retention: { max_age_seconds: null, max_size_bytes: null, ...retention },
+      ...cleanup_policy && { cleanup_policy },
       ...routing === "jump_hash" && { routing },
     };
   }

@@ -5,7 +5,10 @@ import { consoleSite, SignInLinks } from "@felix/console";
 import { readFileOrNull } from "@felix/service";
 import { createLocalJWKSet, jwtVerify } from "jose";
 import { join } from "@std/path";
+import { objectPath } from "../auth/object_path.ts";
+import { grantsFrom } from "../auth/permissions.ts";
 import { adminApi } from "./admin_api.ts";
+import type { ManagesStream } from "./admin_api.ts";
 import type { DevCatalog } from "./dev_catalog.ts";
 import { mintDevelopmentToken, writeWhole } from "./development_token.ts";
 import { nextLinkLine } from "./greeting.ts";
@@ -42,6 +45,7 @@ export async function serveAdmin(
     catalog,
     (token) => jwtVerify(token, keys, { audience: AUDIENCE }).then(() => true, () => false),
     (request) => mintDevelopmentToken(directory, request),
+    managesStreamBy(keys),
   );
   const links: SignInLinks = new SignInLinks({
     namespace: NAMESPACE,
@@ -69,4 +73,16 @@ export async function serveAdmin(
   const address = `${url}/console/`;
   const access = { controlplanes: [url], operatorTokenFile, console: address };
   return { access, link: links.link(address) };
+}
+
+/** Checks broker tokens against the development keys. */
+export function managesStreamBy(keys: ReturnType<typeof createLocalJWKSet>): ManagesStream {
+  return async (token, { tenant, namespace }, stream) => {
+    const verified = await jwtVerify(token, keys, { audience: "felix-broker" }).catch(() => null);
+    const { tid, perms, sub: subject = "", exp: expiresAtSeconds = 0 } = verified?.payload ?? {};
+    if (tid !== tenant || !Array.isArray(perms)) return false;
+    const permissions = perms.map(String);
+    const { grants } = grantsFrom({ tenant, subject, expiresAtSeconds, permissions });
+    return grants.allows("stream.manage", `stream:${objectPath(tenant, namespace, stream)}`);
+  };
 }

@@ -15,6 +15,7 @@ import { removeIfThere, replaceFile } from "../process/files.ts";
 import { programArguments } from "../process/program.ts";
 import type { DevOptions } from "./dev_arguments.ts";
 import { felixCommand, nextLinkLine } from "./greeting.ts";
+import { kafkaControlPlaneSettings, kafkaSettings, kafkaSnippet } from "./kafka.ts";
 import { NAMESPACE, TENANT } from "./state.ts";
 
 const BROKERS = ["broker-1", "broker-2", "broker-3"];
@@ -62,7 +63,7 @@ async function startCluster(
   devFile: string,
   processes: Supervisor,
 ): Promise<void> {
-  const planes = await startControlPlanes(options.state, processes);
+  const planes = await startControlPlanes(options, processes);
   const { caFile, plans } = await planBrokers(options, planes);
   const brokers = new Map<string, RunningBroker>();
   let described: object | null = null;
@@ -102,6 +103,7 @@ async function startCluster(
     console: site.address,
     caFile,
     webSocket: running.flatMap(({ webSocket }) => webSocket ?? []).join(",") || undefined,
+    kafka: running.flatMap(({ kafka }) => kafka ?? []).join(",") || undefined,
     tokenFile: planes.clientTokenFile,
     operatorTokenFile: planes.tokenFile,
     tenant: TENANT,
@@ -118,7 +120,7 @@ async function startCluster(
  * @throws {ClusterFailed} if they exit
  */
 async function startControlPlanes(
-  directory: string,
+  { state: directory, kafkaPort }: DevOptions,
   processes: Supervisor,
 ): Promise<ControlPlaneFile> {
   const state = join(directory, "controlplane");
@@ -128,7 +130,11 @@ async function startControlPlanes(
   const permissions = ["net", "read", "write", "env", "run"].map((what) => `--allow-${what}`);
   const child = processes.start(
     ["run", "--quiet", "--no-prompt", ...permissions, ...main, "--peers", "--state", state],
-    { FELIX_LOG: "warn", FELIX_AUDIT_LOG_FILE: join(state, "audit.log") },
+    {
+      FELIX_LOG: "warn",
+      FELIX_AUDIT_LOG_FILE: join(state, "audit.log"),
+      ...kafkaPort !== undefined && kafkaControlPlaneSettings(BROKERS.length),
+    },
   );
   // The cluster cannot place shards without them, so stop everything.
   void child.status.then(({ code }) => processes.stop(code));
@@ -139,11 +145,11 @@ async function startControlPlanes(
 
 /** Plans the broker processes, and returns the CA file that clients must trust. */
 export async function planBrokers(
-  { state, port, metricsPort, memory }: Pick<
+  { state, port, metricsPort, memory, kafkaPort }: Pick<
     DevOptions,
-    "state" | "port" | "metricsPort" | "memory"
+    "state" | "port" | "metricsPort" | "memory" | "kafkaPort"
   >,
-  { members, tokenFile }: ControlPlaneFile,
+  { members, tokenFile, clientTokenFile }: ControlPlaneFile,
 ): Promise<{ readonly caFile: string; readonly plans: readonly BrokerPlan[] }> {
   const directory = join(state, "cluster");
   await Deno.mkdir(directory, { recursive: true, mode: 0o700 });
@@ -152,6 +158,9 @@ export async function planBrokers(
   const internal = memory ? null : await certifyBrokers(join(directory, "certificates"), BROKERS);
   const readable = [state, ...configDirectories(Deno.env.toObject())];
   const portOf = (first: number, at: number) => first === 0 ? 0 : first + at;
+  const anonymous = kafkaPort === undefined
+    ? ""
+    : (await Deno.readTextFile(clientTokenFile)).trim();
   const plans = BROKERS.map((id, at): BrokerPlan => {
     const own = portOf(port ?? 5000, at);
     const file = join(directory, `${id}.json`);
@@ -169,6 +178,8 @@ export async function planBrokers(
       FELIX_TLS_KEY: keyFile,
       FELIX_DEV_FILE: file,
       ...webSettings(Deno.env.toObject()),
+      ...kafkaPort !== undefined &&
+        kafkaSettings(portOf(kafkaPort, at), anonymous, Deno.env.toObject()),
       ...internal?.get(id),
     };
     return { id, args: brokerArguments(readable, [state]), env, file };
@@ -177,8 +188,9 @@ export async function planBrokers(
 }
 
 function greeting(
-  { broker, controlplanes, streams, caches }: {
+  { broker, kafka, controlplanes, streams, caches }: {
     readonly broker: string;
+    readonly kafka: string | undefined;
     readonly controlplanes: readonly string[];
     readonly streams: readonly string[];
     readonly caches: readonly string[];
@@ -192,7 +204,9 @@ Felix cluster for development
 
   console         ${consoleLink}
   brokers         ${broker}
-  control planes  ${controlplanes.join(", ")}
+${kafka === undefined ? "" : `  Kafka           ${kafka}\n`}  control planes  ${
+    controlplanes.join(", ")
+  }
   streams         ${streams.join(", ")}
   caches          ${caches.join(", ")}
   dev file        ${devFile}
@@ -204,7 +218,7 @@ List the brokers and shards, then publish and receive:
   ${felix} pub wide hello --key 7
   ${felix} sub wide --from earliest
 
-A broker that you kill is restarted after 10 s; the dev file has its pid.
+${kafkaSnippet(kafka)}A broker that you kill is restarted after 10 s; the dev file has its pid.
 
 Stop with Ctrl-C.
 

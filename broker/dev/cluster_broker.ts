@@ -31,6 +31,8 @@ export interface RunningBroker {
   readonly addr: string;
   /** URL for browsers on this machine. */
   readonly webSocket?: string;
+  /** Where Kafka clients reach it, `host:port`. */
+  readonly kafka?: string;
   /** Base URL of metrics and probes. */
   readonly metrics: string;
   readonly pid: number;
@@ -100,17 +102,22 @@ async function servingBroker(
 ): Promise<RunningBroker | null> {
   const said = await child.read<RunningBrokerInfo>(file);
   if (said === null) return null;
-  const { broker: addr, metrics, webSocket } = said;
+  const { broker: addr, metrics, webSocket, kafka } = said;
   return {
     id,
     addr,
     ...(webSocket === undefined ? {} : { webSocket }),
+    ...(kafka === undefined ? {} : { kafka }),
     metrics,
     pid: child.process.pid,
   };
 }
 
 /** Settings that pin a broker to its current ports. */
-function portsOf({ addr, metrics }: RunningBroker): Record<string, string> {
-  return { FELIX_QUIC_BIND: addr, FELIX_BROKER_METRICS_BIND: new URL(metrics).host };
+function portsOf({ addr, metrics, kafka }: RunningBroker): Record<string, string> {
+  return {
+    FELIX_QUIC_BIND: addr,
+    FELIX_BROKER_METRICS_BIND: new URL(metrics).host,
+    ...kafka !== undefined && { FELIX_KAFKA_LISTEN: kafka },
+  };
 }

@@ -17,7 +17,8 @@ import type { DevOptions, TokenOptions } from "./dev_arguments.ts";
 import { mintDevelopmentToken } from "./development_token.ts";
 import { felixCommand, greeting } from "./greeting.ts";
 import type { RunningBrokerInfo } from "./greeting.ts";
-import { developmentPermissions, makeStateDirectory, prepareState } from "./state.ts";
+import { ANONYMOUS_TTL_SECONDS, kafkaSettings } from "./kafka.ts";
+import { developmentPermissions, makeStateDirectory, prepareState, TENANT } from "./state.ts";
 import type { DevelopmentState } from "./state.ts";
 import { emptyCatalog } from "../process/catalog_reload.ts";
 import { fileVersion, removeIfThere } from "../process/files.ts";
@@ -86,11 +87,26 @@ async function run(options: DevOptions): Promise<number> {
   removeIfThere(state.devFile);
   const alpnPort = await previousAlpnPort(state.directory, options.port ?? 5000);
   const { access, link } = await serveAdmin(state, listed, { out: stdout, err: stderr });
-  const plan = planChild(options, state, env, alpnPort, access);
+  const kafka = await kafkaSettingsOf(options, env);
+  const plan = planChild(options, state, { ...env, ...kafka }, alpnPort, access);
   const code = await runChild(plan, state, listed, link);
   removeIfThere(state.devFile);
   lock.close();
   return code;
+}
+
+async function kafkaSettingsOf(
+  { kafkaPort, state }: DevOptions,
+  env: Readonly<Record<string, string>>,
+): Promise<Record<string, string>> {
+  if (kafkaPort === undefined) return {};
+  const token = await mintDevelopmentToken(state, {
+    tenant: TENANT,
+    principal: "p:anonymous",
+    permissions: developmentPermissions(TENANT),
+    ttlSeconds: ANONYMOUS_TTL_SECONDS,
+  });
+  return kafkaSettings(kafkaPort, token, env);
 }
 
 async function runChild(

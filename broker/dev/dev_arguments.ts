@@ -1,6 +1,7 @@
 // The command line of the development launcher.
 
 import { ConfigError, readArguments } from "@felix/service";
+import { KAFKA_PORT } from "./kafka.ts";
 
 /** A parsed command line. */
 export type DevCommand =
@@ -22,6 +23,8 @@ export interface DevOptions {
   readonly catalog: string | null;
   /** Three control planes and three brokers instead of one broker. */
   readonly cluster: boolean;
+  /** TCP port of the Kafka listener; absent: there is none. */
+  readonly kafkaPort?: number;
 }
 
 export interface TokenOptions {
@@ -45,6 +48,8 @@ Usage: deno task dev [options]
   --memory             keep everything in memory: nothing survives a restart
   --catalog FILE       YAML file with additional tenants, streams and caches
   --cluster            three control planes and three brokers, on ports counting up from N
+  --kafka              also serve Kafka clients, without TLS or authentication
+  --kafka-port N       the same, on this TCP port (default 9092; 0: any free one)
   --help               print this help
 
 \`token\` prints a token signed with the key in the state directory. Settings in the environment
@@ -69,6 +74,8 @@ export function parseDevArguments([first, ...rest]: readonly string[]): DevComma
       "catalog": TEXT,
       "memory": FLAG,
       "cluster": FLAG,
+      "kafka": FLAG,
+      "kafka-port": TEXT,
       "help": HELP,
     });
   if (given.help) return { kind: "help" };
@@ -80,7 +87,12 @@ export function parseDevArguments([first, ...rest]: readonly string[]): DevComma
   }
   const port = wholeNumber("--port", given.port, 65535);
   const metricsPort = wholeNumber("--metrics-port", given["metrics-port"], 65535);
-  return { kind: "run", options: { state, port, metricsPort, memory, catalog, cluster } };
+  const options = { state, port, metricsPort, memory, catalog, cluster };
+  const kafkaPort = wholeNumber("--kafka-port", given["kafka-port"], 65535) ??
+    (given.kafka ? KAFKA_PORT : null);
+  if (kafkaPort === null) return { kind: "run", options };
+  if (memory) throw new ConfigError("bad_argument", "--kafka needs durable streams: omit --memory");
+  return { kind: "run", options: { ...options, kafkaPort } };
 }
 
 function parseToken(args: readonly string[]): DevCommand {

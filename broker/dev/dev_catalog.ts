@@ -18,6 +18,7 @@ export interface Entry {
   readonly durable?: boolean | null;
   readonly routing?: string | null;
   readonly retention?: Readonly<Record<string, number | null>> | null;
+  readonly cleanup_policy?: "compact" | null;
 }
 
 /** The two lists of a namespace. */

@@ -41,6 +41,11 @@ Deno.test("the command line is parsed and validated", () => {
       ttlSeconds: 9,
     },
   });
+  assertEquals(parseDevArguments(["--kafka"]), {
+    kind: "run",
+    options: { ...OPTIONS, state: ".felix", kafkaPort: 9092 },
+  });
+  assertThrows(() => parseDevArguments(["--kafka", "--memory"]), ConfigError, "durable");
   assertEquals(parseDevArguments(["--port", "1", "-h"]), { kind: "help" });
   for (
     const args of [["x"], ["--port"], ["--port", "70000"], ["--port=a"], ["--ttl", "1"], [

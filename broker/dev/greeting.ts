@@ -1,5 +1,6 @@
 // The banner that the development launcher prints once the broker serves: addresses and examples.
 
+import { kafkaSnippet } from "./kafka.ts";
 import { NAMESPACE, TENANT } from "./state.ts";
 import type { DevelopmentState } from "./state.ts";
 
@@ -11,6 +12,8 @@ export interface RunningBrokerInfo {
   readonly alpnBroker?: string;
   /** URL for browsers on this machine. */
   readonly webSocket?: string;
+  /** Address for Kafka clients. */
+  readonly kafka?: string;
   /** Base URL of metrics and probes. */
   readonly metrics: string;
   /** Process id. */
@@ -39,16 +42,17 @@ export function greeting(
 ): string {
   const stream = state.streams[0] ?? "events";
   const { dataDirectory } = state;
-  const { alpnBroker, webSocket } = running;
+  const { alpnBroker, webSocket, kafka } = running;
   const browsers = webSocket === undefined ? "" : `  browsers  ${webSocket}\n`;
   const elsewhere = alpnBroker === undefined ? "" : `  ALPN port ${alpnBroker}\n`;
+  const topics = kafka === undefined ? "" : `  Kafka     ${kafka}\n`;
   const kept = dataDirectory === null ? "data in memory" : `data in ${dataDirectory}`;
   return `
 Felix broker for development, ${kept}
 
   console   ${consoleLink}
   broker    ${running.broker}
-${elsewhere}${browsers}  metrics   ${running.metrics}/metrics
+${elsewhere}${browsers}${topics}  metrics   ${running.metrics}/metrics
   CA file   ${state.caFile}
   token     ${state.tokenFile}
   tenant    ${TENANT}, namespace ${NAMESPACE}
@@ -69,7 +73,7 @@ ${
   }or from Python (pip install felix-client):
 
 ${pythonSnippet(running, state, stream)}
-Stop with Ctrl-C.
+${kafkaSnippet(kafka)}Stop with Ctrl-C.
 
 `;
 }

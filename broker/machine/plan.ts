@@ -6,7 +6,7 @@ import { ConfigError, formatAddress, MAX_WORKERS, workerDirectory, workerId } fr
 import { join } from "@std/path";
 import { z } from "zod";
 
-/** The distance between two workers' ports, which leaves room for the six of `--base-port`. */
+/** The distance between two workers' ports, which leaves room for those of `--base-port`. */
 const PORT_STEP = 10;
 /** The defaults of the broker's budgets that a machine's workers share. */
 const SHARED_BUDGETS = {
@@ -24,6 +24,9 @@ const ADDRESSES = [
   "FELIX_BROKER_METRICS_BIND",
 ];
 
+/** Settings whose port is one higher for each worker, as Kafka's operators expect. */
+const KAFKA_ADDRESSES = ["FELIX_KAFKA_LISTEN", "FELIX_KAFKA_ADVERTISE_ADDR"];
+
 const Port = z.number().int().min(1).max(65_535);
 
 const ClusterFile = z.object({
@@ -36,6 +39,7 @@ const ClusterFile = z.object({
     raft: Port,
     brokerMetrics: Port,
     controlPlaneMetrics: Port,
+    kafka: Port.optional(),
   }),
   peerTransport: z.enum(["quic", "tcp"]).optional(),
   machines: z.array(
@@ -110,6 +114,11 @@ export function portOf(first: number, worker: number): number {
   return first + PORT_STEP * (worker - 1);
 }
 
+/** A worker's Kafka port, given that of the first worker. */
+export function kafkaPortOf(first: number, worker: number): number {
+  return first + worker - 1;
+}
+
 /** The URLs of the control planes, this machine's first. */
 export function controlPlanesOf(cluster: ClusterFile): string[] {
   const hosts = new Set([ownHost(cluster), ...cluster.machines.map(({ host }) => host)]);
@@ -179,14 +188,16 @@ export function brokerVariables(machine: Machine, env: Readonly<Variables>, work
     FELIX_DURABLE_STORAGE_DIR: join(machine.dataDirectory, workerDirectory(worker)),
     FELIX_QUIC_BIND: at(bind, ports.client),
     ...tls("FELIX_TLS", directory),
+    ...ports.kafka !== undefined && { FELIX_KAFKA_LISTEN: at(bind, ports.kafka) },
     FELIX_INTERNAL_BIND: at(bind, ports.peer),
     ...tls("FELIX_INTERNAL_TLS", directory),
     FELIX_INTERNAL_TLS_CA: join(directory, "ca.pem"),
   };
-  for (const name of ADDRESSES.filter((name) => name in variables)) {
+  for (const name of [...ADDRESSES, ...KAFKA_ADDRESSES].filter((name) => name in variables)) {
+    const own = KAFKA_ADDRESSES.includes(name) ? kafkaPortOf : portOf;
     // Port 0 lets the system choose.
     variables[name] = variables[name]!
-      .replace(/(?<=:)[1-9]\d*$/, (port) => `${portOf(Number(port), worker)}`);
+      .replace(/(?<=:)[1-9]\d*$/, (port) => `${own(Number(port), worker)}`);
   }
   return variables;
 }

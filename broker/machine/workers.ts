@@ -4,7 +4,7 @@ import { ConfigError, MAX_WORKERS, readText, workerDirectory, workerId } from "@
 import { X509Certificate } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "@std/path";
-import { machineName, portOf } from "./plan.ts";
+import { kafkaPortOf, machineName, portOf } from "./plan.ts";
 import type { ClusterFile, Machine } from "./plan.ts";
 
 /** `auto` stops here, so that the ports to open are known in advance. */
@@ -38,9 +38,10 @@ export function surplusWorkers({ workers, dataDirectory }: Machine): number[] {
 
 /** The ports of additional workers. @throws {ConfigError} `conflict`: the machine cannot use one */
 export function portsOfWorkers({ ports }: ClusterFile, workers: readonly number[]): number[] {
-  const added = workers.flatMap((worker) =>
-    [ports.client, ports.peer, ports.brokerMetrics].map((first) => portOf(first, worker))
-  );
+  const added = workers.flatMap((worker) => [
+    ...[ports.client, ports.peer, ports.brokerMetrics].map((first) => portOf(first, worker)),
+    ...ports.kafka === undefined ? [] : [kafkaPortOf(ports.kafka, worker)],
+  ]);
   const all = [...Object.values(ports), ...added];
   const bad = added.find((port) => port > 65_535 || all.indexOf(port) !== all.lastIndexOf(port));
   if (bad === undefined) return added;

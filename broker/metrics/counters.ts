@@ -196,11 +196,35 @@ export interface ProcessMetrics {
   readonly eventLoopLag: Histogram;
 }
 
+/** A Kafka group that this broker coordinates. */
+export interface KafkaGroupView {
+  readonly tenant: string;
+  readonly namespace: string;
+  readonly name: string;
+  /** `Empty`, `PreparingRebalance`, `CompletingRebalance` or `Stable`. */
+  readonly state: string;
+  readonly members: number;
+  /** Its committed offsets: the next to read in each partition. */
+  readonly positions: readonly { topic: string; partition: number; offset: number }[];
+}
+
+/** The Kafka listener, which replaces the callbacks when it starts. */
+export interface KafkaMetrics {
+  /** Requests by the name of their type. */
+  readonly requests: Map<string, number>;
+  /** Returns the number of open connections. */
+  connections: () => number;
+  /** Returns the groups that this broker coordinates. */
+  groups: () => Iterable<KafkaGroupView>;
+}
+
 /** All counters of one broker process. */
 export interface BrokerMetrics {
   readonly connections: ConnectionMetrics;
   /** Absent in counters that a program has built for an earlier release. */
   readonly http?: GatewayCounters;
+  /** Absent in counters that a program has built for an earlier release. */
+  readonly kafka?: KafkaMetrics;
   readonly publish: PublishMetrics;
   /** The publish pipeline's own counters. */
   readonly pipeline: PublishCounters;
@@ -223,6 +247,7 @@ export function createBrokerMetrics(options: { tenantMetricsMax: number }): Brok
   return {
     connections: connectionMetrics(),
     http: { connections: 0, responses: new Map() },
+    kafka: { requests: new Map(), connections: () => 0, groups: () => [] },
     publish: new PublishMetrics(),
     pipeline: new PublishCounters(options.tenantMetricsMax),
     delivery: noDeliveries(),

@@ -15,12 +15,14 @@ import {
 import type { Family, Sample } from "@felix/service";
 import type { LogStore } from "@felix/storage";
 import { MAX_APPEND_JOBS } from "../core/mod.ts";
+import type { Stream } from "../core/mod.ts";
 import { clusterFamilies } from "./cluster_families.ts";
 import type { ClusterMetrics } from "./cluster_families.ts";
 import type { DurableGroups } from "../catalog/durable_groups.ts";
 import type { BrokerMetrics } from "./counters.ts";
 import { groupFamilies } from "./group_families.ts";
 import { jobFamilies } from "./job_families.ts";
+import { kafkaFamilies } from "./kafka_families.ts";
 import { queueFamilies } from "./queue_families.ts";
 import { quotaFamilies } from "./quota_families.ts";
 import { storageFamilies } from "./storage_families.ts";
@@ -43,6 +45,8 @@ export interface ProcessReadings {
   readonly groupsInFlight?: () => number;
   /** Source of the job and queue metrics. */
   readonly groups?: DurableGroups | null;
+  /** Lists the streams; absent without a Kafka listener. */
+  readonly kafkaTopics?: (() => readonly Stream[]) | undefined;
   /** Memory use, evictions and expirations of all caches. */
   readonly caches?: { readonly bytes: number; readonly evicted: number; readonly expired: number };
 }
@@ -59,6 +63,9 @@ export function brokerFamilies(metrics: BrokerMetrics, process: ProcessReadings)
     ...groupFamilies(metrics.groups, process.groupsInFlight),
     ...jobFamilies(process.groups ?? null),
     ...queueFamilies(process.groups ?? null),
+    ...(metrics.kafka && process.kafkaTopics
+      ? kafkaFamilies(metrics.kafka, process.kafkaTopics)
+      : []),
     ...authFamilies(metrics),
     ...processFamilies(metrics, process),
     ...(process.certificates == null ? [] : [process.certificates.family]),

@@ -60,6 +60,7 @@ Deno.test("counters start at zero and have the right type", async () => {
   assertEquals(values.get('felix_build_info{version="1.2.3",commit="abc"}'), 1);
   assertEquals(values.get("felix_ready_state"), 0);
   assertEquals(values.get("felix_cache_bytes"), 7);
+  assertEquals([...types.keys()].filter((name) => name.includes("kafka")), []);
   assertEquals(values.get("felix_broker_ingress_queue_depth"), 4);
 });
 

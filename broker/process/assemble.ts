@@ -17,6 +17,8 @@ import type { BrokerMetrics } from "../metrics/counters.ts";
 import { brokerFamilies } from "../metrics/families.ts";
 import { type BrokerClock, SYSTEM_CLOCK } from "../cluster/cluster_clock.ts";
 import { keyFailover } from "../cluster/control_plane/key_failover.ts";
+import type { KafkaListener } from "../kafka/listener.ts";
+import type { KafkaHost } from "../server/kafka_host.ts";
 import type { ClusterView } from "../server/cluster_view.ts";
 import type { ForwardLinks } from "../server/forwarding/types.ts";
 import { startBroker } from "../server/server.ts";
@@ -101,7 +103,7 @@ function cacheEnvironment(
 
 /** Builds the metrics page for `parts`. */
 export function metricsOf(
-  { catalog, store, metrics }: Parts,
+  { catalog, store, metrics, settings: { kafka } }: Parts,
   cluster: ClusterMetrics | null,
   certificates: CertificateWatch | null = null,
 ): MetricsPage {
@@ -113,6 +115,7 @@ export function metricsOf(
     caches: catalog.caches.memory,
     groupsInFlight: () => catalog.groups?.inFlight ?? 0,
     groups: catalog.groups,
+    kafkaTopics: kafka.listen === null ? undefined : () => catalog.streams.list(),
     store,
     cluster,
     certificates,
@@ -139,6 +142,8 @@ function clusterCas({ internal, controlplaneCa, tlsCertExport }: BrokerSettings)
 /** A running broker and its certificate reload hook. */
 export interface Serving {
   readonly broker: RunningBroker;
+  /** The bound port of the Kafka listener; `null` if there is none. */
+  readonly kafkaPort: number | null;
   /** Presents this certificate to new connections. */
   readonly renewCertificate: (tls: KeyPair) => void;
 }
@@ -146,7 +151,7 @@ export interface Serving {
 /** Starts serving clients; logs the error and returns `null` if the listener cannot start. */
 export async function listen(
   { settings, catalog, store, view, metrics, log, clock }: Parts,
-  { clientTransport, tcpTransport, fetch }: BrokerHost,
+  { clientTransport, tcpTransport, fetch, listenToSockets }: BrokerHost,
   { keySource, catalog: listed, clientCa = null }: Prepared,
   tls: KeyPair,
   fetchKeys: Fetch,
@@ -172,6 +177,17 @@ export async function listen(
       return listener;
     },
   });
+  const controlPlane = settings.controlplaneUrl === null
+    ? null
+    : { urls: settings.controlplaneUrl.split(","), fetch };
+  let kafka: KafkaListener | undefined;
+  let isStartingKafka = false;
+  const startKafka = async (host: KafkaHost): Promise<KafkaListener> => {
+    isStartingKafka = true;
+    const { KafkaListener } = await import("../kafka/listener.ts");
+    const options = { tls, clientCa, fetch, controlPlane, listen: listenToSockets };
+    return kafka = await KafkaListener.start(host, options);
+  };
   try {
     const broker = await startBroker({
       settings,
@@ -192,10 +208,9 @@ export async function listen(
         counters: metrics.http!,
         certificate: () => tls,
         caCerts: () => clusterCas(settings),
-        controlPlane: settings.controlplaneUrl === null
-          ? null
-          : { urls: settings.controlplaneUrl.split(","), fetch },
+        controlPlane,
       },
+      startKafka: settings.kafka.listen === null ? undefined : startKafka,
     });
     if (listeners.some(({ engine }) => engine === clientTransport)) {
       log.info("quic listener started", {
@@ -209,19 +224,20 @@ export async function listen(
     }
     return {
       broker,
+      kafkaPort: kafka?.port ?? null,
       renewCertificate: ({ cert, key }) => {
         for (const { listener } of listeners) listener.renewCertificate!(cert, key);
         tls = { cert, key };
+        kafka?.renewCertificate(tls);
       },
     };
   } catch (error) {
     if (!(error instanceof TransportError)) throw error;
-    log.error("quic listener cannot be started", {
-      addr: formatAddress(settings.quicBind),
-      setting: "FELIX_QUIC_BIND",
-      code: error.code,
-      error,
-    });
+    const [name, address, setting] = isStartingKafka
+      ? ["kafka", settings.kafka.listen!, "FELIX_KAFKA_LISTEN"]
+      : ["quic", settings.quicBind, "FELIX_QUIC_BIND"];
+    const fields = { addr: formatAddress(address), setting, code: error.code, error };
+    log.error(`${name} listener cannot be started`, fields);
     return null;
   }
 }

@@ -10,11 +10,15 @@ import { parseDevInfo } from "./prepare.ts";
 /** Writes the file, if one is configured. */
 export function describeRunning(
   settings: BrokerSettings,
-  broker: { readonly port: number; readonly alpnPort: number | null },
+  broker: {
+    readonly port: number;
+    readonly alpnPort: number | null;
+    readonly kafkaPort?: number | null;
+  },
   probes: { readonly port: number },
   log: Logger,
 ): void {
-  const { devFile, devInfo, quicAlpnBind } = settings;
+  const { devFile, devInfo, quicAlpnBind, kafka: { listen } } = settings;
   if (devFile === null) return;
   const address = `${dialHost(settings.quicBind.hostname)}:${broker.port}`;
   const description = {
@@ -23,6 +27,7 @@ export function describeRunning(
     ...(quicAlpnBind === null
       ? {}
       : { alpnBroker: `${dialHost(quicAlpnBind.hostname)}:${broker.alpnPort}` }),
+    ...listen && { kafka: `${dialHost(listen.hostname)}:${broker.kafkaPort ?? listen.port}` },
     metrics: `http://${dialHost(settings.metricsBind.hostname)}:${probes.port}`,
     ...(devInfo === null ? {} : parseDevInfo(devInfo)),
     pid: Deno.pid,

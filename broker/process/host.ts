@@ -8,6 +8,7 @@ import type { Disk } from "@felix/storage";
 import { nativeTransport, tcpTransport } from "@felix/transport";
 import type { Transport } from "@felix/transport";
 import { quicheTransport } from "@felix/transport/quiche";
+import type { listenToSockets } from "@felix/transport/sockets";
 import type { BrokerSettings } from "../config/settings.ts";
 import { followCaFile } from "./cluster/ca_file.ts";
 import { replaceFile } from "./files.ts";
@@ -29,6 +30,8 @@ export interface BrokerHost {
   readonly tcpTransport?: Transport;
   /** Engine of the QUIC connections between brokers. */
   readonly peerTransport: Transport;
+  /** Opens the Kafka listener; absent: on a real socket. */
+  readonly listenToSockets?: typeof listenToSockets;
   /** Reaches the control plane and key servers. */
   readonly fetch: typeof fetch;
   /** Reads a small text file of the data directory; `null` if it does not exist. */

@@ -82,7 +82,7 @@ async function checkNodeToken(settings: BrokerSettings, isStart: boolean): Promi
 
 /** Reads the catalog, and fails at startup if a durable stream has no storage directory. */
 async function checkedCatalog(
-  { catalogFile, durableStorageDir }: BrokerSettings,
+  { catalogFile, durableStorageDir, kafka }: BrokerSettings,
 ): Promise<CatalogFile> {
   const file = await readCatalog(catalogFile!);
   const durable = file.streams.find((stream) => stream.durable);
@@ -94,7 +94,7 @@ async function checkedCatalog(
         "FELIX_DURABLE_STORAGE_DIR is not set",
     );
   }
-  return file;
+  return kafka.listen === null ? file : { ...file, enablesKafka: true };
 }
 
 /** The catalog in `path`. @throws {ConfigError} `bad_file` */

@@ -17,11 +17,9 @@ const SOURCES: Readonly<Record<Program, string>> = {
 /**
  * V8 counts buffers towards the limit at which it collects the whole heap, and derives that limit
  * from the broker's small heap. Without a floor, collections are half of the CPU time under load.
- * The second flag makes V8 optimize sooner, which shortens the broker's warm-up. They have to be
- * set when the process starts. The task `broker` repeats them.
+ * The flag has to be set when the process starts. The task `broker` repeats it.
  */
-const BROKER_V8_FLAGS =
-  "--v8-flags=--initial-old-space-size=64,--invocation-count-for-turbofan=600";
+const BROKER_V8_FLAGS = "--v8-flags=--initial-old-space-size=64";
 
 /** The module of a program. */
 export function programUrl(program: Program): URL {

@@ -8,9 +8,8 @@ import type { CatalogShard } from "../catalog/catalog.ts";
 import type { BrokerSettings } from "../config/settings.ts";
 import { measureLoopLag } from "../metrics/loop_lag.ts";
 import { ClusterClock, SYSTEM_CLOCK } from "../cluster/cluster_clock.ts";
-import type { RunningBroker } from "../server/server.ts";
 import { keyFetch, listen, makeParts, metricsOf } from "./assemble.ts";
-import type { Parts } from "./assemble.ts";
+import type { Parts, Serving } from "./assemble.ts";
 import { applyCatalog, reloadCatalog } from "./catalog_reload.ts";
 import { generatedCertificates, readTlsFiles } from "./certificates.ts";
 import { ClusterLink } from "./cluster/cluster_node.ts";
@@ -129,7 +128,7 @@ async function serve(prepared: Prepared, parts: Parts, links: Links): Promise<nu
     await probes.stop(AbortSignal.timeout(LAST_SCRAPE_MS));
     return EXIT.failed;
   }
-  const { broker, renewCertificate } = serving;
+  const { broker, kafkaPort, renewCertificate } = serving;
   certificates.add({
     name: "clients",
     shown: tls,
@@ -141,7 +140,12 @@ async function serve(prepared: Prepared, parts: Parts, links: Links): Promise<nu
   });
   state.ready = "ready";
   metrics.process.ready = 1;
-  describeRunning(settings, broker, probes, log);
+  describeRunning(
+    settings,
+    { port: broker.port, alpnPort: broker.alpnPort, kafkaPort },
+    probes,
+    log,
+  );
   log.info("broker started", {
     version: VERSION,
     storage: store === null ? "memory" : "durable",
@@ -150,7 +154,7 @@ async function serve(prepared: Prepared, parts: Parts, links: Links): Promise<nu
     metrics: probes.address,
     ...(workers === null ? {} : { workers: settings.workers }),
   });
-  const code = await stopped(broker, parts, links, state, requests);
+  const code = await stopped(serving, parts, links, state, requests);
   requests.close();
   forgetRunning(settings);
   stopLag();
@@ -199,7 +203,7 @@ async function bindProbes(
 
 /** Resolves with the exit code when the broker has been told to stop and has drained. */
 async function stopped(
-  broker: RunningBroker,
+  { broker, kafkaPort }: Serving,
   { settings, catalog, store, metrics, log }: Parts,
   { cluster, workers, certificates }: Links,
   state: ProbeState,
@@ -252,7 +256,7 @@ async function stopped(
     log.error("the control plane rejected this broker", { error, code: "membership_refused" });
     code = EXIT.failed;
     if (shutdown === null) stop("membership refused");
-  });
+  }, kafkaPort);
   await (await promise).done;
   return code;
 }

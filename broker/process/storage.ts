@@ -2,7 +2,7 @@
 // damaged log is logged and affects only its own shard; an unreadable disk fails startup
 // (spec/storage.md §10.1).
 
-import type { Logger } from "@felix/service";
+import { isHiddenNamespace, type Logger } from "@felix/service";
 import { LogStore, StorageError } from "@felix/storage";
 import type { Disk, RetentionPolicy } from "@felix/storage";
 import { resolve } from "@std/path";
@@ -50,6 +50,8 @@ export async function openStorage(
       },
       fsyncOf: flushesAcksLater(settings) ? { groups: "periodic" } : {},
       reserve: { bytes: settings.diskReserveBytes, writers: settings.workers },
+      // Kafka consumers cannot join or commit without writing to the hidden cache.
+      mayUseReserve: ({ namespace }) => isHiddenNamespace(namespace),
       nowMicros: () => clock.nowMs() * 1000,
       warn: (what) => log.warn(what, { code: "storage" }),
       owner: worker > 0 ? null : `pid ${Deno.pid}, since ${new Date().toISOString()}`,

@@ -40,6 +40,8 @@ export interface ShardLeader {
   committed(name: ShardLogName): number;
   /** Resolves when the records below `next`, which are in the log, may be acknowledged. */
   commit(name: ShardLogName, next: number): Promise<void>;
+  /** One past the last record of a log that a majority holds, whatever the consistency. */
+  replicated?(name: ShardLogName): number;
   /** Resolves when a majority holds the records below `next`, whatever the consistency. */
   replicate(name: ShardLogName, next: number): Promise<void>;
   /** Resolves when a majority, asked after this call, has confirmed the leadership. */

@@ -15,6 +15,9 @@ export function atDistance(context: BrokerContext, distance: number): BrokerCont
       get features() {
         return cluster.features;
       },
+      get awaitsFeatures() {
+        return cluster.awaitsFeatures;
+      },
       get isStale() {
         return cluster.isStale;
       },

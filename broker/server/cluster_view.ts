@@ -19,15 +19,36 @@ export interface ReplicaAssignment {
   readonly followers: readonly string[];
 }
 
+/** A broker as Kafka clients see it. */
+export interface KafkaBroker {
+  readonly nodeId: string;
+  /** From 1; it stays the same while the node is registered. */
+  readonly id: number;
+  /** A name or an IP literal, without brackets. */
+  readonly host: string;
+  readonly port: number;
+  /** The broker's zone. */
+  readonly rack: string | null;
+  /** Whether the control plane receives its heartbeats. */
+  readonly isLive: boolean;
+}
+
 /** What this broker knows of its cluster. */
 export interface ClusterView {
   /** The enabled fleet features; absent for the workers of a single broker. */
   readonly features?: ReadonlySet<string> | undefined;
   /**
+   * Whether `features` may be incomplete: this broker has none cached and has yet to register, or
+   * has had no heartbeat response since a new cluster enabled them with its first shard.
+   */
+  readonly awaitsFeatures?: boolean | undefined;
+  /**
    * Whether it runs on metadata from before its start, which may lack what was created since.
    * Absent: there is no control plane.
    */
   readonly isStale?: boolean | undefined;
+  /** Unknown until the first registration. Only `felix cluster recover` changes it. */
+  readonly clusterId?: string | undefined;
   /** This broker's node id. */
   readonly nodeId?: string;
   /** A shard's assignment and replicas, for operators; absent without replication. */
@@ -38,6 +59,18 @@ export interface ClusterView {
   serves(shard: NamedShard): boolean;
   /** Brokers that clients may connect to, this one included. */
   brokers(): BrokerAddress[];
+  /**
+   * The registered brokers with a Kafka listener, this one included, by id. A broker is missing
+   * until the control plane has given it an id.
+   */
+  kafkaBrokers?(): readonly KafkaBroker[];
+  /**
+   * The incarnation to store with a stream's committed Kafka offsets; 0 if it has none. A restore
+   * gives a stream a new incarnation, but keeps this one if it restores the Kafka groups too.
+   */
+  offsetIncarnationOf?(stream: Omit<NamedShard, "kind" | "shard">): number;
+  /** The node ids of a shard's replicas, leader first; empty if it is not assigned. */
+  replicaNodesOf?(shard: NamedShard): readonly string[];
   /** A shard's replicas; `null`, or an absent method, means that it is not replicated. */
   replicasOf?(shard: NamedShard): { readonly set: ReplicaAssignment } | null;
   /** A shard's leader, or why it has none. */

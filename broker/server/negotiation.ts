@@ -220,7 +220,9 @@ export function authOk(
     features |= BROKER_BASELINE.features;
     high |= BROKER_BASELINE.high;
   }
-  const takesHeaders = client.readsHeaders && (cluster?.features?.has("record_headers") ?? true);
+  // This answer stays in force after a new cluster has enabled its features.
+  const takesHeaders = client.readsHeaders &&
+    (cluster?.awaitsFeatures || (cluster?.features?.has("record_headers") ?? true));
   return {
     type: "auth_ok",
     server_flags: takesHeaders ? flags | FLAG_EXTENDED : flags,

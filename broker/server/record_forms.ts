@@ -30,7 +30,7 @@ export type RecordForm = typeof RECORD_FORMS[number];
 /** The inputs that determine the enabled formats. */
 export interface FormContext {
   readonly settings: { readonly recordHeaders: boolean; readonly recordPublishers: boolean };
-  readonly cluster: Pick<ClusterView, "features"> | null;
+  readonly cluster: Pick<ClusterView, "features" | "awaitsFeatures"> | null;
 }
 
 /** Whether the format is enabled. */
@@ -42,6 +42,7 @@ export function writes({ settings, cluster }: FormContext, form: RecordForm): bo
 
 /** The refusal of a request that needs a disabled format. */
 export function notEnabled({ cluster }: FormContext, form: RecordForm): Refusal {
+  if (cluster?.awaitsFeatures) return REFUSAL.featuresUnknown;
   const cure = cluster?.features === undefined
     ? "see FELIX_RECORD_HEADERS"
     : `run \`felix feature finalize ${form}\` once every broker has it`;

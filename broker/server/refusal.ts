@@ -47,6 +47,11 @@ export const REFUSAL = {
     reason: "not_ready",
     message: "this broker has not reached the control plane since its start; retry",
   },
+  featuresUnknown: {
+    code: "shard_unavailable",
+    reason: "not_ready",
+    message: "the cluster has no stream or cache yet, or this broker has only just joined; retry",
+  },
   authTwice: { code: "invalid_request", message: "auth already established" },
   tenantMismatch: { code: "forbidden", message: "tenant mismatch" },
   forbidden: { code: "forbidden", message: "forbidden" },

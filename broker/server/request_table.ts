@@ -6,6 +6,7 @@ import { listKeys } from "./caches/cache_keys.ts";
 import * as claims from "./queues/claim_requests.ts";
 import * as jobs from "./queues/job_requests.ts";
 import { waitBytes, waitForJobs } from "./queues/job_wait.ts";
+import { listKafkaEnds, listKafkaGroups } from "./queues/kafka_groups.ts";
 import { listQueues } from "./queues/list_queues.ts";
 import { configureGroup, manageGroup } from "./queues/manage_group.ts";
 import type { RequestRow, RequestTable } from "./request_types.ts";
@@ -39,6 +40,7 @@ const PRODUCE = {
 const CHANGE_JOB = { ...PRODUCE, permissions: ["stream.publish", "group.consume"] } as const;
 const RUN_STEPS = { ...CONSUME, feature: "deno_job_records" } as const;
 const LIST = { ...INSPECT, bytes: () => 1024 * 1024 } as const;
+const SURVEY = { owner: "handler", inMemory: "always", bytes: LIST.bytes } as const;
 
 const REQUESTS: RequestTable = {
   cache_get: { ...READ_KEY, inMemory: "always" },
@@ -87,12 +89,9 @@ const REQUESTS: RequestTable = {
   "deno.queue_configure": { ...MANAGE, feature: "deno_jobs", handle: jobs.configure },
   "deno.queue_drain": { ...MANAGE, feature: "deno_job_records", handle: jobs.drain },
   "deno.queue_describe": { ...INSPECT, handle: jobs.describe },
-  "deno.queue_list": {
-    owner: "handler",
-    inMemory: "always",
-    bytes: LIST.bytes,
-    handle: listQueues,
-  },
+  "deno.queue_list": { ...SURVEY, handle: listQueues },
+  "deno.kafka_groups": { ...SURVEY, handle: listKafkaGroups },
+  "deno.kafka_ends": { ...SURVEY, handle: listKafkaEnds },
   "deno.schedule_put": {
     ...PRODUCE,
     bytes: ({ job }) => jobs.bytesOf([job]),

@@ -17,6 +17,7 @@ import { Session } from "./session.ts";
 import { listConnections } from "./admin/connection_activity.ts";
 import { atDistance } from "./alpn_addresses.ts";
 import type { BrokerContext, BrokerHealth } from "./context.ts";
+import type { KafkaHost, RunningKafka } from "./kafka_host.ts";
 import type { ClusterView } from "./cluster_view.ts";
 import type { ForwardLinks } from "./forwarding/types.ts";
 import { Forwards } from "./forwarding/forwarder.ts";
@@ -40,6 +41,8 @@ export interface BrokerOptions extends ListenerOptions {
   readonly metrics: BrokerMetrics;
   /** For the HTTP API; absent: there is none. */
   readonly httpApi?: HttpApiOptions;
+  /** Starts the Kafka listener; absent: there is none. */
+  readonly startKafka?: ((host: KafkaHost) => Promise<RunningKafka>) | undefined;
   /** Reads the state of storage and certificates, for operators; default: unknown. */
   readonly health?: () => BrokerHealth;
   /** Time since the Unix epoch, and whether entries may expire by it; default: the system's. */
@@ -78,7 +81,14 @@ const DEADLINE_MS = 25;
 /** Starts serving. @throws {TransportError} `bind_failed`, `bad_certificate` */
 export async function startBroker(options: BrokerOptions): Promise<RunningBroker> {
   const http = options.httpApi && options.settings.httpApi ? new HttpApi() : undefined;
-  return new BrokerServer(options, await openListeners({ ...options, http }), http);
+  const server = new BrokerServer(options, await openListeners({ ...options, http }), http);
+  try {
+    await server.startKafka();
+  } catch (error) {
+    await server.close();
+    throw error;
+  }
+  return server;
 }
 
 class BrokerServer implements RunningBroker {
@@ -99,6 +109,8 @@ class BrokerServer implements RunningBroker {
   readonly #limitLog = new LogGate();
   readonly #sweep: ReturnType<typeof setInterval>;
   #deadline: ReturnType<typeof setTimeout> | undefined;
+  #kafka: RunningKafka | undefined;
+  #kafkaConnections = 0;
   #draining = false;
   #isClosed = false;
   /** Answers or events were on their way when the connections were closed. */
@@ -139,7 +151,9 @@ class BrokerServer implements RunningBroker {
     };
     metrics.publish.queueDepth = (): number => this.#pipeline.queuedJobs;
     this.#sweep = setInterval(() => {
-      if (options.clock?.isTrusted() ?? true) {
+      const isClockTrusted = options.clock?.isTrusted() ?? true;
+      this.#kafka?.sweep(isClockTrusted);
+      if (isClockTrusted) {
         catalog.caches.sweep(this.#context.wallMs(), SWEEP_ENTRIES);
         catalog.caches.sweepLogs(this.#context.wallMs(), SWEEP_ENTRIES);
       }
@@ -154,6 +168,21 @@ class BrokerServer implements RunningBroker {
       const distance = listener.port - this.port;
       this.#accept(listener, distance === 0 ? this.#context : atDistance(this.#context, distance));
     }
+  }
+
+  /** Starts the Kafka listener, if there is one. It shares the limits on connections. */
+  async startKafka(): Promise<void> {
+    this.#kafka = await this.#options.startKafka?.({
+      context: this.#context,
+      admit: (host) => {
+        if (!this.#hasRoom() || !this.#enter(host)) return null;
+        this.#kafkaConnections++;
+        return () => {
+          this.#kafkaConnections--;
+          this.#leave(host);
+        };
+      },
+    });
   }
 
   #makeContext(): BrokerContext {
@@ -244,14 +273,37 @@ class BrokerServer implements RunningBroker {
     for (;;) {
       const incoming = await listener.accept();
       if (incoming === null) return;
-      const { connections } = this.#options.metrics;
-      const open = this.#connections.size + this.#handshakes;
-      if (this.#draining || open >= this.#options.settings.maxClientConnections) {
-        connections.refusedLimit++;
-        if (!this.#draining) this.#logLimit("FELIX_MAX_CLIENT_CONNECTIONS");
-        incoming.refuse();
-      } else this.#admit(incoming, context);
+      if (this.#hasRoom()) this.#admit(incoming, context);
+      else incoming.refuse();
     }
+  }
+
+  /** Whether another connection may begin; counts and logs a refusal. */
+  #hasRoom(): boolean {
+    const open = this.#connections.size + this.#handshakes + this.#kafkaConnections;
+    if (!this.#draining && open < this.#options.settings.maxClientConnections) return true;
+    this.#options.metrics.connections.refusedLimit++;
+    if (!this.#draining) this.#logLimit("FELIX_MAX_CLIENT_CONNECTIONS");
+    return false;
+  }
+
+  /** Counts a connection from `address` until `#leave`, unless that address has too many. */
+  #enter(address: string): boolean {
+    const { metrics, settings } = this.#options;
+    const same = this.#perAddress.get(address) ?? 0;
+    if (settings.maxConnectionsPerIp > 0 && same >= settings.maxConnectionsPerIp) {
+      metrics.connections.refusedPerIp++;
+      this.#logLimit("FELIX_MAX_CONNECTIONS_PER_IP", address);
+      return false;
+    }
+    this.#perAddress.set(address, same + 1);
+    return true;
+  }
+
+  #leave(address: string): void {
+    const left = this.#perAddress.get(address)! - 1;
+    if (left === 0) this.#perAddress.delete(address);
+    else this.#perAddress.set(address, left);
   }
 
   #logLimit(setting: string, address?: string): void {
@@ -278,17 +330,13 @@ class BrokerServer implements RunningBroker {
   }
 
   async #serve(connection: Connection, context: BrokerContext): Promise<void> {
-    const { metrics, settings } = this.#options;
+    const { metrics } = this.#options;
     const address = hostOf(connection.remoteAddress);
-    const same = this.#perAddress.get(address) ?? 0;
-    if (settings.maxConnectionsPerIp > 0 && same >= settings.maxConnectionsPerIp) {
-      metrics.connections.refusedPerIp++;
-      this.#logLimit("FELIX_MAX_CONNECTIONS_PER_IP", address);
+    if (!this.#enter(address)) {
       const reason = "too many connections from this address (FELIX_MAX_CONNECTIONS_PER_IP)";
       connection.close(CLOSE_SHUTDOWN, reason);
       return;
     }
-    this.#perAddress.set(address, same + 1);
     const { accepted } = metrics.connections;
     const client = new ClientConnection(context, connection, accepted, sessionsIn(context));
     this.#connections.add(client);
@@ -297,9 +345,7 @@ class BrokerServer implements RunningBroker {
     await client.run();
     metrics.connections.open--;
     this.#connections.delete(client);
-    const left = this.#perAddress.get(address)! - 1;
-    if (left === 0) this.#perAddress.delete(address);
-    else this.#perAddress.set(address, left);
+    this.#leave(address);
   }
 
   async drain(budgetMs: number): Promise<{ readonly forced: readonly string[] }> {
@@ -307,6 +353,7 @@ class BrokerServer implements RunningBroker {
     for (const listener of this.#listeners) listener.stopAccepting();
     // HTTP requests in progress still need this broker.
     if (this.#http?.isStarted) await atMost(budgetMs / 4, this.#http.drain());
+    if (this.#kafka) await atMost(budgetMs / 4, this.#kafka.drain());
     this.#draining = true;
     this.#options.catalog.groups?.drain();
     const serveUntil = started + Math.max(1000, budgetMs / 2);
@@ -338,6 +385,7 @@ class BrokerServer implements RunningBroker {
     clearInterval(this.#sweep);
     clearTimeout(this.#deadline);
     this.#context.quotas?.close();
+    this.#kafka?.close();
     const reason = "broker shutting down";
     this.#cutOff ||= [...this.#connections].some((client) => client.busy);
     for (const client of this.#connections) client.close(CLOSE_SHUTDOWN, reason);

@@ -17,7 +17,10 @@ export type Delivery = "atLeastOnce" | "atMostOnce";
 /** How keys are spread over shards. */
 export type KeyMapping = "modulo" | "jumpHash";
 
-/** A stream's retention limits; `null` means that the broker's limit applies. */
+/**
+ * A stream's retention limits. `null` means that the broker's limit applies, and
+ * `Number.MAX_SAFE_INTEGER` that there is none.
+ */
 export interface StreamRetention {
   /** Seconds; at least 1. */
   readonly maxAgeSeconds: number | null;
@@ -27,7 +30,7 @@ export interface StreamRetention {
 
 /** Settings of a new stream. */
 export interface StreamSpec {
-  /** 1 to 128 letters, digits, `-`, `_` and `.`, the first a letter or digit. */
+  /** 1 to 249 letters, digits, `-`, `_` and `.`, other than `.` and `..`. */
   readonly name: string;
   /** Default: the client's namespace. */
   readonly namespace?: string;
@@ -49,6 +52,8 @@ export interface StreamSpec {
   readonly region?: string;
   /** Default `modulo`, or `jumpHash` once the fleet feature `jump_hash_routing` is enabled. */
   readonly keyMapping?: KeyMapping;
+  /** With `compact` it keeps every record, whatever the limits. Needs the feature `deno_kafka`. */
+  readonly cleanupPolicy?: "compact";
 }
 
 /** The mutable settings of a stream. */
@@ -91,6 +96,8 @@ export interface StreamInfo {
   readonly region?: string;
   /** How keys are spread over shards. */
   readonly keyMapping: KeyMapping;
+  /** With `compact` it keeps every record, whatever the limits. */
+  readonly cleanupPolicy?: "compact";
   /** Distinguishes it from earlier ones of the same name; may be absent. Not enumerable. */
   readonly incarnation?: bigint;
 }
@@ -130,8 +137,9 @@ const SPEC: Known<StreamSpec> = {
   shards: true,
   region: true,
   keyMapping: true,
+  cleanupPolicy: true,
 };
-const LASTING = ["shards", "region", "keyMapping"] as const;
+const LASTING = ["shards", "region", "keyMapping", "cleanupPolicy"] as const;
 
 /** Implements `Streams`; `space` is the default namespace. */
 export function streamsOver(rest: Rest, space: string): Streams {

@@ -24,6 +24,7 @@ import { GROUP_POSITION_COMMANDS } from "./queues/group_positions.ts";
 import { GROUP_STATE_COMMANDS } from "./queues/group_state.ts";
 import { INSPECT_COMMAND } from "./inspect_command.ts";
 import { JOB_COMMANDS } from "./queues/job_commands.ts";
+import { KAFKA_GROUP_COMMANDS } from "./queues/kafka_groups.ts";
 import { KEYGEN_COMMANDS } from "./keygen_commands.ts";
 import { PUSH_COMMAND } from "./queues/push_command.ts";
 import { QUEUE_COMMANDS } from "./queues/queue_commands.ts";
@@ -62,6 +63,7 @@ const CONNECTED: readonly Command[] = [
   ...GROUP_STATE_COMMANDS,
   ...GROUP_POSITION_COMMANDS,
   ...GROUP_CLAIM_COMMANDS,
+  ...KAFKA_GROUP_COMMANDS,
   ...CACHE_COMMANDS,
   ...CACHE_ADMIN_COMMANDS,
   ...TOPOLOGY_COMMANDS,
@@ -80,6 +82,8 @@ export const TOPICS: Readonly<Record<string, string>> = {
   schedule: "recurring jobs",
   group: "consumer groups",
   "group dead-letters": "records that failed processing",
+  kafka: "what Kafka clients use",
+  "kafka group": "consumer groups of Kafka clients",
   cache: "keys and values",
   context: "named connection settings",
   counter: "atomic counters",

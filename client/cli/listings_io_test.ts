@@ -104,6 +104,11 @@ const CLIENT = {
     schedules: () => Promise.resolve([{ name: HOSTILE, cron: HOSTILE, data: JOB.data }]),
   }),
   queues: () => Promise.resolve([{ name: HOSTILE, group: HOSTILE, counts: {} }]),
+  kafkaGroups() {
+    const group = { state: HOSTILE, members: 1, partitions: [{ topic: HOSTILE }] };
+    const groups = [HOSTILE, "orders"].map((name) => ({ name, ...group }));
+    return Promise.resolve({ groups, isComplete: true });
+  },
   supports: () => true,
   refreshTopology: () => Promise.resolve([{ nodeId: HOSTILE, addr: HOSTILE }]),
   shardOwners: () =>

@@ -7,6 +7,7 @@ import { InvalidArgumentError, StaleClaimError } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
 import * as known from "../internal/known_options.ts";
 import type { Counters } from "../metrics.ts";
+import { storedBlock } from "../internal/stored_block.ts";
 import type { OptionNames } from "../internal/option_names.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import { withTrace } from "../runtime/tracing.ts";
@@ -114,13 +115,20 @@ export class FelixClaim implements HeldClaim {
     return this.#record;
   }
 
+  get producerTime(): Date | undefined {
+    return storedBlock(this.#record.block).producerTime;
+  }
+
+  get isNull(): boolean | undefined {
+    return storedBlock(this.#record.block).isNull;
+  }
+
   get recordKey(): Uint8Array | undefined {
     return this.#record.block && decodeRecordBlock(this.#record.block).key;
   }
 
   get headers(): HeldClaim["headers"] {
-    const { block } = this.#record;
-    return block ? decodeRecordBlock(block).headers.map(({ name, value }) => [name, value]) : [];
+    return storedBlock(this.#record.block).headers.map(({ name, value }) => [name, value]);
   }
 
   header(name: string): string | undefined {

@@ -88,6 +88,10 @@ export interface Claim extends ClaimControl, AsyncDisposable {
   readonly attempts: number;
   /** The record's payload. */
   readonly payload: Uint8Array;
+  /** The timestamp that a Kafka producer gave it. */
+  readonly producerTime?: Date | undefined;
+  /** Whether a Kafka producer sent a null value, in which case `payload` is empty. */
+  readonly isNull?: boolean | undefined;
   /** The key stored with the record. */
   readonly recordKey: Uint8Array | undefined;
   /** Its headers, in order. */

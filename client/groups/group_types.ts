@@ -147,3 +147,45 @@ export interface GroupHandle {
    */
   consume(handler: ClaimHandler, options?: GroupWorkerOptions): GroupWorker;
 }
+
+/** A Kafka group's position in one partition. */
+export interface KafkaGroupPartition {
+  /** The stream. */
+  readonly topic: string;
+  /** The shard. */
+  readonly partition: number;
+  /** The next offset that the group reads. */
+  readonly committed: bigint;
+  /** One past the newest event; `null` while the partition's leader cannot be reached. */
+  readonly end: bigint | null;
+  /** `end` minus `committed`, at least 0; `null` without `end`. */
+  readonly lag: bigint | null;
+}
+
+/** A consumer group of Kafka clients. */
+export interface KafkaGroup {
+  /** Its `group.id`, which can be any text. */
+  readonly name: string;
+  /** `Empty`, `PreparingRebalance`, `CompletingRebalance` or `Stable`. */
+  readonly state: string;
+  /** Number of members. */
+  readonly members: number;
+  /** The sum over `partitions`; `null` if there is none, or the lag of one is unknown. */
+  readonly lag: bigint | null;
+  /** The partitions in which it has committed an offset, by topic and number. */
+  readonly partitions: readonly KafkaGroupPartition[];
+}
+
+/** The result of `kafkaGroups`. */
+export interface KafkaGroupList {
+  /** The groups, by name. */
+  readonly groups: readonly KafkaGroup[];
+  /** False if a coordinator could not be reached, so that groups may be missing. */
+  readonly isComplete: boolean;
+}
+
+/** Options of `kafkaGroups`. */
+export interface KafkaGroupsOptions extends CallOptions {
+  /** Only the groups with offsets in this topic, and only those offsets. */
+  readonly topic?: string | undefined;
+}

@@ -4,6 +4,9 @@
 import { GROUP_LIST, readGroupListAnswer } from "@felix/wire";
 import type {
   GroupListAnswer,
+  KafkaEndsInfoMessage,
+  KafkaEndsMessage,
+  KafkaGroupPageMessage,
   Message,
   QueuePageMessage,
   ShardOwnersViewMessage,
@@ -29,6 +32,8 @@ type Numbered = Extract<
       | "subscriptions_list_info"
       | "deno.broker_stats_info"
       | "deno.queue_page"
+      | "deno.kafka_group_page"
+      | "deno.kafka_ends_info"
       | "extension";
   }
 >;
@@ -136,6 +141,30 @@ export class Queries {
     const context = { operation: "queues", resource: namespace };
     const request = { type: "deno.queue_list", ...this.#names(namespace), after } as const;
     return this.ask("unsupported", "deno.queue_page", context, request, broker);
+  }
+
+  /** A page of the Kafka groups that `broker` coordinates. */
+  kafkaGroups(
+    broker: Broker,
+    namespace: string,
+    topic: string | undefined,
+    after: string,
+  ): Promise<KafkaGroupPageMessage> {
+    const context = { operation: "kafkaGroups", resource: namespace };
+    const fields = { ...this.#names(namespace), ...topic !== undefined && { topic }, after };
+    const request = { type: "deno.kafka_groups", ...fields } as const;
+    return this.ask("unsupported", "deno.kafka_group_page", context, request, broker);
+  }
+
+  /** The end offsets of the partitions of `topics` that `broker` leads. */
+  kafkaEnds(
+    broker: Broker,
+    namespace: string,
+    topics: KafkaEndsMessage["topics"],
+  ): Promise<KafkaEndsInfoMessage> {
+    const context = { operation: "kafkaGroups", resource: namespace };
+    const request = { type: "deno.kafka_ends", ...this.#names(namespace), topics } as const;
+    return this.ask("unsupported", "deno.kafka_ends_info", context, request, broker);
   }
 
   /** The cluster's brokers, as `broker` reports them. */

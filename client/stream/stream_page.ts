@@ -1,8 +1,9 @@
 // Paged reads of a stream and offset lookup by time. Neither holds anything open; use a
 // subscription to follow new records.
 
-import { decodeRecordBlock, JOB_STAMP_HEADER, type StreamRecord as WireRecord } from "@felix/wire";
+import type { StreamRecord as WireRecord } from "@felix/wire";
 import { fromUtf8, timeOf } from "../internal/bytes.ts";
+import { storedBlock } from "../internal/stored_block.ts";
 import { CursorError, InvalidArgumentError } from "../errors/classes.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import { askShard } from "../routing/ask_shard.ts";
@@ -32,6 +33,10 @@ export interface StoredRecord {
   readonly payload: Uint8Array;
   /** When it was appended, if the broker knows. */
   readonly time?: Date | undefined;
+  /** The timestamp that a Kafka producer gave it. */
+  readonly producerTime?: Date | undefined;
+  /** Whether a Kafka producer sent a null value, in which case `payload` is empty. */
+  readonly isNull?: boolean | undefined;
   /** The publisher's identity, if the broker stored it. */
   readonly publisher?: string;
   /** The key stored with it. Brokers before 0.3.0 send none in pages, and no headers. */
@@ -106,9 +111,7 @@ async function readFrom(
 function recordOf(
   { offset, payload, publisher, timestamp_micros, block }: WireRecord,
 ): StoredRecord {
-  const { key, headers: all = [] } = block ? decodeRecordBlock(block) : {};
-  // A job's stamp is for brokers, and would be refused if the headers were published again.
-  const headers = all.filter(({ name }) => name !== JOB_STAMP_HEADER);
+  const { key, headers, ...kafka } = storedBlock(block);
   return {
     offset,
     payload,
@@ -119,6 +122,7 @@ function recordOf(
       return found && fromUtf8(found.value);
     },
     time: timeOf(timestamp_micros),
+    ...kafka,
     ...(publisher === undefined ? {} : { publisher }),
     text: () => fromUtf8(payload),
     json: <T>() => JSON.parse(fromUtf8(payload)) as T,

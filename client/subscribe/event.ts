@@ -1,8 +1,7 @@
 // A received record: a view into its batch. Offset, text and JSON are computed on demand.
 
-import { decodeRecordBlock, JOB_STAMP_HEADER } from "@felix/wire";
-import type { RecordBlock } from "@felix/wire";
 import { fromUtf8, timeOf } from "../internal/bytes.ts";
+import { type StoredBlock, storedBlock } from "../internal/stored_block.ts";
 import { withTrace } from "../runtime/tracing.ts";
 import type { Offset } from "../types.ts";
 
@@ -28,6 +27,10 @@ export interface FelixEvent {
   readonly publisher?: string;
   /** The append time, if the broker knows it; needs the connect option `times`. */
   readonly time?: Date | undefined;
+  /** The timestamp that a Kafka producer gave it. */
+  readonly producerTime?: Date | undefined;
+  /** Whether a Kafka producer sent a null value, in which case `payload` is empty. */
+  readonly isNull?: boolean | undefined;
   /** The record key; routing keys are not stored. */
   readonly recordKey: Uint8Array | undefined;
   /** Its headers in their order, in a form that `publish` takes; a name may repeat. */
@@ -151,6 +154,14 @@ export class ReceivedEvent implements FelixEvent {
     return timeOf(new DataView(records.buffer, records.byteOffset).getBigUint64(this.#at));
   }
 
+  get producerTime(): Date | undefined {
+    return this.#block().producerTime;
+  }
+
+  get isNull(): boolean | undefined {
+    return this.#block().isNull;
+  }
+
   get recordKey(): Uint8Array | undefined {
     return this.#block().key;
   }
@@ -168,13 +179,8 @@ export class ReceivedEvent implements FelixEvent {
     return withTrace((name) => this.header(name), run);
   }
 
-  #block(): RecordBlock {
-    const bytes = this.#batch.run.eventBlocks?.[this.#index];
-    if (bytes === undefined) return { headers: [] };
-    const block = decodeRecordBlock(bytes);
-    // A job's stamp is for brokers, and would be refused if the headers were published again.
-    const isStamped = block.headers[0]?.name === JOB_STAMP_HEADER;
-    return isStamped ? { ...block, headers: block.headers.slice(1) } : block;
+  #block(): StoredBlock {
+    return storedBlock(this.#batch.run.eventBlocks?.[this.#index]);
   }
 
   text(): string {

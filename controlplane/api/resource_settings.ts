@@ -3,10 +3,10 @@
 
 import type { Cache, Stream } from "../model/records.ts";
 import type { Metadata } from "../state/metadata.ts";
-import { supportedFeatures } from "../state/node_commands.ts";
+import { hasOrWillHave } from "../state/node_commands.ts";
 
 /** Fields that only a create request sets. */
-const FIXED = ["kind", "shards", "region", "routing", "durable"] as const;
+const FIXED = ["kind", "shards", "region", "routing", "durable", "cleanup_policy"] as const;
 
 /** `Quorum` for three or more durable replicas in a cluster that replicates; else `Leader`. */
 export function defaultConsistency(
@@ -66,9 +66,6 @@ function featureOf(resource: Stream | Cache): string {
   return "stream" in resource ? "replicated_streams" : "replicated_caches";
 }
 
-/** A new cluster enables what its brokers support when it places its first shard. */
 function replicates(state: Metadata, resource: Stream | Cache): boolean {
-  const feature = featureOf(resource);
-  return state.features.has(feature) ||
-    (state.generations.size === 0 && supportedFeatures(state).includes(feature));
+  return hasOrWillHave(state, featureOf(resource));
 }

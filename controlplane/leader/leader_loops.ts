@@ -2,8 +2,9 @@
 // times and purging expired tokens (spec/controlplane.md §7, §9). Every instance also refreshes its
 // view of the brokers.
 
-import type { MetadataStore } from "../store/metadata_store.ts";
 import type { Heartbeats } from "./heartbeats.ts";
+import { provisionKafka } from "./kafka_provision.ts";
+import type { KafkaProvisionOptions } from "./kafka_provision.ts";
 import type { Clocks } from "./node_liveness.ts";
 import { Periodic } from "./periodic.ts";
 import { newsOf } from "./shard_placement.ts";
@@ -15,8 +16,7 @@ const FLEET_VIEW_MS = 1000;
 const PURGE_MS = 3_600_000;
 
 /** Options of `LeaderLoops`. */
-export interface LeaderLoopOptions extends Clocks {
-  readonly store: MetadataStore;
+export interface LeaderLoopOptions extends Clocks, KafkaProvisionOptions {
   readonly heartbeats: Heartbeats;
   readonly placement: ShardPlacement;
   readonly sweepIntervalMs: number;
@@ -39,20 +39,25 @@ export class LeaderLoops {
     const loop = (task: string, run: () => Promise<void>, everyMs: number): Periodic =>
       new Periodic(run, everyMs, (error) => options.failed(task, error));
     const placing = loop("placement", () => placement.pass(), options.reconcileIntervalMs);
+    const kafka = loop("kafka", () => provisionKafka(options), options.reconcileIntervalMs);
     this.#loops = [
       placing,
+      kafka,
       loop("expiry", () => this.#sweep(), options.sweepIntervalMs),
       loop("checkpoint", () => this.#checkpoint(), CHECKPOINT_MS),
       loop("fleet_view", () => options.heartbeats.fleet.refresh(), FLEET_VIEW_MS),
       loop("purge", () => this.#purge(), PURGE_MS),
     ];
     options.heartbeats.suspected = () => placing.wake();
-    let seen = newsOf(store.state);
+    const newsNow = () => newsOf(store.state) + store.state.tenantFeed.nextSeq;
+    let seen = newsNow();
     this.#unwatch = store.watch(() => {
-      const news = newsOf(store.state);
+      const news = newsNow();
       if (news === seen) return;
       seen = news;
-      if (store.leads) placing.wake();
+      if (!store.leads) return;
+      placing.wake();
+      kafka.wake();
     });
   }
 

@@ -49,6 +49,8 @@ async function open(nowMs = () => performance.now(), sweepIntervalMs = NEVER_MS)
     store,
     heartbeats,
     placement,
+    defaultReplicationFactor: 1,
+    initialBrokers: 0,
     sweepIntervalMs,
     reconcileIntervalMs: NEVER_MS,
     failed: (task, error) => {

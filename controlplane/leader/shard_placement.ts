@@ -2,6 +2,7 @@
 // A pass first confirms leadership. Each write is conditional on the generation it was planned
 // from, and a stale fencing token ends the pass.
 
+import { KAFKA_FEATURE } from "@felix/service";
 import { trackTails } from "../placement/in_sync.ts";
 import { trackJoins } from "../placement/join_progress.ts";
 import { planning } from "../placement/plan.ts";
@@ -41,6 +42,7 @@ const FROM_THE_START = [
   "deno_jobs",
   "deno_job_records",
   "deno_counter_expiry",
+  KAFKA_FEATURE,
 ];
 /** Maximum assignments per command. */
 export const WRITES_AT_ONCE = 500;

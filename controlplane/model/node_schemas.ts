@@ -42,6 +42,8 @@ export const NodeBody = z.object({
     features: z.array(z.string()).readonly().optional(),
     /** Id of the broker's data directory. */
     store_id: z.string().optional(),
+    /** Its broker id in the Kafka protocol, from its first registration with a `kafka_addr`. */
+    kafka_id: z.number().int().optional(),
   }),
 }).openapi("Node");
 

@@ -1,15 +1,19 @@
 // API schemas (spec/controlplane.md §2.2, §3). Invalid fields are rejected with their path; unknown
 // fields are dropped.
 
+import { KAFKA_GROUPS, STREAM_NAME } from "@felix/service";
 import { z } from "@hono/zod-openapi";
 
 const SAFE = Number.MAX_SAFE_INTEGER;
 
-/** Name of a tenant, namespace, stream, cache or credential. */
+/** Name of a tenant, namespace, cache or credential. */
 export const Name = z.string().regex(
   /^[A-Za-z0-9][A-Za-z0-9._-]{0,127}$/,
   "1 to 128 letters, digits, '-', '_' and '.', the first a letter or digit",
 ).openapi({ example: "orders" });
+
+const StreamName = z.string().regex(STREAM_NAME.pattern, STREAM_NAME.rule)
+  .openapi({ example: "orders" });
 
 const Shards = z.number().int().min(1).max(1024);
 const Factor = z.number().int().min(1).max(9);
@@ -53,7 +57,7 @@ export const NamespaceBody = NewNamespace.extend({ tenant_id: Name }).openapi("N
 export const StreamBody = z.object({
   tenant_id: Name,
   namespace: Name,
-  stream: Name,
+  stream: StreamName,
   kind: z.enum(["Stream", "Queue", "Cache"]),
   shards: Shards,
   consistency: Consistency,
@@ -65,7 +69,12 @@ export const StreamBody = z.object({
   routing: z.enum(["modulo", "jump_hash"]).optional(),
   replication_factor: Factor,
   retention: Retention,
+  cleanup_policy: z.enum(["compact"]).optional()
+    .openapi({ description: "It keeps every record, whatever its retention or the broker's" }),
   incarnation: Incarnation,
+  original_incarnation: z.number().int().min(0).optional().openapi({
+    description: "Restored with its tenant's Kafka groups: the incarnation that their offsets name",
+  }),
   ...RESTORED,
 }).openapi("Stream");
 
@@ -78,7 +87,7 @@ const GIVEN = {
 } as const;
 
 /** Request to create a stream. */
-export const NewStream = StreamBody.omit(GIVEN).extend({
+export const NewStream = StreamBody.omit({ ...GIVEN, original_incarnation: true }).extend({
   replication_factor: NewFactor,
   retention: Retention.default({ max_age_seconds: null, max_size_bytes: null }),
 }).openapi("NewStream");
@@ -94,7 +103,7 @@ export const StreamPatch = StreamBody.pick({
 
 export const CacheBody = z.object({
   tenant_id: Name,
-  namespace: Name,
+  namespace: Name.or(z.literal(KAFKA_GROUPS.namespace)),
   cache: Name,
   display_name: z.string(),
   shards: Shards,

@@ -117,7 +117,8 @@ export function requestMove(
       ? "no shard is moved before the fleet feature `replicated_caches` is enabled"
       : input.policy.maxConcurrentMoves === 0
       ? "durable shards cannot be moved: the limit is 0"
-      : `the limit of concurrent moves is reached: no ${refusal}`;
+      : `the limit of concurrent moves is reached: no ${refusal}; ` +
+        "try again, or stop rebalancing with felix placement pause";
     throw new PlacementRefusal("move_limit", why);
   }
   const decision: Decision = shard.owner.durable

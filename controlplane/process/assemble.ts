@@ -168,6 +168,8 @@ function loopsOf(
       holder: name,
       liveness,
     }),
+    defaultReplicationFactor: settings.defaultReplicationFactor,
+    initialBrokers: settings.initialBrokers,
     sweepIntervalMs: settings.sweepIntervalMs,
     reconcileIntervalMs: settings.reconcileIntervalMs,
     failed: (task: string, error: unknown) => {

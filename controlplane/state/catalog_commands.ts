@@ -228,7 +228,9 @@ function hasIncarnations(state: Metadata, level: number): boolean {
 /** The first setting in which two records differ; `null`: none. */
 function differenceOf(held: object, wanted: object): string | null {
   const names = [...new Set([...Object.keys(held), ...Object.keys(wanted)])].sort()
-    .filter((name) => !["incarnation", "restored_from", "restoring"].includes(name));
+    .filter((name) =>
+      !["incarnation", "original_incarnation", "restored_from", "restoring"].includes(name)
+    );
   const text = (record: object, name: string): string | undefined =>
     canonical((record as Record<string, unknown>)[name]);
   return names.find((name) => text(held, name) !== text(wanted, name)) ?? null;

@@ -274,6 +274,15 @@ export type RestoreCommand =
       readonly (readonly { readonly node_id: string; readonly store_id: string }[])[];
   };
 
+/** Gives Kafka listeners their ids and tenants their hidden caches. */
+export interface KafkaCommand {
+  readonly op: "provision_kafka";
+  /** Of new caches; existing ones with a lower factor are raised to it. */
+  readonly replication_factor: number;
+  /** Of new caches; a random positive number. */
+  readonly incarnation: number;
+}
+
 /** Any command of the state machine. */
 export type Command =
   | CatalogCommand
@@ -285,6 +294,7 @@ export type Command =
   | CredentialCommand
   | SettingCommand
   | RestoreCommand
+  | KafkaCommand
   | SeedCommand;
 
 /** The time and compatibility level at which a command is applied. */

@@ -1,12 +1,13 @@
 // The group level that a command requires (spec/raft.md §9.5). A command that an older member would
 // apply differently is not proposed while such a member exists.
 
-import { splitPermission, workerOf } from "@felix/service";
+import { isHiddenNamespace, splitPermission, workerOf } from "@felix/service";
 import { namesKeys, namesPrefix, parseObject } from "../auth/rbac_object.ts";
 import type { Command } from "./command.ts";
 
 /** The lowest level at which all members apply `command` identically. */
 export function levelOf(command: Command): number {
+  if (isForKafka(command)) return 7;
   const policies = [
     ...("policy" in command ? [command.policy] : []),
     ...("policies" in command ? command.policies : []),
@@ -27,4 +28,14 @@ export function levelOf(command: Command): number {
   if (command.op.endsWith("_credential") || command.op === "seed_cluster") return 5;
   if (command.op === "set_cluster_setting" || command.op === "set_region_bridge") return 5;
   return objects.some(namesKeys) ? 4 : 1;
+}
+
+function isForKafka(command: Command): boolean {
+  if (command.op === "create_resources") {
+    return command.streams.some((stream) => "cleanup_policy" in stream);
+  }
+  if (command.op !== "begin_restore") return command.op === "provision_kafka";
+  const { resource } = command;
+  return isHiddenNamespace(resource.namespace) || "cleanup_policy" in resource ||
+    "original_incarnation" in resource;
 }

@@ -9,6 +9,7 @@ import type { Command, Moment } from "./command.ts";
 import { CommandRefused } from "./command_refused.ts";
 import type { RefusalCode } from "./command_refused.ts";
 import { applyCredential } from "./credential_commands.ts";
+import { applyKafka } from "./kafka_commands.ts";
 import { Metadata } from "./metadata.ts";
 import { applyNode } from "./node_commands.ts";
 import { applyRefresh } from "./refresh_commands.ts";
@@ -70,6 +71,7 @@ const APPLIERS = {
   restore_entries: applyRestore,
   begin_restore: applyRestore,
   finish_restore: applyRestore,
+  provision_kafka: applyKafka,
 } as const satisfies Record<Command["op"], unknown>;
 
 /** The bytes of a command. */
@@ -88,9 +90,10 @@ export class MetadataMachine implements StateMachine {
    * 2: streams and caches have incarnations. 3: a tenant can be initialized again until one of its
    * administrators has had a token. 4: policies may name keys of a cache. 5: credentials and
    * cluster-wide settings. 6: restores; the last administrator cannot be deleted; permissions
-   * on name prefixes, and that only read or append; revocations.
+   * on name prefixes, and that only read or append; revocations. 7: Kafka broker ids, hidden caches
+   * and cleanup policies.
    */
-  readonly level = 6;
+  readonly level = 7;
   /** The applied state. Restoring a snapshot replaces the object. */
   state: Metadata = new Metadata();
   readonly #listeners = new Set<() => void>();

@@ -8,6 +8,7 @@ import { markLostReplica } from "../placement/stored_report.ts";
 import { shardKey } from "./metadata.ts";
 import type { Metadata } from "./metadata.ts";
 import { CommandRefused } from "./command_refused.ts";
+import { nextKafkaId } from "./kafka_commands.ts";
 import { isStoredOnDisk } from "./shard_commands.ts";
 import { checkNodeSpec } from "./node_spec.ts";
 
@@ -76,6 +77,12 @@ export function supportedFeatures(state: Metadata): string[] {
   return (first ?? []).filter((name) => others.every((features) => features.includes(name)));
 }
 
+/** Whether a default feature is enabled, or will be when a new cluster places its first shard. */
+export function hasOrWillHave(state: Metadata, feature: string): boolean {
+  return state.features.has(feature) ||
+    (state.generations.size === 0 && supportedFeatures(state).includes(feature));
+}
+
 function nodeOf(state: Metadata, node_id: string): Node {
   const node = state.nodes.get(node_id);
   if (node === undefined) throw new CommandRefused("not_found", `there is no node ${node_id}`);
@@ -132,6 +139,8 @@ function register(
       `every node must support the enabled features ${lacking.join(", ")}`,
     );
   }
+  const needsId = level >= 7 && spec.kafka_addr !== undefined;
+  const kafka_id = known?.status.kafka_id ?? (needsId ? nextKafkaId(state) : undefined);
   const node: Node = {
     node_id,
     spec,
@@ -142,6 +151,7 @@ function register(
       incarnation: (known?.status.incarnation ?? 0) + 1,
       ...(features.length === 0 ? {} : { features }),
       ...(store_id === undefined ? {} : { store_id }),
+      ...(kafka_id === undefined ? {} : { kafka_id }),
     },
   };
   state.putNode(node, known === undefined ? "registered" : "updated");

@@ -1,6 +1,7 @@
 // Restores metadata from a backup (spec/backup.md §4). Rules: nothing that exists is replaced; a
 // stream or cache has no assignments until its replicas hold the backup's records.
 
+import { isHiddenNamespace } from "@felix/service";
 import type { Cache, ShardKey, Stream } from "../model/records.ts";
 import { groupingKey, policyKey } from "./auth_commands.ts";
 import { addTenant, applyCatalog } from "./catalog_commands.ts";
@@ -65,19 +66,29 @@ function restoreEntry(state: Metadata, given: RestoredEntry, moment: Moment): vo
   }
 }
 
-/** Creates the resource, in place of one whose restore did not finish. */
+/**
+ * Creates the resource, in place of one whose restore did not finish. A hidden cache is created
+ * without a request, so it is replaced too while its tenant has no topics of its own.
+ */
 function begin(state: Metadata, { resource }: Named<"begin_restore">): Stream | Cache {
   const { tenant_id, namespace } = resource;
-  if (!state.namespaces.has(keyOf(tenant_id, namespace))) {
+  const isHidden = isHiddenNamespace(namespace);
+  if (
+    !(isHidden ? state.tenants.has(tenant_id) : state.namespaces.has(keyOf(tenant_id, namespace)))
+  ) {
     throw new CommandRefused("not_found", `there is no namespace ${tenant_id}/${namespace}`);
   }
   const key = keyOfResource(resource);
   const held = resourceOf(state, key);
-  if (held !== undefined && held.restoring !== true) {
+  const isUnused = isHidden && held?.restored_from !== resource.restored_from &&
+    [...state.streams.under([tenant_id])]
+      .every(({ durable, restored_from }) => !durable || restored_from === resource.restored_from);
+  if (held !== undefined && held.restoring !== true && !isUnused) {
     const message = `${key.kind} ${tenant_id}/${namespace}/${key.stream} exists`;
     throw new CommandRefused("already_exists", message);
   }
   if (held !== undefined) "stream" in held ? state.dropStream(held) : state.dropCache(held);
+  if (isUnused) state.dropAssignments(tenant_id, namespace);
   store(state, resource, "created");
   return resource;
 }

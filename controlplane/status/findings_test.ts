@@ -53,6 +53,15 @@ Deno.test("a replica that its leader does not reach is named, and listed as lack
   assertEquals(codes(), [`replica_halted ${far}`]);
 });
 
+Deno.test("unconfirmed replicas are put down to moves while there are any", () => {
+  const { cluster, found, near } = healthy();
+  cluster.wait(60_000);
+  const input = cluster.input();
+  const assignments = input.assignments.map((each) => ({ ...each, successor: near }));
+  assertMatch(found()[0]!.advice, /reach each other/);
+  assertEquals(found({ input: { ...input, assignments } })[0]!.command, "felix placement pause");
+});
+
 Deno.test("a follower that keeps up with heavy load is in sync, and one that stalls is not", () => {
   const { cluster, codes, near, far } = healthy();
   let recentTails = new Map<string, RecentTails>();

@@ -5,11 +5,16 @@
 import { machineOf } from "@felix/service";
 import type { PlacementInput } from "../placement/input.ts";
 import type { ReplicationItem } from "../placement/listings.ts";
+import { isMoving } from "../placement/pass.ts";
 import { listed, MIN_REDUNDANT, type Observation } from "./finding.ts";
 
 /** Shards whose remedy is printed. */
 const MAX_REMEDIES = 10;
 const LACKING = "felix placement replication --lacking";
+const DURING_MOVES = {
+  advice: "shards are moving, and each move causes this briefly; to suspend rebalancing",
+  command: "felix placement pause",
+};
 
 function nameOf({ tenant_id, namespace, stream }: ReplicationItem): string {
   return `${tenant_id}/${namespace}/${stream}`;
@@ -55,8 +60,10 @@ export function* shardFindings(
   yield* about(served.filter(isUnreported), (names) => ({
     code: "replicas_unreported",
     problem: `leaders have not confirmed all replicas of ${names}`,
-    advice: "wait a moment; if it lasts, check that their brokers reach each other; to list them",
-    command: LACKING,
+    ...input.assignments.some(isMoving) ? DURING_MOVES : {
+      advice: "wait a moment; if it lasts, check that their brokers reach each other; to list them",
+      command: LACKING,
+    },
   }));
   const isShort = (shard: ReplicationItem) =>
     shard.current_replicas + (shard.halted?.length ?? 0) < possible(shard) ||

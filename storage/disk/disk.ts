@@ -15,6 +15,8 @@ export interface DiskFile {
    * fewer; synchronous because a write into the page cache is cheaper than a promise.
    */
   write(bytes: Uint8Array, start: number, end: number, position: number): number;
+  /** Writes all of `bytes` on another thread, for bulk data. If absent, use `write`. */
+  writeInBackground?(bytes: Uint8Array, position: number): Promise<void>;
   /** Reads into `buffer` from `position`; resolves to how many bytes, 0 at the end. */
   read(buffer: Uint8Array, position: number): Promise<number>;
   /** Synchronous `read`, for small reads. */

@@ -7,6 +7,7 @@ import type { Disk } from "./disk.ts";
 import { diskFailure, RealDisk } from "./real_disk.ts";
 import { RestingFiles } from "./resting_files.ts";
 import { SimulatedDisk } from "./simulated_disk.ts";
+import { writeInBackground } from "./write_all.ts";
 
 const bytes = (text: string) => new TextEncoder().encode(text);
 const failsWith = (code: string, call: () => unknown) =>
@@ -49,6 +50,15 @@ for (const [name, make] of Object.entries(DISKS)) {
     assertEquals(again.readSync(buffer, 0), 3);
     assertEquals(buffer[0], 120);
     again.close();
+  });
+
+  contract("writes in the background", async (disk, directory) => {
+    const file = disk.open(`${directory}/file`, "create");
+    file.write(bytes("abc"), 0, 3, 0);
+    await writeInBackground(file, bytes("-xyz-").subarray(1, 4), 2);
+    const buffer = new Uint8Array(10);
+    assertEquals(buffer.subarray(0, file.readSync(buffer, 0)), bytes("abxyz"));
+    file.close();
   });
 
   contract("names: list, size, rename, unlink", async (disk, directory) => {
@@ -127,6 +137,8 @@ Deno.test("the real disk distinguishes a full disk from other failures", () => {
   assertEquals(diskFailure("writing", "/d/f", "text").message, "writing /d/f: text");
   const noQuota = { code: "UNKNOWN", errno: Deno.build.os === "linux" ? -122 : -69 };
   assertEquals(diskFailure("writing", "/d/f", noQuota).code, "full");
+  const ofDeno = new Error(`Disk quota exceeded (os error ${-noQuota.errno})`);
+  assertEquals(diskFailure("writing", "/d/f", ofDeno).code, "full");
   assertEquals(diskFailure("writing", "/d/f", new Deno.errors.Busy("file busy")).code, "busy");
 });
 

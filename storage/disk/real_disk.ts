@@ -50,7 +50,10 @@ function isTaken(cause: unknown): boolean {
 /** Converts a system call error to a `StorageError`. */
 export function diskFailure(what: string, path: string, cause: unknown): StorageError {
   const { code, errno } = (cause ?? {}) as { code?: string; errno?: number };
-  const isFull = code === "ENOSPC" || code === "EDQUOT" || Math.abs(errno ?? 0) === NO_QUOTA;
+  // Errors of `Deno.FsFile` have the errno only in their message.
+  const isOverQuota = code === "EDQUOT" || Math.abs(errno ?? 0) === NO_QUOTA ||
+    cause instanceof Error && cause.message.endsWith(`(os error ${NO_QUOTA})`);
+  const isFull = code === "ENOSPC" || isOverQuota;
   const isBusy = code === "EMFILE" || code === "ENFILE" || isTaken(cause);
   const kind = isFull ? "full" : isBusy ? "busy" : "io";
   const reason = code ?? (cause instanceof Error ? cause.message : String(cause));
@@ -94,6 +97,17 @@ class RealFile implements DiskFile {
 
   write(bytes: Uint8Array, start: number, end: number, position: number): number {
     return this.#use("writing", (file) => writeSync(file, bytes, start, end - start, position));
+  }
+
+  /** Uses a descriptor of its own, because `node:fs` writes on the calling thread in Deno. */
+  async writeInBackground(bytes: Uint8Array, position: number): Promise<void> {
+    try {
+      using file = Deno.openSync(this.path, { write: true });
+      file.seekSync(position, Deno.SeekMode.Start);
+      for (let at = 0; at < bytes.length;) at += await file.write(bytes.subarray(at));
+    } catch (error) {
+      throw diskFailure("writing", this.path, error);
+    }
   }
 
   read(buffer: Uint8Array, position: number): Promise<number> {

@@ -4,6 +4,7 @@
 
 import { StorageError } from "../storage_error.ts";
 import type { Disk, DiskFile, DiskLock, OpenMode } from "./disk.ts";
+import { writeInBackground } from "./write_all.ts";
 
 /** Default limit on idle open files. */
 const OPEN_FILES = 512;
@@ -190,6 +191,18 @@ class RestingFile implements DiskFile {
     const file = this.#use();
     this.#changes++;
     return file.write(bytes, start, end, position);
+  }
+
+  async writeInBackground(bytes: Uint8Array, position: number): Promise<void> {
+    const file = this.#use();
+    this.#busy++;
+    try {
+      await writeInBackground(file, bytes, position);
+    } finally {
+      // Counted at the end: an fsync that began meanwhile may not cover it.
+      this.#changes++;
+      this.#busy--;
+    }
   }
 
   async read(buffer: Uint8Array, position: number): Promise<number> {

@@ -14,7 +14,7 @@ export const MAX_PAYLOAD_BYTES = 64 * 1024 * 1024;
 
 const KIND_MASK = 0xF000_0000;
 /** Flag in the length field: the payload is preceded by a u32 length and an extension. */
-const EXTENDED = 0x0800_0000;
+export const EXTENDED = 0x0800_0000;
 const LENGTH_MASK = 0x07FF_FFFF;
 /** Oldest segment version that may hold extensions and trims. */
 export const EXTENDED_VERSION = 7;
@@ -102,7 +102,7 @@ export function holdsEvent(kind: RecordKind): boolean {
 
 /** The value of a record's length field: the size of its payload and extension. */
 export function contentBytes({ payload, extension }: NewRecord): number {
-  return payload.length + (extension === undefined ? 0 : BODY_PREFIX_BYTES + extension.length);
+  return payload.length + extensionSize(extension);
 }
 
 /** Bytes that a record takes in a segment. */
@@ -132,12 +132,25 @@ export function encodeRecord(
     writeTag(view, end, tag);
     end += TAG_BYTES;
   }
-  if (extension !== undefined) {
-    view.setUint32(end, extension.length);
-    bytes.set(extension, end + BODY_PREFIX_BYTES);
-    end += BODY_PREFIX_BYTES + extension.length;
-  }
+  if (extension !== undefined) end = writeExtension(bytes, view, end, extension);
   return finishRecord(bytes, view, at, end, payload, headerSum);
+}
+
+/** Writes a record's extension; returns the position after it. */
+export function writeExtension(
+  bytes: Uint8Array,
+  view: DataView,
+  at: number,
+  extension: Uint8Array,
+): number {
+  view.setUint32(at, extension.length);
+  bytes.set(extension, at + BODY_PREFIX_BYTES);
+  return at + extensionSize(extension);
+}
+
+/** Bytes that an extension adds to its record. */
+export function extensionSize(extension: Uint8Array | null | undefined): number {
+  return extension ? BODY_PREFIX_BYTES + extension.length : 0;
 }
 
 /** Writes the tag of a batch. */

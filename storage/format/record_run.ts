@@ -7,15 +7,21 @@ import {
   bodyOf,
   bodySize,
   encodeRecordHeader,
+  EXTENDED,
   EXTENDED_VERSION,
+  extensionSize,
   finishRecord,
   RECORD_HEADER_BYTES,
   RecordKind,
   TAG_BYTES,
   versionFor,
+  writeExtension,
   writeTag,
 } from "./record.ts";
 import type { BatchTag, NewRecord } from "./record.ts";
+
+/** What the records of a body have besides their payloads and times. */
+export type RecordColumns = Pick<RecordRun, "kinds" | "tags" | "extensions">;
 
 /** Records without their offsets. */
 export class RecordRun implements Iterable<NewRecord> {
@@ -23,6 +29,8 @@ export class RecordRun implements Iterable<NewRecord> {
   readonly pieces: readonly Uint8Array[];
   /** Length of the body. */
   readonly bodyBytes: number;
+  /** The part of `size` taken by extensions. */
+  readonly extensionBytes: number;
   #body: Uint8Array | null;
 
   constructor(
@@ -40,6 +48,7 @@ export class RecordRun implements Iterable<NewRecord> {
   ) {
     this.pieces = body instanceof Uint8Array ? [body] : body;
     this.bodyBytes = this.pieces.reduce((sum, { length }) => sum + length, 0);
+    this.extensionBytes = extensions?.reduce((sum, each) => sum + extensionSize(each), 0) ?? 0;
     this.#body = this.pieces.length === 1 ? this.pieces[0]! : null;
   }
 
@@ -96,9 +105,9 @@ export class RecordRun implements Iterable<NewRecord> {
       count,
       pieces,
       runs.every((run) => run.times === null) ? null : times,
-      runs.every(({ kinds }) => kinds === null) ? null : runs.flatMap(kindsOf),
+      runs.every(({ kinds }) => kinds === null) ? null : concat(runs.map(kindsOf)),
       runs.flatMap(({ tags }) => tags),
-      runs.every(({ extensions }) => extensions === null) ? null : runs.flatMap(extensionsOf),
+      runs.every(({ extensions }) => extensions === null) ? null : concat(runs.map(extensionsOf)),
     );
   }
 
@@ -106,14 +115,6 @@ export class RecordRun implements Iterable<NewRecord> {
   get size(): number {
     return bodySize(this.bodyBytes, this.length) + TAG_BYTES * this.tags.length +
       this.extensionBytes;
-  }
-
-  /** The part of `size` taken by extensions. */
-  get extensionBytes(): number {
-    let bytes = 0;
-    if (this.extensions === null) return bytes;
-    for (const each of this.extensions) if (each !== null) bytes += BODY_PREFIX_BYTES + each.length;
-    return bytes;
   }
 
   /** Oldest segment version that can hold these records. */
@@ -164,10 +165,10 @@ export class RecordRun implements Iterable<NewRecord> {
   /**
    * Encodes the records at the start of `bytes`, which must be large enough, with offsets from
    * `first`; `view` covers the same bytes. Records without a timestamp get `nowMicros`. Returns the
-   * last timestamp. The run must have no extensions.
+   * last timestamp.
    */
   encode(bytes: Uint8Array, view: DataView, first: number, nowMicros: number): number {
-    const { body, times, kinds, tags } = this;
+    const { body, times, kinds, tags, extensions } = this;
     const lengths = new DataView(body.buffer, body.byteOffset, body.length);
     let from = 0;
     let at = 0;
@@ -178,17 +179,27 @@ export class RecordRun implements Iterable<NewRecord> {
       const payload = body.subarray(from += BODY_PREFIX_BYTES, from += length);
       const kind = kinds === null ? RecordKind.plain : kinds[index]!;
       if (times !== null) time = times[index]!;
-      const word = (length | kind) >>> 0;
+      const extension = extensions === null ? null : extensions[index]!;
+      const content = extension === null ? length : (length + extensionSize(extension)) | EXTENDED;
+      const word = (content | kind) >>> 0;
       const headerSum = encodeRecordHeader(bytes, view, at, word, first + index, time);
       let end = at + RECORD_HEADER_BYTES;
       if (kind === RecordKind.batchStart) {
         writeTag(view, end, tags[opened++]!);
         end += TAG_BYTES;
       }
+      if (extension !== null) end = writeExtension(bytes, view, end, extension);
       at = finishRecord(bytes, view, at, end, payload, headerSum);
     }
     return time;
   }
+}
+
+/** Many times faster than `flat` for long arrays. */
+function concat<Item>(arrays: readonly (readonly Item[])[]): Item[] {
+  const all: Item[] = [];
+  for (const array of arrays) for (const item of array) all.push(item);
+  return all;
 }
 
 function unlessNone(extensions: (Uint8Array | null)[]): (Uint8Array | null)[] | null {

@@ -8,7 +8,7 @@ import { LANDMARKS_FILE } from "../log/metadata/landmark_state.ts";
 import { MARK_FILE } from "../log/metadata/mark_file.ts";
 import { PRODUCERS_FILE } from "../log/metadata/producer_state.ts";
 import { SNAPSHOT_FILE } from "../log/metadata/snapshot_file.ts";
-import { writeAll } from "../log/segment.ts";
+import { writeAll } from "../disk/write_all.ts";
 import { indexFileName, segmentFileName } from "../recovery/directory_view.ts";
 import type { SalvagePlan, SavedPart, SavedSegment } from "./salvage_plan.ts";
 

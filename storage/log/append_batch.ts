@@ -1,12 +1,12 @@
-// The input of one append, given either as records with kinds and tags or as a body of plain
-// records. A batch is fully validated before any byte is written, and both forms encode to the same
-// bytes.
+// The input of one append, given either as one object per record or as a body with columns. A batch
+// is fully validated before any byte is written, and both forms encode to the same bytes.
 
 import {
   BODY_PREFIX_BYTES,
   contentBytes,
   encodeRecord,
   EXTENDED_VERSION,
+  extensionSize,
   kindOf,
   MAX_PAYLOAD_BYTES,
   RECORD_HEADER_BYTES,
@@ -16,7 +16,7 @@ import {
   versionFor,
 } from "../format/record.ts";
 import type { NewRecord } from "../format/record.ts";
-import { RecordRun } from "../format/record_run.ts";
+import { type RecordColumns, RecordRun } from "../format/record_run.ts";
 import type { SparseIndex } from "../format/sparse_index.ts";
 import { StorageError } from "../storage_error.ts";
 import type { EncodeSpace } from "./encode_buffer.ts";
@@ -51,19 +51,12 @@ export interface AppendBatch {
 
 /** Checks `records`; `label` names their log. Errors: `too_large`, `invalid_range`. */
 export function batchOfRecords(records: NewRecords, label: string): AppendBatch {
-  if (records instanceof RecordRun) {
-    checkBody(records.body, records.length, label);
-    return records.extensions === null
-      ? new RunBatch(records)
-      : batchOfRecords([...records], label);
-  }
+  if (records instanceof RecordRun) return batchOfRun(records, label);
   let size = 0;
   let version = 0;
   for (const record of records) {
     checkLength(contentBytes(record), label);
-    if (record.extension?.length === 0) {
-      throw new StorageError("invalid_range", `${label}: an extension of no bytes`);
-    }
+    checkExtension(record.extension, label);
     if (record.extension !== undefined) version = EXTENDED_VERSION;
     size += recordSize(record);
     version = Math.max(version, versionFor(kindOf(record)));
@@ -76,21 +69,29 @@ export function batchOfRecords(records: NewRecords, label: string): AppendBatch 
  * Checks the `count` records of `body`, which ends with the last of them; `label` names their log.
  * Errors: `too_large`, `invalid_range`.
  */
-export function batchOfBody(body: Uint8Array, count: number, label: string): AppendBatch {
-  checkBody(body, count, label);
-  return new RunBatch(new RecordRun(count, body));
+export function batchOfBody(
+  body: Uint8Array,
+  count: number,
+  label: string,
+  columns?: RecordColumns,
+): AppendBatch {
+  const run = new RecordRun(count, body, null, columns?.kinds, columns?.tags, columns?.extensions);
+  return batchOfRun(run, label);
 }
 
-/** Refuses a body that is not `count` records and nothing else. */
-function checkBody(body: Uint8Array, count: number, label: string): void {
+/** Refuses a run whose body is not its records and nothing else. */
+function batchOfRun(run: RecordRun, label: string): AppendBatch {
+  const { body, length: count, extensions } = run;
   checkCount(count, label);
   const view = new DataView(body.buffer, body.byteOffset, body.length);
   let at = 0;
   for (let left = count; left > 0 && at <= body.length - BODY_PREFIX_BYTES; left--) {
     const length = view.getUint32(at);
-    checkLength(length, label);
+    const extension = extensions?.[count - left];
+    checkExtension(extension, label);
+    checkLength(length + extensionSize(extension), label);
     at += BODY_PREFIX_BYTES + length;
-    if (left === 1 && at === body.length) return;
+    if (left === 1 && at === body.length) return new RunBatch(run);
   }
   const reason = `a body of ${body.length} bytes is not one of ${count} records`;
   throw new StorageError("invalid_range", `${label}: ${reason}`);
@@ -99,6 +100,11 @@ function checkBody(body: Uint8Array, count: number, label: string): void {
 function checkCount(count: number, label: string): void {
   if (count >= 1) return;
   throw new StorageError("invalid_range", `${label}: an append of no records`);
+}
+
+function checkExtension(extension: Uint8Array | null | undefined, label: string): void {
+  if (extension?.length !== 0) return;
+  throw new StorageError("invalid_range", `${label}: an extension of no bytes`);
 }
 
 function checkLength(length: number, label: string): void {
@@ -138,8 +144,12 @@ class RecordsBatch implements AppendBatch {
     }
   }
 
-  observeBy(observers: Observers, first: number): void {
-    if (this.version >= MARKS_VERSION) observe(observers, this.records, first);
+  observeBy({ producers, landmarks }: Observers, offset: number): void {
+    if (this.version < MARKS_VERSION) return;
+    for (const record of this.records) {
+      producers?.observe(offset, record);
+      landmarks.observe(offset++, record);
+    }
   }
 
   asRun(nowMicros: number): RecordRun {
@@ -165,37 +175,39 @@ class RunBatch implements AppendBatch {
   }
 
   addTo(index: SparseIndex, first: number, position: number): void {
-    const { body, kinds } = this.run;
+    const { body, kinds, extensions } = this.run;
     const view = new DataView(body.buffer, body.byteOffset, body.length);
     let at = 0;
     for (let record = 0; record < this.count; record++) {
       const length = view.getUint32(at);
       const tag = kinds?.[record] === RecordKind.batchStart ? TAG_BYTES : 0;
-      const size = RECORD_HEADER_BYTES + tag + length;
+      const size = RECORD_HEADER_BYTES + tag + extensionSize(extensions?.[record]) + length;
       index.add(first + record, position, size);
       position += size;
       at += BODY_PREFIX_BYTES + length;
     }
   }
 
-  observeBy(observers: Observers, first: number): void {
-    if (this.version >= MARKS_VERSION) observe(observers, this.run, first);
+  observeBy({ producers, landmarks }: Observers, offset: number): void {
+    const { body, kinds, tags } = this.run;
+    if (kinds === null) return;
+    const view = new DataView(body.buffer, body.byteOffset, body.length);
+    let at = 0;
+    let opened = 0;
+    for (const kind of kinds) {
+      const start = at + BODY_PREFIX_BYTES;
+      at = start + view.getUint32(at);
+      const tag = kind === RecordKind.batchStart ? tags[opened++]! : null;
+      const record = { kind, tag, payload: body.subarray(start, at) };
+      producers?.observe(offset, record);
+      landmarks.observe(offset++, record);
+    }
   }
 
   asRun(nowMicros: number): RecordRun {
-    const { length, body, times, kinds, tags } = this.run;
+    const { length, body, times, kinds, tags, extensions } = this.run;
     if (times !== null) return this.run;
-    return new RecordRun(length, body, new Float64Array(length).fill(nowMicros), kinds, tags);
-  }
-}
-
-function observe(
-  { producers, landmarks }: Observers,
-  records: Iterable<NewRecord>,
-  offset: number,
-): void {
-  for (const record of records) {
-    producers?.observe(offset, record);
-    landmarks.observe(offset++, record);
+    const now = new Float64Array(length).fill(nowMicros);
+    return new RecordRun(length, body, now, kinds, tags, extensions);
   }
 }

@@ -4,7 +4,8 @@
 import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import fc from "fast-check";
 import { SimulatedDisk } from "../disk/simulated_disk.ts";
-import { MAX_PAYLOAD_BYTES } from "../format/record.ts";
+import { MAX_PAYLOAD_BYTES, type NewRecord, RecordKind } from "../format/record.ts";
+import { RecordRun } from "../format/record_run.ts";
 import { CorruptionError, OffsetMismatchError, StorageError } from "../storage_error.ts";
 import { bodyOf } from "./testing/body_fixture.ts";
 import { EncodeBuffer } from "./encode_buffer.ts";
@@ -23,7 +24,7 @@ function open(disk: SimulatedDisk, settings: Partial<LogSettings> = {}): Promise
     openSegments: new OpenSegments(disk, 2),
     counters: new StorageCounters(),
   };
-  return SegmentLog.open(environment, "/log", "l");
+  return SegmentLog.open(environment, "/log", "l", 0, true);
 }
 
 const files = (disk: SimulatedDisk) => disk.paths().map((path) => [path, disk.bytes(path)]);
@@ -43,6 +44,42 @@ Deno.test("a body is stored like its records, including across rolls", async () 
       await byRecords.close();
       await byBody.close();
       assertEquals(files(other), files(one));
+    }),
+    { numRuns: 60 },
+  );
+});
+
+Deno.test("a body with marks and extensions is stored like its records", async () => {
+  const record = fc.record({
+    payload: fc.uint8Array({ maxLength: 200 }),
+    extension: fc.uint8Array({ minLength: 1, maxLength: 100 }),
+  }, { requiredKeys: ["payload"] });
+  const batch = fc.tuple(fc.array(record, { minLength: 1, maxLength: 12 }), fc.boolean());
+  await fc.assert(
+    fc.asyncProperty(fc.array(batch, { minLength: 1, maxLength: 8 }), async (all) => {
+      const settings = { segmentBytes: 1500, indexSpacingBytes: 100 };
+      const disks = [new SimulatedDisk(), new SimulatedDisk()];
+      const logs = await Promise.all(disks.map((disk) => open(disk, settings)));
+      const runs = logs.map((log) => {
+        const shipped: NewRecord[] = [];
+        log.onAppend = (_, run) => void shipped.push(...run);
+        return shipped;
+      });
+      for (const [index, [plain, isMarked]] of all.entries()) {
+        const tag = { producerId: BigInt(index), sequence: 0n, length: plain.length };
+        const records = !isMarked ? plain : plain.map((record, at) => ({
+          ...record,
+          ...at === 0 ? { tag } : { kind: RecordKind.batchContinuation },
+        }));
+        const run = RecordRun.of(records);
+        const expected = await logs[0]!.stage(records);
+        assertEquals(await logs[1]!.stageBody(run.body, run.length, undefined, run), expected);
+      }
+      assertEquals(runs[1], runs[0]);
+      const [one, other] = logs.map(({ producers, tail }) => producers!.snapshot(tail));
+      assertEquals(other, one);
+      for (const log of logs) await log.close();
+      assertEquals(files(disks[1]!), files(disks[0]!));
     }),
     { numRuns: 60 },
   );

@@ -7,7 +7,6 @@ import { decodeExtension } from "../format/extension.ts";
 import {
   BODY_HEADROOM_BYTES,
   BODY_PREFIX_BYTES,
-  bodyOf,
   extractBody,
   holdsEvent,
   RECORD_HEADER_BYTES,
@@ -50,7 +49,8 @@ export interface LogBody {
 }
 
 const NOTHING = new Uint8Array(0);
-const NO_EXTENSION = { publisher: null, block: NOTHING };
+/** Up to this size a loop copies faster than `set`, which needs a view. */
+const SHORT_BYTES = 64;
 
 /** Gathers records into bodies. */
 export class BodyCollector {
@@ -64,8 +64,9 @@ export class BodyCollector {
   #payloadBytes = 0;
   #timestampMicros = 0;
   #publisher: string | null = null;
-  /** Key and header blocks by record index. These are views that `extractBody` overwrites. */
-  #blocks: Uint8Array[] = [];
+  /** Where in `#bytes` each pending record's key and headers start and end, in turn. */
+  readonly #blockBounds: number[] = [];
+  #blockBytes = 0;
 
   constructor(private readonly shape: BodyShape) {}
 
@@ -74,13 +75,24 @@ export class BodyCollector {
     const { kind, offset } = cursor;
     if (!holdsEvent(kind)) return this.finish();
     const at = position - window.start;
-    const stored = cursor.extension(window.bytes, window.view, at);
-    const { publisher, block } = stored === null ? NO_EXTENSION : decodeExtension(stored);
+    let { payloadBytes } = cursor;
+    let publisher: string | null = null;
+    let blockStart = 0;
+    let blockEnd = 0;
+    if (cursor.isExtended) {
+      const start = at + cursor.size - payloadBytes + BODY_PREFIX_BYTES;
+      const length = window.view.getUint32(start - BODY_PREFIX_BYTES);
+      const publisherBytes = length === 0 ? 0 : window.bytes[start]!;
+      payloadBytes -= BODY_PREFIX_BYTES + length;
+      blockEnd = start + length;
+      blockStart = Math.min(start + 1 + publisherBytes, blockEnd);
+      if (publisherBytes > 0) {
+        ({ publisher } = decodeExtension(window.bytes.subarray(start, blockEnd)));
+      }
+    }
     if (kind === RecordKind.commit || publisher !== this.#publisher) this.finish();
     this.#publisher = publisher;
     if (kind === RecordKind.commit) return this.#add(offset, eventOf(cursor, window, at));
-    let { payloadBytes } = cursor;
-    if (stored !== null) payloadBytes -= BODY_PREFIX_BYTES + stored.length;
     const { maxRecords, maxBytes } = this.shape;
     if (
       this.#bytes !== window.bytes || this.#count >= maxRecords ||
@@ -92,7 +104,9 @@ export class BodyCollector {
       this.#start = at;
       this.#first = offset;
     }
-    if (block.length > 0) this.#blocks[this.#count] = block;
+    this.#blockBounds[2 * this.#count] = blockStart;
+    this.#blockBounds[2 * this.#count + 1] = blockEnd;
+    this.#blockBytes += blockEnd - blockStart;
     this.#count++;
     this.#payloadBytes += payloadBytes;
   }
@@ -140,11 +154,23 @@ export class BodyCollector {
     this.bodies.push(publisher === null ? body : { ...body, publisher });
   }
 
+  /** Copies the pending records' keys and headers, which `extractBody` overwrites. */
   #takeBlocks(): Pick<LogBody, "blocks"> | null {
-    const some = this.#blocks;
-    if (some.length === 0) return null;
-    this.#blocks = [];
-    return { blocks: bodyOf(Array.from({ length: this.#count }, (_, at) => some[at] ?? NOTHING)) };
+    if (this.#blockBytes === 0) return null;
+    const bytes = this.#bytes;
+    const blocks = new Uint8Array(BODY_PREFIX_BYTES * this.#count + this.#blockBytes);
+    const view = new DataView(blocks.buffer);
+    this.#blockBytes = 0;
+    for (let index = 0, at = 0; index < this.#count; index++) {
+      const start = this.#blockBounds[2 * index]!;
+      const length = this.#blockBounds[2 * index + 1]! - start;
+      view.setUint32(at, length);
+      at += BODY_PREFIX_BYTES;
+      if (length > SHORT_BYTES) blocks.set(bytes.subarray(start, start + length), at);
+      else for (let byte = 0; byte < length; byte++) blocks[at + byte] = bytes[start + byte]!;
+      at += length;
+    }
+    return { blocks };
   }
 }
 

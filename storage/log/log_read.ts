@@ -120,7 +120,7 @@ export function readBodies(
   return untilNotCut(state, start, async () => {
     const collector = new BodyCollector(shape);
     const take: Take = shape.isTimed
-      ? (...record) => collector.takeTimed(...record)
+      ? (cursor, window, position) => collector.takeTimed(cursor, window, position)
       : (cursor, window, position) => collector.take(cursor, window, position);
     const next = await readOnce(state, start, limits, true, take);
     collector.finish();

@@ -7,6 +7,7 @@ import { SparseIndex } from "../format/sparse_index.ts";
 import { indexFileName, segmentFileName } from "../recovery/directory_view.ts";
 import type { FoundSegment } from "../recovery/recovery_plan.ts";
 import { StorageError } from "../storage_error.ts";
+import { writeAll } from "../disk/write_all.ts";
 
 /** A segment; sealed ones do not change. */
 export interface Segment {
@@ -97,18 +98,6 @@ async function takeBack(
     throw new StorageError("sync_failed", `${path} could not be removed after: ${detail}`, {
       cause: reason,
     });
-  }
-}
-
-/** Writes the first `length` of `bytes` at `position`, in as many calls as the disk needs. */
-export function writeAll(
-  file: DiskFile,
-  bytes: Uint8Array,
-  length: number,
-  position: number,
-): void {
-  for (let written = 0; written < length;) {
-    written += file.write(bytes, written, length, position + written);
   }
 }
 

@@ -5,7 +5,7 @@
 
 import type { LogEnvironment } from "./settings.ts";
 import { LogSnapshot } from "../backup/log_snapshot.ts";
-import { RecordRun } from "../format/record_run.ts";
+import { type RecordColumns, RecordRun } from "../format/record_run.ts";
 import type { RecoveryPlan } from "../recovery/recovery_plan.ts";
 import { OffsetMismatchError, StorageError } from "../storage_error.ts";
 import { batchOfBody, batchOfRecords } from "./append_batch.ts";
@@ -31,9 +31,9 @@ import {
 } from "./retention.ts";
 import type { RetentionGuard, RetentionPolicy } from "./retention.ts";
 import { rollSegment } from "./roll.ts";
-import { writeAll } from "./segment.ts";
+import { writeAll, writeInBackground } from "../disk/write_all.ts";
 import { SnapshotFile } from "./metadata/snapshot_file.ts";
-import type { StoredBatch } from "./stored_records.ts";
+import { StoredBatch } from "./stored_records.ts";
 import { verifyMetadata } from "./metadata/verify_metadata.ts";
 import { EXTENDED_VERSION } from "../format/record.ts";
 
@@ -225,17 +225,26 @@ export class SegmentLog {
   }
 
   /**
-   * Like `stage`, without an object per record: `body` holds `count` plain records, each a
-   * big-endian u32 length and its payload. If a promise is returned, `body` must not change until
-   * it resolves. Also fails with `invalid_range` unless `body` holds exactly `count` records.
+   * Like `stage`, without an object per record: `body` holds `count` records, each a big-endian u32
+   * length and its payload, which are plain unless there are `columns`. If a promise is returned,
+   * `body` must not change until it resolves. Also fails with `invalid_range` unless `body` holds
+   * exactly `count` records.
    */
-  stageBody(body: Uint8Array, count: number, at?: number): StagedAppend | Promise<StagedAppend> {
+  stageBody(
+    body: Uint8Array,
+    count: number,
+    at?: number,
+    columns?: RecordColumns,
+  ): StagedAppend | Promise<StagedAppend> {
     this.#checkLeading();
-    const batch = batchOfBody(body, count, this.label);
+    const batch = batchOfBody(body, count, this.label, columns);
     return this.#operations.run(() => this.#stage(batch, at));
   }
 
-  /** Stages records from a backup, which keep their offsets and times. Otherwise as `stage`. */
+  /**
+   * Stages records from a backup, which keep their offsets and times. Their bytes must not change
+   * until it resolves. Otherwise as `stage`.
+   */
   stageStored(batch: StoredBatch): StagedAppend | Promise<StagedAppend> {
     return this.#operations.run(() => this.#stage(batch, batch.first));
   }
@@ -425,7 +434,7 @@ export class SegmentLog {
     if (this.isFollowing) throw new StorageError("stale_generation", `${this.label} is a follower`);
   }
 
-  #stage(batch: AppendBatch, at: number | undefined): StagedAppend | Promise<StagedAppend> {
+  #stage(batch: AppendBatch | StoredBatch, at?: number): StagedAppend | Promise<StagedAppend> {
     const state = this.#state;
     state.check();
     const { active, generations } = state;
@@ -442,22 +451,43 @@ export class SegmentLog {
     });
   }
 
-  #write(batch: AppendBatch): StagedAppend {
+  #write(batch: AppendBatch | StoredBatch): StagedAppend | Promise<StagedAppend> {
     const state = this.#state;
-    const { active, environment: { counters, encodeBuffer, nowMicros } } = state;
-    const { count, size } = batch;
+    const { active, environment: { encodeBuffer, nowMicros } } = state;
+    const { size } = batch;
     const fits = active.bytes + size <= this.segmentBytes || active.next === active.base;
     state.invariant(fits, "I11: only a segment's first append may exceed the size limit");
+    if (batch instanceof StoredBatch) return this.#writeStored(batch);
     const space = encodeBuffer.take(size);
     const now = nowMicros();
-    const first = active.next;
-    const newest = batch.encode(space, first, now);
+    const newest = batch.encode(space, active.next, now);
     try {
       writeAll(active.file, space.bytes, size, active.bytes);
     } catch (error) {
       state.takeBack(error);
       throw error;
     }
+    return this.#advance(batch, now, newest);
+  }
+
+  /** A restore writes at the disk's full speed, which would block the event loop. */
+  async #writeStored(batch: StoredBatch): Promise<StagedAppend> {
+    const state = this.#state;
+    try {
+      await writeInBackground(state.active.file, batch.bytes, state.active.bytes);
+    } catch (error) {
+      state.takeBack(error);
+      throw error;
+    }
+    return this.#advance(batch, state.environment.nowMicros(), batch.newestMicros);
+  }
+
+  /** Moves the tail past a batch that has been written. */
+  #advance(batch: AppendBatch | StoredBatch, now: number, newest: number): StagedAppend {
+    const state = this.#state;
+    const { active, environment: { counters } } = state;
+    const { count, size } = batch;
+    const first = active.next;
     state.writeFailure = null;
     batch.addTo(active.index, first, active.bytes);
     if (first === active.base) this.#sinceMicros = now;

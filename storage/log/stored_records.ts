@@ -16,7 +16,6 @@ import type { SparseIndex } from "../format/sparse_index.ts";
 import type { FileWindow } from "../recovery/file_window.ts";
 import { StorageError } from "../storage_error.ts";
 import type { AppendBatch } from "./append_batch.ts";
-import type { EncodeSpace } from "./encode_buffer.ts";
 import type { LogState } from "./log_state.ts";
 
 const PLAIN_VERSION = versionFor(RecordKind.plain);
@@ -57,15 +56,17 @@ export class StoredCollector {
 }
 
 /** Stored records that are ready to be appended. */
-export class StoredBatch implements AppendBatch {
+export class StoredBatch implements Omit<AppendBatch, "encode"> {
   count = 0;
   size = 0;
   version: number = PLAIN_VERSION;
   /** Input bytes consumed: `size` plus those of skipped records. */
   consumed = 0;
-  readonly #bytes: Uint8Array;
+  /** Timestamp of the last record. */
+  newestMicros = 0;
+  /** The records, without the skipped ones. */
+  readonly bytes: Uint8Array;
   readonly #view: DataView;
-  #newestMicros = 0;
 
   /**
    * Takes the whole records at the start of `bytes`, skipping those below offset `first`.
@@ -88,15 +89,10 @@ export class StoredBatch implements AppendBatch {
       this.version = Math.max(this.version, version);
       this.count++;
       this.size += cursor.size;
-      this.#newestMicros = cursor.timestampMicros;
+      this.newestMicros = cursor.timestampMicros;
     }
-    this.#bytes = bytes.subarray(this.consumed - this.size, this.consumed);
-    this.#view = new DataView(bytes.buffer, this.#bytes.byteOffset, this.size);
-  }
-
-  encode({ bytes }: EncodeSpace): number {
-    bytes.set(this.#bytes);
-    return this.#newestMicros;
+    this.bytes = bytes.subarray(this.consumed - this.size, this.consumed);
+    this.#view = new DataView(bytes.buffer, this.bytes.byteOffset, this.size);
   }
 
   addTo(index: SparseIndex, first: number, position: number): void {
@@ -123,8 +119,8 @@ export class StoredBatch implements AppendBatch {
   *#records(): Generator<LogRecord> {
     const cursor = new RecordCursor();
     for (let at = 0; at < this.size; at += cursor.size) {
-      cursor.readHeader(this.#bytes, this.#view, at, EXTENDED_VERSION);
-      yield cursor.record(this.#bytes, this.#view, at);
+      cursor.readHeader(this.bytes, this.#view, at, EXTENDED_VERSION);
+      yield cursor.record(this.bytes, this.#view, at);
     }
   }
 }

@@ -3,6 +3,7 @@
 // most of which wrote only once.
 
 import type { RememberedBatch } from "../format/producer_snapshot.ts";
+import { advance, isRecordSequence } from "./record_sequence.ts";
 
 /** Words of a batch: first offset (2), length, whether there is a digest, digest (2). */
 const WORDS = 6;
@@ -27,7 +28,13 @@ export class BatchWindow {
     return this.#size;
   }
 
-  /** Adds the batch after the newest. */
+  /** Sequence of the batch that follows the newest; the window must not be empty. */
+  get nextSequence(): bigint {
+    const last = this.lastSequence;
+    return isRecordSequence(last) ? advance(last, this.#length(this.#size - 1)) : last + 1n;
+  }
+
+  /** Adds the batch after the newest. Set `lastSequence` afterwards if it counts records. */
   push(first: number, length: number, digest: bigint | null): void {
     if (this.#size === this.limit) {
       this.#oldest = (this.#oldest + 1) % this.#capacity;
@@ -48,6 +55,7 @@ export class BatchWindow {
 
   /** The batch with `sequence`; `null` when it is not held. */
   find(sequence: bigint): RememberedBatch | null {
+    if (isRecordSequence(this.lastSequence)) return this.#findByRecords(sequence);
     const age = this.lastSequence - sequence;
     if (age < 0n || age >= BigInt(this.#size)) return null;
     return this.#batch(this.#size - 1 - Number(age));
@@ -64,6 +72,19 @@ export class BatchWindow {
   /** All batches, oldest first. */
   batches(): RememberedBatch[] {
     return Array.from({ length: this.#size }, (_, index) => this.#batch(index));
+  }
+
+  #findByRecords(sequence: bigint): RememberedBatch | null {
+    let start = this.nextSequence;
+    for (let index = this.#size - 1; index >= 0; index--) {
+      start = advance(start, -this.#length(index));
+      if (start === sequence) return this.#batch(index);
+    }
+    return null;
+  }
+
+  #length(index: number): number {
+    return this.#words[this.#place(index) + 2]!;
   }
 
   get #capacity(): number {

@@ -8,6 +8,7 @@ import type { OpenBatch, ProducerSnapshot } from "../format/producer_snapshot.ts
 import { type BatchTag, RecordKind } from "../format/record.ts";
 import { StorageError } from "../storage_error.ts";
 import { BatchWindow } from "./batch_window.ts";
+import { epochOf, isRecordSequence, startsEpoch } from "./record_sequence.ts";
 
 /** A batch as its producer sends it. */
 export interface OfferedBatch {
@@ -74,7 +75,7 @@ interface Opened {
   readonly tag: BatchTag;
   readonly first: number;
   held: number;
-  /** `null` if restored from a snapshot without digests. */
+  /** `null` for a Kafka producer, or if restored from a snapshot without digests. */
   readonly digest: BatchDigest | null;
 }
 
@@ -88,6 +89,8 @@ export class ProducerTable {
   #opened: Opened | null = null;
   /** All records below this offset have been observed. */
   #seenBelow = 0;
+  /** Whether the log has lost its oldest records, and with them perhaps a producer. */
+  #isTruncated = false;
 
   constructor(private readonly limits: ProducerLimits = PRODUCER_LIMITS) {}
 
@@ -110,7 +113,8 @@ export class ProducerTable {
     this.#seenBelow = offset + 1;
     const tag = record.tag ?? null;
     if (tag !== null) {
-      this.#opened = { tag, first: offset, held: 0, digest: new BatchDigest() };
+      const digest = isRecordSequence(tag.sequence) ? null : new BatchDigest();
+      this.#opened = { tag, first: offset, held: 0, digest };
     } else if (record.kind !== RecordKind.batchContinuation) {
       this.#opened = null;
     }
@@ -153,6 +157,36 @@ export class ProducerTable {
   }
 
   /**
+   * Like `admit`, for a Kafka producer, whose `sequence` is from `packSequence`. Such a producer
+   * cannot always start again at 0, so with `mayResume` an unknown one continues at any sequence if
+   * the table may have forgotten it. An older epoch is `sequence_expired`.
+   */
+  admitRecords(
+    { producerId, sequence, length }: BatchTag,
+    tail: number,
+    mayResume: boolean,
+  ): Admission {
+    const open = this.openBatch(tail);
+    if (open?.producerId === producerId && open.sequence === sequence && open.length === length) {
+      return { kind: "resume", first: open.first, held: open.held };
+    }
+    const known = this.#producers.get(producerId);
+    if (known === undefined) {
+      const mayBeForgotten = this.#isTruncated || this.#producers.size >= this.limits.producers;
+      const isNext = startsEpoch(sequence) || (mayResume && mayBeForgotten);
+      return { kind: isNext ? "append" : "unknown_producer" };
+    }
+    const expected = known.nextSequence;
+    const newerBy = epochOf(sequence) - epochOf(expected);
+    if (newerBy < 0) return { kind: "sequence_expired" };
+    if (sequence === expected || (newerBy > 0 && startsEpoch(sequence))) return { kind: "append" };
+    const batch = known.find(sequence);
+    return batch?.length === length
+      ? { kind: "duplicate", first: batch.first, length }
+      : { kind: "sequence_gap", expected };
+  }
+
+  /**
    * The partially written batch that ends at the log's `tail`, or `null`. Only this batch may be
    * continued.
    */
@@ -168,6 +202,7 @@ export class ProducerTable {
    * result equals replaying the records from `base` on.
    */
   forgetBelow(base: number): void {
+    this.#isTruncated = base > 0;
     for (const [producerId, window] of this.#producers) {
       window.forgetBelow(base);
       if (window.size === 0) this.#producers.delete(producerId);
@@ -218,10 +253,11 @@ export class ProducerTable {
   #remember({ tag: { producerId, sequence }, first, held, digest }: Opened): void {
     let window = this.#producers.get(producerId);
     // A non-consecutive sequence means that the producer was unknown when it was admitted.
-    if (window === undefined || window.lastSequence + 1n !== sequence) {
+    if (window === undefined || window.nextSequence !== sequence) {
       window = new BatchWindow(sequence, this.limits.batches);
     }
     window.push(first, held, digest?.value ?? null);
+    window.lastSequence = sequence;
     this.#producers.delete(producerId);
     this.#producers.set(producerId, window);
     if (this.#producers.size <= this.limits.producers) return;

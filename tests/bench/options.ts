@@ -6,7 +6,7 @@ import { readCommandLine, type RunOptions } from "./runner.ts";
 /** The module that `deno task bench NAME` runs. No name is the prefix of a row. */
 export const BENCHMARKS: ReadonlyMap<string, string> = new Map([
   ...["queue", "copies", "compare", "raft", "peers", "controlplane", "runtimes", "workers"]
-    .concat("everyday", "http")
+    .concat("everyday", "http", "kafka")
     .map((name) => [name, `${name}/main.ts`] as const),
   ["backup", "backup.ts"],
   ["chat", "chat/main.ts"],

@@ -3,7 +3,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import type { FelixClient } from "@felix/client";
-import { Cluster } from "./cluster.ts";
+import { CONTROL_GROUP, ReplicatedCluster } from "./replication/replicated_cluster.ts";
 import { poll, sleep } from "../support/poll.ts";
 
 /** Frequent enough to hit every phase of a change, yet a light load. */
@@ -51,22 +51,45 @@ async function readAll(client: FelixClient, stream: string, count: number): Prom
   return texts.sort();
 }
 
+/** Creates a stream of one replica, and waits until both brokers know its leaders. */
+async function createStream(cluster: ReplicatedCluster, name: string, shards: number) {
+  await cluster.requestStream(name, shards, 1);
+  await cluster.knownEverywhere("stream", name, shards);
+}
+
+function memberOf({ controlPlane }: ReplicatedCluster, wanted: number) {
+  return controlPlane.members.find(({ id }) => id === wanted)!;
+}
+
+/** The streams that each control plane knows, sorted. */
+async function streamsOfEach({ controlPlane }: ReplicatedCluster): Promise<string[][]> {
+  const init = { headers: { authorization: `Bearer ${await controlPlane.token()}` } };
+  return await Promise.all(controlPlane.apis.map(async (api) => {
+    const { items } = await (await fetch(`${api}/v1/streams/snapshot`, init)).json();
+    return items.map(({ stream }: { readonly stream: string }) => stream).sort();
+  }));
+}
+
 /** Checks that the brokers exchange certificates and advertise their addresses. */
-async function brokersListenToEachOther(cluster: Cluster): Promise<void> {
+async function brokersListenToEachOther(cluster: ReplicatedCluster): Promise<void> {
   const { items } = await cluster.ask("GET", "/v1/nodes");
   const said = items.map((
     { node }: { readonly node: { readonly spec: { advertise_addr: string } } },
   ) => node.spec.advertise_addr);
-  assertEquals(new Set([...said, ...cluster.addresses()]).size, 4, "clients are not served there");
-  assertEquals(await cluster.metric(0, "felix_broker_replication_halted"), 0);
+  assertEquals(
+    new Set([...said, ...cluster.access.addresses]).size,
+    4,
+    "clients are not served there",
+  );
+  assertEquals(await cluster.brokers[0]!.metric("felix_broker_replication_halted"), 0);
 }
 
-async function shardsAreSpread(cluster: Cluster): Promise<void> {
-  await cluster.createStream("spread", 8);
-  const leaders = await cluster.leadersOf("spread");
+async function shardsAreSpread(cluster: ReplicatedCluster): Promise<void> {
+  await createStream(cluster, "spread", 8);
+  const leaders = (await cluster.assignments("spread")).map(({ leader }) => leader);
   assertEquals(leaders.toSorted(), ["b0", "b0", "b0", "b0", "b1", "b1", "b1", "b1"]);
   for (const entry of [0, 1]) {
-    await using client = await cluster.connect(entry);
+    await using client = await cluster.connect({ addresses: cluster.brokers[entry]!.address });
     const texts = Array.from({ length: 32 }, (_, at) => `${entry} ${at}`);
     for (const text of texts) await client.stream("spread").publish(text, { key: text });
     const all = await readAll(client, "spread", 32 * (entry + 1));
@@ -79,29 +102,30 @@ async function shardsAreSpread(cluster: Cluster): Promise<void> {
     const own = listed.filter(({ group }) => group === `g${entry}`);
     assertEquals(own.map(({ shard }) => shard), leaders.map((_, shard) => shard));
     // The token has every permission that the control plane grants to clients.
-    assertEquals(await cluster.metric(entry, "felix_broker_unknown_permissions_total"), 0);
+    assertEquals(await cluster.brokers[entry]!.metric("felix_broker_unknown_permissions_total"), 0);
   }
 }
 
 /** Faults for one control plane, which is back or restarting when one resolves. */
-const STRIKES: Readonly<Record<string, (cluster: Cluster, id: number) => Promise<void>>> = {
-  killed: (cluster, id) => Promise.resolve(Deno.kill(cluster.member(id).pid, "SIGKILL")),
-  "restarted gracefully": (cluster, id) =>
-    Promise.resolve(Deno.kill(cluster.member(id).pid, "SIGTERM")),
-  "frozen over several elections": async (cluster, id) => {
-    const { pid } = cluster.member(id);
-    Deno.kill(pid, "SIGSTOP");
-    await sleep(4000);
-    Deno.kill(pid, "SIGCONT");
-  },
-  "without its volume": async (cluster, id) => {
-    Deno.kill(cluster.member(id).pid, "SIGKILL");
-    await cluster.wipe(id);
-  },
-};
+const STRIKES: Readonly<Record<string, (cluster: ReplicatedCluster, id: number) => Promise<void>>> =
+  {
+    killed: (cluster, id) => Promise.resolve(Deno.kill(memberOf(cluster, id).pid, "SIGKILL")),
+    "restarted gracefully": (cluster, id) =>
+      Promise.resolve(Deno.kill(memberOf(cluster, id).pid, "SIGTERM")),
+    "frozen over several elections": async (cluster, id) => {
+      const { pid } = memberOf(cluster, id);
+      Deno.kill(pid, "SIGSTOP");
+      await sleep(4000);
+      Deno.kill(pid, "SIGCONT");
+    },
+    "without its volume": async (cluster, id) => {
+      Deno.kill(memberOf(cluster, id).pid, "SIGKILL");
+      await Deno.remove(`${cluster.controlPlane.state}/member-${id}`, { recursive: true });
+    },
+  };
 
 Deno.test("shards and traffic survive control plane leader faults [QU51]", async (context) => {
-  await using cluster = await Cluster.start();
+  await using cluster = await ReplicatedCluster.start(CONTROL_GROUP);
   await brokersListenToEachOther(cluster);
   await context.step({
     name: "shards are spread over the brokers, and found from either of them",
@@ -110,7 +134,7 @@ Deno.test("shards and traffic survive control plane leader faults [QU51]", async
     sanitizeResources: false,
     fn: () => shardsAreSpread(cluster),
   });
-  await cluster.createStream("wide", 4);
+  await createStream(cluster, "wide", 4);
   await using client = await cluster.connect();
   const traffic = new Traffic(client, "wide");
   const made = ["spread", "wide"];
@@ -126,17 +150,18 @@ Deno.test("shards and traffic survive control plane leader faults [QU51]", async
         const struck = strike(cluster, leader);
         for (const when of ["during", "after"]) {
           const name = `${how} ${when}`.replaceAll(" ", "-");
-          await cluster.createStream(name, 1);
+          await createStream(cluster, name, 1);
           made.push(name);
           await traffic.flows();
           await struck;
         }
-        await poll(() => cluster.agree(), { deadlineMs: 60_000, what: "equal control planes" });
+        const agree = async () => new Set((await streamsOfEach(cluster)).map(String)).size === 1;
+        await poll(agree, { deadlineMs: 60_000, what: "equal control planes" });
       },
     });
   }
   await traffic.stop();
-  for (const streams of await cluster.streamsOfEach()) assertEquals(streams, made.toSorted());
+  for (const streams of await streamsOfEach(cluster)) assertEquals(streams, made.toSorted());
   const { acknowledged } = traffic;
   assertEquals(await readAll(client, "wide", acknowledged.length), acknowledged.toSorted());
 });
@@ -147,27 +172,31 @@ const HASTY = { FELIX_NODE_HEARTBEAT_INTERVAL_MS: "300", FELIX_NODE_EXPIRY_TIMEO
 const OUTAGE_MS = Number(Deno.env.get("FELIX_TEST_OUTAGE_MS") ?? 0);
 
 Deno.test("traffic continues and brokers start without a control plane", async () => {
-  await using cluster = await Cluster.start(HASTY);
-  await cluster.createStream("wide", 4);
+  await using cluster = await ReplicatedCluster.start({
+    ...CONTROL_GROUP,
+    settings: { controlPlane: HASTY },
+  });
+  await createStream(cluster, "wide", 4);
   await using client = await cluster.connect();
   const traffic = new Traffic(client, "wide");
   await traffic.flows();
   await cluster.controlPlane.stop();
   for (const at of [0, 1]) {
-    const isOver = async () => await cluster.metric(at, "felix_broker_membership_live") === 0;
+    const isOver = async () =>
+      await cluster.brokers[at]!.metric("felix_broker_membership_live") === 0;
     await poll(isOver, { what: `the end of broker ${at}'s lease` });
   }
   await sleep(OUTAGE_MS);
   await traffic.flows();
   await traffic.stop();
-  await cluster.restartBroker(0);
+  await cluster.brokers[0]!.restart();
   await using later = await cluster.connect();
   const { acknowledged } = traffic;
   assertEquals(await readAll(later, "wide", acknowledged.length), acknowledged.toSorted());
   const offline = new Traffic(later, "wide");
   await offline.flows();
   await cluster.controlPlane.restart();
-  await cluster.createStream("made-later", 2);
+  await createStream(cluster, "made-later", 2);
   await offline.flows();
   await offline.stop();
   const published = () => later.stream("made-later").publish("x").then(() => true);

@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { shardForKey } from "@felix/wire";
-import { Cluster } from "./cluster.ts";
+import { CONTROL_GROUP, ReplicatedCluster } from "./replication/replicated_cluster.ts";
 import { poll } from "../support/poll.ts";
 
 /** A key of each of two shards. */
@@ -12,28 +12,27 @@ const KEYS = [0, 1].map((shard) => {
 });
 
 Deno.test("a broker without its volume refuses its shards until that is back", async () => {
-  await using cluster = await Cluster.start();
-  await cluster.createStream("kept", 2);
-  const own = (await cluster.leadersOf("kept")).indexOf("b0");
+  await using cluster = await ReplicatedCluster.start(CONTROL_GROUP);
+  await cluster.requestStream("kept", 2, 1);
+  await cluster.knownEverywhere("stream", "kept", 2);
+  const broker = cluster.brokers[0]!;
+  const data = broker.directory;
+  const own = (await cluster.assignments("kept")).findIndex(({ leader }) => leader === "b0");
   const [key, otherKey] = own === 0 ? KEYS : KEYS.toReversed();
   await using client = await cluster.connect();
   const stream = client.stream("kept");
   await stream.publish("before", { key: key! });
 
-  await cluster.restartBroker(
-    0,
-    (data) => Deno.rename(data, `${data}.away`),
-    "wrong data directory",
-  );
+  await broker.restart(() => Deno.rename(data, `${data}.away`), "wrong data directory");
   const isKnown = async () => {
     const { items } = await cluster.ask("GET", "/v1/shard-assignments?leader=b0");
     return items.every(({ copy_missing }: { readonly copy_missing?: true }) => copy_missing);
   };
   await poll(isKnown, { what: "the control plane to know" });
-  assertEquals(await cluster.metric(0, "felix_broker_shards_refused"), 1);
+  assertEquals(await broker.metric("felix_broker_shards_refused"), 1);
   await stream.publish("elsewhere", { key: otherKey! });
 
-  await cluster.restartBroker(0, async (data) => {
+  await broker.restart(async () => {
     await Deno.remove(data, { recursive: true });
     await Deno.rename(`${data}.away`, data);
   });

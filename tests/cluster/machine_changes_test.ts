@@ -139,9 +139,16 @@ Deno.test("one machine recovers the cluster, and old directories restore it", as
     await expectMembers(machines, [1, 2]);
     using admin = new AdminClient(credentialsOf(machines));
     await assertRejects(() => admin.credentials.delete("admin"), Error, "last administrator");
-    await onFirst((await commandsOf("Regain access"))[0]!);
-    await assertRejects(() => felix(machines, "credential list"), Error, "not valid");
-    await shell.type("cp machines/1/rescue.credentials.json prod/admin/credentials.json");
+    const [create, remove] = (await commandsOf("Regain access"))[0]!.split("\n");
+    await onFirst(create!);
+    // The load rereads this file as soon as its credential is deleted.
+    await shell.type(
+      `cp prod/admin/credentials.json lost.json
+       cp machines/1/rescue.credentials.json prod/admin/credentials.json`,
+    );
+    await onFirst(remove!);
+    const withLost = () => shell.type("felix --credentials lost.json credential list");
+    await assertRejects(withLost, Error, "not valid");
   });
   await machines.expectRecords(restored);
 });

@@ -134,9 +134,6 @@ Deno.test("recovery from copied directories, damaged logs and lost brokers", asy
     );
   await felix(machines, "stream create single --replication-factor 1");
   await shell.type(`printf 'record 0\\nrecord 1\\n' | felix pub single`);
-  const holder = Number(
-    /single\/0 +stream +node-(\d)/.exec(await felix(machines, "shard list"))![1],
-  );
   await felix(machines, "placement pause");
 
   const records: string[] = [];
@@ -152,6 +149,9 @@ Deno.test("recovery from copied directories, damaged logs and lost brokers", asy
     await poll(() => /in sync and votes again/.test(machines.log(2)), PATIENT);
     await machines.status();
 
+    // Balancing may have moved the shard since placement was resumed.
+    const shards = await felix(machines, "shard list");
+    const holder = Number(/single\/0 +stream +node-(\d)/.exec(shards)![1]);
     assertEquals(await machines.stop(holder), 0);
     await damage(machines, holder, "orders");
     const directory = await damage(machines, holder, "single");

@@ -2,7 +2,7 @@
 // from its definition, or from a page that other tests check against it.
 
 import { configFromEnv } from "@felix/client";
-import { Cluster } from "../cluster/cluster.ts";
+import { CONTROL_GROUP, ReplicatedCluster } from "../cluster/replication/replicated_cluster.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
 
 /** Details by name: a variable's file key, a command's flags or a metric's type. */
@@ -27,8 +27,14 @@ export async function todaysNames(): Promise<Names> {
   for (const name of clientVariables()) add(name);
   for (const [command, flags] of await commands()) add(command, ...flags);
   for (const program of PROGRAMS) add(program, ...flagsIn(await helpOf(program)));
-  await using cluster = await Cluster.start();
-  for (const page of await cluster.metricPages()) {
+  await using cluster = await ReplicatedCluster.start(CONTROL_GROUP);
+  const pages = await Promise.all([
+    ...cluster.brokers.map((broker) => broker.metricsPage()),
+    ...cluster.controlPlane.members.map(async ({ metrics }) =>
+      await (await fetch(`${metrics}/metrics`)).text()
+    ),
+  ]);
+  for (const page of pages) {
     for (const [, name, type] of page.matchAll(/^# TYPE (\w+) (\w+)$/gm)) add(name!, type!);
   }
   return names;

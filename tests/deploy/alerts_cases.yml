@@ -154,6 +154,31 @@ tests:
       - eval_time: 11m
         alertname: FelixJobsDead
         exp_alerts: []
+  - name: Kafka lag joins coordinator and leader, and alerts only without commits
+    interval: 1m
+    input_series:
+      - series: felix_kafka_partition_end_offset{instance="a",topic="t",partition="0"}
+        values: 100x30
+      - series: felix_kafka_group_committed_offset{instance="b",group="stuck",topic="t",partition="0"}
+        values: 40x20 100x9
+      - series: felix_kafka_group_committed_offset{instance="b",group="slow",topic="t",partition="0"}
+        values: 0+1x30
+      - series: felix_kafka_group_committed_offset{instance="c",group="ahead",topic="t",partition="0"}
+        values: 101x30
+    promql_expr_test:
+      - expr: felix_kafka_group_lag
+        eval_time: 10m
+        exp_samples:
+          - { labels: 'felix_kafka_group_lag{group="stuck",topic="t",partition="0"}', value: 60 }
+          - { labels: 'felix_kafka_group_lag{group="slow",topic="t",partition="0"}', value: 90 }
+          - { labels: 'felix_kafka_group_lag{group="ahead",topic="t",partition="0"}', value: 0 }
+    alert_rule_test:
+      - eval_time: 18m
+        alertname: FelixKafkaGroupStalled
+        exp_alerts: [{ exp_labels: { severity: warning, group: stuck, topic: t } }]
+      - eval_time: 29m
+        alertname: FelixKafkaGroupStalled
+        exp_alerts: []
   - name: finished jobs exceed 1 GiB over two brokers, until a retention is set
     interval: 1m
     input_series:

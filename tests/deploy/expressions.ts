@@ -57,15 +57,21 @@ export function faultsOf(
 ): string[] {
   const selectors = [...expression.matchAll(SELECTOR)];
   if (selectors.length === 0) return [`${expression}: names no metric`];
-  const labels = [...groupedBy(expression), ...shown].filter((label) => !FROM_OUTSIDE.has(label));
-  return selectors.flatMap(([selector, name, text = ""]) => {
+  const labels = [...groupedBy(expression), ...shown];
+  return selectors.flatMap(({ 0: selector, 1: name, 2: text = "", index }) => {
+    // Each side of a join has its own labels.
+    const own = /\bgroup_(left|right)\b/.test(expression)
+      ? groupedBy(expression.slice(expression.lastIndexOf(" by ", index), index))
+      : labels;
     const conditions = conditionsIn(text).filter(({ label }) => !FROM_OUTSIDE.has(label));
     const found = samples.filter((sample) =>
       sample.name === name && conditions.every((condition) => holds(condition, sample))
     );
     if (found.length === 0) return [`${expression}: no server has ${selector}`];
-    return labels
-      .filter((label) => !found.some((sample) => label in sample.labels))
+    return own
+      .filter((label) =>
+        !FROM_OUTSIDE.has(label) && !found.some((sample) => label in sample.labels)
+      )
       .map((label) => `${expression}: ${name} has no label ${label}`);
   });
 }

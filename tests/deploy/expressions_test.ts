@@ -15,6 +15,7 @@ Deno.test("an expression with existing metrics and labels passes", () => {
     'felix_phase{phase=~"open.*", instance="x"}',
     'felix_phase{phase!="active"}',
     "sum by (phase, instance) (rate(felix_phase[5m]))",
+    "max by (job) (felix_up) - on (job) group_right max by (job, phase) (felix_phase)",
   ];
   assertEquals(good.flatMap((expression) => faultsOf(expression, PAGE)), []);
   assertEquals(faultsOf("felix_phase", PAGE, ["phase", "instance"]), []);

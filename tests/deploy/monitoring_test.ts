@@ -8,6 +8,8 @@ import {
   connectToCluster,
   startDevCluster,
 } from "../support/clusters/dev_cluster.ts";
+import { commitAnywhere } from "../kafka/any_broker.ts";
+import { freePortRange } from "../support/free_ports.ts";
 import { poll } from "../support/poll.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
@@ -15,7 +17,9 @@ import { faultsOf, samplesOf } from "./expressions.ts";
 import { succeed, testWith } from "./program.ts";
 
 interface Rule {
-  readonly alert: string;
+  /** One of `alert` and `record` is present. */
+  readonly alert?: string;
+  readonly record?: string;
   readonly expr: string;
   readonly for?: string;
   readonly annotations?: { readonly summary?: string; readonly description?: string };
@@ -27,6 +31,8 @@ function rules(): Rule[] {
   const { groups } = parse(Deno.readTextFileSync(ALERTS)) as { groups: { rules: Rule[] }[] };
   return groups.flatMap(({ rules }) => rules);
 }
+
+const alerts = () => rules().filter(({ alert }) => alert !== undefined);
 
 interface Panel {
   readonly targets?: readonly { readonly expr: string; readonly legendFormat: string }[];
@@ -60,7 +66,7 @@ Deno.test("alerts are those that docs/operations.md explains", async () => {
   const page = await Deno.readTextFile(new URL("docs/operations.md", REPOSITORY_ROOT));
   const rows = [...page.matchAll(/^\| `(\w+)` +\| `([^`]+)` +\|/gm)];
   const explained = rows.map(([, name, rule]) => [name, rule]);
-  const told = rules().map((rule) => [
+  const told = alerts().map((rule) => [
     rule.alert,
     rule.for === undefined ? rule.expr : `${rule.expr} for ${rule.for}`,
   ]);
@@ -70,7 +76,7 @@ Deno.test("alerts are those that docs/operations.md explains", async () => {
 
 Deno.test("every alert has a summary and an action, and keeps clusters apart", () => {
   for (const { alert, expr, annotations } of rules()) {
-    assertEquals([!!annotations?.summary, !!annotations?.description], [true, true], alert);
+    assertEquals([!!annotations?.summary, !!annotations?.description], [!!alert, !!alert], alert);
     const joins = expr.match(/\b(sum|count|max|min|avg|on)\b[^)]*/g) ?? [];
     assertEquals(joins.filter((join) => !join.includes("(cluster, namespace")), [], alert);
   }
@@ -78,7 +84,11 @@ Deno.test("every alert has a summary and an action, and keeps clusters apart", (
 
 Deno.test("alerts and dashboard query only metrics that a cluster reports", async () => {
   await using folder = await temporaryFolder();
-  const { launcher, dev } = await startDevCluster(folder.path);
+  const { launcher, dev } = await startDevCluster(
+    folder.path,
+    "--kafka-port",
+    `${await freePortRange(3)}`,
+  );
   await using _launcher = launcher;
   {
     // Only a shard that has had a job reports on jobs.
@@ -87,8 +97,12 @@ Deno.test("alerts and dashboard query only metrics that a cluster reports", asyn
       client.stream("events").publish("later", { delayMs: 600_000 }).then(() => true)
     );
     await client.queue("events").add("now");
+    await commitAnywhere(dev.kafka!.split(","), "billing", "events", 0);
   }
   const samples = samplesOf(await pagesOfCluster(folder.path, dev.brokers));
+  // The recording rule keeps the labels of the committed offsets.
+  const { labels } = samples.find(({ name }) => name === "felix_kafka_group_committed_offset")!;
+  samples.push({ name: "felix_kafka_group_lag", labels });
   assertEquals(rules().flatMap(({ expr }) => faultsOf(expr, samples)), []);
   assertEquals(await faultsOfDashboard(samples), []);
   assertEquals(await launcher.stop(), 0);

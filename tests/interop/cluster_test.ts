@@ -3,20 +3,21 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { PATIENT } from "../cluster/replication/default_timing.ts";
-import { ReplicatedCluster } from "../cluster/replication/replicated_cluster.ts";
-import { Cluster, NAMESPACE, TENANT } from "../cluster/cluster.ts";
+import { CONTROL_GROUP, ReplicatedCluster } from "../cluster/replication/replicated_cluster.ts";
 import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 import { base64, PythonDriver, textOf } from "./python_driver.ts";
 import { ensurePython } from "./venv.ts";
 
 Deno.test("the published client finds the shards of every broker", async () => {
-  await using cluster = await Cluster.start();
-  await cluster.createStream("wide", 4);
-  await cluster.createCache("wide", 4);
-  const [token, caFile] = [await cluster.controlPlane.clientToken(), cluster.caFile];
-  const address = cluster.addresses(0)[0]!;
-  await usesEveryShard({ address, tenant: TENANT, token, ca_file: caFile }, NAMESPACE, 4);
+  await using cluster = await ReplicatedCluster.start(CONTROL_GROUP);
+  const { tenant, namespace, addresses: [address], caFile: ca_file } = cluster.access;
+  await cluster.requestStream("wide", 4, 1);
+  const caches = `/v1/tenants/${tenant}/namespaces/${namespace}/caches`;
+  await cluster.ask("POST", caches, { cache: "wide", shards: 4 });
+  for (const kind of ["stream", "cache"] as const) await cluster.knownEverywhere(kind, "wide", 4);
+  const token = await cluster.clientToken();
+  await usesEveryShard({ address: address!, tenant, token, ca_file }, namespace, 4);
 });
 
 Deno.test("the published client finds the shards of every worker", async () => {

@@ -23,7 +23,7 @@ type Subject = keyof typeof PLACES;
 
 const ROOT = new URL("../../", import.meta.url);
 /** The test code that the simulations import. */
-const TESTS = ["cluster", "conformance", "history", "simulation", "support"].map((name) =>
+const TESTS = ["cluster", "conformance", "history", "kafka", "simulation", "support"].map((name) =>
   `tests/${name}`
 );
 /** The simulation must fail within this many seeds. */

@@ -26,6 +26,7 @@ const EVERY_ROOM = [
   "client",
   "console",
   "gateway",
+  "kafka",
 ];
 
 /** The allowed dependencies of each package. */
@@ -39,7 +40,7 @@ export const ROOM_RULES: Readonly<Record<string, RoomRule>> = {
   raft: { rooms: ["storage"], packages: ["node:", "@std/"] },
   service: { rooms: [], packages: ["node:", "@logtape/logtape", "prom-client", "yaml"] },
   broker: {
-    rooms: ["wire", "transport", "storage", "service", "console", "gateway"],
+    rooms: ["wire", "transport", "storage", "service", "console", "gateway", "kafka"],
     packages: ["node:", "@std/", "croner", "jose", "yaml", "zod"],
   },
   "broker/core": { rooms: ["storage"], packages: [] },
@@ -62,6 +63,7 @@ export const ROOM_RULES: Readonly<Record<string, RoomRule>> = {
   },
   client: { rooms: ["wire", "transport"], packages: ["node:", "@std/"] },
   gateway: { rooms: ["client", "transport"], packages: ["node:", "@hono/hono", "zod"] },
+  kafka: { rooms: [], packages: ["node:zlib"] },
   console: { rooms: ["client"], packages: ["node:", "@std/", "preact", "uplot"] },
 };
 

@@ -5,6 +5,7 @@ import { createSocket } from "node:dgram";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "@std/path";
+import { BLOCKED_PORTS } from "../../client/cli/cluster/blocked_ports.ts";
 import { IN_MEMORY } from "./permissions.ts";
 
 /** Local control planes choose among the next ten thousand. */
@@ -44,6 +45,7 @@ function randomPort(): number {
 }
 
 async function take(port: number): Promise<boolean> {
+  if (BLOCKED_PORTS.has(port)) return false;
   return reserve(port) && await isFreeForTcp(port) && await isFreeForUdp(port);
 }
 

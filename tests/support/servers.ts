@@ -36,6 +36,8 @@ export interface DevBrokerOptions {
   readonly port?: number;
   /** Start it through the `dev` launcher process, for tests of the launcher. */
   readonly launcher?: boolean;
+  /** With `launcher`: start it as `dev --kafka`, on a free port. */
+  readonly kafka?: boolean;
   /** Milliseconds until it has to serve; default 60 000. */
   readonly deadlineMs?: number;
 }
@@ -43,6 +45,7 @@ export interface DevBrokerOptions {
 /** What a development broker writes to `dev.json` once it serves. */
 interface DevFile {
   readonly broker: string;
+  readonly kafka?: string;
   readonly metrics: string;
   readonly caFile: string;
   readonly tokenFile: string;
@@ -123,6 +126,7 @@ export class DevBroker implements AsyncDisposable {
       ...["--state", this.state],
       ...(durable ? [] : ["--memory"]),
       ...(catalog === null ? [] : ["--catalog", catalog]),
+      ...(this.#options.kafka ? ["--kafka-port", "0"] : []),
       ...(port === undefined ? [] : ["--port", String(port)]),
     ];
     return new ServerProcess({ module: LAUNCHER, args, env: { ...FREE_PORTS, ...env } });
@@ -176,6 +180,11 @@ export class DevBroker implements AsyncDisposable {
   /** Client port. */
   get port(): number {
     return Number(this.broker.slice(this.broker.lastIndexOf(":") + 1));
+  }
+
+  /** Address of its Kafka listener as `host:port`. */
+  get kafka(): string {
+    return this.#dev.kafka!;
   }
 
   /** Base URL of metrics and probes. */

@@ -1,6 +1,6 @@
-// Deno passes each TCP read to its TLS layer in a newly allocated buffer. At high rates these
-// buffers are costly to collect. No public option avoids them, so this file uses the socket's
-// internal handle, and only on the runtime that it is tested with.
+// Deno passes each TCP read to its TLS layer in a newly allocated buffer, which is costly to
+// collect at high rates, and it keeps reading while the TLS socket is paused. No public option
+// changes either, so this file uses the socket's internal handle.
 
 import type { Socket } from "node:net";
 
@@ -19,9 +19,8 @@ let shared: Uint8Array | undefined;
 
 /** Makes an established TLS socket reuse one buffer for its ciphertext; returns whether it does. */
 export function reuseCiphertextBuffer(socket: Socket): boolean {
-  if (!IS_TESTED_RUNTIME) return false;
-  const tcp = (socket as { _handle?: { _parent?: Partial<TcpHandle> } | null })._handle?._parent;
-  if (!isTcpHandle(tcp)) return false;
+  const tcp = IS_TESTED_RUNTIME ? tcpHandleOf(socket) : null;
+  if (tcp === null) return false;
   const buffer = shared ??= new Uint8Array(65_536);
   const decrypt = tcp.onread;
   // The handle looks its callback up when it starts to read.
@@ -30,6 +29,12 @@ export function reuseCiphertextBuffer(socket: Socket): boolean {
   tcp.onread = (bytes = buffer) => decrypt.call(tcp, bytes);
   tcp.readStart();
   return true;
+}
+
+/** The TCP handle below a TLS socket; `null` if it is closed, or the runtime has none. */
+export function tcpHandleOf(socket: Socket): TcpHandle | null {
+  const tcp = (socket as { _handle?: { _parent?: Partial<TcpHandle> } | null })._handle?._parent;
+  return isTcpHandle(tcp) ? tcp : null;
 }
 
 function isTcpHandle(handle: Partial<TcpHandle> | undefined): handle is TcpHandle {

@@ -31,7 +31,13 @@ import {
 } from "../websocket/upgrade.ts";
 import type { HttpHead } from "../websocket/upgrade.ts";
 import { type Handshake, TcpConnection } from "./tcp_connection.ts";
-import { checkCertificate, MIN_TLS_VERSION, protocolsOf } from "./tls_options.ts";
+import {
+  checkCertificate,
+  connectionKey,
+  MIN_TLS_VERSION,
+  protocolsOf,
+  refusalOfPeer,
+} from "./tls_options.ts";
 
 const MAX_WAITING = 256;
 /** First byte of every TLS connection (RFC 8446 §5.1). */
@@ -115,7 +121,7 @@ export class TcpListener implements RenewableListener {
       ...(ca === undefined ? {} : { ca, requestCert: true, rejectUnauthorized: true }),
     }, (socket) => this.#onSecure(socket));
     this.#tls.on("tlsClientError", (error, socket) => {
-      const arrival = this.#arrivals.get(keyOf(socket));
+      const arrival = this.#arrivals.get(connectionKey(socket));
       socket.destroy();
       if (arrival !== undefined) this.#fail(arrival, error.message);
     });
@@ -137,7 +143,7 @@ export class TcpListener implements RenewableListener {
   }
 
   #onArrival(socket: Socket): void {
-    const key = keyOf(socket);
+    const key = connectionKey(socket);
     if (this.#waiting.size >= MAX_WAITING || this.#arrivals.has(key)) return void socket.destroy();
     const arrival: Arrival = { key, socket, deadline: this.#deadlineOf(key) };
     this.#arrivals.set(key, arrival);
@@ -185,19 +191,11 @@ export class TcpListener implements RenewableListener {
 
   #onSecure(socket: TLSSocket): void {
     socket.on("error", () => socket.destroy());
-    const arrival = this.#arrivals.get(keyOf(socket));
+    const arrival = this.#arrivals.get(connectionKey(socket));
     if (arrival === undefined) return void socket.destroy();
     arrival.socket = socket;
-    // Deno reports every resumed session as authorized, whichever listener issued its ticket (T7).
-    if (this.#options.clientCa !== undefined && (!socket.authorized || socket.isSessionReused())) {
-      return this.#fail(arrival, "the client certificate was not verified");
-    }
-    // Deno ignores the `ciphers` option for TLS 1.3, so the outcome is checked instead.
-    const { cipherSuites } = this.#options;
-    const suite = cipherSuites && socket.getCipher()?.standardName;
-    if (cipherSuites !== undefined && !cipherSuites.includes(suite ?? "")) {
-      return this.#fail(arrival, `the cipher suite ${suite} is not allowed`);
-    }
+    const refusal = refusalOfPeer(socket, this.#options);
+    if (refusal !== null) return this.#fail(arrival, refusal);
     // Proxies such as nginx offer no ALPN id.
     if (socket.alpnProtocol && socket.alpnProtocol !== HTTP_ALPN) this.#establish(arrival);
     else if (this.#options.webSocket !== undefined) this.#readRequest(arrival);
@@ -286,9 +284,4 @@ export class TcpListener implements RenewableListener {
     this.#arrivals.delete(arrival.key);
     this.#waiting.delete(arrival);
   }
-}
-
-/** Identifies a connection: `node:tls` has no public link from a TLS socket to its TCP socket. */
-function keyOf(socket: Socket): string {
-  return `${socket.localAddress} ${socket.remoteAddress} ${socket.remotePort}`;
 }

@@ -141,6 +141,12 @@ import type {
   RestoreLogMessage,
   RestoreOpenMessage,
 } from "./messages_backup.ts";
+import type {
+  KafkaEndsInfoMessage,
+  KafkaEndsMessage,
+  KafkaGroupPageMessage,
+  KafkaGroupsMessage,
+} from "./messages_kafka.ts";
 import type { BrokerStatsInfoMessage, BrokerStatsMessage } from "./messages_stats.ts";
 
 /** A JSON message. */
@@ -266,6 +272,10 @@ export type Message =
   | QueueInfoMessage
   | QueueListMessage
   | QueuePageMessage
+  | KafkaGroupsMessage
+  | KafkaGroupPageMessage
+  | KafkaEndsMessage
+  | KafkaEndsInfoMessage
   | SchedulePutMessage
   | ScheduleDeleteMessage
   | ScheduleListMessage

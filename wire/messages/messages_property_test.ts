@@ -199,7 +199,7 @@ Deno.test("a table has at most 30 members and no name twice", () => {
     assertEquals(new Set(names).size, names.length, type);
   }
   // Every message of spec/wire.md §4 and spec/jobs.md §6, and one of spec/wire.md §4.
-  assertEquals(SCHEMAS.size, 127);
+  assertEquals(SCHEMAS.size, 131);
 });
 
 Deno.test("an assignment always encodes replicas, even if empty", () => {

@@ -362,3 +362,27 @@ export const CONNECTION_ENTRY: JsonShape = object(
   required("subscriptions", U32),
   required("groups", list(POLLED_GROUP)),
 );
+
+/** An offset in one partition of a Kafka topic. */
+export const KAFKA_OFFSET: JsonShape = object(required("partition", U32), required("offset", U64));
+
+/** A Kafka group's committed offsets in one topic. */
+export const KAFKA_GROUP_ENTRY: JsonShape = object(
+  required("group", TEXT),
+  required("state", TEXT),
+  required("members", U32),
+  required("topic", TEXT),
+  required("offsets", list(KAFKA_OFFSET)),
+);
+
+/** A topic and one of its Kafka groups. */
+export const KAFKA_TOPIC_GROUP: JsonShape = object(
+  required("topic", TEXT),
+  required("group", TEXT),
+);
+
+/** The end offsets of a topic. */
+export const KAFKA_TOPIC_ENDS: JsonShape = object(
+  required("topic", TEXT),
+  required("offsets", list(KAFKA_OFFSET)),
+);

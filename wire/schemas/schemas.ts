@@ -10,6 +10,7 @@ import { JOB_STEP_MESSAGES } from "./schema_job_steps.ts";
 import { JOB_WAIT_MESSAGES } from "./schema_job_wait.ts";
 import { PUBLISH_MESSAGES } from "./schema_publish.ts";
 import { SESSION_MESSAGES } from "./schema_session.ts";
+import { KAFKA_MESSAGES } from "./schema_kafka.ts";
 import { STATS_MESSAGES } from "./schema_stats.ts";
 import { SUBSCRIBE_MESSAGES } from "./schema_subscribe.ts";
 
@@ -25,6 +26,7 @@ export const SCHEMAS: ReadonlyMap<string, MessageSchema> = new Map(
     ...JOB_WAIT_MESSAGES,
     ...JOB_STEP_MESSAGES,
     ...STATS_MESSAGES,
+    ...KAFKA_MESSAGES,
     ...BACKUP_MESSAGES,
   ]
     .map((schema) => [schema.type, schema]),

@@ -5,6 +5,7 @@ import type { RetentionPolicy } from "@felix/storage";
 import type { BrokerAddress, ShardOwner, ShardView } from "@felix/wire";
 import {
   type CatalogFile,
+  effectiveRetention,
   type ListedStream,
   retentionPolicy,
 } from "../../catalog/catalog_file.ts";
@@ -13,7 +14,7 @@ import { cacheName, type RefusedChange, streamName } from "../../catalog/list_ch
 import type { CacheDefinition } from "../../core/mod.ts";
 import { assignedShard } from "../../replication/mod.ts";
 import type { AssignedShard, ReplicaStatus } from "../../replication/mod.ts";
-import type { ClusterView, NamedShard } from "../../server/cluster_view.ts";
+import type { ClusterView, KafkaBroker, NamedShard } from "../../server/cluster_view.ts";
 import { shardText } from "./assignment.ts";
 import type { Assignment, AssignmentKey } from "./assignment.ts";
 import { AssignmentTable } from "./assignment_table.ts";
@@ -35,6 +36,8 @@ export interface ControlPlaneStream {
     readonly max_age_seconds: number | null;
     readonly max_size_bytes: number | null;
   };
+  readonly cleanup_policy?: "compact";
+  readonly original_incarnation?: number;
 }
 
 /** The fields that a broker uses of a cache in the control plane's catalog. */
@@ -60,6 +63,8 @@ export interface KnownBroker extends BrokerAddress {
   readonly region?: string;
   /** The regions that have a bridge to its region. */
   readonly bridged_from?: readonly string[];
+  /** Its Kafka listener; absent if it has none, or no id yet. */
+  readonly kafka?: { readonly id: number; readonly addr: string; readonly zone: string | null };
 }
 
 /** The leader of a shard. */
@@ -79,6 +84,8 @@ export interface SavedMap {
   readonly brokers: readonly KnownBroker[];
   /** Absent in the files of earlier releases. */
   readonly features?: readonly string[];
+  /** Absent in the files of earlier releases. */
+  readonly clusterId?: string;
   /** Ids of deleted credentials; absent in the files of earlier releases. */
   readonly revocations?: readonly string[];
 }
@@ -103,6 +110,8 @@ export class ClusterMap implements ClusterView {
   /** `null`: this broker does not replicate. */
   copies: LocalReplicas | null = null;
   features: ReadonlySet<string> = new Set();
+  awaitsFeatures = false;
+  clusterId: string | undefined;
   isStale = false;
   /** The time left of this broker's lease, in milliseconds. */
   leaseMs: () => number = () => 0;
@@ -205,10 +214,13 @@ export class ClusterMap implements ClusterView {
     return assignedShard(key, assignment, listed.consistency === "Quorum");
   }
 
-  /** The stream's own retention policy; empty if it has none. */
-  retentionOf({ tenant, namespace, name }: Omit<NamedShard, "kind" | "shard">): RetentionPolicy {
+  /** A stream's effective retention, given the broker's `defaults`. */
+  retentionOf(
+    { tenant, namespace, name }: Omit<NamedShard, "kind" | "shard">,
+    defaults: RetentionPolicy = {},
+  ): RetentionPolicy {
     const listed = this.streams.get({ tenant_id: tenant, namespace, stream: name });
-    return listed === undefined ? {} : retentionPolicy(listed.retention);
+    return listed === undefined ? defaults : effectiveRetention(listedStream(listed), defaults);
   }
 
   get nodeId(): string {
@@ -232,6 +244,25 @@ export class ClusterMap implements ClusterView {
       .filter(({ node_id, isRoutable }) => isRoutable && node_id !== this.self.node_id)
       .map(({ node_id, addr }) => ({ node_id, addr }));
     return [this.self, ...others];
+  }
+
+  kafkaBrokers(): KafkaBroker[] {
+    return [...this.#brokers.values()].flatMap(({ node_id: nodeId, kafka, isRoutable }) => {
+      if (kafka === undefined) return [];
+      const [, host, port] = /^\[?(.*?)\]?:(\d+)$/.exec(kafka.addr)!;
+      const isLive = isRoutable || nodeId === this.nodeId;
+      return { nodeId, id: kafka.id, host: host!, port: Number(port), rack: kafka.zone, isLive };
+    }).sort((one, other) => one.id - other.id);
+  }
+
+  offsetIncarnationOf({ tenant, namespace, name }: Omit<NamedShard, "kind" | "shard">): number {
+    const listed = this.streams.get({ tenant_id: tenant, namespace, stream: name });
+    return listed?.original_incarnation ?? listed?.incarnation ?? 0;
+  }
+
+  replicaNodesOf(shard: NamedShard): string[] {
+    const assignment = this.assignments.get(keyOf(shard));
+    return assignment === undefined ? [] : [assignment.leader, ...assignment.replicas];
   }
 
   ownerOf(shard: NamedShard): Omit<ShardOwner, "shard"> {
@@ -314,6 +345,7 @@ export class ClusterMap implements ClusterView {
       assignments: [...this.assignments.values()],
       brokers: [...this.#brokers.values()],
       features: [...this.features],
+      ...this.clusterId !== undefined && { clusterId: this.clusterId },
       revocations: Array.from(this.revocations.values(), ({ id }) => id),
     };
   }
@@ -345,6 +377,7 @@ function listedStream(stream: ControlPlaneStream): ListedStream {
     durable: stream.durable,
     ...incarnationOf(stream),
     retention: retentionPolicy(stream.retention),
+    ...stream.cleanup_policy === "compact" && { isCompact: true },
   };
 }
 

@@ -45,9 +45,11 @@ interface NodePage {
       readonly spec: {
         readonly advertise_addr: string;
         readonly client_addr?: string;
+        readonly kafka_addr?: string;
         readonly region: string;
+        readonly zone?: string;
       };
-      readonly status?: { readonly store_id?: string };
+      readonly status?: { readonly store_id?: string; readonly kafka_id?: number };
     };
     readonly placement: { readonly routable: boolean };
     /** Absent in the answers of earlier releases. */
@@ -79,6 +81,7 @@ export class MetadataSync {
     const { map, memory, log, sleep, syncIntervalMs } = this.#options;
     // A control plane without a leader answers reads, but only a registration brings the features.
     if (memory.map !== null) map.features = new Set(memory.map.features);
+    map.clusterId = memory.map?.clusterId;
     map.revocations.restore(memory.map?.revocations?.map((id) => ({ id })) ?? []);
     while (!signal.aborted) {
       if (await this.#round(0, signal)) return;
@@ -214,7 +217,10 @@ async function listBrokers(ask: Ask): Promise<KnownBroker[]> {
       const store = status?.store_id === undefined ? {} : { store_id: status.store_id };
       const regions = bridged_from && { region: spec.region, bridged_from };
       const isRoutable = placement.routable;
-      brokers.push({ node_id, addr, peer_addr, isRoutable, ...store, ...regions });
+      const kafka = spec.kafka_addr === undefined || status?.kafka_id === undefined
+        ? {}
+        : { kafka: { id: status.kafka_id, addr: spec.kafka_addr, zone: spec.zone ?? null } };
+      brokers.push({ node_id, addr, peer_addr, isRoutable, ...store, ...regions, ...kafka });
     }
     if (page.next_cursor === undefined) return brokers;
     cursor = `&cursor=${encodeURIComponent(page.next_cursor)}`;

@@ -17,6 +17,8 @@ export interface ProducerStamp {
   readonly producerId: bigint;
   /** Number of the batch, per producer and shard from 0; u64. */
   readonly sequence: bigint;
+  /** Set for a Kafka producer, whose `sequence` counts records: see `admitRecords`. */
+  readonly kafka?: { readonly mayResume: boolean };
 }
 
 /**
@@ -32,8 +34,10 @@ export function publishOnce(
 ): Promise<void> | null {
   const { log, producers } = shard;
   const durable = log !== null;
-  const payloads = recordsAt(batch.body, 0, batch.count);
-  const admission = producers.admit({ ...stamp, payloads }, log?.tail ?? shard.tail);
+  const tail = log?.tail ?? shard.tail;
+  const admission = stamp.kafka
+    ? producers.admitRecords(tagOf(stamp, batch), tail, stamp.kafka.mayResume)
+    : producers.admit({ ...stamp, payloads: recordsAt(batch.body, 0, batch.count) }, tail);
   const { kind } = admission;
   switch (kind) {
     case "append":
@@ -67,8 +71,8 @@ export function publishOnce(
   }
 }
 
-function tagOf(stamp: ProducerStamp, batch: RecordBatch): BatchTag {
-  return { ...stamp, length: batch.count };
+function tagOf({ producerId, sequence }: ProducerStamp, batch: RecordBatch): BatchTag {
+  return { producerId, sequence, length: batch.count };
 }
 
 function append(

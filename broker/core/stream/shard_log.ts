@@ -19,7 +19,7 @@ import type { EncodeStats } from "./envelope.ts";
 import { CommitUnknownError } from "../committer.ts";
 import type { CommitFailure, Committer, QuorumCommitter } from "../committer.ts";
 import { Ring } from "../ring.ts";
-import { storedRecords } from "./stored_records.ts";
+import { columnsOf, commitRecord } from "./stored_records.ts";
 import type { StoredForm } from "./stored_records.ts";
 
 /** Appends of one shard that may wait for their flush (spec/semantics.md §3.3). */
@@ -125,6 +125,16 @@ export class ShardLog {
   /** Whether nothing is acknowledged before a majority has it. */
   get isQuorum(): boolean {
     return isShared(this.#committer) && this.#committer.isQuorum;
+  }
+
+  /** No failover removes an offset below this, even with `Leader` consistency. */
+  get replicated(): number {
+    return (isShared(this.#committer) ? this.#committer.replicated : undefined) ?? Infinity;
+  }
+
+  /** Resolves when `replicated` reaches `next`, without a timeout. @throws {CommitUnknownError} */
+  async replicate(next: number): Promise<void> {
+    if (isShared(this.#committer)) await this.#committer.replicate?.(next);
   }
 
   /** Whether the committer applies its own timeout to every staged append. */
@@ -315,9 +325,14 @@ export class ShardLog {
    * Reads history from `from` on, at most to `until`; `TrimmedError` when it is gone. Its envelopes
    * have their times when it `isTimed`.
    */
-  async read(from: number, until: number, isTimed: boolean): Promise<HistoryPage> {
+  async read(
+    from: number,
+    until: number,
+    isTimed: boolean,
+    maxBytes: number = PAGE_BYTES,
+  ): Promise<HistoryPage> {
     if (from < this.base) throw new TrimmedError(this.label, from, this.base);
-    const limits = { maxBytes: PAGE_BYTES, until };
+    const limits = { maxBytes, until };
     const shape = isTimed ? TIMED_SHAPE : HISTORY_SHAPE;
     const { bodies, next } = await this.#log.readBodies(from, limits, shape);
     const stats = this.#encodeStats;
@@ -336,10 +351,15 @@ export class ShardLog {
   #stage(envelope: Envelope, form: StoredForm | null): StagedAppend | Promise<StagedAppend> {
     this.#log.checkSpace(envelope.payloadBytes);
     // The log refuses the append if another record takes `base`, the offset that is acknowledged.
-    const { base, storage, count, blocks, publisher } = envelope;
-    return form === null && blocks === null && publisher === null
-      ? this.#log.stageBody(storage.subarray(HEADROOM_BYTES), count, base)
-      : this.#log.stage(storedRecords(envelope, form), base);
+    const { base, storage, count } = envelope;
+    return form !== null && "commit" in form
+      ? this.#log.stage([commitRecord(envelope, form.commit)], base)
+      : this.#log.stageBody(
+        storage.subarray(HEADROOM_BYTES),
+        count,
+        base,
+        columnsOf(envelope, form),
+      );
   }
 
   /** Waits for what has just been written: an envelope, or else a trim. */

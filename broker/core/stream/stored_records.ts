@@ -2,8 +2,7 @@
 // idempotent batch, the changes of a commit, keys, headers and the publisher.
 
 import { encodeExtensions, RecordKind } from "@felix/storage";
-import type { BatchTag, NewRecord } from "@felix/storage";
-import { HEADROOM_BYTES } from "./envelope.ts";
+import type { BatchTag, NewRecord, RecordColumns } from "@felix/storage";
 import type { Envelope } from "./envelope.ts";
 import { NO_BLOCK, recordsAt } from "./record_batch.ts";
 
@@ -26,19 +25,26 @@ export function markedRecords(
 /** How the events of an append are stored: as a part of a batch, or one in its commit record. */
 export type StoredForm = BatchPart | { readonly commit: Uint8Array };
 
-/** The records that the log gets for an envelope. */
-export function storedRecords(envelope: Envelope, form: StoredForm | null): NewRecord[] {
-  const { storage, count, blocks, publisher } = envelope;
-  const records = recordsOf(recordsAt(storage, HEADROOM_BYTES, count), form);
-  if (blocks === null && publisher === null) return records;
-  const each = blocks === null ? records.map(() => NO_BLOCK) : recordsAt(blocks, 0, count);
-  return encodeExtensions(publisher, each).map((extension, at) =>
-    extension === null ? records[at]! : Object.assign(records[at]!, { extension })
-  );
+/** The marks and extensions of an envelope's records; `undefined` if they are plain. */
+export function columnsOf(envelope: Envelope, part: BatchPart | null): RecordColumns | undefined {
+  const extensions = extensionsOf(envelope);
+  if (part === null) return extensions === null ? undefined : { kinds: null, tags: [], extensions };
+  const kinds = new Array<RecordKind>(envelope.count).fill(RecordKind.batchContinuation);
+  if (part.held > 0) return { kinds, tags: [], extensions };
+  kinds[0] = RecordKind.batchStart;
+  return { kinds, tags: [part.tag], extensions };
 }
 
-function recordsOf(payloads: readonly Uint8Array[], form: StoredForm | null): NewRecord[] {
-  if (form === null) return payloads.map((payload) => ({ payload }));
-  if ("commit" in form) return [{ payload: form.commit, kind: RecordKind.commit }];
-  return markedRecords(payloads, form);
+/** The record that stores an envelope's only event together with the changes of its commit. */
+export function commitRecord(envelope: Envelope, payload: Uint8Array): NewRecord {
+  const extension = extensionsOf(envelope)?.[0];
+  return { payload, kind: RecordKind.commit, ...extension && { extension } };
+}
+
+function extensionsOf({ count, blocks, publisher }: Envelope): RecordColumns["extensions"] {
+  if (blocks === null && publisher === null) return null;
+  const each = blocks === null ? new Array(count).fill(NO_BLOCK) : recordsAt(blocks, 0, count);
+  const extensions = encodeExtensions(publisher, each);
+  // Without any, the records also fit a segment of an older version.
+  return extensions.some((extension) => extension !== null) ? extensions : null;
 }

@@ -4,7 +4,7 @@
 
 import { invariant } from "../core_error.ts";
 import { envelopeOf } from "./envelope.ts";
-import type { EncodeStats, Envelope } from "./envelope.ts";
+import type { Delivery, EncodeStats, Envelope } from "./envelope.ts";
 import type { StoredForm } from "./stored_records.ts";
 import type { Committer } from "../committer.ts";
 import { RecentEnvelopes } from "./recent_envelopes.ts";
@@ -64,6 +64,8 @@ export class StreamShard implements SubscribedShard {
   onJobCapacity: (() => void) | null = null;
   /** Called when new records become visible. Set by the consumer groups. */
   onPublished: (() => void) | null = null;
+  /** Called after `onPublished`. Set by the Kafka listener. */
+  onFetchable: (() => void) | null = null;
   /** Called once, in order of addition, when the shard is not served here any more. */
   readonly onGone: Set<() => void> = new Set();
   /** `false` while another broker serves it. Set by the registry. */
@@ -174,6 +176,13 @@ export class StreamShard implements SubscribedShard {
     return offset < this.oldest || offset >= this.tail ? null : this.#recent.at(offset);
   }
 
+  /** The envelopes in memory from offset `first`, which is not below `oldest`, up to `end`. */
+  recentFrom(first: number, end: number): Delivery[] {
+    const deliveries: Delivery[] = [];
+    this.#recent.replay(first, end, (each) => deliveries.push(each));
+    return deliveries;
+  }
+
   /**
    * Appends the first `length` of `batches` together, in order, and hands the envelope to every
    * subscriber. Their bodies are copied once; not empty together. Only while `mayAppend()`.
@@ -208,6 +217,7 @@ export class StreamShard implements SubscribedShard {
     this.#recent.keep(envelope, this.tail);
     this.#fanOut(envelope);
     if (this.onPublished !== null) this.onPublished();
+    if (this.onFetchable !== null) this.onFetchable();
   }
 
   /** Advances the tail past a committed trim, whose floor must not lie beyond the tail. */

@@ -136,9 +136,12 @@ const records: BodyCodec<ReplicateRecords> = {
 };
 
 function readExtensions(body: BodyReader, count: number): RecordRun["extensions"] {
-  const each = Array.from({ length: count }, () => body.blob());
-  if (each.every(({ length }) => length === 0)) return null;
-  return each.map((extension) => extension.length === 0 ? null : extension);
+  const extensions: (Uint8Array | null)[] = [];
+  for (let left = count; left > 0; left--) {
+    const extension = body.blob();
+    extensions.push(extension.length === 0 ? null : extension);
+  }
+  return extensions.some((extension) => extension !== null) ? extensions : null;
 }
 
 function readTimes(body: BodyReader, count: number): Float64Array {

@@ -1,7 +1,7 @@
 // A broker's connection to its cluster: created before the catalog, started before serving, and
 // stopped before draining. Exists only if `FELIX_NODE_ID` is set.
 
-import { formatAddress, readFileOrNull, readText } from "@felix/service";
+import { formatAddress, KAFKA_FEATURE, readFileOrNull, readText } from "@felix/service";
 import type { CertifiedListener, Logger } from "@felix/service";
 import { TransportError } from "@felix/transport";
 import { join } from "@std/path";
@@ -82,6 +82,8 @@ export class ClusterLink {
   readonly #leaving = new AbortController();
   readonly #ending = new AbortController();
   #membership: Membership | null = null;
+  /** When this broker first learned of a shard, on the monotonic clock. */
+  #firstShardMs = Infinity;
   /** `null` without a peer listener. */
   #peers: PeerLink | null = null;
   /** `null`: everything is in memory. */
@@ -208,7 +210,6 @@ export class ClusterLink {
   async start(catalog: ListedCatalog, giveUp: AbortSignal): Promise<void> {
     const { controlplaneSyncIntervalMs: syncIntervalMs } = this.#settings;
     const log = this.#log;
-    let isFirstShard = true;
     const member = new MetadataSync({
       map: this.map,
       memory: this.#memory,
@@ -222,8 +223,10 @@ export class ClusterLink {
       },
       place: async (shard) => {
         // A new cluster enables its features with its first shard; heartbeat responses list them.
-        if (isFirstShard) this.#membership?.beatNow();
-        isFirstShard = false;
+        if (this.#firstShardMs === Infinity) {
+          this.#firstShardMs = instant().monotonicMs;
+          this.#membership?.beatNow();
+        }
         await this.#collector?.observe(shard);
         await this.#peers?.replicas?.follow(shard);
         await catalog.shards.place(shard);
@@ -238,7 +241,9 @@ export class ClusterLink {
       await this.#credential.renewIfDue();
       this.#running = this.#credential.run(ending);
     }
+    const hasCachedMap = this.#memory.map !== null;
     await member.start(giveUp);
+    this.map.awaitsFeatures = this.#firstShardMs === Infinity || !hasCachedMap;
     this.#running = Promise.all([this.#running, member.run(ending), this.#collect(ending)]);
   }
 
@@ -251,14 +256,15 @@ export class ClusterLink {
 
   /**
    * Registers with the cluster, advertising client port `port`. `refused` is called if the control
-   * plane rejects this broker.
+   * plane rejects this broker. `kafkaPort` is the port that the Kafka listener has bound.
    */
   join(
     port: number,
     machine: Pick<HealthSources, "disk" | "certificateEndMs" | "caEndMs">,
     refused: (error: unknown) => void,
+    kafkaPort: number | null = this.#settings.kafka.listen?.port ?? null,
   ): void {
-    const { nodeZone, regionId } = this.#settings;
+    const { nodeZone, regionId, kafka } = this.#settings;
     const { node_id } = this.map.self;
     const addr = clientAddressOf(this.#settings, port);
     this.map.self = { node_id, addr };
@@ -270,12 +276,15 @@ export class ClusterLink {
         node_id,
         advertise_addr: peerAddressOf(this.#settings, port, this.#peers?.port ?? null),
         client_addr: addr,
+        ...kafkaPort !== null && kafkaPort > 0 &&
+          { kafka_addr: kafka.advertiseAddr ?? addr.replace(/:\d+$/, `:${kafkaPort}`) },
         region: regionId,
         // Records are stored per incarnation of their stream or cache.
         features: [
           "resource_incarnations",
           "jump_hash_routing",
           "group_journal",
+          KAFKA_FEATURE,
           ...RECORD_FORMS,
           ...this.map.copies === null ? [] : COPIES,
         ],
@@ -284,7 +293,15 @@ export class ClusterLink {
       },
       counters: this.metrics,
       log: this.#log,
-      onFeatures: (features) => this.#takeFeatures(features),
+      onFeatures: (features, sent) => {
+        if (sent.monotonicMs >= this.#firstShardMs) this.map.awaitsFeatures = false;
+        this.#takeFeatures(features);
+      },
+      onClusterId: (id) => {
+        if (id === this.map.clusterId) return;
+        this.map.clusterId = id;
+        this.#memory.saveMap(this.map.save());
+      },
       health: (sent) => healthReport(health, sent.wallMs),
       onClock: (sent, offsetMs) => this.#clock.compare(sent, offsetMs),
       now: instant,

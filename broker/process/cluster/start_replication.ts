@@ -86,7 +86,7 @@ export function startReplication(options: ReplicationOptions): Replication {
     self: map.nodeId,
     store: storage.store,
     storeId: storage.storeId,
-    retentionOf: (shard) => ({ ...storage.retention, ...map.retentionOf(shard) }),
+    retentionOf: (shard) => map.retentionOf(shard, storage.retention),
     assignmentOf: (shard) => map.replicasOf(shard),
     server,
     pace,

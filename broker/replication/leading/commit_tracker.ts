@@ -13,10 +13,9 @@ import type { ShardLeader } from "../replica_setup.ts";
 /** A write that waits this long is a sign that the followers do not answer. */
 const STALL_MS = 1000;
 
-type Committing = Pick<
-  ShardLeader,
-  "committed" | "commit" | "confirm" | "holdsReadLease" | "isQuorum"
->;
+type Committing =
+  & Pick<ShardLeader, "committed" | "commit" | "confirm" | "holdsReadLease" | "isQuorum">
+  & Partial<Pick<ShardLeader, "replicated" | "replicate">>;
 
 /** Reads of `Quorum` caches, by what confirmed the leadership. */
 export interface ConfirmedReads {
@@ -86,6 +85,10 @@ export class CommitTracker implements QuorumCommitter {
     return this.#leader.committed(this.#name);
   }
 
+  get replicated(): number {
+    return this.#leader.replicated?.(this.#name) ?? this.durable;
+  }
+
   get isQuorum(): boolean {
     return this.#leader.isQuorum;
   }
@@ -96,6 +99,14 @@ export class CommitTracker implements QuorumCommitter {
 
   commit({ next }: { readonly next: number }): Promise<void> {
     return this.within(this.#commit(next));
+  }
+
+  async replicate(next: number): Promise<void> {
+    try {
+      await this.#leader.replicate?.(this.#name, next);
+    } catch (error) {
+      throw error instanceof NotLeadingError ? new CommitUnknownError("leadership_lost") : error;
+    }
   }
 
   within<Result>(work: Promise<Result>): Promise<Result> {

@@ -14,6 +14,11 @@ export class CommitWaiters {
   #mark = 0;
   #failure: Error | null = null;
 
+  /** The highest watermark of this leadership. */
+  get mark(): number {
+    return this.#mark;
+  }
+
   /** Resolves once a majority holds everything below `next`. */
   wait(next: number): Promise<void> {
     if (this.#failure !== null) return Promise.reject(this.#failure);

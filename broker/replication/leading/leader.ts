@@ -212,6 +212,10 @@ export class Leader implements ShardLeader {
     return this.isQuorum ? shipper.mark : shipper.kept;
   }
 
+  replicated(name: ShardLogName): number {
+    return this.#logs.get(name)?.waiters.mark ?? 0;
+  }
+
   async commit(name: ShardLogName, next: number): Promise<void> {
     const { copy, shipper, waiters } = this.#logs.get(name) ?? await this.#started(name);
     // Followers fsync while this broker does.

@@ -1,6 +1,7 @@
 // Topology and shard queries (spec/wire.md §4.3). A standalone broker owns every shard. A stream or
 // cache on which the client has no permission is reported as nonexistent.
 
+import { isHiddenNamespace } from "@felix/service";
 import { FEATURE_HI_ACK_DURABILITY } from "@felix/wire";
 import type {
   CacheShardsMessage,
@@ -87,6 +88,7 @@ function find(
   namespace: string,
   name: string,
 ): { readonly shards: number; readonly routing?: string } | undefined {
+  if (isHiddenNamespace(namespace)) return undefined;
   if (!grants.sees(kind, objectPath(tenant, namespace, name))) return undefined;
   const found = kind === "stream" ? streams : caches;
   return found.find(tenant, namespace, name)?.definition;

@@ -1,5 +1,6 @@
 // What a broker's catalog holds, for a backup (spec/backup.md §1).
 
+import { isHiddenNamespace, KAFKA_FEATURE } from "@felix/service";
 import type { BackupCatalogMessage } from "@felix/wire";
 import type { CatalogShard } from "../../catalog/catalog.ts";
 import type { ShardBackups } from "../../catalog/shard_backups.ts";
@@ -16,16 +17,21 @@ export function catalogDocument(
   const { catalog, settings } = context;
   if (settings.nodeId !== null) return { type: "deno.backup_catalog" };
   const streams = catalog.streams.list().map(({ definition: { tenant, ...rest } }) => {
-    const { maxBytes, maxAgeMicros } = backups.retentionOf({ tenant, name: rest.stream, ...rest });
+    const named = { tenant, name: rest.stream, ...rest };
+    const { maxBytes, maxAgeMicros } = backups.retentionOf(named);
+    const policy = catalog.shards.policyOf(named).isCompact && { cleanup_policy: "compact" };
     const max_age_seconds = maxAgeMicros === undefined ? null : Math.ceil(maxAgeMicros / 1e6);
     const retention = { max_age_seconds, max_size_bytes: maxBytes ?? null };
-    return { tenant_id: tenant, ...rest, kind: "Stream", delivery: "AtLeastOnce", retention };
+    const labels = { kind: "Stream", delivery: "AtLeastOnce" };
+    return { tenant_id: tenant, ...rest, ...labels, retention, ...policy };
   });
   const caches = catalog.caches.list().map(({ definition: { tenant, ...rest } }) => {
     return { tenant_id: tenant, ...rest, display_name: rest.cache };
   });
   const namespaces = new Map(
-    [...streams, ...caches].map(({ tenant_id, namespace }) => [
+    [...streams, ...caches].filter(({ namespace }) => !isHiddenNamespace(namespace)).map((
+      { tenant_id, namespace },
+    ) => [
       JSON.stringify([tenant_id, namespace]),
       { type: "namespace", tenant_id, namespace, display_name: namespace },
     ]),
@@ -34,6 +40,8 @@ export function catalogDocument(
     return { type: "tenant", tenant_id, display_name: tenant_id, bootstrapped: false };
   });
   const features = ["group_journal", ...RECORD_FORMS.filter((form) => writes(context, form))];
+  const isCompact = streams.some((stream) => "cleanup_policy" in stream);
+  if (settings.kafka.listen !== null || isCompact) features.push(KAFKA_FEATURE);
   const entries = [...tenants, ...namespaces.values()];
   const document = JSON.stringify({ features, entries, streams, caches });
   return { type: "deno.backup_catalog", document };

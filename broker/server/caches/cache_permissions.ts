@@ -2,6 +2,7 @@
 // whole cache needs no check per key. A key permission that could also name another cache grants
 // nothing.
 
+import { isHiddenNamespace } from "@felix/service";
 import type { Grants } from "../../auth/grants.ts";
 import { objectPath } from "../../auth/object_path.ts";
 import type { NamedShard } from "../cluster_view.ts";
@@ -14,13 +15,14 @@ export type KeyPermissions = true | readonly string[];
 
 type NamedCache = Pick<NamedShard, "tenant" | "namespace" | "name">;
 
-/** The keys of a cache on which `action` is allowed. */
+/** The keys of a cache on which `action` is allowed; none of the hidden cache. */
 export function keyPermissions(
   context: BrokerContext,
   grants: Grants,
   action: "cache.read" | "cache.write",
   cache: NamedCache,
 ): KeyPermissions {
+  if (isHiddenNamespace(cache.namespace)) return [];
   const path = objectPath(cache.tenant, cache.namespace, cache.name);
   if (grants.allows(action, `cache:${path}`)) return true;
   const keys = grants.keysOf?.(action, path) ?? [];

@@ -130,8 +130,8 @@ export class GroupRequests {
     const { call } = target;
     const shard = row.waits && this.#context.draining()
       ? REFUSAL.draining
-      : featureRefusal(this.#context, row.feature) ?? this.#staleShardCount(request) ??
-        inSameLog(request, target.shard);
+      : ("code" in target.shard ? null : featureRefusal(this.#context, row.feature)) ??
+        this.#staleShardCount(request) ?? inSameLog(request, target.shard);
     const bytes = ANSWER_BYTES + (row.bytes?.(request) ?? 0);
     const isPlainAck = request.type === "group_ack" &&
       (request.result ?? request.result_error) === undefined;

@@ -111,11 +111,17 @@ export class ClientQuota {
   /** Admits a request that creates the group `name` if it does not exist. */
   useGroup(shard: StreamShard, ofShard: ShardGroups, name: string): Refusal | null {
     if (this.#limits.tenant.maxGroups === 0 && this.#limits.principal.maxGroups === 0) return null;
+    return this.countGroup(groupId(shard, name), () => ofShard.names().has(name));
+  }
+
+  /** Like `useGroup`, for any group with an `id` that is unique across tenants. */
+  countGroup(id: string, exists: () => boolean): Refusal | null {
+    if (this.#limits.tenant.maxGroups === 0 && this.#limits.principal.maxGroups === 0) return null;
     const { groups } = this.#ledger;
-    const [id, nowMs] = [groupId(shard, name), this.#ledger.nowMs()];
+    const nowMs = this.#ledger.nowMs();
     if (groups.use(id, nowMs)) return null;
     // A shard that has just arrived has groups that were not counted yet.
-    const isNew = !ofShard.names().has(name);
+    const isNew = !exists();
     const tallies = { tenant: groups.tenants, principal: groups.creators };
     const full = isNew ? this.#fullScope(tallies, "maxGroups", SCOPES) : undefined;
     if (full !== undefined) return this.#refuse(full, "maxGroups");

@@ -30,6 +30,8 @@ export interface QuotaHost {
 
 /** The quotas of one broker. */
 export class Quotas {
+  /** The id and tenant of every Kafka group that this broker coordinates. */
+  kafkaGroups: () => Iterable<readonly [string, string]> = () => [];
   readonly #catalog: Catalog;
   readonly #policy: QuotaPolicy;
   readonly #ledger: QuotaLedger;
@@ -86,7 +88,9 @@ export class Quotas {
     ledger.rates.tenant.sweep(nowMs);
     ledger.rates.principal.sweep(nowMs);
     if (this.#policy.limitsAnyone("maxGroups")) {
-      ledger.groups.reconcile(storedGroups(this.#catalog), nowMs);
+      const stored = storedGroups(this.#catalog);
+      for (const [id, tenant] of this.kafkaGroups()) stored.set(id, tenant);
+      ledger.groups.reconcile(stored, nowMs);
     }
     if (this.#policy.limitsAnyone("maxStoredBytes")) {
       ledger.storedBytes = storedBytes(this.#catalog);

@@ -1,6 +1,7 @@
 // What tenants hold in the shards that this broker leads, read from memory (spec/semantics.md
 // §10.2, §10.3). Rule: replicas do not count, so a cluster counts every byte once.
 
+import { isHiddenNamespace } from "@felix/service";
 import type { Catalog } from "../../catalog/catalog.ts";
 import { Tally } from "../../core/mod.ts";
 import type { StreamShard } from "../../core/mod.ts";
@@ -21,7 +22,7 @@ export function storedGroups({ groups }: Catalog): Map<string, string> {
   return stored;
 }
 
-/** Bytes of records, journals, cache entries and counters, by tenant. */
+/** Bytes of records, journals, cache entries and counters, by tenant. Kafka groups do not count. */
 export function storedBytes({ streams, caches, groups }: Catalog): Tally {
   const bytes = new Tally();
   for (const { definition, shards } of streams.list()) {
@@ -33,6 +34,7 @@ export function storedBytes({ streams, caches, groups }: Catalog): Tally {
     if (shard.active) bytes.add(shard.stream.definition.tenant, journalBytes);
   }
   for (const { definition, logs } of caches.list()) {
+    if (isHiddenNamespace(definition.namespace)) continue;
     for (const shard of logs ?? []) bytes.add(definition.tenant, shard.storedBytes ?? 0);
   }
   return bytes;

@@ -6,7 +6,7 @@ import type { BackupLog } from "@felix/wire";
 import { ProtocolError } from "../../errors/classes.ts";
 import { FelixError } from "../../errors/felix_error.ts";
 import type { BackupFolder } from "./folder.ts";
-import { labelOf, shardId, storedShards } from "./manifest.ts";
+import { holdsKafkaGroups, labelOf, shardId, storedShards } from "./manifest.ts";
 import type { Manifest, Piece, Resource, SavedLog } from "./manifest.ts";
 import { PieceWriter } from "./piece_writer.ts";
 import type { Progress } from "./progress.ts";
@@ -34,7 +34,9 @@ export async function createBackup(
   const started_at = new Date().toISOString();
   const metadata = await site.metadata();
   const copier = new Copier(site, folder, progress, { ...previous, ...await folder.partial() });
-  const resources = [...metadata.streams, ...metadata.caches].filter((each) => !each.restoring);
+  // Kafka groups come first, so that no committed offset lies beyond the copy of its stream.
+  const resources = [...metadata.streams, ...metadata.caches].filter((each) => !each.restoring)
+    .sort((one, other) => Number(holdsKafkaGroups(other)) - Number(holdsKafkaGroups(one)));
   const ids = resources.flatMap((each) => storedShards(each).map((at) => shardId(each, at)));
   const earlier = await folder.usable();
   const isRestored = resources.some((each) => earlier.some(({ id }) => id === each.restored_from));

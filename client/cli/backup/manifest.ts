@@ -39,6 +39,7 @@ export interface Resource {
   readonly durable?: boolean;
   readonly routing?: string;
   readonly incarnation?: number;
+  readonly original_incarnation?: number;
   readonly restored_from?: string;
   readonly restoring?: true;
 }
@@ -73,6 +74,11 @@ export interface Manifest {
 /** Whether a resource is a stream or a cache. */
 export function kindOf({ stream }: Resource): "stream" | "cache" {
   return stream === undefined ? "cache" : "stream";
+}
+
+/** Whether it is the hidden cache that holds its tenant's Kafka groups. */
+export function holdsKafkaGroups({ namespace }: Resource): boolean {
+  return namespace === "__felix";
 }
 
 /** Its name within its namespace. */

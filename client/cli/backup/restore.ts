@@ -3,7 +3,15 @@
 
 import { FelixError } from "../../errors/felix_error.ts";
 import type { BackupFolder } from "./folder.ts";
-import { damaged, kindOf, labelOf, nameOf, shardId, storedShards } from "./manifest.ts";
+import {
+  damaged,
+  holdsKafkaGroups,
+  kindOf,
+  labelOf,
+  nameOf,
+  shardId,
+  storedShards,
+} from "./manifest.ts";
 import type { Manifest, Metadata, Resource, SavedLog } from "./manifest.ts";
 import type { Progress } from "./progress.ts";
 import { shardOf } from "./site.ts";
@@ -41,15 +49,16 @@ export class Restore {
   }
 
   /** Restores the selected resources and the `entries` that the cluster lacks. */
-  async run(selected: readonly Selected[], entries: Metadata["entries"]): Promise<void> {
-    for (const { source } of selected) await this.#checkFiles(source);
+  async run(wanted: readonly Selected[], entries: Metadata["entries"]): Promise<void> {
+    for (const { source } of wanted) await this.#checkFiles(source);
     const { streams, caches } = await this.#site.metadata();
     const existing = new Map([...streams, ...caches].map((each) => [labelOf(each), each]));
+    const selected = withKafkaOffsets(wanted.filter(({ target }) => this.#fits(target, existing)));
     if (this.#site.controlPlane === null) return await this.#intoBroker(selected, existing);
     const isOurs = ({ restored_from }: Resource) => restored_from === this.#manifest.id;
     refuseIfAny(
       selected.flatMap(({ target }) => existing.get(labelOf(target)) ?? [])
-        .filter((held) => !held.restoring && !isOurs(held)).map(labelOf),
+        .filter((held) => !held.restoring && !isOurs(held) && !holdsKafkaGroups(held)).map(labelOf),
       "exists already: delete it first, or restore single ones under other names with --as",
     );
     const isScope = ({ type }: { readonly type: string }) => ["tenant", "namespace"].includes(type);
@@ -58,8 +67,9 @@ export class Restore {
     const begun: Selected[] = [];
     for (const { source, target } of selected) {
       const held = existing.get(labelOf(target));
-      if (held === undefined || held.restoring) begun.push(await this.#begin(source, target));
-      else this.#progress.note(`${labelOf(target)} was restored from this backup earlier`);
+      if (held === undefined || held.restoring || !isOurs(held)) {
+        begun.push(await this.#begin(source, target));
+      } else this.#progress.note(`${labelOf(target)} was restored from this backup earlier`);
     }
     this.#progress.shards = begun.flatMap(({ source }) => storedShards(source)).length;
     for (const [done, each] of begun.entries()) {
@@ -71,6 +81,22 @@ export class Restore {
     }
     await this.#addEntries(entries.filter((entry) => !isScope(entry)));
     for (const each of begun) await this.#awaitServed(each);
+  }
+
+  /** Kafka groups are skipped where they cannot be served, or may replace groups in use. */
+  #fits(target: Resource, existing: ReadonlyMap<string, Resource>): boolean {
+    if (!holdsKafkaGroups(target)) return true;
+    const { id } = this.#manifest;
+    const held = existing.get(labelOf(target));
+    const hasTopics = [...existing.values()].some(({ tenant_id, durable, restored_from }) =>
+      tenant_id === target.tenant_id && durable === true && restored_from !== id
+    );
+    const isAlone = this.#site.controlPlane === null;
+    const isInUse = held !== undefined && !held.restoring && held.restored_from !== id && hasTopics;
+    if (isAlone ? held !== undefined : !isInUse) return true;
+    const why = isAlone ? "the broker has no Kafka listener" : "the tenant has other topics";
+    this.#progress.note(`the Kafka groups of ${target.tenant_id} are not restored: ${why}`);
+    return false;
   }
 
   #logsOf(source: Resource, shard: number): readonly SavedLog[] {
@@ -209,6 +235,18 @@ export class Restore {
       throw new FelixError("restore_incomplete", { message, operation: "restore" });
     }
   }
+}
+
+/** Committed offsets name a stream's incarnation, so streams restored with them must keep it. */
+function withKafkaOffsets(selected: readonly Selected[]): Selected[] {
+  const tenants = new Set(
+    selected.map(({ target }) => target).filter(holdsKafkaGroups).map((each) => each.tenant_id),
+  );
+  return selected.map(({ source, target: { original_incarnation: earlier, ...target } }) => {
+    const isTopic = target.durable === true && tenants.has(target.tenant_id);
+    const original_incarnation = earlier ?? source.incarnation ?? 0;
+    return { source, target: isTopic ? { ...target, original_incarnation } : target };
+  });
 }
 
 function refuseIfAny(labels: readonly string[], problem: string): void {

@@ -13,6 +13,7 @@ import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { misused } from "../flags.ts";
 import { currentCluster, openAdminDirectory, saveCluster } from "./admin_directory.ts";
+import { BLOCKED_PORTS } from "./blocked_ports.ts";
 import {
   certificateEnd,
   credentialsOf,
@@ -37,11 +38,17 @@ const DEFAULT_PORTS: Ports = {
   brokerMetrics: 8080,
   controlPlaneMetrics: 8081,
 };
+const KAFKA_PORT = 9092;
 /** Every machine is a Raft voter, and more voters only slow a group down. */
 const MAX_MACHINES = 7;
 const HOSTS = { takes: "HOSTS", summary: "IP addresses or DNS names, comma-separated" };
 const ZONES = { takes: "ZONES", summary: "the zone of each host, comma-separated" };
 const WORKERS = `broker processes of each machine, 1 to ${MAX_WORKERS} or auto`;
+
+const KAFKA = {
+  kafka: { summary: "every machine also serves Kafka clients, with TLS on port 9092" },
+  "kafka-port": { takes: "N", summary: "the same on port N; workers use the following ports" },
+};
 
 function hostsOf({ flags }: Call): string[] {
   const hosts = flags.all("hosts").flatMap((text) => text.split(","))
@@ -88,7 +95,35 @@ function portsOf({ flags }: Call): Ports {
   if (first === undefined) return DEFAULT_PORTS;
   if (first < 1 || first > 65_530) misused("--base-port is from 1 to 65530");
   const entries = Object.keys(DEFAULT_PORTS).map((name, at) => [name, first + at]);
-  return Object.fromEntries(entries);
+  const ports: Ports = Object.fromEntries(entries);
+  const blocked = [ports.api, ports.raft].find((port) => BLOCKED_PORTS.has(port));
+  if (blocked !== undefined) {
+    misused(`HTTP clients refuse to connect to port ${blocked}: choose another --base-port`);
+  }
+  return ports;
+}
+
+/** `ports` with the Kafka port that the call asks for, if any. */
+function withKafka({ flags }: Call, ports: Ports): Ports {
+  if (!flags.has("kafka") && !flags.has("kafka-port")) return ports;
+  const { kafka: current, ...others } = ports;
+  const isBased = ports.controlPlaneMetrics === ports.client + 5;
+  const kafka = flags.count("kafka-port") ?? current ?? (isBased ? ports.client + 6 : KAFKA_PORT);
+  if (kafka < 1 || kafka > 65_535 || Object.values(others).includes(kafka)) {
+    misused(`Kafka clients cannot use port ${kafka}: choose another with --kafka-port`);
+  }
+  return { ...others, kafka };
+}
+
+function kafkaNote({ kafka }: Ports, machines: readonly Machine[]): string {
+  if (kafka === undefined) return "";
+  const more = maxWorkers(machines) - 1;
+  return `Open TCP ${more === 0 ? `port ${kafka}` : `ports ${kafka} to ${kafka + more}`} to ` +
+    "Kafka clients.\n";
+}
+
+function maxWorkers(machines: readonly Machine[]): number {
+  return Math.max(...machines.map(({ workers = 1 }) => workers === "auto" ? 4 : workers));
 }
 
 function checkSize(machines: readonly Machine[]): void {
@@ -123,7 +158,7 @@ async function init(call: Call): Promise<void> {
   if (!/^(?!snapshot$|changes$)[A-Za-z\d][\w.-]{0,127}$/.test(tenant)) {
     misused(`--tenant takes letters, digits, "-", "_" and ".", not "${tenant}"`);
   }
-  const ports = portsOf(call);
+  const ports = withKafka(call, portsOf(call));
   // Refuses a bad --days before anything is written.
   certificateEnd(call);
   for (const name of ["admin", ...machines.map(nodeName)]) {
@@ -168,12 +203,13 @@ async function init(call: Call): Promise<void> {
     `Copy each directory to its machine, and start it there:\n\n${startLines(out, machines)}\n` +
       `Then:\n\n  felix --context ${context} cluster status\n\n` +
       `${context} holds the CA's key and the administrator's secret: back it up, and keep it ` +
-      `private.\n${portsNote(ports, machines)}${toleranceNote(machines)}`,
+      `private.\n${portsNote(ports, machines)}${kafkaNote(ports, machines)}` +
+      toleranceNote(machines),
   );
 }
 
 function portsNote({ client, peer }: Ports, machines: readonly Machine[]): string {
-  const workers = Math.max(...machines.map(({ workers = 1 }) => workers === "auto" ? 4 : workers));
+  const workers = maxWorkers(machines);
   if (workers === 1) return "";
   const all = (first: number) => Array.from({ length: workers }, (_, at) => first + 10 * at);
   return `A machine runs up to ${workers} workers. Open ${all(client).join(", ")} to clients, ` +
@@ -199,7 +235,9 @@ async function brokerSecret(admin: AdminClient, name: string): Promise<string> {
 }
 
 async function add(call: Call): Promise<void> {
-  const places = placesOf(call);
+  const { flags } = call;
+  const isOnlyKafka = !flags.has("hosts") && (flags.has("kafka") || flags.has("kafka-port"));
+  const places = isOnlyKafka ? [] : placesOf(call);
   // Refuses a bad --days before a secret is rotated.
   certificateEnd(call);
   const directory = await openAdminDirectory(call);
@@ -219,22 +257,25 @@ async function add(call: Call): Promise<void> {
   const others = before.machines.filter(({ id }) => !added.some((machine) => machine.id === id));
   const machines = [...others, ...added].sort((a, b) => a.id - b.id);
   checkSize(machines);
-  const cluster = { ...before, machines };
+  const cluster = { ...before, machines, ports: withKafka(call, before.ports) };
+  const hasNewPort = cluster.ports.kafka !== before.ports.kafka;
   for (const machine of added) {
     const secret = await brokerSecret(admin, nodeName(machine));
     await writeMachine(call, parent, cluster, machine, secret);
   }
   await saveCluster(call, directory, cluster);
-  const copies = machines.length === before.machines.length
+  const copies = machines.length === before.machines.length && !hasNewPort
     ? []
     : others.map((machine) =>
       `Copy ${join(parent, nodeName(machine), "cluster.json")} to ${machine.host} as well; ` +
       "it is read at the next start.\n"
     );
+  const starts = added.length === 0
+    ? ""
+    : `Copy each directory to its machine, and start it there:\n\n${startLines(parent, added)}\n`;
   call.print(
     { machines: added.map((one) => describe(parent, one)) },
-    `Copy each directory to its machine, and start it there:\n\n${startLines(parent, added)}\n` +
-      copies.join("") + toleranceNote(machines),
+    starts + copies.join("") + kafkaNote(cluster.ports, machines) + toleranceNote(machines),
   );
 }
 
@@ -254,6 +295,8 @@ export const CLUSTER_COMMANDS: readonly Command[] = [
         takes: "N",
         summary: "use six ports from N on, instead of 5000, 5001, 8443, 8444, 8080 and 8081",
       },
+      ...KAFKA,
+      kafka: { summary: `${KAFKA.kafka.summary}, or on the seventh from --base-port` },
     },
     examples: ["cluster init --hosts 10.0.0.1,10.0.0.2,10.0.0.3 --out prod"],
     run: init,
@@ -268,8 +311,12 @@ export const CLUSTER_COMMANDS: readonly Command[] = [
       workers: { takes: "N", summary: `${WORKERS}; default as the newest machine` },
       ...DAYS,
       replace: { summary: "for a host of the cluster: a new certificate and secret" },
+      ...KAFKA,
     },
-    examples: ["cluster add --hosts 10.0.0.2,10.0.0.3 --context prod/admin"],
+    examples: [
+      "cluster add --hosts 10.0.0.2,10.0.0.3 --context prod/admin",
+      "cluster add --kafka --context prod/admin",
+    ],
     run: add,
   },
   {

@@ -25,9 +25,11 @@ Deno.test("init gives no machine an administrator secret, and overwrites nothing
       ["init --hosts 0.0.0.0 --out new", "others can reach"],
       ["init --hosts 127.0.0.1,127.0.0.1 --out new", "twice"],
       ["init --hosts 127.0.0.1 --out new --base-port 65535", "--base-port"],
+      ["init --hosts 127.0.0.1 --out new --base-port 6666", "refuse to connect to port 6668"],
       ["init --hosts 127.0.0.1 --out new --tenant a/b", "--tenant"],
       ["init --hosts 127.0.0.1,127.0.0.2 --out new --zones a", "one name for each"],
       ["init --hosts 127.0.0.1 --out new --workers 17", "1 to 16"],
+      ["init --hosts 127.0.0.1 --out new --kafka-port 5000", "--kafka-port"],
       ["remove", "name one machine"],
       ["remove node-1 --hosts 127.0.0.1", "name one machine"],
       ["recover prod/admin", "felix server runs on"],
@@ -47,6 +49,19 @@ Deno.test("init writes TCP, and workers except for machines that share a compute
   assertEquals(await written("a", "--hosts a.example"), ["tcp", "auto", "5000, 5010, 5020, 5030"]);
   assertEquals(await written("b", "--hosts 127.0.0.2"), ["tcp", 1, undefined]);
   assertEquals(await written("c", "--hosts 127.0.0.2 --workers 2"), ["tcp", 2, "5000, 5010"]);
+});
+
+Deno.test("init writes a Kafka port only on request", async () => {
+  await using folder = await temporaryFolder();
+  const rows = [["", undefined], ["--kafka", 9092], ["--kafka --base-port 7000", 7006], [
+    "--kafka-port 99",
+    99,
+  ]];
+  for (const [at, [flags, port]] of rows.entries()) {
+    await done(felixIn(folder.path), `cluster init --hosts 127.0.0.1 --out c${at} ${flags}`.trim());
+    const file = JSON.parse(Deno.readTextFileSync(`${folder.path}/c${at}/node-1/cluster.json`));
+    assertEquals(file.ports.kafka, port);
+  }
 });
 
 Deno.test("status reports missing replicas only if there are machines for them", () => {

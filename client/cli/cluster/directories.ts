@@ -18,6 +18,8 @@ export interface Ports {
   readonly raft: number;
   readonly brokerMetrics: number;
   readonly controlPlaneMetrics: number;
+  /** Of the first worker's Kafka listener; absent: there is none. */
+  readonly kafka?: number;
 }
 
 /** A machine; its broker and its directory are called `node-ID`. */

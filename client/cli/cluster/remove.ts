@@ -114,7 +114,9 @@ async function evict(call: Call, admin: AdminClient, id: number, waitMs: number)
     const held = await evictAll(admin, name, false);
     if (held.remaining === 0) return;
     refuseStranded(name, held);
-    const progress = `${name} still has ${held.remaining} shard(s): ${held.shards[0]!.reason}`;
+    const { reason } = held.shards[0]!;
+    const state = reason === "seat" ? "changing their replica sets" : reason;
+    const progress = `${name} still has ${held.remaining} shard(s): ${state}`;
     if (performance.now() >= deadline) {
       const message = `${progress}. Run the command again to continue, or cancel the removal ` +
         `with felix node activate ${name}`;

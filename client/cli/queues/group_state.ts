@@ -7,6 +7,7 @@ import { SHARD, shardsOf } from "../arguments.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { duration, table } from "../output/text.ts";
+import { kafkaGroupObject, kafkaGroupsOf, kafkaPartitionTable } from "./kafka_groups.ts";
 
 /** What is known of one shard; without the extension two members are missing. */
 type ShardState = GroupShard & Partial<StreamGroupShard>;
@@ -59,10 +60,19 @@ async function list(call: Call): Promise<void> {
     states.filter((state) => state.unread === unread)
       .map((state) => ({ group: state.group, ...objectOf(state) }));
   const unread = objects(true);
+  const kafka = await kafkaGroupsOf(call, client, call.args[0]!).catch((error: unknown) => {
+    if (error instanceof UnsupportedError) return [];
+    throw error;
+  });
+  const native = table(["GROUP", ...HEAD], states.map((state) => [state.group, ...rowOf(state)]));
   call.print(
     // Scripts rely on `groups` having only the shards on which a group has state.
-    { groups: objects(), ...unread.length > 0 && { unread } },
-    table(["GROUP", ...HEAD], states.map((state) => [state.group, ...rowOf(state)])),
+    {
+      groups: objects(),
+      ...unread.length > 0 && { unread },
+      ...kafka.length > 0 && { kafka_groups: kafka.map(kafkaGroupObject) },
+    },
+    kafka.length === 0 ? native : `${native}\n${kafkaPartitionTable(kafka)}`,
   );
 }
 
@@ -92,7 +102,7 @@ export const GROUP_STATE_COMMANDS: readonly Command[] = [
     name: "group list",
     aliases: ["group ls"],
     takes: "STREAM",
-    summary: "list the groups of a stream with their lag",
+    summary: "list the groups of a stream with their lag, Kafka groups included",
     examples: ["group list events", "group list events --json"],
     run: list,
   },

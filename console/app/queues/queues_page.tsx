@@ -12,6 +12,7 @@ import { usePage } from "../ui/table.tsx";
 import { GroupTable } from "./group_table.tsx";
 import { countedGroupsOf } from "./groups.ts";
 import { JobPage } from "./job_page.tsx";
+import { KafkaGroups } from "./kafka_groups.tsx";
 import { QueuePage } from "./queue_page.tsx";
 import { GroupRates } from "./rates.ts";
 
@@ -47,6 +48,7 @@ function QueueList(): JSX.Element {
       >
         {(rows) => <Groups streams={rows.map(({ name }) => name)} />}
       </Catalog>
+      <KafkaGroups />
     </>
   );
 }

@@ -5,6 +5,7 @@ import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { GroupTable } from "../queues/group_table.tsx";
 import { countedGroupsOf } from "../queues/groups.ts";
+import { KafkaGroups } from "../queues/kafka_groups.tsx";
 import { GroupRates } from "../queues/rates.ts";
 import { useScope } from "../scope.ts";
 import { CATALOG_REFRESH_MS } from "../ui/catalog.tsx";
@@ -74,6 +75,7 @@ export function StreamPage(
             {current === "live" && <LiveTail name={name} />}
             {current === "shards" && <Shards name={name} shards={shards} />}
             {current === "groups" && <Groups name={name} />}
+            {current === "groups" && <KafkaGroups topic={name} />}
           </>
         )}
       </Loaded>

@@ -1,18 +1,21 @@
 // The metadata of a backup, and its restore (spec/backup.md §1, §4). Rule: a backup holds no
 // signing key, no refresh token and no broker's credential.
 
+import { isHiddenNamespace, KAFKA_GROUPS } from "@felix/service";
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import { createSigningKey } from "../../auth/signing_keys.ts";
 import { ShardKeyBody } from "../../model/feed_schemas.ts";
+import { randomIncarnation } from "../../model/incarnation.ts";
 import type { Cache, Stream } from "../../model/records.ts";
 import { CacheBody, Name, NamespaceBody, StreamBody, TenantBody } from "../../model/schemas.ts";
 import type { Metadata } from "../../state/metadata.ts";
+import { keyOf } from "../../state/table.ts";
 import type { ApiContext, ApiVariables } from "../api_context.ts";
 import { GroupingBody, IssuerBody, PolicyBody, Text } from "../auth_schemas.ts";
 import { ApiError } from "../errors.ts";
 import { overCluster } from "../guards.ts";
-import { awaitInitialBrokers, randomIncarnation, withFactor } from "./resource_routes.ts";
+import { awaitInitialBrokers, withFactor } from "./resource_routes.ts";
 import { defaultConsistency } from "../resource_settings.ts";
 import { json, routesOf } from "../route.ts";
 import type { Read } from "../route.ts";
@@ -54,7 +57,12 @@ const Backup = z.object({
 
 /** A standalone broker's backup has neither field, so this cluster's defaults apply. */
 const DEFAULTED = { replication_factor: true, consistency: true } as const;
-const Resource = z.union([StreamBody.partial(DEFAULTED), CacheBody.partial(DEFAULTED)]);
+const Resource = z.union([StreamBody.partial(DEFAULTED), CacheBody.partial(DEFAULTED)]).refine(
+  (given) =>
+    !isHiddenNamespace(given.namespace) ||
+    "cache" in given && given.cache === KAFKA_GROUPS.cache && given.shards === KAFKA_GROUPS.shards,
+  "the namespace is reserved",
+);
 const ResourceKey = z.object(ShardKeyBody.shape).omit({ shard: true });
 const Replica = z.object({ node_id: z.string(), store_id: z.string() });
 
@@ -160,7 +168,9 @@ async function enableFeatures(
   needed: readonly string[],
 ): Promise<void> {
   await store.barrier();
-  const isNew = store.state.generations.size === 0;
+  // A new cluster with a Kafka listener places its hidden caches at once.
+  const hidden = keyOf("", KAFKA_GROUPS.namespace, "");
+  const isNew = [...store.state.generations.entries()].every(([key]) => key.includes(hidden));
   for (const feature of new Set([...features, ...needed])) {
     if (store.state.features.has(feature)) continue;
     if (isNew) await store.write({ op: "finalize_fleet_feature", feature });
@@ -186,9 +196,10 @@ function restoredResource(
   if ("stream" in resource && resource.routing === "modulo") {
     delete (resource as { routing?: string }).routing;
   }
+  const usual = defaultConsistency(context.store.state, resource);
   return {
     ...resource,
-    consistency: given.consistency ?? defaultConsistency(context.store.state, resource),
+    consistency: isHiddenNamespace(given.namespace) ? "Quorum" : given.consistency ?? usual,
     incarnation: randomIncarnation(),
     restored_from: backup,
     ...(!("stream" in resource) || resource.durable) && { restoring: true },

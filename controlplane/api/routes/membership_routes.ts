@@ -52,6 +52,13 @@ const Registration = NodeSpecBody.extend({
   }),
 }).openapi("NodeRegistration");
 
+const Registered = z.object({
+  node: NodeBody,
+  ...Terms,
+  /** Id of the Raft group; absent without one. */
+  cluster_id: z.string().optional(),
+});
+
 const Report = ShardKeyBody.extend({
   kind: ShardKeyBody.shape.kind.default("stream"),
   generation: Offset,
@@ -78,7 +85,7 @@ export function addMembershipRoutes(app: OpenAPIHono<ApiVariables>, context: Api
     guard: withinCluster("node.manage"),
     audit: "node.register",
     body: Registration,
-    answers: { 200: json(z.object({ node: NodeBody, ...Terms }), "The node") },
+    answers: { 200: json(Registered, "The node") },
   }, async ({ body: { node_id, features, store_id, ...spec }, caller, request }) => {
     demandOfNode(request, "node.manage", node_id);
     checkAddresses(spec);
@@ -86,7 +93,8 @@ export function addMembershipRoutes(app: OpenAPIHono<ApiVariables>, context: Api
     await freeAddress(store, node_id, spec.advertise_addr);
     const life = store_id === undefined ? {} : { store_id };
     const node = await store.write({ op: "register_node", node_id, spec, features, ...life });
-    return { node: node as Node, ...heartbeats.terms };
+    const cluster = store.clusterId === undefined ? {} : { cluster_id: store.clusterId };
+    return { node: node as Node, ...heartbeats.terms, ...cluster };
   });
   route("POST /v1/nodes/{node}/heartbeat", {
     summary: "Send a broker's heartbeat",

@@ -1,20 +1,22 @@
 // Stream and cache routes, single and batch (spec/controlplane.md §4.2, §4.3). Callers see and
 // create only resources that their permissions cover, and learn nothing about other namespaces.
 
-import { machineOf } from "@felix/service";
+import { isHiddenNamespace, KAFKA_FEATURE, machineOf } from "@felix/service";
 import type { Context } from "@hono/hono";
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import { scopesOf } from "../../auth/rbac_administration.ts";
 import { tenantObject, within } from "../../auth/rbac_object.ts";
+import { randomIncarnation } from "../../model/incarnation.ts";
 import type { Cache, Stream } from "../../model/records.ts";
 import type { CreatedResources } from "../../state/catalog_commands.ts";
 import type { CatalogCommand } from "../../state/command.ts";
+import { hasOrWillHave } from "../../state/node_commands.ts";
 import { storedNumber } from "../../state/setting_commands.ts";
 import { keyOf } from "../../state/table.ts";
 import type { Table } from "../../state/table.ts";
 import type { ApiContext, ApiVariables } from "../api_context.ts";
-import { ApiError, found } from "../errors.ts";
+import { ApiError, found, missing } from "../errors.ts";
 import { demand, overPath, SEEN_WITH, withinNamespace } from "../guards.ts";
 import { afterOf, pageFrom, pageOf, PageQuery } from "../paging.ts";
 import { defaultConsistency, fixedFieldsIn, settingWarnings } from "../resource_settings.ts";
@@ -168,6 +170,7 @@ function addKind(
     guard: overPath(SEEN_WITH[kind], kind),
     answers: { 200: json(kept, `The ${kind}`) },
   }, ({ path: { tenant, namespace, [kind]: name } }) => {
+    refuseHidden(tenant, namespace);
     const resource = keptOf().get(keyOf(tenant, namespace, name));
     return found(resource, `${kind} ${tenant}/${namespace}/${name}`);
   });
@@ -178,6 +181,7 @@ function addKind(
     body: patch,
     answers: { 200: json(kept, `The ${kind}`) },
   }, async ({ path: { tenant: tenant_id, ...names }, body, request }) => {
+    refuseHidden(tenant_id, names.namespace);
     const { durable: _, ...patch } = body as { readonly durable?: boolean };
     // Checked here: the state machine must replay the patches of earlier releases unchanged.
     await store.barrier();
@@ -198,8 +202,27 @@ function addKind(
     guard,
     audit: `${kind}.delete`,
   }, async ({ path: { tenant: tenant_id, ...names } }) => {
+    refuseHidden(tenant_id, names.namespace);
     await store.write({ op: `delete_${kind}`, key: { tenant_id, ...names } });
   });
+}
+
+/** The hidden namespace has no record of its own, so only routes that skip it need this check. */
+function refuseHidden(tenant: string, namespace: string): void {
+  if (isHiddenNamespace(namespace)) throw missing(`namespace ${tenant}/${namespace}`);
+}
+
+/** An older broker would apply its default retention to a compact stream. */
+async function checkCompact(store: ApiContext["store"], streams: readonly Stream[]): Promise<void> {
+  const compact = streams.filter(({ cleanup_policy }) => cleanup_policy !== undefined);
+  if (compact.length === 0) return;
+  if (compact.some(({ durable }) => !durable)) {
+    throw new ApiError(400, "validation_error", "cleanup_policy: only for a durable stream");
+  }
+  await store.barrier();
+  if (hasOrWillHave(store.state, KAFKA_FEATURE)) return;
+  const message = `cleanup_policy is not enabled: run felix feature finalize ${KAFKA_FEATURE}`;
+  throw new ApiError(409, "not_finalized", message);
 }
 
 /** Settings with a replication factor: the requested one, else the cluster's default. */
@@ -246,10 +269,14 @@ async function create(
       demand(request, `${kind}.manage`, tenantObject(kind, tenant_id, namespace, nameOf(resource)));
       return resource;
     });
-  const made = await store.write({
-    op: "create_resources",
+  const wanted = {
     streams: placed<Stream>("stream", streams),
     caches: placed<Cache>("cache", caches),
+  };
+  await checkCompact(store, wanted.streams);
+  const made = await store.write({
+    op: "create_resources",
+    ...wanted,
     incarnation: randomIncarnation(),
   }) as CreatedResources;
   const isNew = [...made.streams, ...made.caches].some(({ status }) => status === "created");
@@ -269,12 +296,6 @@ function warn(
     warningsOf(resource).map((warning) => `${nameOf(resource)}: ${warning}`)
   ).slice(0, MAX_WARNINGS);
   if (warnings.length > 0) request.header("x-felix-warnings", JSON.stringify(warnings));
-}
-
-/** From 1 to 2^53 - 1. */
-export function randomIncarnation(): number {
-  const [high, low] = crypto.getRandomValues(new Uint32Array(2)) as Uint32Array & [number, number];
-  return (high >>> 11) * 2 ** 32 + low || 1;
 }
 
 function nameOf(resource: Pick<Stream, "stream"> | Pick<Cache, "cache">): string {

@@ -11,7 +11,7 @@ import {
 } from "../../format/durable_mark.ts";
 import type { DurableMark } from "../../format/durable_mark.ts";
 import { StorageError } from "../../storage_error.ts";
-import { writeAll } from "../segment.ts";
+import { writeAll } from "../../disk/write_all.ts";
 
 /** Name of the file. */
 export const MARK_FILE = "durable.mark";

@@ -3,7 +3,7 @@
 // time, its size, and how long a broker takes to catch up with it.
 // deno-lint-ignore-file no-console -- a command that prints its figures
 
-import { Cluster, NAMESPACE, TENANT } from "../../cluster/cluster.ts";
+import { CONTROL_GROUP, ReplicatedCluster } from "../../cluster/replication/replicated_cluster.ts";
 import { metricIn } from "../../support/servers.ts";
 import { poll } from "../../support/poll.ts";
 import { Samples } from "../statistics.ts";
@@ -11,7 +11,7 @@ import { Samples } from "../statistics.ts";
 const STREAMS = Number(Deno.args[0] ?? 100_000);
 const BATCH = 256;
 const SECONDS = 5;
-const PATH = `/v1/tenants/${TENANT}/namespaces/${NAMESPACE}`;
+const PATH = "/v1/tenants/t1/namespaces/ns";
 
 const stream = (name: string) => ({
   stream: name,
@@ -23,7 +23,7 @@ const stream = (name: string) => ({
 });
 
 /** Creates streams one by one, `inFlight` at once. */
-async function changes(cluster: Cluster, inFlight: number): Promise<string> {
+async function changes(cluster: ReplicatedCluster, inFlight: number): Promise<string> {
   const samples = new Samples();
   const until = performance.now() + SECONDS * 1000;
   let count = 0;
@@ -40,7 +40,7 @@ async function changes(cluster: Cluster, inFlight: number): Promise<string> {
 }
 
 /** Resident memory of each control plane, in MiB. */
-async function memory(cluster: Cluster): Promise<string> {
+async function memory(cluster: ReplicatedCluster): Promise<string> {
   const pids = cluster.controlPlane.members.map(({ pid }) => pid).join(",");
   const { stdout } = await new Deno.Command("ps", { args: ["-o", "rss=", "-p", pids] }).output();
   const sizes = new TextDecoder().decode(stdout).trim().split(/\s+/);
@@ -48,7 +48,7 @@ async function memory(cluster: Cluster): Promise<string> {
 }
 
 /** Exports a member's whole state, which is as large and as slow to build as a snapshot. */
-async function exported(cluster: Cluster): Promise<string> {
+async function exported(cluster: ReplicatedCluster): Promise<string> {
   const directory = cluster.controlPlane.state;
   const { members, peerToken } = JSON.parse(await Deno.readTextFile(`${directory}/members.json`));
   const peers = members.map(({ id, raft }: { readonly id: number; readonly raft: number }) =>
@@ -71,7 +71,7 @@ async function exported(cluster: Cluster): Promise<string> {
 const seconds = (since: number) => `${((performance.now() - since) / 1000).toFixed(1)} s`;
 const row = (what: string, figure: string) => console.log(what.padEnd(34), figure);
 
-await using cluster = await Cluster.start();
+await using cluster = await ReplicatedCluster.start(CONTROL_GROUP);
 for (const inFlight of [1, 64]) {
   row(`changes, ${inFlight} in flight`, await changes(cluster, inFlight));
 }
@@ -89,7 +89,7 @@ await Promise.all(Array.from({ length: 4 }, async () => {
 }));
 row(`${STREAMS} streams made`, seconds(begun));
 const placed = async () => {
-  const { metrics } = cluster.member(1);
+  const { metrics } = cluster.controlPlane.members[0]!;
   const page = await (await fetch(`${metrics}/metrics`)).text();
   return metricIn(page, "felix_shard_assignments") >= metricIn(page, "felix_streams_total");
 };
@@ -99,5 +99,5 @@ row("every shard has a broker", seconds(begun));
 row("memory after", await memory(cluster));
 row("the whole state, exported", await exported(cluster));
 const restarted = performance.now();
-await cluster.restartBroker(0);
+await cluster.brokers[0]!.restart();
 row("a broker restarts and is ready", seconds(restarted));

@@ -17,10 +17,10 @@ const TOPICS = [
   { name: "kafka, one copy", replicas: [0], fsync: true, kept: "synced by the one broker" },
 ];
 
-/** Starts the brokers, which `resources` ends; no contenders where Kafka or Java is missing. */
-export async function startKafka(resources: AsyncDisposableStack): Promise<Contender[]> {
+/** Starts the brokers, which `resources` ends; `null` where Kafka or Java is missing. */
+export async function startKafkaBrokers(resources: AsyncDisposableStack) {
   const command = findProgram("java");
-  if (command === null || await Deno.stat(LIBRARIES).catch(() => null) === null) return [];
+  if (command === null || await Deno.stat(LIBRARIES).catch(() => null) === null) return null;
   const java = (...args: string[]): string[] => ["-Xmx1g", "-cp", `${LIBRARIES}/*`, ...args];
   const { path } = resources.use(await temporaryFolder("felix-copies-"));
   const { caFile, certFile, keyFile } = await provideCertificates(path);
@@ -55,6 +55,14 @@ export async function startKafka(resources: AsyncDisposableStack): Promise<Conte
     resources.defer(() => broker.terminate("SIGKILL"));
     brokers.push(broker);
   }
+  return { command, java, caFile, ports, brokers };
+}
+
+/** Starts the brokers; no contenders where Kafka or Java is missing. */
+export async function startKafka(resources: AsyncDisposableStack): Promise<Contender[]> {
+  const started = await startKafkaBrokers(resources);
+  if (started === null) return [];
+  const { command, java, caFile, ports, brokers } = started;
   return TOPICS.map(({ name, replicas, fsync, kept }, at) => {
     const topic = [`topic-${at}`, `${replicas}`, fsync ? "fsync" : "default"];
     const args = java(LOAD, `127.0.0.1:${ports[0]}`, caFile, ...topic);

@@ -129,6 +129,15 @@ export class ClusterBroker implements AsyncDisposable {
     return await this.#process!.stop();
   }
 
+  /** Stops it gracefully, runs `meanwhile`, and waits until it reports `readiness` again. */
+  async restart(meanwhile?: () => Promise<void>, readiness = "ok"): Promise<void> {
+    await this.terminate();
+    await meanwhile?.();
+    this.start();
+    const isBack = async () => (await this.#get("/ready")).includes(readiness);
+    await poll(isBack, { deadlineMs: 60_000, what: `${this.id} ${readiness}` });
+  }
+
   /** Freezes it, and waits until it stops responding. */
   async suspend(): Promise<void> {
     this.#isSuspended = true;
@@ -209,7 +218,12 @@ export class ClusterBroker implements AsyncDisposable {
 
   /** Reads one of its metrics, within `timeoutMs`. */
   async metric(name: string, label = "", timeoutMs?: number): Promise<number> {
-    return metricIn(await this.#get("/metrics", timeoutMs), name, label);
+    return metricIn(await this.metricsPage(timeoutMs), name, label);
+  }
+
+  /** All of its metrics. */
+  metricsPage(timeoutMs?: number): Promise<string> {
+    return this.#get("/metrics", timeoutMs);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

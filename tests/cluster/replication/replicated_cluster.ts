@@ -1,4 +1,4 @@
-// A control plane and three broker processes, for replicated streams. With the timing of
+// A control plane and brokers, by default three, as separate processes. With the timing of
 // spec/cluster-tests.md §2.1, failures are detected within seconds. Use it with `await using`:
 // disposal kills every process by its id, even frozen ones.
 
@@ -46,6 +46,21 @@ const TIMING_OF_BROKERS = {
   FELIX_GROUP_MAX_ATTEMPTS: "1000",
 };
 
+/** A client that notices within seconds that a broker is gone. */
+const TIMING_OF_CLIENTS = {
+  transport: TEST_TRANSPORT,
+  idleTimeoutMs: 3000,
+  keepAliveMs: 800,
+  // Keep reconnecting until the call times out.
+  reconnect: { attempts: 1000, maxBackoffMs: 200 },
+};
+
+/** The production defaults; `LocalControlPlane` has another expiry. */
+const NO_TIMING = { controlPlane: { FELIX_NODE_EXPIRY_TIMEOUT_MS: "15000" }, brokers: {} };
+
+/** Three control planes and two brokers on default settings, for faults of the control plane. */
+export const CONTROL_GROUP = { ids: ["b0", "b1"], hasControlGroup: true, hasDefaults: true };
+
 /** Timing with which failures are noticed within seconds. */
 export const TEST_TIMING = { controlPlane: TIMING_OF_CONTROL_PLANE, brokers: TIMING_OF_BROKERS };
 
@@ -67,6 +82,8 @@ export interface ClusterOrigin {
   readonly canBeSlow?: boolean;
   /** Whether the control plane has three members, so that one may be down. */
   readonly hasControlGroup?: boolean;
+  /** Servers and clients keep their default timing, and `ask` outlasts an election. */
+  readonly hasDefaults?: boolean;
   /** A checkout of the release to start with; restarted processes run this checkout. */
   readonly root?: string;
   /** Clients learn of only the first broker, as if no other were reachable. */
@@ -114,6 +131,7 @@ export class ReplicatedCluster implements AsyncDisposable {
   readonly #plane: LocalControlPlane;
   readonly #caFile: string;
   readonly #namespace: string;
+  readonly #hasDefaults: boolean;
   /** All brokers, running or not. */
   readonly brokers: readonly ClusterBroker[];
 
@@ -121,9 +139,10 @@ export class ReplicatedCluster implements AsyncDisposable {
     resources: AsyncDisposableStack,
     plane: LocalControlPlane,
     caFile: string,
-    namespace: string,
+    { namespace, hasDefaults = false }: ClusterOrigin,
     brokers: readonly ClusterBroker[],
   ) {
+    this.#hasDefaults = hasDefaults;
     this.#resources = resources;
     this.#plane = plane;
     this.#caFile = caFile;
@@ -133,7 +152,9 @@ export class ReplicatedCluster implements AsyncDisposable {
 
   /** Starts it and waits until all brokers are members. */
   static async start(origin: Partial<ClusterOrigin> = {}): Promise<ReplicatedCluster> {
-    const { namespace, ids, stored, settings = {} } = { ...FRESH, ...origin };
+    const options = { ...FRESH, ...origin };
+    const { namespace, ids, stored, settings = {} } = options;
+    const timing = origin.hasDefaults ? NO_TIMING : TEST_TIMING;
     const { canBeSlow = false, hasOneEntry = false, hasControlGroup = false } = origin;
     const beginGroup = hasControlGroup ? () => Promise.resolve() : undefined;
     await using resources = new AsyncDisposableStack();
@@ -141,14 +162,14 @@ export class ReplicatedCluster implements AsyncDisposable {
     await stored?.brokers(folder.path);
     const plane = resources.use(
       await LocalControlPlane.start(
-        { ...TIMING_OF_CONTROL_PLANE, ...settings.controlPlane },
+        { ...timing.controlPlane, ...settings.controlPlane },
         stored?.controlPlane ?? beginGroup,
         origin.root,
       ),
     );
     const { caFile, certFile, keyFile } = await provideCertificates(folder.path);
     const env = {
-      ...TIMING_OF_BROKERS,
+      ...timing.brokers,
       ...settings.brokers,
       FELIX_TLS_CERT: certFile,
       FELIX_TLS_KEY: keyFile,
@@ -164,7 +185,7 @@ export class ReplicatedCluster implements AsyncDisposable {
     for (const broker of brokers) {
       broker.start({ isCertified: stored === undefined, root: origin.root });
     }
-    const cluster = new ReplicatedCluster(resources.move(), plane, caFile, namespace, brokers);
+    const cluster = new ReplicatedCluster(resources.move(), plane, caFile, options, brokers);
     try {
       await cluster.settled();
       if (stored === undefined) {
@@ -178,7 +199,7 @@ export class ReplicatedCluster implements AsyncDisposable {
     }
   }
 
-  /** Connects as a client that notices within seconds that a broker is gone. */
+  /** Connects; the caller closes. */
   connect(options: Partial<ConnectOptions> = {}): Promise<FelixClient> {
     const { caFile, ...access } = this.access;
     return connect({
@@ -186,11 +207,7 @@ export class ReplicatedCluster implements AsyncDisposable {
       token: () => this.#plane.clientToken(),
       serverName: "localhost",
       tls: { caFile },
-      transport: TEST_TRANSPORT,
-      idleTimeoutMs: 3000,
-      keepAliveMs: 800,
-      // Keep reconnecting until the call times out.
-      reconnect: { attempts: 1000, maxBackoffMs: 200 },
+      ...this.#hasDefaults ? {} : TIMING_OF_CLIENTS,
       ...options,
     });
   }
@@ -243,6 +260,18 @@ export class ReplicatedCluster implements AsyncDisposable {
     const isPlaced = async () => (await this.assignments(cache)).length === 1;
     await poll(isPlaced, { what: `a leader of ${cache}` });
     await this.settled();
+  }
+
+  /** Waits until every broker knows the leaders of a stream or cache. */
+  async knownEverywhere(kind: "stream" | "cache", name: string, shards: number): Promise<void> {
+    for (const { id, address } of this.brokers) {
+      await using client = await this.connect({ addresses: address });
+      const isKnown = async () => {
+        const owners = await client.shardOwners(kind, name);
+        return owners.length === shards && owners.every(({ nodeId }) => Boolean(nodeId));
+      };
+      await poll(isKnown, { what: `${kind} ${name} at ${id}` });
+    }
   }
 
   /** Moves shard 0 of a stream or cache to `destination`, once no other move is running. */
@@ -349,17 +378,28 @@ export class ReplicatedCluster implements AsyncDisposable {
   /** Asks the control plane. */
   // deno-lint-ignore no-explicit-any -- tests look into bodies of every shape
   async ask(method: string, path: string, body?: object): Promise<any> {
-    const api = await this.#plane.reachableApi();
-    const response = await fetch(api + path, {
+    const init = {
       method,
       headers: {
         authorization: `Bearer ${await this.#plane.token()}`,
         "content-type": "application/json",
       },
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
-    });
-    const text = await response.text();
-    if (!response.ok) throw new ServerFailed(`${method} ${path}: ${response.status} ${text}`);
+    };
+    const send = async (api: string) => {
+      const response = await fetch(api + path, init);
+      return { status: response.status, text: await response.text() };
+    };
+    const sendToEach = async () => {
+      for (const api of this.#plane.apis) {
+        const answer = await send(api).catch(() => null);
+        if (answer !== null && answer.status < 500) return answer;
+      }
+    };
+    const { status, text } = this.#hasDefaults
+      ? await poll(sendToEach, { what: `${method} ${path}` })
+      : await send(await this.#plane.reachableApi());
+    if (status >= 300) throw new ServerFailed(`${method} ${path}: ${status} ${text}`);
     return JSON.parse(text);
   }
 

@@ -10,6 +10,7 @@ import { MAX_ATTEMPTS } from "../../cluster/campaign/queue_calls.ts";
 import { poll } from "../../support/poll.ts";
 import { metricIn } from "../../support/servers.ts";
 import { CONTROL_PLANE_URL, type SimulatedControlPlane } from "./control_plane.ts";
+import { KAFKA_PORT, socketsOver } from "./kafka/sockets.ts";
 import type { Profile } from "./profile.ts";
 import { SimulatedProcess } from "./scheduler.ts";
 import { traceLog } from "./trace_log.ts";
@@ -114,6 +115,8 @@ export class SimulatedBroker {
       FELIX_DURABLE_RETENTION_INTERVAL_SECONDS: "3",
       FELIX_GROUP_MAX_ATTEMPTS: `${MAX_ATTEMPTS}`,
       FELIX_GROUP_VISIBILITY_TIMEOUT_MS: `${this.#profile.claimMs}`,
+      ...this.#profile.kafka === "on" &&
+        { FELIX_KAFKA_LISTEN: `${this.process.address}:${KAFKA_PORT}` },
       ...this.#env,
     };
     const { settings } = loadConfig({ args: [], env, readFile: () => null }) as LoadedConfig;
@@ -140,6 +143,7 @@ export class SimulatedBroker {
       disk: this.volume.mount(),
       clientTransport: transport,
       peerTransport: transport,
+      listenToSockets: socketsOver(transport),
       fetch: this.#plane.fetch,
       readText: (path) =>
         disk.fileSize(path) === null ? null : new TextDecoder().decode(disk.bytes(path)),

@@ -64,6 +64,11 @@ export class SimulatedCluster {
   async start(): Promise<void> {
     await this.plane.start({
       FELIX_SHARD_RESTORE_AFTER_MS: `${this.profile.restoreAfterMs}`,
+      // The hidden cache of Kafka groups is placed without a request, by these settings.
+      ...this.profile.kafka === "on" && {
+        FELIX_DEFAULT_REPLICATION_FACTOR: `${this.profile.replicas}`,
+        FELIX_INITIAL_BROKERS: `${this.profile.brokers}`,
+      },
       ...this.settings.controlPlane,
     });
     const namespace = { namespace: NAMESPACE, display_name: "" };

@@ -29,6 +29,8 @@ export class SimulatedControlPlane {
   /** Token for operators and brokers. */
   operatorToken = "";
   clientToken = "";
+  /** How much later than other responses those to heartbeats and registrations leave. */
+  heartbeatDelayMs = 0;
   #assembly: Assembly | null = null;
 
   constructor(scheduler: Scheduler) {
@@ -109,7 +111,11 @@ export class SimulatedControlPlane {
       const request = new Request(input, rest);
       const app = this.#assembly![request.url.includes(BOOTSTRAP) ? "bootstrap" : "api"]!;
       const response = await app.fetch(request, { remoteAddr: { hostname: caller.address } });
-      send(this.process, caller, () => resolve(response));
+      const respond = (): void => send(this.process, caller, () => resolve(response));
+      const isMembership = request.method === "POST" && /\/(heartbeat|nodes)$/.test(request.url);
+      const delayMs = isMembership ? this.heartbeatDelayMs : 0;
+      if (delayMs === 0) respond();
+      else this.process.after(delayMs, respond);
     });
     const abort = () => reject(signal!.reason);
     signal?.addEventListener("abort", abort);

@@ -107,6 +107,21 @@ export const MUTANTS: readonly Mutant[] = [
     to: "",
     profile: "a segment that one cache replica lost",
   },
+  // Kafka clients.
+  {
+    name: "a Kafka consumer sees records that only the leader has",
+    file: "kafka/partition.ts",
+    from: "Math.min(this.shard.eventsEnd, this.log.replicated)",
+    to: "this.shard.eventsEnd",
+    profile: "only what a majority has",
+  },
+  {
+    name: "a Kafka coordinator returns offsets without confirming its leadership",
+    file: "kafka/groups/offset_requests.ts",
+    from: "await shard.confirm()",
+    to: "0",
+    profile: "a deposed coordinator",
+  },
   // Jobs.
   {
     name: "a new leader does not apply the stamps that its journal lacks",

@@ -23,6 +23,8 @@ export interface Profile {
   readonly claimMs: number;
   /** Lifetime of the clients' tokens. */
   readonly tokenSeconds: number;
+  /** Whether the brokers have Kafka listeners, and Kafka clients run. */
+  readonly kafka: "on" | "off";
 }
 
 /** The profile of `seed`, with the `fixed` members overriding its choices. */
@@ -40,6 +42,7 @@ export function profileOf(seed: number, fixed: Partial<Profile> = {}): Profile {
     restoreAfterMs: random.pick([20_000, 300_000]),
     claimMs: random.pick([5000, 5000, 10_000, 10_000, 30_000]),
     tokenSeconds: random.pick([5, 20, 900]),
+    kafka: random.pick(["on", "off", "off", "off"]),
     ...fixed,
   };
   return { ...profile, brokers: Math.max(profile.brokers, profile.replicas) };

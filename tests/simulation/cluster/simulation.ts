@@ -73,6 +73,10 @@ export async function simulate(task: Task, print: (line: string) => void): Promi
   const losses = lossPeriods(profile, nemesis.rounds);
   violations.push(...judgeHistory(history, [...changes, ...nemesis.rounds], losses, isDrained));
   if (losses.length === 0) violations.push(...workload.signsOfLoss);
+  // Kafka clients see only what a majority has, whatever the consistency.
+  if (lossPeriods({ ...profile, consistency: "Quorum" }, nemesis.rounds).length === 0) {
+    violations.push(...workload.kafka?.problems.slice(0, 3) ?? []);
+  }
   if (task.output === "history") print([...workload.recorder.text()].join(""));
   print(describeHistory(history));
   return {

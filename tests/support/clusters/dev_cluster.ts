@@ -9,9 +9,12 @@ import { ServerFailed, ServerProcess } from "../server_process.ts";
 export interface ClusterFile {
   readonly broker: string;
   readonly webSocket: string;
+  /** With `--kafka-port`: the Kafka addresses, comma-separated. */
+  readonly kafka?: string;
   readonly brokers: readonly {
     readonly id: string;
     readonly addr: string;
+    readonly kafka?: string;
     readonly metrics: string;
     readonly pid: number;
   }[];

@@ -23,6 +23,12 @@ export function freeBasePort(): Promise<number> {
   return freePortRange(6);
 }
 
+/** The flags of `felix cluster init` for a Kafka listener with one worker, and its port. */
+export async function freeKafkaPorts(): Promise<{ flags: string; kafkaPort: number }> {
+  const base = await freePortRange(7);
+  return { flags: `--base-port ${base} --kafka`, kafkaPort: base + 6 };
+}
+
 /** The operator's `prod/` in `folder`, and a copy of each machine's directory in `machines/`. */
 export class Machines implements AsyncDisposable {
   readonly shell: Shell;

@@ -5,20 +5,21 @@ import { installFelix } from "./shell_page.ts";
 
 /**
  * Starts the servers in `folder`, and waits until all is well. `env` holds `NAME=VALUE` pairs;
- * `timing` replaces the short timeouts of `Machines`.
+ * `timing` replaces the short timeouts of `Machines`, and `ports` the flags that choose ports, such
+ * as those of `freeKafkaPorts`.
  */
 export async function startThreeServers(
   folder: string,
   env = "",
   timing?: Record<string, string>,
+  ports?: string,
 ): Promise<Machines> {
   await installFelix(folder);
   const machines = new Machines(folder, folder, timing);
   try {
     const hosts = "127.0.0.1,127.0.0.2,127.0.0.3";
-    await machines.shell.type(
-      `felix cluster init --hosts ${hosts} --out prod --base-port ${await freeBasePort()}`,
-    );
+    ports ??= `--base-port ${await freeBasePort()}`;
+    await machines.shell.type(`felix cluster init --hosts ${hosts} --out prod ${ports}`);
     for (const id of [1, 2, 3]) {
       await machines.install(id);
       machines.start(id, `env ${env} felix server prod/node-${id}`);

@@ -9,10 +9,12 @@ type Node = Deno.lint.Node;
 type Report = (at: { readonly range: Deno.lint.Range }, message: string) => void;
 
 const MAY_PRINT = /^(?:client\/cli|broker\/dev|tests\/bench|examples)\/|\/main\.ts$/;
-const PACKAGE = /^(?:wire|transport|storage|raft|service|broker|controlplane|client|console)\//;
+const PACKAGE =
+  /^(?:wire|transport|storage|raft|service|broker|controlplane|client|console|kafka)\//;
 /** Code that a simulation drives. */
 const PURE = [
   "wire/",
+  "kafka/",
   "broker/core/",
   "broker/replication/",
   "broker/peers/protocol/",

@@ -257,6 +257,18 @@ async function wipe(cluster: SimulatedCluster): Promise<void> {
   await cluster.settled();
 }
 
+async function useAtOnce(cluster: SimulatedCluster): Promise<void> {
+  cluster.plane.heartbeatDelayMs = 1000;
+  await cluster.createStream("orders");
+  const client = await cluster.connect();
+  await poll(() => client.stream("orders").routing());
+  await Promise.all([
+    client.queue("orders").add(1),
+    client.stream("orders").publish("x", { headers: { trace: "7" } }),
+  ]);
+  assertEquals((await client.stream("orders").read()).records.length, 2);
+}
+
 export const SCENARIOS: Scenarios = {
   "full disks refuse data, serve acks, deletes and elections, and a trim frees them": {
     run: fillAllDisks,
@@ -274,6 +286,9 @@ export const SCENARIOS: Scenarios = {
   "a start before the control plane refuses what is unknown as transient": {
     profile: SINGLE,
     run: startFirst,
+  },
+  "a new cluster's first stream takes jobs and headers, though heartbeats are slow": {
+    run: useAtOnce,
   },
   "a wiped broker is rebuilt as soon as it returns": { run: wipe },
 };

@@ -13,6 +13,7 @@ import { Recorder } from "../../../history/recorder.ts";
 import { poll, sleep, within } from "../../../support/poll.ts";
 import * as calls from "./calls.ts";
 import { SCRATCH, SHARDED, SHARDS, type SimulatedCluster, STREAMS } from "../cluster.ts";
+import { KafkaWorkload } from "../kafka/kafka_workload.ts";
 import { FlowJobs } from "./flow_jobs.ts";
 import type { JobWorkers } from "./job_workers.ts";
 import { LimitedJobs } from "./limited_jobs.ts";
@@ -29,6 +30,8 @@ export class Workload {
   readonly recorder = new Recorder(() => this.#cluster.scheduler.events.now);
   /** Observations that are violations unless acknowledged writes may have been lost. */
   readonly signsOfLoss: string[] = [];
+  /** `null` if the profile has no Kafka listeners. */
+  readonly kafka: KafkaWorkload | null;
   readonly #cluster: SimulatedCluster;
   readonly #writers: Caller[] = [];
   readonly #consumers: Caller[] = [];
@@ -46,6 +49,7 @@ export class Workload {
 
   constructor(cluster: SimulatedCluster) {
     this.#cluster = cluster;
+    this.kafka = cluster.profile.kafka === "on" ? new KafkaWorkload(cluster) : null;
   }
 
   /** Connects all clients and starts their loops. */
@@ -94,6 +98,7 @@ export class Workload {
       });
     }
     await this.#startJobs();
+    await this.kafka?.start();
   }
 
   /** Waits until a new client is served by every stream, the group and the cache. */
@@ -130,6 +135,7 @@ export class Workload {
     await eventually("the queue does not drain", () => this.#drain(last));
     await Promise.all(this.#jobs.map((jobs) => jobs.finish()));
     this.#workers?.close();
+    await this.kafka?.finish();
     this.signsOfLoss.push(...this.#jobs.flatMap(({ problems }) => problems.slice(0, 3)));
   }
 

@@ -1,0 +1,149 @@
+// What surrounds the Kafka listener of `felix dev` and `felix server`: topic administration as
+// the anonymous client, the hidden cache of groups, and its backup.
+
+import { KAFKA_GROUPS } from "@felix/service";
+import { assert, assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
+import { topicAdminOf } from "../kafka/topic_admin.ts";
+import { connectToCluster, startDevCluster } from "../../tests/support/clusters/dev_cluster.ts";
+import type { ClusterFile } from "../../tests/support/clusters/dev_cluster.ts";
+import { Machines } from "../../tests/support/clusters/machines.ts";
+import { installFelix } from "../../tests/support/clusters/shell_page.ts";
+import { done, felixIn } from "../../tests/support/felix_command.ts";
+import { freePortRange } from "../../tests/support/free_ports.ts";
+import { poll } from "../../tests/support/poll.ts";
+import { ServerProcess } from "../../tests/support/server_process.ts";
+import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
+
+const TOPIC = {
+  tenant: "t1",
+  namespace: "default",
+  name: "_connect.".padEnd(249, "x"),
+  shards: 1,
+  replicationFactor: null,
+  maxAgeMs: null,
+  maxBytes: undefined,
+  isCompact: true,
+};
+
+const tokenIn = (path: string) => Deno.readTextFileSync(path).trim();
+
+async function read(dev: ClusterFile, path: string) {
+  const headers = { authorization: `Bearer ${tokenIn(dev.operatorTokenFile)}` };
+  return await (await fetch(dev.controlplanes[0] + path, { headers })).json();
+}
+
+function adminOf(dev: ClusterFile) {
+  const settings = { nodeId: null, controlplaneUrl: null, catalogFile: null };
+  return topicAdminOf({ ...settings, devInfo: JSON.stringify(dev) }, fetch);
+}
+
+/** Creates the topic and writes to it, and checks that native requests miss the hidden cache. */
+async function useTopic(dev: ClusterFile): Promise<void> {
+  const token = tokenIn(dev.tokenFile);
+  assertEquals((await adminOf(dev).create("abc", TOPIC)).kind, "forbidden");
+  assertEquals(await adminOf(dev).create(token, TOPIC), { kind: "done", message: "" });
+  assertEquals((await adminOf(dev).create(token, TOPIC)).kind, "exists");
+  const stream = await read(dev, `/v1/tenants/t1/namespaces/default/streams/${TOPIC.name}`);
+  assertEquals(stream.cleanup_policy, "compact");
+  await using client = await connectToCluster(dev);
+  await poll(() => client.stream(TOPIC.name).publish("one"), { what: "a leader" });
+  await using hidden = await connectToCluster(dev, KAFKA_GROUPS.namespace);
+  await assertRejects(() => hidden.cache(KAFKA_GROUPS.cache).put("key", "value"));
+  await assertRejects(() => hidden.cache(KAFKA_GROUPS.cache).get("key"));
+}
+
+Deno.test("dev --kafka lets its token manage topics, and backs up the hidden cache", async () => {
+  await using folder = await temporaryFolder();
+  const state = `${folder.path}/.felix`;
+  const port = await freePortRange(1);
+  await using launcher = new ServerProcess({
+    module: "broker/dev/dev.ts",
+    args: ["--port", "0", "--metrics-port", "0", "--state", state, "--kafka-port", `${port}`],
+  });
+  await poll(() => launcher.stdout.includes(`kcat -b 127.0.0.1:${port} -L`), {
+    what: "the greeting",
+    deadlineMs: 60_000,
+  });
+  const dev: ClusterFile = JSON.parse(Deno.readTextFileSync(`${state}/dev.json`));
+  await useTopic(dev);
+  const felix = felixIn(folder.path);
+  const limited = new ServerProcess({
+    module: "broker/dev/dev.ts",
+    args: ["token", "--state", state, "--perm", "stream.manage:stream:t1/default/other"],
+  });
+  await poll(() => limited.status !== null && limited.stdout.endsWith("\n"), { what: "a token" });
+  await limited[Symbol.asyncDispose]();
+  assertEquals((await adminOf(dev).delete(limited.stdout.trim(), TOPIC)).kind, "forbidden");
+
+  await done(felix, `backup create ${folder.path}/backups`);
+  const listed = await done(felix, `backup list ${folder.path}/backups --backup 1`);
+  assertStringIncludes(listed, KAFKA_GROUPS.cache);
+  assertEquals((await adminOf(dev).delete(tokenIn(dev.tokenFile), TOPIC)).kind, "done");
+  assertEquals((await adminOf(dev).delete(tokenIn(dev.tokenFile), TOPIC)).kind, "missing");
+});
+
+Deno.test("a cluster numbers its Kafka brokers, and restores the hidden cache", async () => {
+  await using folder = await temporaryFolder();
+  const state = `${folder.path}/.felix`;
+  const port = await freePortRange(3);
+  const { launcher, dev } = await startDevCluster(state, "--kafka-port", `${port}`);
+  await using _launcher = launcher;
+  const felix = felixIn(folder.path);
+  const { items } = await read(dev, "/v1/nodes");
+  const nodes: { spec: { kafka_addr: string }; status: { kafka_id: number } }[] = items
+    .map(({ node }: { node: unknown }) => node);
+  assertEquals(nodes.map(({ spec }) => spec.kafka_addr).join(), dev.kafka);
+  assertEquals(dev.kafka, [0, 1, 2].map((at) => `127.0.0.1:${port + at}`).join());
+  assertEquals(nodes.map(({ status }) => status.kafka_id).sort(), [1, 2, 3]);
+  await useTopic(dev);
+
+  const backups = `${folder.path}/backups`;
+  await done(felix, `backup create ${backups}`);
+  type Listed = Record<string, unknown>;
+  const metadata = async () => {
+    const { streams, caches }: Record<string, Listed[]> = await read(dev, "/v1/backup");
+    const groups = caches!.find(({ cache }) => cache === KAFKA_GROUPS.cache)!;
+    const topic = streams!.find(({ stream }) => stream === TOPIC.name)!;
+    return { all: [...streams!, ...caches!].filter((each) => each !== groups), groups, topic };
+  };
+  const before = await metadata();
+  assertEquals([before.groups["replication_factor"], before.groups["consistency"]], [3, "Quorum"]);
+  for (const { stream, cache } of before.all) {
+    await done(felix, `${stream ? "stream" : "cache"} delete ${stream ?? cache} --yes`);
+  }
+  await done(felix, `backup restore ${backups}`);
+  const after = await metadata();
+  assert(after.groups["restored_from"] !== undefined);
+  assertEquals(after.topic["original_incarnation"], before.topic["incarnation"]);
+  assertEquals(after.topic["cleanup_policy"], "compact");
+});
+
+Deno.test("cluster add --kafka gives existing workers their listeners", async () => {
+  await using folder = await temporaryFolder();
+  await installFelix(folder.path);
+  await using machines = new Machines(folder.path, folder.path);
+  const felix = (line: string) => machines.shell.type(`felix --context prod/admin ${line}`);
+  const port = await freePortRange(16);
+  await machines.shell.type(
+    `felix cluster init --hosts 127.0.0.1 --out prod --base-port ${port} --workers 2`,
+  );
+  await machines.install(1);
+  machines.start(1);
+  await machines.status();
+  assert(!(await felix("shard list")).includes(KAFKA_GROUPS.cache));
+
+  assertStringIncludes(await felix("cluster add --kafka"), `ports ${port + 6} to ${port + 7}`);
+  assertEquals(await machines.stop(1), 0);
+  await machines.shell.type("cp prod/node-1/cluster.json machines/1/prod/node-1/");
+  machines.start(1);
+  await poll(async () => {
+    const nodes = await felix("node list --json");
+    const shards = await felix("shard list");
+    return [6, 7].every((at) => nodes.includes(`127.0.0.1:${port + at}`)) &&
+      shards.includes(`${KAFKA_GROUPS.cache}/15`);
+  }, { what: "the listeners and the hidden cache", everyMs: 500, deadlineMs: 60_000 });
+  await machines.status();
+  const read = (path: string) => JSON.parse(Deno.readTextFileSync(`${folder.path}/${path}`));
+  const saved = JSON.stringify(read("machines/1/prod/node-1/data/broker/cluster.json"));
+  assertStringIncludes(saved, read("prod/admin/cluster.json").clusterId);
+});

@@ -1,0 +1,77 @@
+// What a handler gets with a request: the listener's shared parts, the connection and its caller.
+
+import type { ApiName, Request, Response } from "@felix/kafka";
+import { objectPath } from "../auth/object_path.ts";
+import type { ConnectionBudget, StreamShard } from "../core/mod.ts";
+import type { BrokerContext } from "../server/context.ts";
+import type { Caller } from "./authentication.ts";
+import type { Brokers } from "./brokers.ts";
+import type { Coordinator } from "./groups/coordinator.ts";
+import type { Partition } from "./partition.ts";
+import type { ReadAhead } from "./read_ahead.ts";
+import type { TopicAdmin } from "./topic_admin.ts";
+import type { Waits } from "./waits.ts";
+
+/** What all connections of a listener share. */
+export interface KafkaContext {
+  readonly broker: BrokerContext;
+  readonly brokers: Brokers;
+  readonly coordinator: Coordinator;
+  readonly topicAdmin: TopicAdmin;
+  readonly partitions: WeakMap<StreamShard, Partition>;
+  /** A cache of topic names by id, in hex, for all tenants. It may be outdated. */
+  readonly namesById: Map<string, string>;
+  /** Bytes of responses that are being read from logs or written to sockets. */
+  responseBytes: number;
+}
+
+/** The state of one connection that handlers use. */
+export interface Link {
+  readonly remoteHost: string;
+  readonly localHost: string;
+  readonly budget: ConnectionBudget;
+  readonly waits: Waits;
+  readonly readAhead: ReadAhead;
+  /** By partition: the producer whose last batch on this connection was not appended. */
+  readonly failedProducers: WeakMap<Partition, number>;
+}
+
+/** One request of an authenticated client. */
+export interface Call {
+  readonly kafka: KafkaContext;
+  readonly link: Link;
+  readonly caller: Caller;
+  readonly version: number;
+  readonly clientId: string;
+}
+
+/** A response that the connection does not wait for before it handles the next request. */
+export class Deferred<Api extends ApiName> {
+  /** `none`: the request has no response. `close`: the connection is closed instead. */
+  constructor(readonly response: Promise<Response<Api> | "none" | "close">) {}
+}
+
+/** Handles the requests of one type. */
+export type Handler<Api extends ApiName> = (
+  request: Request<Api>,
+  call: Call,
+) => Response<Api> | Promise<Response<Api> | Deferred<Api>>;
+
+/** An element of a list in a response. */
+export type Item<List> = NonNullable<List> extends readonly (infer Element)[] ? Element : never;
+
+/** Why a request, or a part of it, failed. Responses that have no message omit it. */
+export interface Failure {
+  readonly errorCode: number;
+  readonly errorMessage: string;
+}
+
+/** A failure with a Kafka error code. */
+export function failure(errorCode: number, errorMessage: string): Failure {
+  return { errorCode, errorMessage };
+}
+
+/** The path of a topic in permissions. */
+export function pathOf({ tenant, namespace }: Caller, topic: string): string {
+  return objectPath(tenant, namespace, topic);
+}

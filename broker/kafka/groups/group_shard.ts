@@ -1,0 +1,228 @@
+// The Kafka groups on one shard of a tenant's hidden cache (spec/kafka.md §7). Memory holds the
+// state after every write that was submitted. Rules: a response that depends on it waits until
+// those writes are committed; if one fails, the memory is discarded and read from the log again.
+
+import { ConsumerGroup, decodeCommittedOffset, decodeGroupSnapshot, ErrorCode } from "@felix/kafka";
+import { encodeCommittedOffset, encodeGroupSnapshot } from "@felix/kafka";
+import type { CommittedOffset, GroupLimits, GroupSnapshot } from "@felix/kafka";
+import { StorageError } from "@felix/storage";
+import { CommitUnknownError, NotReadyError, ReplicatedCache } from "../../core/mod.ts";
+import type { ServedCache } from "../../core/mod.ts";
+import type { BrokerContext } from "../../server/context.ts";
+
+/** An empty group and its offsets are removed after this time without a commit. */
+export const RETENTION_MS = 7 * 24 * 3_600_000;
+/** Above this, a shard takes no new group, member or partition; at twice this, no change at all. */
+const MAX_BYTES = 16 * 1024 * 1024;
+/** Estimates of the memory besides names and contents. */
+const GROUP_BYTES = 1024;
+const OFFSET_BYTES = 200;
+
+const LIMITS: Omit<GroupLimits, "initialRebalanceDelayMs"> = {
+  maxMembers: 2000,
+  maxBytes: 4 * 1024 * 1024,
+  minSessionTimeoutMs: 1000,
+  maxSessionTimeoutMs: 1_800_000,
+};
+
+/** A group's key, or with topic and partition an offset's, is this array as JSON. */
+type Key = readonly [namespace: string, group: string, topic?: string, partition?: number];
+
+/** One group: its members, and its offsets by topic and partition. */
+export class Group {
+  readonly offsets: Map<string, Map<number, CommittedOffset>> = new Map();
+  /** Unix time of its last commit, or of when it became empty. */
+  activeMs = 0;
+  /** The rest is for `GroupShard`. */
+  machine!: ConsumerGroup;
+  machineBytes = 0;
+  timer: ReturnType<typeof setTimeout> | undefined;
+  timerDueMs = Infinity;
+
+  constructor(readonly namespace: string, readonly name: string) {}
+}
+
+/** The groups of one shard, while this broker leads it. */
+export class GroupShard {
+  /** Resolves when the groups are loaded, or when that has failed and the shard is closed. */
+  readonly loaded: Promise<void>;
+  isClosed = false;
+  readonly #broker: BrokerContext;
+  readonly #groups = new Map<string, Group>();
+  #bytes = 0;
+
+  constructor(
+    broker: BrokerContext,
+    readonly tenant: string,
+    readonly cache: ServedCache,
+  ) {
+    this.#broker = broker;
+    this.loaded = this.#load().catch((error) => this.#fail(error));
+  }
+
+  /** Whether there is room for something new, or else for a change to what exists. */
+  hasRoom(isNew: boolean): boolean {
+    return this.#bytes < (isNew ? MAX_BYTES : 2 * MAX_BYTES);
+  }
+
+  /** Its groups, in all namespaces. */
+  groups(): Iterable<Group> {
+    return this.#groups.values();
+  }
+
+  find(namespace: string, name: string): Group | undefined {
+    return this.#groups.get(keyOf([namespace, name]));
+  }
+
+  /** The group, which is created empty if there is none. */
+  ensure(namespace: string, name: string, snapshot?: GroupSnapshot): Group {
+    const known = this.find(namespace, name);
+    if (known !== undefined) return known;
+    const group = new Group(namespace, name);
+    const initialRebalanceDelayMs = this.#broker.settings.kafka.groupInitialRebalanceDelayMs;
+    group.machine = new ConsumerGroup(
+      {
+        limits: { ...LIMITS, initialRebalanceDelayMs },
+        newMemberId: (prefix) => `${prefix}-${randomId()}`,
+        store: (next, done) => void this.#store(group, next, done),
+      },
+      snapshot,
+      this.#broker.nowMs(),
+    );
+    this.#groups.set(keyOf([namespace, name]), group);
+    this.#bytes += GROUP_BYTES + name.length;
+    this.changed(group);
+    return group;
+  }
+
+  /** Call it after every request to a group's machine. */
+  changed(group: Group): void {
+    if (this.isClosed || this.find(group.namespace, group.name) !== group) return;
+    const { sizeBytes, nextDeadlineMs } = group.machine;
+    this.#bytes += sizeBytes - group.machineBytes;
+    group.machineBytes = sizeBytes;
+    if (nextDeadlineMs >= group.timerDueMs) return;
+    clearTimeout(group.timer);
+    const nowMs = this.#broker.nowMs();
+    // A timer cannot hold the longest rebalance timeout.
+    group.timerDueMs = Math.min(nextDeadlineMs, nowMs + LIMITS.maxSessionTimeoutMs);
+    group.timer = setTimeout(() => {
+      group.timerDueMs = Infinity;
+      group.machine.tick(this.#broker.nowMs());
+      this.changed(group);
+    }, Math.ceil(group.timerDueMs - nowMs));
+  }
+
+  /** Stores an offset, or removes it with `null`. Resolves to an error code. */
+  setOffset(
+    group: Group,
+    topic: string,
+    partition: number,
+    committed: CommittedOffset | null,
+  ): Promise<number> {
+    const key = keyOf([group.namespace, group.name, topic, partition]);
+    this.#remember(group, topic, partition, committed);
+    return this.#write(key, committed && encodeCommittedOffset(committed));
+  }
+
+  /** Removes an empty group with its offsets. Resolves to an error code. */
+  async delete(group: Group): Promise<number> {
+    const key = keyOf([group.namespace, group.name]);
+    const writes = [...group.offsets].flatMap(([topic, partitions]) =>
+      [...partitions.keys()].map((partition) => this.setOffset(group, topic, partition, null))
+    );
+    writes.push(this.#write(key, null));
+    this.#groups.delete(key);
+    this.#bytes -= GROUP_BYTES + group.name.length + group.machineBytes;
+    clearTimeout(group.timer);
+    return Math.max(...new Set(await Promise.all(writes)));
+  }
+
+  /** Resolves to 0 once all earlier writes are committed and the leadership is confirmed. */
+  confirm(): Promise<number> {
+    return this.#settle(this.cache.getInOrder("", this.#broker.wallMs()));
+  }
+
+  /** Answers the waiting members, who then look for the coordinator again. */
+  close(): void {
+    this.isClosed = true;
+    for (const { machine, timer } of this.#groups.values()) {
+      clearTimeout(timer);
+      machine.close(ErrorCode.NOT_COORDINATOR);
+    }
+  }
+
+  async #load(): Promise<void> {
+    const { cache } = this;
+    const log = cache instanceof ReplicatedCache ? cache.log : cache;
+    // Writes whose outcome was unknown may have been committed since.
+    await cache.getInOrder("", this.#broker.wallMs());
+    const entries = [...log.entries()];
+    const values = await log.valuesAt(entries);
+    if (this.isClosed) return;
+    const stored = entries.map(({ key, expiresAtMs }) => {
+      return { key: JSON.parse(key) as Key, value: values.get(key)!, expiresAtMs };
+    });
+    for (const { key: [namespace, name, topic], value, expiresAtMs } of stored) {
+      if (topic !== undefined) continue;
+      const group = this.ensure(namespace, name, decodeGroupSnapshot(value));
+      group.activeMs = Math.max(0, expiresAtMs - RETENTION_MS);
+    }
+    for (const { key: [namespace, name, topic, partition], value } of stored) {
+      if (topic === undefined) continue;
+      this.#remember(this.ensure(namespace, name), topic, partition!, decodeCommittedOffset(value));
+    }
+  }
+
+  #remember(group: Group, topic: string, partition: number, next: CommittedOffset | null): void {
+    const partitions = group.offsets.get(topic) ?? new Map<number, CommittedOffset>();
+    const bytesOf = (committed: CommittedOffset | null | undefined): number =>
+      committed ? OFFSET_BYTES + group.name.length + topic.length + committed.metadata.length : 0;
+    this.#bytes += bytesOf(next) - bytesOf(partitions.get(partition));
+    if (next === null) partitions.delete(partition);
+    else partitions.set(partition, next);
+    if (partitions.size === 0) group.offsets.delete(topic);
+    else group.offsets.set(topic, partitions);
+    group.activeMs = Math.max(group.activeMs, next?.committedAtMs ?? 0);
+  }
+
+  /** An empty group's entry expires, which also records since when it is empty. */
+  async #store(
+    group: Group,
+    snapshot: GroupSnapshot,
+    done: (errorCode: number, nowMs: number) => void,
+  ): Promise<void> {
+    const ttlMs = snapshot.members.length === 0 ? RETENTION_MS : null;
+    group.activeMs = this.#broker.wallMs();
+    const key = keyOf([group.namespace, group.name]);
+    done(await this.#write(key, encodeGroupSnapshot(snapshot), ttlMs), this.#broker.nowMs());
+    this.changed(group);
+  }
+
+  #write(key: string, value: Uint8Array | null, ttlMs: number | null = null): Promise<number> {
+    if (this.isClosed) return Promise.resolve(ErrorCode.NOT_COORDINATOR);
+    const { cache } = this;
+    const nowMs = this.#broker.wallMs();
+    return this.#settle(value ? cache.put(key, value, ttlMs, nowMs) : cache.delete(key, nowMs));
+  }
+
+  async #settle(work: Promise<unknown>): Promise<number> {
+    await work.catch((error) => this.#fail(error));
+    return this.isClosed ? ErrorCode.NOT_COORDINATOR : ErrorCode.NONE;
+  }
+
+  #fail(error: unknown): void {
+    const isDeposed = error instanceof CommitUnknownError || error instanceof NotReadyError ||
+      (error instanceof StorageError && error.code === "stale_generation");
+    if (!isDeposed && !this.isClosed) this.#broker.onStorageFailure("kafka groups failed", error);
+    this.close();
+  }
+}
+
+function keyOf(key: Key): string {
+  return JSON.stringify(key);
+}
+
+function randomId(): string {
+  return crypto.getRandomValues(new Uint8Array(16)).toHex();
+}

@@ -1,0 +1,145 @@
+// OffsetCommit and OffsetFetch (spec/kafka.md §7). Rules: a commit is answered when a majority has
+// it; a fetch returns every commit that was answered before it began.
+
+import { ErrorCode } from "@felix/kafka";
+import type { CommittedOffset, Request, Response } from "@felix/kafka";
+import type { Call } from "../call.ts";
+import { belongsTo, incarnationOf, streamOf } from "../topic_streams.ts";
+import { allowsOn, ensureGroup, shardFor } from "./group_access.ts";
+import type { Group, GroupShard } from "./group_shard.ts";
+
+type Commit = Request<"OffsetCommit">["topics"][number]["partitions"][number];
+type Wanted = Request<"OffsetFetch">["topics"];
+
+/** Kafka's `offset.metadata.max.bytes`. */
+const MAX_METADATA_LENGTH = 4096;
+/** The first version that asks for several groups. */
+const BATCH_VERSION = 8;
+
+/** Stores each partition's offset. */
+export async function offsetCommit(
+  request: Request<"OffsetCommit">,
+  call: Call,
+): Promise<Response<"OffsetCommit">> {
+  const shard = await shardFor(call, "group.consume", request.groupId);
+  const group = typeof shard === "number" ? shard : committingGroup(request, shard, call);
+  const topics = request.topics.map(async ({ name, partitions }) => {
+    const answers = partitions.map(async (each) => ({
+      partitionIndex: each.partitionIndex,
+      errorCode: typeof group === "number"
+        ? group
+        : await commit(call, shard as GroupShard, group, name, each),
+    }));
+    return { name, partitions: await Promise.all(answers) };
+  });
+  return { topics: await Promise.all(topics) };
+}
+
+/** The group, if the sender may commit in it; otherwise the error code. */
+function committingGroup(
+  request: Request<"OffsetCommit">,
+  shard: GroupShard,
+  call: Call,
+): Group | number {
+  const { groupId, generationIdOrMemberEpoch: generation, memberId, groupInstanceId } = request;
+  const isMember = generation >= 0;
+  const group = isMember
+    ? shard.find(call.caller.namespace, groupId)
+    : ensureGroup(call, shard, groupId);
+  if (!group) return isMember ? ErrorCode.ILLEGAL_GENERATION : ErrorCode.GROUP_MAX_SIZE_REACHED;
+  const nowMs = call.kafka.broker.nowMs();
+  const errorCode = group.machine.checkCommit(generation, memberId, groupInstanceId, nowMs);
+  shard.changed(group);
+  return errorCode || group;
+}
+
+function commit(
+  call: Call,
+  shard: GroupShard,
+  group: Group,
+  topic: string,
+  { partitionIndex, committedOffset, committedLeaderEpoch, committedMetadata }: Commit,
+): number | Promise<number> {
+  const { kafka: { broker }, caller } = call;
+  if (!allowsOn(call, "group.consume", topic, group.name)) {
+    return ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+  }
+  const stream = streamOf(broker, caller, topic);
+  if (stream?.shards[partitionIndex] === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+  const metadata = committedMetadata ?? "";
+  if (metadata.length > MAX_METADATA_LENGTH) return ErrorCode.OFFSET_METADATA_TOO_LARGE;
+  const isNew = !group.offsets.get(topic)?.has(partitionIndex);
+  if (!shard.hasRoom(isNew)) return ErrorCode.INVALID_COMMIT_OFFSET_SIZE;
+  return shard.setOffset(group, topic, partitionIndex, {
+    offset: committedOffset,
+    leaderEpoch: committedLeaderEpoch,
+    metadata,
+    incarnation: incarnationOf(broker, stream),
+    committedAtMs: broker.wallMs(),
+  });
+}
+
+/** The offsets of the named partitions, or else all that the caller may see. */
+export async function offsetFetch(
+  request: Request<"OffsetFetch">,
+  call: Call,
+): Promise<Response<"OffsetFetch">> {
+  if (call.version < BATCH_VERSION) return await offsetsOf(request.groupId, request.topics, call);
+  // A group that is named twice is answered once, which bounds the response.
+  const wanted = new Map(request.groups.map(({ groupId, topics }) => [groupId, topics]));
+  const groups = Array.from(wanted, async ([groupId, topics]) => {
+    return { groupId, ...await offsetsOf(groupId, topics, call) };
+  });
+  return { groups: await Promise.all(groups) };
+}
+
+async function offsetsOf(name: string, wanted: Wanted, call: Call) {
+  const shard = await shardFor(call, "group.read", name);
+  const topics = typeof shard === "number" ? [] : readOffsets(shard, name, wanted, call);
+  const errorCode = typeof shard === "number" ? shard : await shard.confirm();
+  if (errorCode === ErrorCode.NONE) return { errorCode, topics };
+  // Version 1 has no error code of its own.
+  const failed = call.version > 1 ? [] : wanted!.map(({ name, partitionIndexes }) => {
+    return {
+      name,
+      partitions: partitionIndexes.map((index) => answer(index, undefined, errorCode)),
+    };
+  });
+  return { errorCode, topics: failed };
+}
+
+function readOffsets(shard: GroupShard, name: string, wanted: Wanted, call: Call) {
+  const { kafka: { broker }, caller } = call;
+  const offsets = shard.find(caller.namespace, name)?.offsets;
+  const named = new Map<string, Set<number>>();
+  for (const { name: topic, partitionIndexes } of wanted ?? []) {
+    const indexes = named.get(topic) ?? new Set();
+    for (const index of partitionIndexes) indexes.add(index);
+    named.set(topic, indexes);
+  }
+  return [...wanted === null ? offsets ?? [] : named].flatMap(([topic, indexes]) => {
+    const isAllowed = allowsOn(call, "group.read", topic, name);
+    const stream = streamOf(broker, caller, topic);
+    const partitions = [...indexes.keys()].flatMap((index) => {
+      const committed = offsets?.get(topic)?.get(index);
+      // Reporting no offset for a topic that this broker does not know yet would cause a reset.
+      const isValid = isAllowed && committed !== undefined &&
+        (stream ? belongsTo(broker, committed, stream) : wanted !== null);
+      if (!isValid && wanted === null) return [];
+      const errorCode = isAllowed ? ErrorCode.NONE : ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+      return answer(index, isValid ? committed : undefined, errorCode);
+    });
+    return partitions.length === 0 ? [] : { name: topic, partitions };
+  });
+}
+
+function answer(partitionIndex: number, committed: CommittedOffset | undefined, errorCode: number) {
+  const { offset = -1, leaderEpoch = -1, metadata = "" } = committed ?? {};
+  return {
+    partitionIndex,
+    committedOffset: offset,
+    committedLeaderEpoch: leaderEpoch,
+    metadata,
+    errorCode,
+  };
+}

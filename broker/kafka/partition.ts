@@ -1,0 +1,55 @@
+// A shard that this broker leads, as Kafka clients see it (spec/kafka.md §5). Rule: they see only
+// records that a majority has, even on a stream with `Leader` consistency, so a failover never
+// removes one and leader epochs are not needed.
+
+import type { StreamShard } from "../core/mod.ts";
+import type { Watchable } from "./waits.ts";
+
+type ShardLog = NonNullable<StreamShard["log"]>;
+
+/** The readable range of a shard, and the requests that wait for it to grow. */
+export class Partition implements Watchable {
+  readonly #waiting = new Set<() => void>();
+  #isReplicating = false;
+
+  readonly watchers: Watchable["watchers"] = {
+    add: (wake) => {
+      this.#waiting.add(wake);
+      this.#followReplication();
+    },
+    delete: (wake) => void this.#waiting.delete(wake),
+  };
+
+  constructor(readonly shard: StreamShard, readonly log: ShardLog) {
+    shard.onFetchable = this.#changed;
+    shard.onGone.add(this.#changed);
+  }
+
+  /** The oldest offset that can be read. */
+  get start(): number {
+    return this.shard.base;
+  }
+
+  /**
+   * The high watermark: one past the newest event. Later offsets that hold no event are left out,
+   * because a reader that waits to reach the reported end would never get there.
+   */
+  get end(): number {
+    return Math.max(this.start, Math.min(this.shard.eventsEnd, this.log.replicated));
+  }
+
+  readonly #changed = (): void => {
+    for (const wake of this.#waiting) wake();
+  };
+
+  /** One wait for the followers serves all requests, so none pile up while they are away. */
+  #followReplication(): void {
+    const { eventsEnd } = this.shard;
+    if (this.#isReplicating || this.log.replicated >= eventsEnd) return;
+    this.#isReplicating = true;
+    this.log.replicate(eventsEnd).then(() => {
+      this.#isReplicating = false;
+      this.#changed();
+    }, () => this.#isReplicating = false);
+  }
+}

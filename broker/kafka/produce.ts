@@ -1,0 +1,265 @@
+// Produce and InitProducerId (spec/kafka.md §6). Rules: a batch is one append of the publish
+// pipeline, stored whole or not at all; `acks=all` is answered only once a majority has it; while
+// the pipeline or a quota has no room, the connection's next request waits.
+
+import { decodeBatches, ErrorCode, KafkaError } from "@felix/kafka";
+import type { Request, Response } from "@felix/kafka";
+import { KAFKA_FEATURE } from "@felix/service";
+import { packSequence } from "@felix/storage";
+import { bodyBytes, hasRecordOver, publisherBytes } from "../core/mod.ts";
+import type { ProducerStamp, PublishOutcome, RecordBatch } from "../core/mod.ts";
+import { MAX_RECORD_BYTES, notEnabled, principalOf } from "../server/record_forms.ts";
+import { publisherOn, writes } from "../server/record_forms.ts";
+import { REFUSAL } from "../server/refusal.ts";
+import { type Call, Deferred, type Failure, failure, type Item } from "./call.ts";
+import type { Partition } from "./partition.ts";
+import { toRecordBatch } from "./stored_form.ts";
+import { findPartition, findTopic, NOT_LEADER } from "./topics.ts";
+
+type TopicResponse = Item<Response<"Produce">["responses"]>;
+type PartitionResponse = Item<TopicResponse["partitionResponses"]>;
+
+/** The offset of a batch's first record, or why there is none. */
+type Result = number | Failure;
+
+/** One request's limits. */
+interface Produce {
+  readonly call: Call;
+  readonly needsMajority: boolean;
+  readonly deadlineMs: number;
+  /** What its batches may still expand to. */
+  readonly budget: { remainingBytes: number };
+}
+
+/** A decoded batch. */
+interface Append {
+  readonly partition: Partition;
+  readonly batch: RecordBatch;
+  readonly producerId: number;
+  readonly stamp: ProducerStamp | null;
+}
+
+const ALL_REPLICAS = -1;
+/** The first version with record batches of magic 2. */
+const MIN_VERSION = 3;
+/** The pause before a batch is offered to a full pipeline again. */
+const RETRY_MS = 5;
+
+const NO_TRANSACTIONS = failure(
+  ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+  "transactions are not supported",
+);
+const TIMED_OUT = failure(ErrorCode.REQUEST_TIMED_OUT, "the batch was not committed in time");
+
+/** A random id of 53 bits. It needs no state, so it is valid on every broker. */
+export function initProducerId(request: Request<"InitProducerId">): Response<"InitProducerId"> {
+  if (request.transactionalId !== null) return { errorCode: NO_TRANSACTIONS.errorCode };
+  const [random] = crypto.getRandomValues(new BigUint64Array(1));
+  return { producerId: Number(random! >> 11n), producerEpoch: 0 };
+}
+
+/** Resolves when every batch is in the pipeline or refused. */
+export async function produce(
+  request: Request<"Produce">,
+  call: Call,
+): Promise<Deferred<"Produce">> {
+  const { broker } = call.kafka;
+  const refusal = requestRefusal(request, call);
+  const limits: Produce = {
+    call,
+    needsMajority: request.acks === ALL_REPLICAS,
+    deadlineMs: broker.nowMs() + Math.max(1000, request.timeoutMs),
+    budget: { remainingBytes: broker.settings.maxFrameBytes },
+  };
+  const pending: Promise<unknown>[] = [];
+  const responses: TopicResponse[] = [];
+  let hasFailed = false;
+  for (const { name, partitionData } of request.topicData) {
+    const topic = refusal ?? findTopic(call, "stream.append", name);
+    const partitionResponses: PartitionResponse[] = [];
+    responses.push({ name, partitionResponses });
+    for (const [at, { index, records }] of partitionData.entries()) {
+      const partition = findPartition(call, topic, index);
+      const finish = (result: Result): void => {
+        const isWritten = typeof result === "number";
+        if (!isWritten) broker.metrics.publish.result("error", 0);
+        hasFailed ||= !isWritten;
+        const logStartOffset = "errorCode" in partition ? -1 : partition.start;
+        const outcome = isWritten ? { baseOffset: result } : { baseOffset: -1, ...result };
+        partitionResponses[at] = { index, logAppendTimeMs: -1, logStartOffset, ...outcome };
+      };
+      const append = "errorCode" in partition ? partition : prepare(limits, partition, records);
+      if ("errorCode" in append) finish(append);
+      else pending.push((await submit(limits, append)).result.then(finish));
+    }
+  }
+  // Without a response, closing the connection is what makes the client refresh its metadata.
+  const respond = () => request.acks !== 0 ? { responses } : hasFailed ? "close" : "none";
+  return new Deferred(Promise.all(pending).then(respond));
+}
+
+function requestRefusal(
+  { acks, transactionalId }: Request<"Produce">,
+  { version, kafka: { broker } }: Call,
+): Failure | null {
+  if (version < MIN_VERSION) {
+    return failure(ErrorCode.UNSUPPORTED_VERSION, "the client must be of Kafka 0.11 or later");
+  }
+  if (transactionalId !== null) return NO_TRANSACTIONS;
+  if (acks < ALL_REPLICAS || acks > 1) {
+    return failure(ErrorCode.INVALID_REQUIRED_ACKS, "acks must be 0, 1 or all");
+  }
+  if (broker.cluster?.awaitsFeatures) return NOT_LEADER;
+  if (broker.cluster?.features?.has(KAFKA_FEATURE) === false) {
+    const message = `run \`felix feature finalize ${KAFKA_FEATURE}\` once every broker has it`;
+    return failure(ErrorCode.POLICY_VIOLATION, message);
+  }
+  if (writes(broker, "record_headers")) return null;
+  return failure(ErrorCode.POLICY_VIOLATION, notEnabled(broker, "record_headers").message);
+}
+
+/** Decodes and checks a partition's batch. */
+function prepare(
+  { call, budget }: Produce,
+  partition: Partition,
+  bytes: Uint8Array | null,
+): Append | Failure {
+  const { kafka: { broker }, caller, link } = call;
+  try {
+    const [decoded, ...more] = decodeBatches(bytes ?? new Uint8Array(0), budget);
+    if (decoded === undefined || more.length > 0 || decoded.records.length === 0) {
+      return failure(ErrorCode.INVALID_RECORD, "a partition takes one batch with records");
+    }
+    const { producerId, producerEpoch: epoch, baseSequence: first } = decoded;
+    if (decoded.transactional || decoded.control) return NO_TRANSACTIONS;
+    if (producerId >= 0 && (epoch < 0 || first < 0)) {
+      return failure(ErrorCode.INVALID_RECORD, "a producer's batch needs an epoch and a sequence");
+    }
+    const publisher = publisherOn(broker, partition.shard, principalOf(caller.grants));
+    const batch = { ...toRecordBatch(decoded.records), publisher };
+    const stamp = producerId < 0 ? null : {
+      producerId: BigInt(producerId),
+      sequence: packSequence({ epoch, first }),
+      kafka: {
+        // Read at the append: an earlier batch may fail while this one is queued.
+        get mayResume(): boolean {
+          return link.failedProducers.get(partition) !== producerId;
+        },
+      },
+    };
+    return batchRefusal(partition, batch) ?? { partition, batch, producerId, stamp };
+  } catch (error) {
+    if (!(error instanceof KafkaError)) throw error;
+    return failure(error.code, error.message);
+  }
+}
+
+function batchRefusal({ shard }: Partition, batch: RecordBatch): Failure | null {
+  const isTooLarge = publisherBytes(shard, batch) > 2 * MAX_RECORD_BYTES ||
+    (bodyBytes(batch) > MAX_RECORD_BYTES && hasRecordOver(batch, MAX_RECORD_BYTES));
+  const limit = `a record has at most ${MAX_RECORD_BYTES} bytes with its key and headers`;
+  return isTooLarge ? failure(ErrorCode.MESSAGE_TOO_LARGE, limit) : null;
+}
+
+/** Resolves when the batch is admitted or refused. */
+async function submit(limits: Produce, append: Append): Promise<{ result: Promise<Result> }> {
+  const { call: { kafka: { broker }, caller, link }, deadlineMs } = limits;
+  const { partition, batch, producerId } = append;
+  const refuse = (refusal: Failure) => {
+    link.failedProducers.set(partition, producerId);
+    return { result: Promise.resolve(refusal) };
+  };
+  if (partition.log.isOverfull) {
+    return refuse(failure(ErrorCode.KAFKA_STORAGE_ERROR, REFUSAL.overfull.message));
+  }
+  const quota = broker.quotas?.of(caller.grants);
+  if (quota) {
+    // Kafka clients expect a rate quota to slow them down, not to refuse them.
+    if (quota.waitMs > 0) quota.countDelay();
+    while (quota.waitMs > 0) {
+      if (link.waits.isEnding) return refuse(TIMED_OUT);
+      await link.waits.wait(quota.waitMs);
+    }
+    const refusal = quota.write(batch.count, batch.payloadBytes + batch.blocks!.length, true);
+    if (refusal !== null) return refuse(failure(ErrorCode.POLICY_VIOLATION, refusal.message));
+  }
+  for (;;) {
+    const startedMs = broker.nowMs();
+    const { admitted, outcome } = offer(limits, append);
+    if (await admitted) {
+      return { result: outcome.then((it) => resultOf(limits, append, it, startedMs)) };
+    }
+    if (link.waits.isEnding || broker.nowMs() >= deadlineMs) return refuse(TIMED_OUT);
+    await link.waits.wait(RETRY_MS);
+  }
+}
+
+/** Submits a batch once. `admitted` is false if the pipeline had no room for it. */
+function offer(
+  { call: { kafka: { broker }, caller, link } }: Produce,
+  { partition, batch, producerId, stamp }: Append,
+): { admitted: Promise<boolean>; outcome: Promise<PublishOutcome> } {
+  const admitted = Promise.withResolvers<boolean>();
+  const outcome = Promise.withResolvers<PublishOutcome>();
+  const submitted = broker.pipeline.submit({
+    tenant: caller.tenant,
+    shard: partition.shard,
+    batch,
+    budget: link.budget,
+    condition: stamp,
+    acked: true,
+    onAdmitted: () => admitted.resolve(true),
+    settle(settled): void {
+      const isFull = settled.kind === "refused" && settled.code === "overloaded";
+      if (settled.kind === "written") link.failedProducers.delete(partition);
+      else if (!isFull && stamp?.kafka?.mayResume) link.failedProducers.set(partition, producerId);
+      admitted.resolve(!isFull);
+      outcome.resolve(settled);
+    },
+  }, broker.nowMs());
+  if (submitted === "queued") admitted.resolve(true);
+  broker.pump();
+  broker.pipeline.ownPending();
+  return { admitted: admitted.promise, outcome: outcome.promise };
+}
+
+async function resultOf(
+  { call: { kafka: { broker }, caller, link: { waits } }, needsMajority, deadlineMs }: Produce,
+  { partition, batch }: Append,
+  outcome: PublishOutcome,
+  startedMs: number,
+): Promise<Result> {
+  if (outcome.kind !== "written") return failureOf(outcome);
+  while (needsMajority && partition.log.replicated < outcome.offset + batch.count) {
+    if (!partition.shard.active) return NOT_LEADER;
+    const leftMs = deadlineMs - broker.nowMs();
+    if (leftMs <= 0 || waits.isEnding) return TIMED_OUT;
+    await waits.wait(leftMs, [partition]);
+  }
+  const { publish, tenants } = broker.metrics;
+  publish.result("ok", batch.payloadBytes);
+  publish.latency(broker.nowMs() - startedMs);
+  const row = tenants.row(caller.tenant);
+  row.publishedMessages += batch.count;
+  row.publishedBytes += batch.payloadBytes;
+  return outcome.offset;
+}
+
+function failureOf(outcome: Exclude<PublishOutcome, { kind: "written" }>): Failure {
+  switch (outcome.kind) {
+    case "sequence_refused":
+      return outcome.reason === "sequence_expired"
+        ? failure(ErrorCode.INVALID_PRODUCER_EPOCH, "the producer has a newer epoch")
+        : failure(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, "an earlier batch is missing");
+    case "failed":
+      return failure(ErrorCode.KAFKA_STORAGE_ERROR, outcome.message);
+    case "refused":
+      if (outcome.code === "not_found") {
+        return failure(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "the topic was deleted");
+      }
+      if (outcome.code !== "stalled") return NOT_LEADER;
+      return failure(ErrorCode.NOT_ENOUGH_REPLICAS, "too few replicas respond");
+    default:
+      return TIMED_OUT;
+  }
+}

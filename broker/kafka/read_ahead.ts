@@ -1,0 +1,101 @@
+// Prepares the next fetch of a consumer that is behind, while it handles the previous response
+// (spec/kafka.md §5). Consumers have one fetch per broker in flight, so the two would otherwise
+// take turns. Rule: it is only a shortcut, and a fetch returns nothing that it would not have read
+// itself.
+
+import type { BrokerContext } from "../server/context.ts";
+import type { Partition } from "./partition.ts";
+import { PartitionRead, type Room } from "./partition_read.ts";
+
+const MAX_CONNECTION_BYTES = 4 * 1024 * 1024;
+/** Nothing is read ahead while the listener holds this much in responses. */
+const MAX_LISTENER_BYTES = 64 * 1024 * 1024;
+const KEEP_MS = 2000;
+
+/** Returns the prepared equivalent of a read, if there is one that fits, and takes its room. */
+export type Prepared = (read: PartitionRead, room: Room) => PartitionRead | undefined;
+
+/** What all connections of a listener share. */
+interface Listener {
+  readonly broker: BrokerContext;
+  responseBytes: number;
+}
+
+/** The reads that one connection is expected to ask for next. */
+export class ReadAhead {
+  readonly #listener: Listener;
+  #planned: PartitionRead[] = [];
+  /** The reads that were started. They are complete once `#filling` resolves. */
+  #reads = new Map<Partition | null, PartitionRead>();
+  #filling: Promise<void> = Promise.resolve();
+  /** The most that `#reads` can hold. */
+  #bytes = 0;
+  #dueMs = Infinity;
+
+  constructor(listener: Listener) {
+    this.#listener = listener;
+  }
+
+  /** Notes which reads of a response have left records out. */
+  plan(reads: readonly PartitionRead[]): void {
+    this.#planned = reads.flatMap(({ continuation: fetchOffset, wanted, partition }) =>
+      fetchOffset === null ? [] : new PartitionRead({ ...wanted, fetchOffset }, partition!)
+    );
+  }
+
+  /** Starts the planned reads. Call it once the response is written, which it would delay. */
+  start(): void {
+    const listener = this.#listener;
+    if (this.#planned.length === 0) return;
+    for (const read of this.#planned.splice(0)) {
+      const bytes = read.wanted.partitionMaxBytes;
+      const fits = bytes > 0 && this.#bytes + bytes <= MAX_CONNECTION_BYTES &&
+        listener.responseBytes + bytes <= MAX_LISTENER_BYTES;
+      if (!fits) continue;
+      this.#bytes += bytes;
+      listener.responseBytes += bytes;
+      const reads = this.#reads.set(read.partition, read);
+      // The fetch reads again, and so meets and reports any failure itself.
+      this.#filling = this.#filling.then(() =>
+        read.fill({ bytes, isEmpty: false }, listener.broker)
+      )
+        .catch(() => void reads.delete(read.partition));
+    }
+    this.#dueMs = listener.broker.nowMs() + KEEP_MS;
+  }
+
+  /** Hands over the reads once they are complete. */
+  async take(): Promise<Prepared> {
+    const reads = this.#reads;
+    this.#planned = [];
+    await this.#filling;
+    this.discard();
+    return ({ partition, wanted }, room) => {
+      const read = reads.get(partition);
+      reads.delete(partition);
+      const isUsable = read !== undefined && read.count > 0 && read.sizeBytes <= room.bytes &&
+        read.wanted.fetchOffset === wanted.fetchOffset &&
+        read.wanted.partitionMaxBytes === wanted.partitionMaxBytes &&
+        wanted.fetchOffset >= partition!.start;
+      if (!isUsable) return undefined;
+      room.bytes -= read.sizeBytes;
+      room.isEmpty = false;
+      return read;
+    };
+  }
+
+  /** Discards what the consumer has not asked for in time. */
+  sweep(nowMs: number): void {
+    if (nowMs > this.#dueMs) this.discard();
+  }
+
+  /** Frees everything. */
+  discard(): void {
+    this.#planned = [];
+    this.#dueMs = Infinity;
+    if (this.#bytes === 0) return;
+    this.#reads = new Map();
+    this.#listener.responseBytes -= this.#bytes;
+    this.#bytes = 0;
+  }
+}

@@ -1,0 +1,154 @@
+// Converts between Kafka records and stored records (spec/kafka.md §4). The value is the payload,
+// and key and headers are the record's block (spec/wire.md §5.7). What a block cannot express is in
+// a first header, `felix.kafka`: a flags byte, the timestamp, and a bitmap of null header values.
+
+import { ErrorCode, KafkaError, NO_HEADERS } from "@felix/kafka";
+import type { BatchWriter, KafkaHeader, KafkaRecord } from "@felix/kafka";
+import { isUtf8 } from "node:buffer";
+import { RECORD_PREFIX_BYTES, type RecordBatch } from "../core/mod.ts";
+
+const NAME = new TextEncoder().encode("felix.kafka");
+/** The length of `felix.`. */
+const RESERVED_BYTES = 6;
+const NULL_VALUE = 1;
+/** The flags and the timestamp. */
+const VALUE_BYTES = 9;
+/** A block without key and headers: its length, flags, header count, and our header. */
+const BLOCK_BYTES = RECORD_PREFIX_BYTES + 1 + 4 + 2 + NAME.length + 4 + VALUE_BYTES;
+const TWO_TO_32 = 2 ** 32;
+
+/** The batch that stores `records`. @throws {KafkaError} `INVALID_RECORD` for a header's name */
+export function toRecordBatch(records: readonly KafkaRecord[]): RecordBatch {
+  let payloadBytes = 0;
+  let blockBytes = 0;
+  for (const { key, value, headers } of records) {
+    payloadBytes += value?.length ?? 0;
+    blockBytes += BLOCK_BYTES + (key === null ? 0 : 4 + key.length);
+    if (headers.length > 0) blockBytes += headerBytes(headers);
+  }
+  const count = records.length;
+  const bodyBytes = payloadBytes + RECORD_PREFIX_BYTES * count;
+  const bytes = new Uint8Array(bodyBytes + blockBytes);
+  const view = new DataView(bytes.buffer);
+  let at = 0;
+  let blockAt = bodyBytes;
+  for (const record of records) {
+    at = putBytes(bytes, view, at, record.value);
+    blockAt = putBlock(bytes, view, blockAt, record);
+  }
+  const body = bytes.subarray(0, bodyBytes);
+  return { body, count, payloadBytes, blocks: bytes.subarray(bodyBytes) };
+}
+
+function headerBytes(headers: readonly KafkaHeader[]): number {
+  let bytes = bitmapBytes(headers);
+  for (const { name, value } of headers) {
+    if (name.length === 0 || name.length > 0xFFFF || isReserved(name, 0, name.length)) {
+      throw invalidName();
+    }
+    if (name.some((byte) => byte > 0x7F) && !isUtf8(name)) throw invalidName();
+    bytes += 2 + name.length + 4 + (value?.length ?? 0);
+  }
+  return bytes;
+}
+
+function invalidName(): KafkaError {
+  const rule = "a header name has 1 to 65,535 bytes of UTF-8 and does not begin with `felix.`";
+  return new KafkaError(ErrorCode.INVALID_RECORD, rule);
+}
+
+function bitmapBytes(headers: readonly KafkaHeader[]): number {
+  for (const { value } of headers) if (value === null) return (headers.length + 7) >> 3;
+  return 0;
+}
+
+function putBytes(bytes: Uint8Array, view: DataView, at: number, value: Uint8Array | null): number {
+  if (value === null) return at + 4;
+  view.setUint32(at, value.length);
+  bytes.set(value, at + 4);
+  return at + 4 + value.length;
+}
+
+function putName(bytes: Uint8Array, view: DataView, at: number, name: Uint8Array): number {
+  view.setUint16(at, name.length);
+  for (let index = 0; index < name.length; index++) bytes[at + 2 + index] = name[index]!;
+  return at + 2 + name.length;
+}
+
+/** Writes into zeroed memory, and returns the end. */
+function putBlock(bytes: Uint8Array, view: DataView, start: number, record: KafkaRecord): number {
+  const { key, value, headers, timestampMs } = record;
+  let at = start + RECORD_PREFIX_BYTES + 1;
+  if (key !== null) {
+    bytes[at - 1] = 1;
+    at = putBytes(bytes, view, at, key);
+  }
+  view.setUint32(at, headers.length + 1);
+  at = putName(bytes, view, at + 4, NAME);
+  const valueBytes = VALUE_BYTES + bitmapBytes(headers);
+  view.setUint32(at, valueBytes);
+  if (value === null) bytes[at + 4] = NULL_VALUE;
+  view.setInt32(at + 5, Math.floor(timestampMs / TWO_TO_32));
+  view.setUint32(at + 9, timestampMs >>> 0);
+  const bitmap = at + 4 + VALUE_BYTES;
+  at += 4 + valueBytes;
+  for (let index = 0; index < headers.length; index++) {
+    const header = headers[index]!;
+    if (header.value === null) bytes[bitmap + (index >> 3)]! |= 1 << (index & 7);
+    at = putBytes(bytes, view, putName(bytes, view, at, header.name), header.value);
+  }
+  view.setUint32(start, at - start - RECORD_PREFIX_BYTES);
+  return at;
+}
+
+/**
+ * Adds a stored record, whose block is `blocks[start, end)`, to a response. Reserved headers are
+ * left out. A record that Kafka did not produce gets its append time.
+ */
+export function addStored(
+  out: BatchWriter,
+  offset: number,
+  appendedMs: number,
+  payload: Uint8Array,
+  blocks: Uint8Array,
+  start: number,
+  end: number,
+): void {
+  if (start === end) return out.add(offset, appendedMs, null, payload, NO_HEADERS);
+  let at = start + 1;
+  const key = blocks[start] === 1 ? blocks.subarray(at + 4, at += 4 + u32(blocks, at)) : null;
+  let [timestampMs, isNull, bitmap, bitmapEnd] = [appendedMs, false, 0, 0];
+  let headers: KafkaHeader[] | null = null;
+  for (at += 4; at < end;) {
+    const name = at + 2;
+    const value = name + (blocks[at]! << 8 | blocks[at + 1]!) + 4;
+    at = value + u32(blocks, value - 4);
+    if (!isReserved(blocks, name, value - 4)) {
+      const index = (headers ??= []).length;
+      const byte = bitmap + (index >> 3);
+      const hasNoValue = byte < bitmapEnd && (blocks[byte]! >> (index & 7) & 1) === 1;
+      const bytes = hasNoValue ? null : blocks.subarray(value, at);
+      headers.push({ name: blocks.subarray(name, value - 4), value: bytes });
+    } else if (value - 4 - name === NAME.length && matches(blocks, name, NAME.length)) {
+      isNull = (blocks[value]! & NULL_VALUE) !== 0;
+      timestampMs = (u32(blocks, value + 1) | 0) * TWO_TO_32 + u32(blocks, value + 5);
+      bitmap = value + VALUE_BYTES;
+      bitmapEnd = at;
+    }
+  }
+  out.add(offset, timestampMs, key, isNull ? null : payload, headers ?? NO_HEADERS);
+}
+
+function isReserved(bytes: Uint8Array, start: number, end: number): boolean {
+  return end - start >= RESERVED_BYTES && matches(bytes, start, RESERVED_BYTES);
+}
+
+/** Whether the `length` bytes at `start` are the first ones of `NAME`. */
+function matches(bytes: Uint8Array, start: number, length: number): boolean {
+  for (let at = 0; at < length; at++) if (bytes[start + at] !== NAME[at]) return false;
+  return true;
+}
+
+function u32(bytes: Uint8Array, at: number): number {
+  return (bytes[at]! << 24 | bytes[at + 1]! << 16 | bytes[at + 2]! << 8 | bytes[at + 3]!) >>> 0;
+}

@@ -1,0 +1,183 @@
+// Creates and deletes topics through the REST API, as the caller: the control plane's in a cluster,
+// and the launcher's under `felix dev`. Rule: every call ends in an `Outcome` in bounded time.
+
+import { reasonOf } from "@felix/service";
+import { UNLIMITED } from "../catalog/catalog_file.ts";
+import type { BrokerSettings } from "../config/settings.ts";
+
+/**
+ * The caller's token, or a function that fetches it. A control plane accepts only the audience
+ * `felix-controlplane`, so exchange the caller's credential for that. `felix dev --kafka`, with or
+ * without `--cluster`, also accepts a broker token with `stream.manage`.
+ */
+export type AdminToken = string | (() => Promise<string>);
+
+/** Identifies a topic. */
+export interface TopicName {
+  readonly tenant: string;
+  readonly namespace: string;
+  readonly name: string;
+}
+
+/** A topic to create. A limit is per partition; `null`: unlimited; `undefined`: the default. */
+export interface NewTopic extends TopicName {
+  readonly shards: number;
+  /** `null`: the cluster's default. */
+  readonly replicationFactor: number | null;
+  /** Rounded up to whole seconds. */
+  readonly maxAgeMs: number | null | undefined;
+  readonly maxBytes: number | null | undefined;
+  readonly isCompact: boolean;
+}
+
+/** The result of a change. After `unavailable` it is unknown whether the change was made. */
+export interface Outcome {
+  readonly kind:
+    | "done"
+    | "exists"
+    | "missing"
+    | "forbidden"
+    | "invalid"
+    | "unavailable"
+    | "unsupported";
+  readonly message: string;
+}
+
+/** Changes the list of topics. No method rejects. */
+export interface TopicAdmin {
+  /** Creates a durable stream. Its shards may have no leaders yet when this resolves. */
+  create(token: AdminToken, topic: NewTopic): Promise<Outcome>;
+  /** Deletes a stream and its records. */
+  delete(token: AdminToken, topic: TopicName): Promise<Outcome>;
+}
+
+type AdminSettings = Pick<BrokerSettings, "nodeId" | "controlplaneUrl" | "devInfo" | "catalogFile">;
+
+interface Answer {
+  readonly status: number;
+  readonly code: string;
+  readonly message: string;
+  /** An earlier attempt may have made the change. */
+  readonly isRetry: boolean;
+}
+
+/** Per instance; above the time for which a new cluster waits for its first brokers. */
+const ATTEMPT_TIMEOUT_MS = 10_000;
+const TOTAL_TIMEOUT_MS = 25_000;
+const DONE: Outcome = { kind: "done", message: "" };
+
+/** The topic administration of a broker. `fetcher` must trust the control plane's CA. */
+export function topicAdminOf(settings: AdminSettings, fetcher: typeof fetch): TopicAdmin {
+  const urls = adminUrls(settings);
+  if (urls.length === 0) {
+    const file = settings.catalogFile ?? "the file of FELIX_CATALOG_FILE";
+    const message = `this broker's topics are listed in ${file}: edit it and send SIGHUP`;
+    const refuse = () => Promise.resolve<Outcome>({ kind: "unsupported", message });
+    return { create: refuse, delete: refuse };
+  }
+  return {
+    async create(token, topic) {
+      if (!isAddressable(topic)) return { kind: "invalid", message: "the name is not valid" };
+      const body = JSON.stringify(streamOf(topic));
+      const answer = await send(fetcher, urls, token, streamsOf(topic), { method: "POST", body });
+      const { status, code, message, isRetry } = answer;
+      if (status === 201 || (status === 200 && isRetry)) return DONE;
+      if (status === 200 || (status === 409 && code !== "not_finalized")) {
+        return { kind: "exists", message: `topic ${topic.name} exists` };
+      }
+      return status === 404 ? { kind: "invalid", message } : failureOf(answer);
+    },
+    async delete(token, topic) {
+      if (!isAddressable(topic)) return { kind: "missing", message: "there is no such topic" };
+      const path = `${streamsOf(topic)}/${encodeURIComponent(topic.name)}`;
+      const answer = await send(fetcher, urls, token, path, { method: "DELETE" });
+      const { status, message, isRetry } = answer;
+      if (status === 204 || (status === 404 && isRetry)) return DONE;
+      return status === 404 ? { kind: "missing", message } : failureOf(answer);
+    },
+  };
+}
+
+function adminUrls({ nodeId, controlplaneUrl, devInfo }: AdminSettings): string[] {
+  if (nodeId !== null) return controlplaneUrl!.split(",");
+  const { controlplanes } = JSON.parse(devInfo ?? "{}");
+  return Array.isArray(controlplanes) ? controlplanes.map(String) : [];
+}
+
+/** In a URL, an empty segment or a dot segment would address the enclosing resource. */
+function isAddressable({ tenant, namespace, name }: TopicName): boolean {
+  return [tenant, namespace, name].every((part) => !/^\.{0,2}$/.test(part) && part.isWellFormed());
+}
+
+function streamsOf({ tenant, namespace }: TopicName): string {
+  const [first, second] = [tenant, namespace].map(encodeURIComponent);
+  return `/v1/tenants/${first}/namespaces/${second}/streams`;
+}
+
+function streamOf({ name, shards, replicationFactor, maxAgeMs, maxBytes, isCompact }: NewTopic) {
+  const bound = (limit: number | null | undefined, unit: number): number | null => {
+    if (limit === undefined) return null;
+    return limit === null || limit >= UNLIMITED ? UNLIMITED : Math.max(1, Math.ceil(limit / unit));
+  };
+  return {
+    stream: name,
+    kind: "Stream",
+    shards,
+    durable: true,
+    delivery: "AtLeastOnce",
+    consistency: replicationFactor === 1 ? "Leader" : "Quorum",
+    retention: { max_age_seconds: bound(maxAgeMs, 1000), max_size_bytes: bound(maxBytes, 1) },
+    ...replicationFactor !== null && { replication_factor: replicationFactor },
+    ...isCompact && { cleanup_policy: "compact" },
+  };
+}
+
+function failureOf({ status, message }: Answer): Outcome {
+  if (status === 401 || status === 403) return { kind: "forbidden", message };
+  if (status === 409) return { kind: "unsupported", message };
+  return { kind: status === 400 ? "invalid" : "unavailable", message };
+}
+
+/** Tries each instance once, until one gives a final response. */
+async function send(
+  fetcher: typeof fetch,
+  urls: readonly string[],
+  token: AdminToken,
+  path: string,
+  request: Pick<RequestInit, "method" | "body">,
+): Promise<Answer> {
+  const deadlineMs = performance.now() + TOTAL_TIMEOUT_MS;
+  let answer: Answer = { status: 503, code: "unavailable", message: "", isRetry: false };
+  for (const [at, url] of urls.entries()) {
+    const leftMs = Math.min(ATTEMPT_TIMEOUT_MS, deadlineMs - performance.now());
+    if (leftMs <= 0) break;
+    const timeout = new AbortController();
+    const expired = Promise.withResolvers<never>();
+    const timer = setTimeout(() => {
+      expired.reject(new Error("it did not respond in time"));
+      timeout.abort();
+    }, leftMs);
+    const attempt = async (): Promise<Answer> => {
+      const authorization = `Bearer ${typeof token === "string" ? token : await token()}`;
+      const headers = { authorization, "content-type": "application/json" };
+      const address = url.replace(/\/+$/, "") + path;
+      const response = await fetcher(address, { ...request, headers, signal: timeout.signal });
+      const { status } = response;
+      const { code = "", message = `status ${status}` } = await response.json().catch(() => ({}));
+      return { status, code, message, isRetry: answer.isRetry };
+    };
+    try {
+      answer = await Promise.race([attempt(), expired.promise]);
+      if (answer.status < 500) break;
+      answer = { ...answer, isRetry: answer.isRetry || answer.code !== "not_ready" };
+    } catch (error) {
+      const why = reasonOf(error);
+      const isRetry = answer.isRetry || !/refused/i.test(why);
+      const message = `control plane ${at + 1} of ${urls.length} is unreachable: ${why}`;
+      answer = { status: 503, code: "unavailable", message, isRetry };
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+  return answer;
+}

@@ -1,0 +1,40 @@
+// The timed waits of one connection. Rule: none outlasts the connection, so a closed one leaves no
+// timer behind.
+
+/** Something that can end a wait early. */
+export interface Watchable {
+  /** Each is called when the state may have changed. */
+  readonly watchers: { add(wake: () => void): void; delete(wake: () => void): void };
+}
+
+/** The longest wait; a timer cannot hold every value that a request can. */
+const MAX_WAIT_MS = 600_000;
+
+/** Waits that end together. */
+export class Waits {
+  /** Set when the connection closes or the broker shuts down: loops that wait must end. */
+  isEnding = false;
+  readonly #waiting = new Set<() => void>();
+
+  /** Resolves after `ms`, when one of `sources` changes, or at `end`. */
+  wait(ms: number, sources: Iterable<Watchable> = []): Promise<void> {
+    if (this.isEnding) return Promise.resolve();
+    return new Promise((resolve) => {
+      const wake = (): void => {
+        clearTimeout(timer);
+        this.#waiting.delete(wake);
+        for (const { watchers } of sources) watchers.delete(wake);
+        resolve();
+      };
+      const timer = setTimeout(wake, Math.min(ms, MAX_WAIT_MS));
+      this.#waiting.add(wake);
+      for (const { watchers } of sources) watchers.add(wake);
+    });
+  }
+
+  /** Ends all waits, now and later. */
+  end(): void {
+    this.isEnding = true;
+    for (const wake of this.#waiting) wake();
+  }
+}

@@ -1,0 +1,21 @@
+// The interface between the server and the Kafka listener (`broker/kafka/`), which is loaded only
+// if it is configured.
+
+import type { BrokerContext } from "./context.ts";
+
+/** What the listener takes from the server. */
+export interface KafkaHost {
+  readonly context: BrokerContext;
+  /** Counts a connection from this IP address until the result is called; `null`: too many. */
+  admit(host: string): (() => void) | null;
+}
+
+/** A listener that is accepting clients. */
+export interface RunningKafka {
+  /** Called every second. Stored state expires only while the wall clock is trusted. */
+  sweep(isClockTrusted: boolean): void;
+  /** Stops accepting and reading; resolves when the requests already read are answered. */
+  drain(): Promise<void>;
+  /** Closes everything at once. Idempotent. */
+  close(): void;
+}

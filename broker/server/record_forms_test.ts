@@ -1,0 +1,19 @@
+// Refusals of requests that need a fleet feature.
+
+import { assertEquals } from "@std/assert";
+import { DEFAULT_RETRY } from "@felix/wire";
+import { featureRefusal } from "./record_forms.ts";
+
+function retryOf(features: string[], awaitsFeatures: boolean) {
+  const settings = { recordHeaders: true, recordPublishers: false };
+  const cluster = { features: new Set(features), awaitsFeatures };
+  const refusal = featureRefusal({ settings, cluster }, "deno_jobs");
+  return refusal && DEFAULT_RETRY[refusal.code];
+}
+
+Deno.test("a missing feature is retried in a new cluster, and final in any other", () => {
+  assertEquals(retryOf([], true), "retry");
+  assertEquals(retryOf(["deno_jobs"], true), "retry");
+  assertEquals(retryOf(["deno_jobs"], false), "fatal");
+  assertEquals(retryOf(["deno_jobs", "record_headers"], true), null);
+});

@@ -1,0 +1,27 @@
+// The stamp in the first header of a Kafka producer's record.
+
+import { encodeRecordBlock } from "@felix/wire";
+import { assertEquals } from "@std/assert";
+import { storedBlock } from "./stored_block.ts";
+
+const OWN = { name: "a", value: Uint8Array.of(1) };
+
+function stamped(flags: number, timeMs: bigint, ...bitmap: number[]) {
+  const value = Uint8Array.of(flags, ...new Uint8Array(8), ...bitmap);
+  new DataView(value.buffer).setBigInt64(1, timeMs);
+  return storedBlock(encodeRecordBlock({ headers: [{ name: "felix.kafka", value }, OWN] }));
+}
+
+Deno.test("a Kafka stamp is hidden, and gives the producer's time and a null value", () => {
+  const { headers, producerTime, isNull } = stamped(1, 1_700_000_000_123n, 1);
+  assertEquals(headers.map(({ name }) => name), ["a"]);
+  assertEquals([producerTime, isNull], [new Date(1_700_000_000_123), true]);
+  assertEquals([stamped(0, -1n).producerTime, stamped(0, -1n).isNull], [undefined, false]);
+  assertEquals(stamped(0, 2n ** 53n - 1n).producerTime, undefined);
+});
+
+Deno.test("a record without a Kafka stamp keeps its headers", () => {
+  const { headers, producerTime, isNull } = storedBlock(encodeRecordBlock({ headers: [OWN] }));
+  assertEquals([headers.length, producerTime, isNull], [1, undefined, undefined]);
+  assertEquals(storedBlock(undefined), { headers: [] });
+});

@@ -1,0 +1,34 @@
+// The leader's task that gives Kafka listeners their ids and tenants their hidden caches
+// (spec/controlplane.md §7.10). It compares the state with what it should be, so it does not matter
+// how a tenant or a broker came to exist.
+
+import { KAFKA_FEATURE, machineOf } from "@felix/service";
+import { randomIncarnation } from "../model/incarnation.ts";
+import { needsKafkaProvision } from "../state/kafka_commands.ts";
+import { hasOrWillHave } from "../state/node_commands.ts";
+import { storedNumber } from "../state/setting_commands.ts";
+import type { MetadataStore } from "../store/metadata_store.ts";
+
+/** The settings that decide when and how the hidden caches are created. */
+export interface KafkaProvisionOptions {
+  readonly store: MetadataStore;
+  readonly defaultReplicationFactor: number;
+  /** The machines that a new cluster waits for before it places a shard. */
+  readonly initialBrokers: number;
+}
+
+/** One run; does nothing where this instance does not lead. @throws {StoreUnavailable} */
+export async function provisionKafka(options: KafkaProvisionOptions): Promise<void> {
+  const { store, defaultReplicationFactor, initialBrokers } = options;
+  const { state } = store;
+  if (!store.leads) return;
+  const factor = storedNumber(state, "default_replication_factor") ?? defaultReplicationFactor;
+  if (!needsKafkaProvision(state, factor) || !hasOrWillHave(state, KAFKA_FEATURE)) return;
+  const machines = new Set([...state.nodes.values()].map(({ node_id }) => machineOf(node_id)));
+  if (state.generations.size === 0 && machines.size < initialBrokers) return;
+  if (!state.features.has(KAFKA_FEATURE)) {
+    await store.write({ op: "finalize_fleet_feature", feature: KAFKA_FEATURE });
+  }
+  const incarnation = randomIncarnation();
+  await store.write({ op: "provision_kafka", replication_factor: factor, incarnation });
+}

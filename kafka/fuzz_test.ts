@@ -1,0 +1,61 @@
+// K1: damaged frames and batches are decoded or refused with a KafkaError, never anything else.
+// FELIX_FUZZ_SEED repeats a run; the seed is in each test's name.
+
+import fc from "fast-check";
+import { testVariable } from "../tests/support/permissions.ts";
+import { APIS } from "./messages/apis.ts";
+import { anyBody } from "./messages/bodies_fixture.ts";
+import { decodeBatches, decodeRequest, encodeRequest, KafkaError } from "./mod.ts";
+import { AT } from "./records/batch.ts";
+import { decompress } from "./records/compression.ts";
+import { crc32c } from "./records/crc32c.ts";
+import { BATCHES, COMPRESSED } from "./records/samples_fixture.ts";
+
+const seed = Number(testVariable("FELIX_FUZZ_SEED") ?? Math.floor(Math.random() * 2 ** 31));
+
+/** Runs `decode` on copies of the samples with overwritten bytes, some of them truncated. */
+function fuzz(samples: Uint8Array[], decode: (bytes: Uint8Array, index: number) => unknown): void {
+  const byte = fc.oneof(fc.nat(255), fc.constantFrom(0, 1, 0x7f, 0x80, 0xff));
+  const edits = fc.array(fc.tuple(fc.nat(), byte, fc.constantFrom(1, 1, 1, 4, 11)), {
+    maxLength: 3,
+  });
+  const property = fc.property(fc.nat(samples.length - 1), edits, fc.nat(), (index, edits, cut) => {
+    const bytes = samples[index]!.slice();
+    for (const [at, byte, run] of edits) {
+      bytes.fill(byte, at % bytes.length, at % bytes.length + run);
+    }
+    try {
+      decode(cut % 5 === 0 ? bytes.subarray(0, cut % bytes.length) : bytes, index);
+    } catch (error) {
+      if (!(error instanceof KafkaError)) throw error;
+    }
+  });
+  fc.assert(property, { seed, numRuns: 4000 });
+}
+
+Deno.test(`K1: damaged requests, FELIX_FUZZ_SEED=${seed}`, () => {
+  const frames = APIS.flatMap(({ name, request, minVersion, maxVersion }) =>
+    [minVersion, maxVersion].flatMap((version) =>
+      fc.sample(anyBody(request, version), { seed, numRuns: 3 })
+        .map((body) => encodeRequest(name, version, 1, "app", body).subarray(4))
+    )
+  );
+  fuzz(frames, decodeRequest);
+});
+
+Deno.test(`K1: damaged batches with correct checksums, FELIX_FUZZ_SEED=${seed}`, () => {
+  fuzz(BATCHES, (bytes) => {
+    if (bytes.length >= AT.records) {
+      const view = new DataView(bytes.buffer);
+      view.setUint32(AT.crc, crc32c(view, AT.attributes, bytes.length));
+    }
+    decodeBatches(bytes, { remainingBytes: 100_000 });
+  });
+});
+
+Deno.test(`K1: damaged compressed data, FELIX_FUZZ_SEED=${seed}`, () => {
+  fuzz(
+    COMPRESSED.map(({ bytes }) => bytes),
+    (bytes, index) => decompress(COMPRESSED[index]!.codec, bytes, { remainingBytes: 100_000 }),
+  );
+});

@@ -1,0 +1,71 @@
+// A member of a consumer group, its size, and the choice of a protocol that all members support.
+
+import type { Response } from "../messages/apis.ts";
+import type { GroupProtocol, MemberSnapshot } from "./stored.ts";
+
+/** Answers a JoinGroup request. */
+export type JoinResponder = (response: Response<"JoinGroup">) => void;
+
+/** Answers a SyncGroup request. */
+export type SyncResponder = (response: Response<"SyncGroup">) => void;
+
+/** A member in memory. */
+export interface Member {
+  /** What a snapshot holds of it. Replaced, never changed, so that snapshots can share it. */
+  stored: MemberSnapshot;
+  joinWaiter: JoinResponder | null;
+  syncWaiter: SyncResponder | null;
+  /** When the session last restarted. It does not run while the member has a waiter. */
+  lastSeenMs: number;
+  /** Whether it has sent SyncGroup in this generation. */
+  hasSynced: boolean;
+  /** False from a restore until the member's first request. */
+  isConfirmed: boolean;
+}
+
+/** When the member's session expires; `Infinity` while it waits for the coordinator. */
+export function sessionDeadlineMs(member: Member): number {
+  if (member.joinWaiter !== null || member.syncWaiter !== null) return Infinity;
+  return member.lastSeenMs + member.stored.sessionTimeoutMs;
+}
+
+/** The member's share of the group's size: its names, metadata and assignment. */
+export function memberBytes(member: MemberSnapshot): number {
+  const { memberId, groupInstanceId, clientId, clientHost, protocols, assignment } = member;
+  return protocols.reduce(
+    (sum, { name, metadata }) => sum + name.length + metadata.length,
+    memberId.length + (groupInstanceId?.length ?? 0) + clientId.length + clientHost.length +
+      assignment.length,
+  );
+}
+
+/** Copies the metadata, which would otherwise keep a whole frame in memory. */
+export function copyProtocols(protocols: readonly GroupProtocol[]): GroupProtocol[] {
+  return protocols.map(({ name, metadata }) => ({ name, metadata: new Uint8Array(metadata) }));
+}
+
+/** Whether both lists have the same names and metadata in the same order. */
+export function sameProtocols(a: readonly GroupProtocol[], b: readonly GroupProtocol[]): boolean {
+  return a.length === b.length && a.every(({ name, metadata }, index) => {
+    const other = b[index]!;
+    return name === other.name && metadata.length === other.metadata.length &&
+      metadata.every((byte, at) => byte === other.metadata[at]);
+  });
+}
+
+/**
+ * Each member votes for its first choice among the protocols that all support. Returns the one with
+ * the most votes, or null if they have none in common.
+ */
+export function selectProtocol(
+  members: readonly Pick<MemberSnapshot, "protocols">[],
+): string | null {
+  const common = members.map(({ protocols }) => new Set(protocols.map(({ name }) => name)))
+    .reduce((a, b) => a.intersection(b));
+  if (common.size === 0) return null;
+  const votes = Map.groupBy(
+    members,
+    ({ protocols }) => protocols.find(({ name }) => common.has(name))!.name,
+  );
+  return [...votes].reduce((best, next) => next[1].length > best[1].length ? next : best)[0];
+}

@@ -1,0 +1,124 @@
+// What a coordinator stores: a group's snapshot and its committed offsets. Each is a 16-bit format
+// version followed by a structure in the protocol's flexible encoding.
+
+import { ErrorCode, KafkaError } from "../errors.ts";
+import { type Field, parseFields } from "../messages/fields.ts";
+import { MessageReader } from "../messages/reader.ts";
+import { concatenate, MessageWriter } from "../messages/writer.ts";
+
+/** An assignment strategy that a member supports. */
+export interface GroupProtocol {
+  /** For example `range`. */
+  readonly name: string;
+  /** Opaque to the coordinator; a consumer's subscription. */
+  readonly metadata: Uint8Array;
+}
+
+/** A member in a {@linkcode GroupSnapshot}. */
+export interface MemberSnapshot {
+  /** The id that the coordinator gave it. */
+  readonly memberId: string;
+  /** The id that a static member gave itself; null for a dynamic member. */
+  readonly groupInstanceId: string | null;
+  /** From the header of its JoinGroup request. */
+  readonly clientId: string;
+  /** The address that it joined from. */
+  readonly clientHost: string;
+  /** How long it may be silent. */
+  readonly sessionTimeoutMs: number;
+  /** How long it may take to rejoin or to sync. */
+  readonly rebalanceTimeoutMs: number;
+  /** In its order of preference. */
+  readonly protocols: readonly GroupProtocol[];
+  /** Opaque bytes from the leader. */
+  readonly assignment: Uint8Array;
+}
+
+/** A stable or empty group, as a new coordinator restores it. */
+export interface GroupSnapshot {
+  /** The generation that the assignments belong to. */
+  readonly generationId: number;
+  /** For example `consumer`; empty if no member ever joined. */
+  readonly protocolType: string;
+  /** The selected protocol; null in an empty group. */
+  readonly protocolName: string | null;
+  /** The leader's member id; null in an empty group. */
+  readonly leaderId: string | null;
+  /** The members of the generation. */
+  readonly members: readonly MemberSnapshot[];
+}
+
+/** A group's position in one partition. */
+export interface CommittedOffset {
+  /** The next offset to read. */
+  readonly offset: number;
+  /** As the client committed it; -1 if unknown. */
+  readonly leaderEpoch: number;
+  /** The client's text. */
+  readonly metadata: string;
+  /** Distinguishes the stream from an earlier one of the same name. */
+  readonly incarnation: string;
+  /** The time of the commit, in milliseconds since the epoch. */
+  readonly committedAtMs: number;
+}
+
+const FORMAT_VERSION = 1;
+
+const SNAPSHOT = parseFields({
+  generationId: "int32",
+  protocolType: "string",
+  protocolName: "string?",
+  leaderId: "string?",
+  members: [{
+    memberId: "string",
+    groupInstanceId: "string?",
+    clientId: "string",
+    clientHost: "string",
+    sessionTimeoutMs: "int32",
+    rebalanceTimeoutMs: "int32",
+    protocols: [{ name: "string", metadata: "bytes" }],
+    assignment: "bytes",
+  }],
+});
+
+const OFFSET = parseFields({
+  offset: "int64",
+  leaderEpoch: "int32",
+  metadata: "string",
+  incarnation: "string",
+  committedAtMs: "int64",
+});
+
+/** Encodes a snapshot for storage. */
+export function encodeGroupSnapshot(snapshot: GroupSnapshot): Uint8Array {
+  return encode(SNAPSHOT, snapshot);
+}
+
+/** Decodes a stored snapshot. Throws `KafkaError` if it is malformed or of an unknown version. */
+export function decodeGroupSnapshot(bytes: Uint8Array): GroupSnapshot {
+  return decode(SNAPSHOT, bytes) as GroupSnapshot;
+}
+
+/** Encodes a committed offset for storage. */
+export function encodeCommittedOffset(committed: CommittedOffset): Uint8Array {
+  return encode(OFFSET, committed);
+}
+
+/** Decodes a stored offset. Throws `KafkaError` if it is malformed or of an unknown version. */
+export function decodeCommittedOffset(bytes: Uint8Array): CommittedOffset {
+  return decode(OFFSET, bytes) as CommittedOffset;
+}
+
+function encode(fields: readonly Field[], value: object): Uint8Array {
+  const writer = new MessageWriter(FORMAT_VERSION, true);
+  writer.int16(FORMAT_VERSION);
+  writer.structure(fields, value);
+  return concatenate(writer.finish());
+}
+
+function decode(fields: readonly Field[], bytes: Uint8Array): unknown {
+  const reader = new MessageReader(bytes, FORMAT_VERSION, true);
+  const version = reader.int16();
+  if (version === FORMAT_VERSION) return reader.structure(fields);
+  throw new KafkaError(ErrorCode.UNSUPPORTED_VERSION, `stored format ${version} is unknown`);
+}

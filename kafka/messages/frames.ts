@@ -1,0 +1,52 @@
+// Splits a connection's input into requests, each of which has a four-byte length. Rule: a length
+// is checked before anything is allocated for it.
+
+/** Memory charged per queued request, so that tiny ones are not free. */
+const OVERHEAD_BYTES = 128;
+
+/** The requests that were received and not handled yet. */
+export class Frames {
+  /** Memory of the complete requests. */
+  queuedBytes = 0;
+  readonly #complete: Uint8Array[] = [];
+  #length = 0;
+  #lengthBytes = 0;
+  #partial: Uint8Array | null = null;
+  #filled = 0;
+
+  /** Takes input, of which it may keep views. Returns a length that is out of range, or `null`. */
+  push(bytes: Uint8Array, maxFrameBytes: number): number | null {
+    for (let at = 0; at < bytes.length;) {
+      if (this.#lengthBytes < 4) {
+        this.#length = this.#length * 256 + bytes[at++]!;
+        const isOutOfRange = this.#length === 0 || this.#length > maxFrameBytes;
+        if (++this.#lengthBytes === 4 && isOutOfRange) return this.#length;
+        continue;
+      }
+      const part = bytes.subarray(at, at + this.#length - this.#filled);
+      at += part.length;
+      if (part.length === this.#length) this.#finish(part);
+      else {
+        this.#partial ??= new Uint8Array(this.#length);
+        this.#partial.set(part, this.#filled);
+        this.#filled += part.length;
+        if (this.#filled === this.#length) this.#finish(this.#partial);
+      }
+    }
+    return null;
+  }
+
+  /** The oldest complete request, without its length. */
+  shift(): Uint8Array | undefined {
+    const frame = this.#complete.shift();
+    if (frame !== undefined) this.queuedBytes -= frame.length + OVERHEAD_BYTES;
+    return frame;
+  }
+
+  #finish(frame: Uint8Array): void {
+    this.#complete.push(frame);
+    this.queuedBytes += frame.length + OVERHEAD_BYTES;
+    this.#length = this.#lengthBytes = this.#filled = 0;
+    this.#partial = null;
+  }
+}

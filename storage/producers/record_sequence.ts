@@ -1,0 +1,41 @@
+// The sequence of a Kafka producer's batch, as a batch tag stores it (spec/storage.md §5.4). Kafka
+// numbers records, not batches, and restarts at 0 with each epoch. Bit 63 marks this form: a native
+// producer counts its batches from 0 and never reaches it.
+
+/** Record sequences wrap at this value. */
+const SEQUENCE_LIMIT = 2 ** 31;
+const MARK = 1n << 63n;
+
+/** The position of a batch among the records of its producer. */
+export interface RecordSequence {
+  /** 0 to 32,767. */
+  readonly epoch: number;
+  /** Sequence of the batch's first record; below 2^31. */
+  readonly first: number;
+}
+
+/** The `sequence` of the batch's tag. */
+export function packSequence({ epoch, first }: RecordSequence): bigint {
+  return MARK | BigInt(epoch * 2 ** 32 + first);
+}
+
+/** Whether a tag's `sequence` was made by `packSequence`. */
+export function isRecordSequence(sequence: bigint): boolean {
+  return sequence >= MARK;
+}
+
+/** The epoch in a packed sequence. */
+export function epochOf(sequence: bigint): number {
+  return Number((sequence >> 32n) & 0x7FFFn);
+}
+
+/** Whether a packed sequence is the first of its epoch. */
+export function startsEpoch(sequence: bigint): boolean {
+  return (sequence & 0xFFFF_FFFFn) === 0n;
+}
+
+/** The packed sequence `records` later, or earlier if negative, in the same epoch. */
+export function advance(sequence: bigint, records: number): bigint {
+  const first = Number(sequence & 0xFFFF_FFFFn) + records + SEQUENCE_LIMIT;
+  return packSequence({ epoch: epochOf(sequence), first: first % SEQUENCE_LIMIT });
+}

@@ -1,0 +1,183 @@
+// A raw Kafka connection for tests: it sends requests as they are given, and never retries.
+
+import { API_VERSIONS, decodeFetched, decodeResponse, encodeBatch } from "@felix/kafka";
+import { encodeRequest, Frames } from "@felix/kafka";
+import type { ApiName, BatchContent, DecodedResponse, PartialRequest } from "@felix/kafka";
+
+/** The bytes of a connection. */
+export interface Pipe {
+  read(into: Uint8Array<ArrayBuffer>): Promise<Uint8Array | null>;
+  write(bytes: Uint8Array): Promise<void>;
+  close(): void;
+}
+
+/** The connection ended before the response arrived. */
+export class KafkaClosed extends Error {
+  override readonly name = "KafkaClosed";
+}
+
+const encoder = new TextEncoder();
+const decoder = new TextDecoder();
+
+/** UTF-8 of a text. */
+export const bytes = (text: string): Uint8Array => encoder.encode(text);
+/** The text of a key or value. */
+export const text = (value: Uint8Array | null): string | null => value && decoder.decode(value);
+
+/** A batch with these values and nothing else. */
+export function batchOf(values: readonly string[], more: Partial<BatchContent> = {}): Uint8Array {
+  const records = values.map((each) => ({
+    timestampMs: 1,
+    key: null,
+    value: bytes(each),
+    headers: [],
+  }));
+  return encodeBatch({ records, ...more });
+}
+
+/** One connection. */
+export class KafkaClient implements AsyncDisposable {
+  /** Resolves when the connection has ended. */
+  readonly closed: Promise<void>;
+  isClosed = false;
+  readonly #pipe: Pipe;
+  readonly #waiting: PromiseWithResolvers<Uint8Array>[] = [];
+  #written: Promise<void> = Promise.resolve();
+  #correlationId = 0;
+
+  /** Connects to `host:port`; with TLS if there is a `ca`. */
+  static async connect(address: string, ca?: string): Promise<KafkaClient> {
+    const [hostname, port] = address.split(":") as [string, string];
+    const tcp = await Deno.connect({ hostname, port: Number(port) });
+    tcp.setNoDelay(true);
+    const socket = ca === undefined ? tcp : await Deno.startTls(tcp, { hostname, caCerts: [ca] });
+    return new KafkaClient({
+      read: (into) => socket.read(into).then((length) => length ? into.subarray(0, length) : null),
+      async write(all): Promise<void> {
+        for (let at = 0; at < all.length;) at += await socket.write(all.subarray(at));
+      },
+      close: () => socket.close(),
+    });
+  }
+
+  constructor(pipe: Pipe) {
+    this.#pipe = pipe;
+    this.closed = this.#read();
+  }
+
+  /** Sends a request, by default in its newest version. Requests may overlap. */
+  async ask<Api extends ApiName>(
+    api: Api,
+    body: PartialRequest<Api>,
+    version: number = API_VERSIONS.find(({ name }) => name === api)!.maxVersion,
+  ): Promise<DecodedResponse<Api>> {
+    const frame = await this.exchange(
+      encodeRequest(api, version, ++this.#correlationId, "test", body),
+    );
+    return decodeResponse(api, version, frame).body;
+  }
+
+  /** Sends bytes, and resolves to the next response. @throws {KafkaClosed} */
+  exchange(request: Uint8Array): Promise<Uint8Array> {
+    if (this.isClosed) return Promise.reject(new KafkaClosed("the connection is closed"));
+    const response = Promise.withResolvers<Uint8Array>();
+    this.#waiting.push(response);
+    void this.send(request);
+    return response.promise;
+  }
+
+  /** Sends bytes that have no response; resolves when they are written. */
+  send(request: Uint8Array): Promise<void> {
+    const write = () => this.#pipe.write(request);
+    return this.#written = this.#written.then(write).catch(() => this.close());
+  }
+
+  /** Authenticates with SASL PLAIN. */
+  async login(user: string, password: string): Promise<DecodedResponse<"SaslAuthenticate">> {
+    await this.ask("SaslHandshake", { mechanism: "PLAIN" });
+    return await this.ask("SaslAuthenticate", { authBytes: bytes(`\0${user}\0${password}`) });
+  }
+
+  /** Produces one batch with `acks=all`, and resolves to the partition's response. */
+  async produce(name: string, records: Uint8Array, index = 0, timeoutMs = 30_000) {
+    const topicData = [{ name, partitionData: [{ index, records }] }];
+    const { responses } = await this.ask("Produce", { acks: -1, timeoutMs, topicData });
+    return responses[0]!.partitionResponses[0]!;
+  }
+
+  /** Fetches from one partition, and resolves to its response with the records decoded. */
+  async fetch(
+    topic: string,
+    fetchOffset: number,
+    { partition = 0, maxWaitMs = 0, maxBytes = 1 << 20 } = {},
+  ) {
+    const topics = [{
+      topic,
+      partitions: [{ partition, fetchOffset, partitionMaxBytes: maxBytes }],
+    }];
+    const { responses } = await this.ask("Fetch", { maxWaitMs, minBytes: 1, topics }, 12);
+    const response = responses[0]!.partitions[0]!;
+    const records = decodeFetched(response.records!);
+    return { ...response, records, values: records.map(({ value }) => text(value)) };
+  }
+
+  /** ListOffsets for one partition; by default its end. */
+  async offsetAt(name: string, timestamp = -1, partitionIndex = 0) {
+    const topics = [{ name, partitions: [{ partitionIndex, timestamp }] }];
+    return (await this.ask("ListOffsets", { topics })).topics[0]!.partitions[0]!;
+  }
+
+  /** Commits one offset, by default without being a member, and resolves to the error code. */
+  async commit(
+    groupId: string,
+    name: string,
+    committedOffset: number,
+    { partitionIndex = 0, generation = -1, memberId = "", metadata = "" } = {},
+  ): Promise<number> {
+    const partitions = [{ partitionIndex, committedOffset, committedMetadata: metadata }];
+    const member = { generationIdOrMemberEpoch: generation, memberId };
+    const { topics } = await this.ask("OffsetCommit", {
+      groupId,
+      ...member,
+      topics: [{ name, partitions }],
+    });
+    return topics[0]!.partitions[0]!.errorCode;
+  }
+
+  /** A group's committed offset in one partition. */
+  async committed(groupId: string, name: string, partitionIndex = 0) {
+    const groups = [{ groupId, topics: [{ name, partitionIndexes: [partitionIndex] }] }];
+    const { errorCode, topics } = (await this.ask("OffsetFetch", { groups })).groups[0]!;
+    const found = topics[0]?.partitions[0];
+    return {
+      errorCode: errorCode || found!.errorCode,
+      offset: found?.committedOffset,
+      metadata: found?.metadata,
+    };
+  }
+
+  /** Closes it, and fails the requests that wait. */
+  close(): void {
+    if (this.isClosed) return;
+    this.isClosed = true;
+    this.#pipe.close();
+    for (const { reject } of this.#waiting.splice(0)) {
+      reject(new KafkaClosed("the connection ended"));
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.close();
+    await Promise.all([this.closed, this.#written]);
+  }
+
+  async #read(): Promise<void> {
+    const frames = new Frames();
+    const buffer = new Uint8Array(65_536);
+    for (let chunk; (chunk = await this.#pipe.read(buffer).catch(() => null));) {
+      frames.push(chunk.slice(), Infinity);
+      for (let frame; (frame = frames.shift());) this.#waiting.shift()?.resolve(frame);
+    }
+    this.close();
+  }
+}

@@ -1,0 +1,149 @@
+// Installs the third-party clients into `.peers/kafka-clients`, once. Rule: each comes from its
+// registry by name and at a fixed version, and a client that cannot be installed fails its check.
+
+import { dirname } from "@std/path";
+import { REPOSITORY_ROOT } from "../../support/repository.ts";
+
+const CONFLUENT_KAFKA = "2.16.2";
+const KAFKAJS = "2.2.4";
+const FRANZ_GO = "v1.22.4";
+const KAFKA = "4.4.0";
+const DEBEZIUM = "3.6.3.Final";
+/** The newest that this Debezium runs on. */
+const CONNECT = "4.3.0";
+
+const FRANZ_GO_MODULE = "github.com/twmb/franz-go";
+const LOGGER = "org.slf4j:slf4j-simple:1.7.36";
+const CACHE = new URL(".peers/kafka-clients", REPOSITORY_ROOT).pathname;
+const INSTALL_TIMEOUT_MS = 900_000;
+
+/** The folder of the programs that drive the client libraries. */
+export const DRIVERS: string = new URL("drivers", import.meta.url).pathname;
+
+/** A client could not be installed; `message` has the tool's output. */
+export class InstallFailed extends Error {
+  override readonly name = "InstallFailed";
+  readonly code = "install_failed";
+}
+
+/** The command of the system's kcat. */
+export async function kcat(): Promise<string> {
+  await run(".", "command -v kcat || { echo 'install the package kcat' >&2; false; }");
+  return "kcat";
+}
+
+/** The folder of the programs of the system's PostgreSQL server. */
+export async function postgres(): Promise<string> {
+  const found = await run(
+    ".",
+    `command -v initdb || ls -v /usr/lib/postgresql/*/bin/initdb ||
+       { echo 'install the package postgresql' >&2; false; }`,
+  );
+  // A link on the path may have no `psql` beside it.
+  return dirname(await Deno.realPath(found.trim().split("\n").at(-1)!));
+}
+
+/** The command of the driver for confluent-kafka. */
+export async function confluentKafka(): Promise<string> {
+  const folder = await installed(
+    `confluent-kafka-${CONFLUENT_KAFKA}`,
+    `python3 -m venv .; bin/python -m pip install --quiet confluent-kafka==${CONFLUENT_KAFKA}`,
+  );
+  return `'${folder}/bin/python' '${DRIVERS}/confluent.py'`;
+}
+
+/** The command of the driver for KafkaJS. */
+export async function kafkaJs(): Promise<string> {
+  const folder = await installed(
+    `kafkajs-${KAFKAJS}`,
+    `npm install --silent --no-audit --no-fund --ignore-scripts --prefix . kafkajs@${KAFKAJS}`,
+  );
+  return `env NODE_PATH='${folder}/node_modules' node '${DRIVERS}/kafkajs.cjs'`;
+}
+
+/** The command of the driver for franz-go. */
+export async function franzGo(): Promise<string> {
+  const folder = await installed(
+    `franz-go-driver-${FRANZ_GO}`,
+    `go mod init driver; go get ${FRANZ_GO_MODULE}/pkg/kgo@${FRANZ_GO}`,
+  );
+  await run(folder, `cp '${DRIVERS}/franz.go' .; go build -o driver .`);
+  return `'${folder}/driver'`;
+}
+
+/**
+ * The folder of franz-go's package `kgo`, with its tests built as `kgo.test`. Its test clients have
+ * no setting for SASL PLAIN, so one option is added to them.
+ */
+export async function franzGoTests(): Promise<string> {
+  const folder = await installed(
+    `franz-go-${FRANZ_GO}`,
+    `go mod download ${FRANZ_GO_MODULE}@${FRANZ_GO}
+     cp -R "$(go env GOMODCACHE)/${FRANZ_GO_MODULE}@${FRANZ_GO}/." .
+     chmod -R u+w .
+     cd pkg/kgo
+     cp '${DRIVERS}/franz_sasl.go' felix_test.go
+     sed -i.orig 's/getSeedBrokers(),$/& felixSASL(),/' helpers_test.go
+     go test -c -vet=off -o kgo.test .`,
+  );
+  return `${folder}/pkg/kgo`;
+}
+
+/** The `java` command with Kafka's client and tools on its class path. */
+export function kafkaTools(): Promise<string> {
+  return javaWith(`kafka-tools-${KAFKA}`, [`org.apache.kafka:kafka-tools:${KAFKA}`]);
+}
+
+/** The `java` command with Kafka Connect and Debezium's PostgreSQL connector. */
+export function kafkaConnect(): Promise<string> {
+  return javaWith(`connect-${CONNECT}-debezium-${DEBEZIUM}`, [
+    `org.apache.kafka:connect-runtime:${CONNECT}`,
+    `io.debezium:debezium-connector-postgres:${DEBEZIUM}`,
+  ]);
+}
+
+async function javaWith(name: string, artifacts: readonly string[]): Promise<string> {
+  const dependencies = [...artifacts, LOGGER].map((artifact) => {
+    const [group, id, version] = artifact.split(":");
+    return `<dependency>${coordinates(group!, id!, version!)}</dependency>`;
+  });
+  const pom = `<project><modelVersion>4.0.0</modelVersion>${coordinates("felix", "clients", "0")}
+    <dependencies>${dependencies.join("")}</dependencies></project>`;
+  const folder = await installed(
+    name,
+    `echo '${pom}' > pom.xml; mvn -q -B dependency:copy-dependencies -DoutputDirectory=libs`,
+  );
+  // These processes are short-lived and share few cores with three servers.
+  return `java -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp '${folder}/libs/*'`;
+}
+
+function coordinates(group: string, id: string, version: string): string {
+  return `<groupId>${group}</groupId><artifactId>${id}</artifactId><version>${version}</version>`;
+}
+
+/** The folder `name` of the cache, after `script` has succeeded in it once. */
+async function installed(name: string, script: string): Promise<string> {
+  const folder = `${CACHE}/${name}`;
+  await Deno.mkdir(CACHE, { recursive: true });
+  using lock = await Deno.open(`${folder}.lock`, { create: true, write: true });
+  await lock.lock(true);
+  await run(
+    CACHE,
+    `if [ -e ${name}/.installed ]; then exit; fi
+     rm -rf ${name}; mkdir ${name}; cd ${name}
+     (${script})
+     touch .installed`,
+  );
+  return folder;
+}
+
+async function run(cwd: string, script: string): Promise<string> {
+  const { success, stdout, stderr } = await new Deno.Command("bash", {
+    args: ["-euo", "pipefail", "-c", script],
+    cwd,
+    signal: AbortSignal.timeout(INSTALL_TIMEOUT_MS),
+  }).output();
+  const decoder = new TextDecoder();
+  if (!success) throw new InstallFailed(script + decoder.decode(stdout) + decoder.decode(stderr));
+  return decoder.decode(stdout);
+}

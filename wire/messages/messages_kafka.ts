@@ -1,0 +1,101 @@
+// Kafka consumer groups for native clients (spec/wire.md §4.11), an extension of this
+// implementation. Coordinators report committed offsets and leaders report ends; lag joins them.
+
+/** Maximum topics in one `deno.kafka_ends`. */
+export const MAX_KAFKA_END_TOPICS = 16;
+
+/** An offset in one partition. */
+export interface KafkaOffset {
+  /** Partition, which is the stream's shard. */
+  readonly partition: number;
+  /** Offset. */
+  readonly offset: bigint;
+}
+
+/** Asks for the Kafka groups of a namespace that a broker coordinates. */
+export interface KafkaGroupsMessage {
+  /** Message type. */
+  readonly type: "deno.kafka_groups";
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** Only the offsets in this topic. */
+  readonly topic?: string;
+  /** The `next` of the previous page. */
+  readonly after?: string;
+}
+
+/** A group's committed offsets in one topic. */
+export interface KafkaGroupEntry {
+  /** Group id. */
+  readonly group: string;
+  /** Kafka's name for its state, such as `Stable`. */
+  readonly state: string;
+  /** Number of members. */
+  readonly members: number;
+  /** Topic; empty if the group has committed nothing. */
+  readonly topic: string;
+  /** The next offset to read in each partition that has a commit. */
+  readonly offsets: readonly KafkaOffset[];
+}
+
+/** The response to `deno.kafka_groups`. */
+export interface KafkaGroupPageMessage {
+  /** Message type. */
+  readonly type: "deno.kafka_group_page";
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** What the token may read. */
+  readonly groups: readonly KafkaGroupEntry[];
+  /** Addresses of the tenant's other coordinators. */
+  readonly leaders: readonly string[];
+  /** False while some of the tenant's groups have no coordinator. */
+  readonly complete: boolean;
+  /** Where the list continues; absent: it has ended. */
+  readonly next?: string;
+}
+
+/** A topic and one of its groups. */
+export interface KafkaTopicGroup {
+  /** Topic. */
+  readonly topic: string;
+  /** Group id. */
+  readonly group: string;
+}
+
+/** The end offsets of a topic. */
+export interface KafkaTopicEnds {
+  /** Topic. */
+  readonly topic: string;
+  /** One for each partition that the broker leads. */
+  readonly offsets: readonly KafkaOffset[];
+}
+
+/** Asks for the end offsets of the partitions that a broker leads. */
+export interface KafkaEndsMessage {
+  /** Message type. */
+  readonly type: "deno.kafka_ends";
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** Each topic with a group that the token may read on it. */
+  readonly topics: readonly KafkaTopicGroup[];
+}
+
+/** The response to `deno.kafka_ends`. */
+export interface KafkaEndsInfoMessage {
+  /** Message type. */
+  readonly type: "deno.kafka_ends_info";
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** One past the newest event of each partition. */
+  readonly topics: readonly KafkaTopicEnds[];
+  /** Addresses of the other leaders of these topics. */
+  readonly leaders: readonly string[];
+}
