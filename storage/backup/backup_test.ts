@@ -92,6 +92,19 @@ Deno.test("any corrupt, missing or extra byte fails the restore", async () => {
   }
 });
 
+Deno.test("a write that fails in the background fails the restore", async () => {
+  const bytes = await bytesOf((await filled(3)).snapshot());
+  for (const isLast of [true, false]) {
+    const disk = new SimulatedDisk();
+    const incoming = await (await openStore(disk)).receiveLog("streams", KEY, 0, {});
+    disk.capacityBytes = 0;
+    await incoming.write(bytes.subarray(0, isLast ? undefined : 1500));
+    const next = () => isLast ? incoming.complete(3, []) : incoming.write(bytes.subarray(1500));
+    assertEquals((await assertRejects(next, StorageError)).code, "full");
+    await incoming.discard();
+  }
+});
+
 Deno.test("a restore that a crash interrupted leaves nothing after the next start", async () => {
   const disk = new SimulatedDisk();
   const store = await openStore(disk);

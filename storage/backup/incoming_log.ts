@@ -11,15 +11,21 @@ import { StorageError } from "../storage_error.ts";
 /** Directory under a store's root for logs being restored. Emptied at every start. */
 export const INCOMING = "restoring";
 
+const EMPTY = new Uint8Array(0);
+
 /** A log being restored. Created by `LogStore.receiveLog`; finish with `install` or `discard`. */
 export class IncomingLog {
   readonly #disk: Disk;
   readonly #log: SegmentLog;
   readonly #directory: string;
   readonly #target: string;
-  /** Starts with the first `#partialBytes` bytes of an incomplete record. */
-  #buffer = new Uint8Array(0);
-  #partialBytes = 0;
+  /** Used in turn: one is being written while the next chunk is verified in the other. */
+  #buffers: Uint8Array[] = [EMPTY, EMPTY];
+  /** The start of an incomplete record. */
+  #partial: Uint8Array = EMPTY;
+  /** The offset after the records that have been verified. */
+  #next: number;
+  #writing: Promise<unknown> = Promise.resolve();
 
   /** `log` is open and empty in `directory`, which is to become `target`. */
   constructor(disk: Disk, log: SegmentLog, directory: string, target: string) {
@@ -27,20 +33,26 @@ export class IncomingLog {
     this.#log = log;
     this.#directory = directory;
     this.#target = target;
+    this.#next = log.tail;
   }
 
   /**
    * Appends the next bytes of the stored records, cut anywhere. Records below the log's base are
-   * skipped. @throws {StorageError} `corruption`, `full`, `io`
+   * skipped. A failed write is thrown by the next call.
+   * @throws {StorageError} `corruption`, `full`, `io`
    */
   async write(chunk: Uint8Array): Promise<void> {
     const log = this.#log;
     const bytes = this.#afterPartial(chunk);
-    const batch = new StoredBatch(bytes, log.tail, log.label);
+    const batch = new StoredBatch(bytes, this.#next, log.label);
+    this.#next += batch.count;
+    this.#partial = bytes.subarray(batch.consumed);
+    await this.#writing;
     log.checkSpace(batch.size);
-    if (batch.count > 0) await log.stageStored(batch);
-    this.#buffer.copyWithin(0, batch.consumed, bytes.length);
-    this.#partialBytes = bytes.length - batch.consumed;
+    if (batch.count === 0) return;
+    this.#writing = Promise.resolve(log.stageStored(batch));
+    this.#writing.catch(() => {});
+    this.#buffers.reverse();
   }
 
   /**
@@ -49,7 +61,8 @@ export class IncomingLog {
    */
   async complete(next: number, epochs: readonly Epoch[], generation?: number): Promise<void> {
     const log = this.#log;
-    if (log.tail !== next || this.#partialBytes > 0) {
+    await this.#writing;
+    if (log.tail !== next || this.#partial.length > 0) {
       throw new StorageError("corruption", `${log.label}: it ends at ${log.tail}, not at ${next}`);
     }
     await log.flush();
@@ -58,7 +71,8 @@ export class IncomingLog {
     await log.generations.label(log.base, history);
     if (generation !== undefined) await log.beginGeneration(generation);
     await log.close();
-    this.#buffer = new Uint8Array(0);
+    this.#buffers = [EMPTY, EMPTY];
+    this.#partial = EMPTY;
   }
 
   /** After `complete`: moves it into place. No log may be there. @throws {StorageError} */
@@ -72,20 +86,21 @@ export class IncomingLog {
 
   /** Removes it, unless it has been installed. @throws {StorageError} */
   async discard(): Promise<void> {
-    // Ignore flush errors: the log is about to be removed.
+    // Ignore write and flush errors: the log is about to be removed.
+    await this.#writing.catch(() => {});
     await this.#log.close().catch(() => {});
     await removeLog(this.#disk, this.#directory);
   }
 
   #afterPartial(chunk: Uint8Array): Uint8Array {
-    const length = this.#partialBytes + chunk.length;
-    if (length > this.#buffer.length) {
-      const grown = new Uint8Array(2 * length);
-      grown.set(this.#buffer.subarray(0, this.#partialBytes));
-      this.#buffer = grown;
-    }
-    this.#buffer.set(chunk, this.#partialBytes);
-    return this.#buffer.subarray(0, length);
+    const length = this.#partial.length + chunk.length;
+    const buffers = this.#buffers;
+    if (length > buffers[0]!.length) buffers[0] = new Uint8Array(2 * length);
+    const bytes = buffers[0]!.subarray(0, length);
+    const isInPlace = this.#partial.buffer === bytes.buffer && this.#partial.byteOffset === 0;
+    if (!isInPlace) bytes.set(this.#partial);
+    bytes.set(chunk, this.#partial.length);
+    return bytes;
   }
 }
 

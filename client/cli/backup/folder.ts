@@ -69,22 +69,32 @@ export class BackupFolder {
   }
 
   /**
-   * The bytes of a piece, in one buffer that is reused.
+   * The bytes of a piece, read one chunk ahead. A chunk is valid until the next is requested.
    * @throws {FelixError} `backup_damaged`, at the latest after the last chunk
    */
   async *read(piece: Piece): AsyncGenerator<Uint8Array, void, void> {
     const path = this.pathOf(piece);
     await using file = await orElse(fs.open(path), null);
     if (file === null) throw damaged(`${path} is missing`);
-    const buffer = new Uint8Array(Math.min(CHUNK_BYTES, piece.bytes));
+    const size = Math.min(CHUNK_BYTES, piece.bytes);
+    const buffers = [new Uint8Array(size), new Uint8Array(size)];
+    let left = piece.bytes;
+    const readNext = () => file.read(buffers.reverse()[0]!, 0, Math.min(left, size));
+    let reading = readNext();
     let sum = 0;
-    for (let left = piece.bytes; left > 0;) {
-      const { bytesRead } = await file.read(buffer, 0, Math.min(left, buffer.length));
-      if (bytesRead === 0) throw damaged(`${path} is too short`);
-      const chunk = buffer.subarray(0, bytesRead);
-      sum = crc32(chunk, sum);
-      left -= bytesRead;
-      yield chunk;
+    try {
+      while (left > 0) {
+        const { buffer, bytesRead } = await reading;
+        if (bytesRead === 0) throw damaged(`${path} is too short`);
+        left -= bytesRead;
+        // A failure is thrown when its chunk is awaited.
+        if (left > 0) (reading = readNext()).catch(() => {});
+        const chunk = buffer.subarray(0, bytesRead);
+        sum = crc32(chunk, sum);
+        yield chunk;
+      }
+    } finally {
+      await reading.catch(() => {});
     }
     if (sum !== piece.crc32) throw damaged(`${path} fails its checksum`);
   }

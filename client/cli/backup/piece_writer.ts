@@ -2,8 +2,6 @@
 // manifest covers never change, so a file is only ever extended.
 
 import { randomBytes } from "node:crypto";
-import { open } from "node:fs/promises";
-import type { FileHandle } from "node:fs/promises";
 import { crc32 } from "node:zlib";
 import type { BackupFolder } from "./folder.ts";
 import type { Piece } from "./manifest.ts";
@@ -14,7 +12,7 @@ const PIECE_BYTES = 64 * 1024 * 1024;
 /** Writes to one data file at a time. */
 export class PieceWriter {
   readonly #folder: BackupFolder;
-  #open: { readonly name: string; readonly file: FileHandle } | null = null;
+  #open: { readonly name: string; readonly file: Deno.FsFile } | null = null;
   /** The previous file is fsynced while the next is written. */
   #closing: Promise<void> = Promise.resolve();
 
@@ -32,10 +30,12 @@ export class PieceWriter {
       : { file: `${randomBytes(12).toString("hex")}.records`, bytes: 0, crc32: 0 };
     if (this.#open?.name !== piece.file) {
       await this.#closeInBackground();
-      this.#open = { name: piece.file, file: await open(this.#folder.pathOf(piece), "a", 0o600) };
+      // Unlike `node:fs` in Deno, it writes on another thread while the next pages arrive.
+      const options = { append: true, create: true, mode: 0o600 };
+      this.#open = { name: piece.file, file: await Deno.open(this.#folder.pathOf(piece), options) };
     }
     for (let at = 0; at < records.length;) {
-      at += (await this.#open.file.write(records, at, records.length - at)).bytesWritten;
+      at += await this.#open.file.write(records.subarray(at));
     }
     const sums = { bytes: piece.bytes + records.length, crc32: crc32(records, piece.crc32) };
     pieces[pieces.length - (continues ? 1 : 0)] = { file: piece.file, ...sums, next, fingerprint };
@@ -52,7 +52,7 @@ export class PieceWriter {
     this.#open = null;
     const previous = this.#closing;
     if (file === undefined) return await previous;
-    this.#closing = previous.then(() => file.datasync()).finally(() => file.close());
+    this.#closing = previous.then(() => file.syncData()).finally(() => file.close());
     // The next call reports its failure.
     this.#closing.catch(() => {});
     await previous;
