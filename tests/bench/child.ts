@@ -82,7 +82,7 @@ export class Child implements AsyncDisposable {
   }
 
   /** Sends a command and waits for its answer. */
-  async ask<T>(command: LoadCommand | { readonly work: string }): Promise<T> {
+  async ask<T>(command: LoadCommand | Readonly<Record<string, unknown>>): Promise<T> {
     await this.#input.write(new TextEncoder().encode(JSON.stringify(command) + "\n"));
     return await this.answer<T>();
   }

@@ -1,6 +1,7 @@
-// What a tenant that publishes at ten times its quota costs another tenant: the neighbour's rate
-// alone and beside it. Judges nothing. Run with `deno run -A tests/bench/noisy_tenant.ts [seconds a
-// phase, default 10] [quota in records/s, default 1000] [records a publish, default 10]`.
+// What a tenant that publishes at ten times its quota costs another tenant:
+// `deno task bench noisy-tenant [SECONDS=20] [QUOTA_RECORDS_PER_SECOND=1000] [BATCH=10]`.
+// The noisy client shares this machine's cores, which is not the broker's doing. So it runs all the
+// time, and the neighbour alternates between the broker that gets the noise and one that does not.
 
 import type { FelixClient } from "@felix/client";
 import { OverloadedError } from "@felix/client/errors";
@@ -11,11 +12,11 @@ import { connectFelix } from "./load/felix_load.ts";
 
 const NOISY = "noisy";
 const EXCESS = 10;
-const ROUNDS = 3;
+const TURN_SECONDS = 0.2;
 /** The neighbour's batches that are unanswered at once. */
 const IN_FLIGHT = 8;
 
-/** What the noisy tenant does in one phase. */
+/** What the noisy tenant does. */
 interface Noise {
   readonly target: Target;
   readonly perSecond: number;
@@ -49,67 +50,66 @@ function unlessRefused(error: unknown): void {
 /** Records per second that `client` gets acknowledged. */
 async function rateOf(client: FelixClient, seconds: number): Promise<number> {
   const [stream, records] = [client.stream("events"), payloads(64)];
-  const untilMs = performance.now() + seconds * 1000;
+  const startedMs = performance.now();
+  const untilMs = startedMs + seconds * 1000;
   let published = 0;
   await Promise.all(Array.from({ length: IN_FLIGHT }, async () => {
     for (; performance.now() < untilMs; published += records.length) {
       await stream.publishBatch(records);
     }
   }));
-  return Math.round(published / seconds);
+  return published * 1000 / (performance.now() - startedMs);
 }
 
-/**
- * The noisy client runs in a process of its own at the lowest priority. It stands for another
- * machine, and would otherwise take its CPU time from the broker and the neighbour.
- */
-async function rateBeside(noise: Noise, client: FelixClient): Promise<number> {
-  const args = [
-    "-n",
-    "19",
-    Deno.execPath(),
-    "run",
-    "-A",
-    import.meta.url,
-    "--noise",
-    JSON.stringify(noise),
-  ];
-  await using child = new Deno.Command("nice", { args, stdout: "piped" }).spawn();
+/** The rates of `clients`, which take turns, while another process makes `noise`. */
+async function ratesBeside(noise: Noise, clients: readonly FelixClient[]): Promise<number[]> {
+  const args = ["run", "-A", import.meta.url, "--noise", JSON.stringify(noise)];
+  const command = new Deno.Command("nice", {
+    args: ["-n", "19", Deno.execPath(), ...args],
+    stdout: "piped",
+  });
+  await using child = command.spawn();
   for await (const _ready of child.stdout) break;
-  const rate = await rateOf(client, noise.seconds);
+  const turns = Math.ceil(noise.seconds / TURN_SECONDS / clients.length);
+  const rates = clients.map(() => 0);
+  for (let turn = 0; turn < turns; turn++) {
+    for (const [at, client] of clients.entries()) rates[at]! += await rateOf(client, TURN_SECONDS);
+  }
   if (!(await child.status).success) throw new Error("the noisy publisher failed");
-  return rate;
+  return rates.map((sum) => Math.round(sum / turns));
 }
 
-async function main(seconds = 10, quota = 1000, batch = 10): Promise<void> {
+async function main(seconds = 20, quota = 1000, batch = 10): Promise<void> {
   const streams = [{ name: "events", shards: 1, durable: false }];
-  await using broker = await DevBroker.start({
+  const options = {
     catalog: { tenants: [{ id: NOISY, namespaces: [{ name: "default", streams }] }] },
     env: { FELIX_TENANT_PUBLISH_QUOTAS: `${NOISY}:0:${quota}` },
-  });
-  const target = { hostname: "127.0.0.1", port: broker.port, caFile: broker.caFile };
-  const token = await broker.mintFullToken("p:noisy", NOISY);
+  };
+  await using resources = new AsyncDisposableStack();
+  const start = async () => {
+    const broker = resources.use(await DevBroker.start(options));
+    const target = { hostname: "127.0.0.1", port: broker.port, caFile: broker.caFile };
+    const neighbour = resources.use(await connectFelix({ ...target, token: broker.token }));
+    await rateOf(neighbour, Math.min(3, seconds));
+    return { broker, target, neighbour };
+  };
+  const [one, other] = [await start(), await start()];
   const perSecond = EXCESS * quota;
-  const noise = { target: { ...target, tenant: NOISY, token }, perSecond, batch, seconds };
-  await using neighbour = await connectFelix({ ...target, token: broker.token });
-  await rateOf(neighbour, Math.min(3, seconds));
-  const ratios: number[] = [];
-  // Each phase with noise lies between two without, which cancels drift.
-  for (let before = await rateOf(neighbour, seconds); ratios.length < ROUNDS;) {
-    const beside = await rateBeside(noise, neighbour);
-    const after = await rateOf(neighbour, seconds);
-    ratios.push(2 * beside / (before + after));
-    await print(`neighbour alone ${before}, beside ${beside}, alone again ${after} records/s`);
-    before = after;
+  let product = 1;
+  // Each broker gets the noise once, which cancels a difference between the two processes.
+  for (const [{ broker, target, neighbour }, quiet] of [[one, other], [other, one]] as const) {
+    const token = await broker.mintFullToken("p:noisy", NOISY);
+    const noise = { target: { ...target, tenant: NOISY, token }, perSecond, batch, seconds };
+    const [beside, apart] = await ratesBeside(noise, [neighbour, quiet.neighbour]);
+    product *= beside! / apart!;
+    const written = await broker.metric("felix_tenant_published_messages_total", NOISY);
+    const refused = await broker.metric("felix_quota_refusals_total");
+    await print(
+      `neighbour on the same broker ${beside}, on another ${apart} records/s; the noisy tenant ` +
+        `offered ${perSecond * seconds} records and wrote ${written}, with ${refused} refusals`,
+    );
   }
-  const written = await broker.metric("felix_tenant_published_messages_total", NOISY);
-  const refused = await broker.metric("felix_quota_refusals_total");
-  await print(
-    `noisy tenant offered ${perSecond * seconds * ROUNDS} records and wrote ${written}; ` +
-      `${refused} refusals`,
-  );
-  const sorted = ratios.toSorted((one, other) => one - other).map((ratio) => ratio.toFixed(3));
-  await print(`ratio ${sorted[ROUNDS >> 1]} (median of ${sorted.join(", ")})`);
+  await print(`ratio ${Math.sqrt(product).toFixed(3)}`);
 }
 
 if (import.meta.main) {

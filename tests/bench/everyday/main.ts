@@ -1,6 +1,7 @@
 // `deno task bench everyday [ROW...] [--smoke]`: ordinary code on default settings, whose callers
 // each await one call. Felix has TLS and fsync. Beside it are one Redis with an fsync for every
-// write and no TLS and, for three servers, JetStream with three replicas, TLS and fsync.
+// write and no TLS and, for three servers, JetStream with three replicas, TLS and fsync. "Bare"
+// does the same writes and fsyncs with `node:tls` alone, and shows what the runtime allows.
 
 import { connect, type FelixClient } from "@felix/client";
 import { jetstream, jetstreamManager } from "@nats-io/jetstream";
@@ -19,6 +20,7 @@ import { startJetStream } from "../copies/jetstream_cluster.ts";
 import { findProgram, startRedis } from "../load/peer_servers.ts";
 import { readCommandLine } from "../runner.ts";
 import { median } from "../statistics.ts";
+import { startBareServers } from "./bare_client.ts";
 
 interface Row {
   readonly name: string;
@@ -156,6 +158,14 @@ async function nats(resources: AsyncDisposableStack): Promise<System[]> {
   }]];
 }
 
+async function bare(resources: AsyncDisposableStack, servers: number): Promise<System> {
+  const { add, get } = await startBareServers(resources, servers);
+  return ["Bare", ({ kind, queues }) => {
+    const call = kind === "get" ? get : (caller: number) => add(caller % queues, DATA);
+    return Promise.resolve({ call, [Symbol.asyncDispose]: nothing });
+  }];
+}
+
 async function oneBroker(resources: AsyncDisposableStack): Promise<System[]> {
   const names = new Set(ROWS.flatMap(queueNames));
   const streams = [...names].map((name) => ({ name, durable: true }));
@@ -218,5 +228,8 @@ for (const [servers, start] of [[1, oneBroker], [3, threeServers]] as const) {
   await using resources = new AsyncDisposableStack();
   const [ours, ...others] = await start(resources);
   const systems = [ours!, ...await redis(resources), ...others];
-  for (const row of own) await measure(row, systems, trials, smoke ? 100 : 1000);
+  const withBare = [...systems, await bare(resources, servers)];
+  for (const row of own) {
+    await measure(row, row.kind === "work" ? systems : withBare, trials, smoke ? 100 : 1000);
+  }
 }
