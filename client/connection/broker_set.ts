@@ -8,6 +8,7 @@ import { ClosedError, ConnectionError } from "../errors/classes.ts";
 import type { BrokerInfo, ConnectionInfo } from "../types.ts";
 import { Broker } from "./broker.ts";
 import type { ClientCore } from "./client_core.ts";
+import { seedWithSameUrl } from "./endpoint.ts";
 import { firstToAnswer } from "./first_to_answer.ts";
 
 /** The brokers of one client. */
@@ -15,6 +16,8 @@ export class BrokerSet {
   readonly #core: ClientCore;
   readonly #seeds: readonly BrokerAddress[];
   readonly #brokers = new Map<string, Broker>();
+  /** Seeds by their advertised address, so that each is one broker with one pool. */
+  readonly #aliases = new Map<string, Broker>();
   readonly #onEntryChanged: (entry: Broker) => void;
   #discovered: readonly BrokerInfo[] = [];
   #entry: Broker;
@@ -70,13 +73,15 @@ export class BrokerSet {
     return parseAdvertisedAddress(found?.addr);
   }
 
-  /** The broker at an address. */
+  /** The broker at an address. Its own `address` is a seed's if both lead to the same URL. */
   broker(address: BrokerAddress): Broker {
-    let broker = this.#brokers.get(address.text);
-    if (broker === undefined) {
-      broker = new Broker(this.#core, address, () => this.#isUnproven(address));
-      this.#brokers.set(address.text, broker);
-    }
+    const known = this.#brokers.get(address.text) ?? this.#aliases.get(address.text);
+    if (known !== undefined) return known;
+    const seed = seedWithSameUrl(this.#core.settings, address);
+    const broker = seed === undefined
+      ? new Broker(this.#core, address, () => this.#isUnproven(address))
+      : this.broker(seed);
+    (seed === undefined ? this.#brokers : this.#aliases).set(address.text, broker);
     return broker;
   }
 
@@ -134,7 +139,7 @@ export class BrokerSet {
   }
 
   #othersInOrder(): Broker[] {
-    return this.endpoints().map((address) => this.broker(address))
+    return [...new Set(this.endpoints().map((address) => this.broker(address)))]
       .filter((broker) => broker !== this.#entry);
   }
 

@@ -11,11 +11,13 @@ import {
 import { InvalidArgumentError } from "../errors/classes.ts";
 import type { Settings } from "../config/settings.ts";
 
+type Mapping =
+  & Pick<Settings, "addresses" | "webSocketUrl">
+  & Partial<Pick<Settings, "mapAddress">>;
+
 /** The address to dial for `broker`; `listenerPort` is the port chosen for this connection. */
 export function endpointFor(
-  { addresses, webSocketUrl, mapAddress }:
-    & Pick<Settings, "addresses" | "webSocketUrl">
-    & Partial<Pick<Settings, "mapAddress">>,
+  { addresses, webSocketUrl, mapAddress }: Mapping,
   broker: BrokerAddress,
   listenerPort: number,
 ): Omit<BrokerAddress, "text"> {
@@ -28,6 +30,27 @@ export function endpointFor(
   const seed = addresses.find(({ webSocket }) => webSocket !== undefined)?.webSocket;
   if (seed === undefined) return { host, port };
   return { host, port, webSocket: { path: seed.path, plaintext: seed.plaintext && isLocal(host) } };
+}
+
+/** The seed that is dialled at the same WebSocket URL as an advertised address, if there is one. */
+export function seedWithSameUrl(
+  mapping: Mapping,
+  advertised: BrokerAddress,
+): BrokerAddress | undefined {
+  const { addresses, webSocketUrl } = mapping;
+  if (webSocketUrl === undefined && !addresses.some(({ webSocket }) => webSocket)) return undefined;
+  if (addresses.some(({ text }) => text === advertised.text)) return undefined;
+  const urlOf = (address: BrokerAddress): string => {
+    const { host, port, webSocket } = endpointFor(mapping, address, address.port);
+    return JSON.stringify([host, port, webSocket?.path, webSocket?.plaintext]);
+  };
+  try {
+    const url = urlOf(advertised);
+    return addresses.find((seed) => urlOf(seed) === url);
+  } catch {
+    // The dial reports a mapping that fails.
+    return undefined;
+  }
 }
 
 function parseHostAndPort(text: string): BrokerAddress {

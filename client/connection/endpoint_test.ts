@@ -4,7 +4,7 @@ import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { parseAddress, parseAddresses, parseAdvertisedAddress } from "../internal/address.ts";
 import { InvalidArgumentError } from "../errors/classes.ts";
 import { resolveSettings } from "../config/settings.ts";
-import { endpointFor } from "./endpoint.ts";
+import { endpointFor, seedWithSameUrl } from "./endpoint.ts";
 import { isUnreachable } from "./hedged_dial.ts";
 
 Deno.test("WebSocket URLs are addresses; paths distinguish proxied brokers", () => {
@@ -33,6 +33,20 @@ Deno.test("an advertised address inherits the seed's path, and ws:// only on loo
       webSocket: { path: "/felix", plaintext },
     });
   }
+});
+
+Deno.test("an advertised address stands for the seed that has its URL", () => {
+  const addresses = parseAddresses("wss://proxy/a, wss://proxy/b, wss://c:5000/felix");
+  const seedOf = (text: string, webSocketUrl?: (broker: { host: string }) => string) =>
+    seedWithSameUrl({ addresses, webSocketUrl }, parseAddress(text))?.text;
+  const byHost = ({ host }: { host: string }) => `wss://proxy/${host}`;
+  assertEquals(seedOf("b:5000", byHost), "wss://proxy/b");
+  assertEquals(seedOf("d:5000", byHost), undefined);
+  assertEquals(seedOf("wss://proxy/b", byHost), undefined);
+  assertEquals(seedOf("b:5000", () => "no URL"), undefined);
+  // Without a mapping, the path is the first seed's.
+  assertEquals(seedOf("proxy:443"), "wss://proxy/a");
+  assertEquals(seedOf("c:5000"), undefined);
 });
 
 Deno.test("a WebSocket URL cannot be combined with another transport", async () => {

@@ -110,8 +110,9 @@ export class Routes {
     shard: number,
     told: { nodeId: string; addr: string | undefined | null; generation: bigint },
   ): boolean {
-    const address = parseAdvertisedAddress(told.addr) ?? this.#fleet.addressOfNode(told.nodeId);
-    if (address === null) return false;
+    const advertised = parseAdvertisedAddress(told.addr) ?? this.#fleet.addressOfNode(told.nodeId);
+    if (advertised === null) return false;
+    const { address } = this.#fleet.broker(advertised);
     const reportedMs = monotonicMs();
     const known = route.owner(shard);
     if (known && known.generation < told.generation && known.address.text !== address.text) {

@@ -40,7 +40,13 @@ testWith(needed, "a chat user reaches one room, and outlasts being offline", asy
   const nginx = await startNginx(`${folder.path}/nginx`, brokers, `${folder.path}/ca.pem`, hostOf);
   await using _nginx = nginx.process;
   await using link = new CuttableLink(nginx.port);
-  const urls: string[] = brokers.map((at: string) => `wss://127.0.0.1:${link.port}/${hostOf(at)}`);
+  // The page enters at the room's leader, which it then knows by URL and by advertised address.
+  await felix(machines, "stream create room-7");
+  const leader = await poll(async () => {
+    return JSON.parse(await felix(machines, "topology room-7 --json")).shards[0].address;
+  }, PATIENT);
+  const urls = [...new Set<string>([leader, ...brokers].map(hostOf))]
+    .map((host) => `wss://127.0.0.1:${link.port}/${host}`);
   await using _backend = new Deno.Command(Deno.execPath(), {
     args: ["run", "--quiet", "-A", "examples/chat/backend.ts"],
     cwd: REPOSITORY_ROOT,
