@@ -17,9 +17,11 @@ const SOURCES: Readonly<Record<Program, string>> = {
 /**
  * V8 counts buffers towards the limit at which it collects the whole heap, and derives that limit
  * from the broker's small heap. Without a floor, collections are half of the CPU time under load.
- * The flag has to be set when the process starts. The task `broker` repeats it.
+ * Pretenuring mistakes requests that await an fsync for long-lived objects, and from then on they
+ * survive until a full collection. The flags have to be set when the process starts. The task
+ * `broker` repeats them.
  */
-const BROKER_V8_FLAGS = "--v8-flags=--initial-old-space-size=64";
+const BROKER_V8_FLAGS = "--v8-flags=--initial-old-space-size=64,--no-allocation-site-pretenuring";
 
 /** The module of a program. */
 export function programUrl(program: Program): URL {

@@ -36,8 +36,9 @@ export class Jobs {
   readonly #producers = new WeakMap<Route, Map<string, JobProducer[]>>();
   readonly #widths = new Map<Route, Promise<number>>();
   readonly #refreshes = new Map<Route, Promise<number>>();
-  readonly #calls = new Set<Promise<unknown>>();
+  /** Of the adds that have no outcome yet. Every job counts, even an empty one. */
   #pendingBytes = 0;
+  #onDrained: (() => void) | undefined;
   #idPrefix: string | undefined;
   #ids = 0;
   #turn: number | undefined;
@@ -111,7 +112,6 @@ export class Jobs {
     const stopWatching = watchCall(options, giveUp, expire);
     const bytes = jobs.reduce((sum, { job }) => sum + sizeOf(job), 0);
     this.#pendingBytes += bytes;
-    this.#calls.add(done);
     this.width(scope.route).then((width) => {
       const routing = { shards: width, mapping: scope.route.mapping };
       const producers = this.#producersOf(scope, routing);
@@ -129,13 +129,13 @@ export class Jobs {
     } finally {
       stopWatching?.();
       this.#pendingBytes -= bytes;
-      this.#calls.delete(done);
+      if (this.#pendingBytes === 0) this.#onDrained?.();
     }
   }
 
-  /** Resolves when every add so far has its outcome. */
-  drained(): Promise<unknown> {
-    return Promise.allSettled(this.#calls);
+  /** Called once, when the client closes. Resolves when every add has its outcome. */
+  async drained(): Promise<void> {
+    if (this.#pendingBytes > 0) await new Promise<void>((resolve) => this.#onDrained = resolve);
   }
 
   #shardOf({ shards: width, mapping }: StreamRouting, to: RoutedJob["to"]): number {

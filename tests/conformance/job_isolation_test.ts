@@ -31,6 +31,18 @@ Deno.test("a refused add fails no other call of its request, and keeps their ord
   assertEquals((await queue.counts()).delayed, 1);
 });
 
+Deno.test("close waits for the adds that have no outcome yet", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  const queue = client.queue("events");
+  await queue.add(0);
+  const adds = Promise.all([queue.add(1), queue.addMany([{ data: 2 }, { data: 3 }])]);
+  await client.close({ drainMs: 600_000 });
+  await adds;
+  await using other = await connectTo(broker);
+  assertEquals((await other.queue("events").counts()).waiting, 4);
+});
+
 Deno.test("2,000 pending results delay no other result, and each gets its own", async () => {
   await using broker = await DevBroker.start({ durable: true });
   await using client = await connectTo(broker);

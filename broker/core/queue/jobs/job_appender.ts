@@ -18,7 +18,7 @@ export interface StampedJob {
   readonly stamp: Stamp;
 }
 
-interface Append extends PromiseWithResolvers<void> {
+interface Append extends Omit<PromiseWithResolvers<void>, "promise"> {
   readonly jobs: readonly StampedJob[];
   first: number;
 }
@@ -28,7 +28,8 @@ export class JobAppender {
   readonly #shard: StreamShard;
   readonly #committed: (job: StampedJob, offset: number) => void;
   readonly #queued = new Ring<Append>();
-  readonly #staged = new Set<Append>();
+  /** Oldest first. A `Set` would keep removed ones alive until a full collection. */
+  readonly #staged: Append[] = [];
   #failure: CommitFailure | null = null;
 
   /** `committed` is called for each job before its append resolves. */
@@ -45,17 +46,16 @@ export class JobAppender {
 
   /** `committed` has been called for every job below this offset. */
   get reportedBelow(): number {
-    const [oldest] = this.#staged;
-    return Math.min(oldest?.first ?? Infinity, this.#shard.tail);
+    return Math.min(this.#staged[0]?.first ?? Infinity, this.#shard.tail);
   }
 
   /** Appends jobs of one publisher. @throws {StorageError | CommitUnknownError} */
   append(jobs: readonly StampedJob[]): Promise<void> {
     if (this.#failure !== null) return Promise.reject(this.#failure);
-    const append = { ...Promise.withResolvers<void>(), jobs, first: 0 };
-    this.#queued.push(append);
+    const { promise, resolve, reject } = Promise.withResolvers<void>();
+    this.#queued.push({ resolve, reject, jobs, first: 0 });
     this.#stageQueued();
-    return append.promise;
+    return promise;
   }
 
   /** Fails every append, now and from now on. */
@@ -70,7 +70,7 @@ export class JobAppender {
     while (this.#queued.length > 0 && shard.active && shard.mayAppend()) {
       const append = this.#queued.shift()!;
       append.first = shard.log!.tail;
-      this.#staged.add(append);
+      this.#staged.push(append);
       void shard.stage([batchOf(append.jobs)], (failure) => this.#ended(append, failure));
     }
   }
@@ -79,12 +79,12 @@ export class JobAppender {
     if (this.#failure !== null) return;
     if (failure === null) {
       append.jobs.forEach((job, at) => this.#committed(job, append.first + at));
-      this.#staged.delete(append);
+      this.#staged.splice(this.#staged.indexOf(append), 1);
       append.resolve();
     } else if (failure instanceof CommitUnknownError && failure.verdict !== null) {
       failure.verdict.then(() => this.#ended(append, null), (error) => this.close(error));
     } else if (failure instanceof StorageError && this.#shard.log!.tail === append.first) {
-      this.#staged.delete(append);
+      this.#staged.splice(this.#staged.indexOf(append), 1);
       append.reject(failure);
     } else this.close(failure);
   }
