@@ -31,6 +31,8 @@ const RETRY_MS = 5000;
 export interface Caller extends Budget {
   readonly authorization: string;
   readonly client: Promise<FelixClient>;
+  /** The client, once it has connected. */
+  connected: FelixClient | null;
   /** Requests in progress. */
   requests: number;
   usedMs: number;
@@ -56,17 +58,16 @@ export class Callers {
     return caller;
   }
 
-  /** The caller's client for one stream, cache, or queue and group. */
+  /** A connected caller's client for one stream, cache, or queue and group. */
   viewOf(
     caller: Caller,
-    client: FelixClient,
     name: string,
     { namespace = "default", group = "" }: { namespace?: string; group?: string },
   ): NamespaceView {
-    const key = JSON.stringify([namespace, name, group]);
+    const key = `${namespace.length} ${name.length} ${namespace}${name}${group}`;
     let view = caller.views.get(key);
     if (view !== undefined) return view;
-    const plain = client.namespace(namespace);
+    const plain = caller.connected!.namespace(namespace);
     // A queue's handle knows which shard has its turn, so that none starves.
     let handle: QueueHandle | undefined;
     const queue = (name: string, options: QueueOptions) => handle ??= plain.queue(name, options);
@@ -109,11 +110,12 @@ export class Callers {
       throw new Problem(429, "overloaded", "too many new callers from this address at once");
     }
     this.#connecting.set(address, connecting + 1);
-    const client = this.#connect(authorization, address);
+    const client = this.#connect(authorization, address).then((each) => caller.connected = each);
     const maxBytes = Math.max(MAX_HELD_BYTES, this.#options.maxBodyBytes);
-    const caller = {
+    const caller: Caller = {
       authorization,
       client,
+      connected: null,
       requests: 0,
       heldBytes: 0,
       maxBytes,

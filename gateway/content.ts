@@ -24,8 +24,8 @@ export const HEADERS = z.record(z.string(), z.string());
 
 type Content = { data?: unknown; text?: string | undefined; base64?: string | undefined };
 
-/** A number that a double may not give back as it was written. */
-const INEXACT = /(?:\d{16}|\.\d+|[eE][-+]?\d+|-0)\s*[,\]}]/;
+/** The last digit of a number that a double may not give back as it was written. */
+const INEXACT = /\d(?=\s*[,\]}])(?<=\d{16}|\.\d+|[eE][-+]?\d+|-0)/;
 const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 const lenientUtf8 = new TextDecoder("utf-8", { ignoreBOM: true });
 const { rawJSON } = JSON as unknown as { rawJSON(text: string): unknown };
@@ -44,8 +44,9 @@ export function textOf(bytes: Uint8Array): string | null {
  * written. @throws {Problem}
  */
 export function parseBody(bytes: Uint8Array): unknown {
-  const text = textOf(bytes)?.replace(/^\uFEFF/, "");
-  if (text === undefined) throw invalid("the body is not UTF-8");
+  let text = textOf(bytes);
+  if (text === null) throw invalid("the body is not UTF-8");
+  if (text.startsWith("\uFEFF")) text = text.slice(1);
   if (text === "") return {};
   try {
     const body = JSON.parse(text);

@@ -28,6 +28,8 @@ export class Exchange {
   readonly headers: Record<string, string> = { ...ALWAYS };
   /** Resolves when the response has been sent, or the connection has ended. */
   readonly ended: Promise<void>;
+  /** Its position in the gateway's list of requests in progress. */
+  index = 0;
   readonly #request: IncomingMessage;
   readonly #response: ServerResponse;
   #budgets: readonly Budget[] = [];

@@ -31,11 +31,15 @@ const PREFLIGHT = {
 
 /** What the router finds for a request. */
 interface Match {
-  route?: Route;
+  readonly method?: string;
+  readonly url?: string;
+  route?: Route | undefined;
   params?: Record<string, string>;
   query?: Record<string, string[]>;
+  /** `query`, once it has been validated. */
+  checked?: object;
   /** For a path that needs no authentication. */
-  reply?: () => Reply;
+  reply?: (() => Reply) | undefined;
 }
 
 /** Responses are written to the socket directly, without a `Response` for each. */
@@ -48,8 +52,12 @@ export class Gateway {
   readonly #server: HttpServer;
   readonly #router = new Hono<{ Bindings: Match }>();
   readonly #budget: Budget = { heldBytes: 0, maxBytes: MAX_HELD_BYTES };
-  readonly #exchanges = new Map<Exchange, Promise<void>>();
+  /** Requests in progress. A `Set` would keep removed ones alive until a full collection. */
+  readonly #exchanges: Exchange[] = [];
+  #idle: PromiseWithResolvers<void> | undefined;
   readonly #sweep: ReturnType<typeof setInterval>;
+  /** A producer or worker sends the same request line again and again. */
+  readonly #lastMatch = new WeakMap<Link, Match>();
   #document: Reply | undefined;
   #isDraining = false;
 
@@ -60,8 +68,8 @@ export class Gateway {
     this.#server = new HttpServer(options, (request, response, link) => {
       const exchange = new Exchange(request, response);
       if (this.#isDraining) exchange.interrupt();
-      const serving = this.#serve(exchange, request, response, link);
-      this.#exchanges.set(exchange, serving);
+      exchange.index = this.#exchanges.push(exchange) - 1;
+      void this.#serve(exchange, request, response, link);
     });
     this.#addRoutes();
     this.#sweep = setInterval(() => {
@@ -81,10 +89,10 @@ export class Gateway {
    */
   async drain(): Promise<void> {
     this.#isDraining = true;
-    for (const exchange of this.#exchanges.keys()) exchange.interrupt();
+    for (const exchange of this.#exchanges) exchange.interrupt();
     // A request that crossed the close of its connection would have an unknown outcome.
     if (this.#options.counters.connections > 0) await sleep(DRAIN_GRACE_MS);
-    while (this.#exchanges.size > 0) await Promise.all(this.#exchanges.values());
+    while (this.#exchanges.length > 0) await (this.#idle ??= Promise.withResolvers()).promise;
     this.#server.close();
   }
 
@@ -97,9 +105,12 @@ export class Gateway {
   }
 
   #addRoutes(): void {
-    const on = (method: string, path: string, match: Match) =>
+    const on = (method: string, path: string, { route, reply }: Match) =>
       this.#router.on(method, path.replace(/\{(\w+)\}/g, ":$1"), ({ env, req }) => {
-        Object.assign(env, match, { params: req.param(), query: req.queries() });
+        env.route = route;
+        env.reply = reply;
+        env.params = req.param();
+        env.query = req.queries();
         return MATCHED;
       });
     for (const route of ROUTES) on(route.method, route.path, { route });
@@ -144,7 +155,15 @@ export class Gateway {
     await exchange.ended;
     exchange.release();
     if (caller !== undefined) this.#callers.release(caller, reply.status === 401);
-    this.#exchanges.delete(exchange);
+    this.#remove(exchange);
+  }
+
+  #remove(exchange: Exchange): void {
+    const last = this.#exchanges.pop()!;
+    if (last !== exchange) this.#exchanges[last.index = exchange.index] = last;
+    if (this.#exchanges.length > 0) return;
+    this.#idle?.resolve();
+    this.#idle = undefined;
   }
 
   /** @throws {Problem} */
@@ -163,15 +182,20 @@ export class Gateway {
       exchange.headers["vary"] = "origin";
       if (method === "OPTIONS") return { reply: () => ({ ...NO_CONTENT, headers: PREFLIGHT }) };
     }
+    const last = this.#lastMatch.get(link);
+    if (last?.url === url && last.method === method) return last;
     const match = this.#route(method, url);
-    if ((match.route ?? match.reply) !== undefined) return match;
+    if ((match.route ?? match.reply) !== undefined) {
+      this.#lastMatch.set(link, match);
+      return match;
+    }
     const allow = METHODS.filter((other) => this.#route(other, url).route).join(", ");
     if (allow !== "") throw new Problem(405, "method_not_allowed", `use ${allow}`, { allow });
     throw new Problem(404, "unknown_route", "there is no such route: see /v1/openapi.json");
   }
 
   #route(method: string, url: string): Match {
-    const match: Match = {};
+    const match: Match = { method, url };
     // Routing reads only these two, and a `Request` refuses some methods.
     if (url.startsWith("/")) {
       void this.#router.fetch({ method, url: `http://felix${url}` } as Request, match);
@@ -192,18 +216,19 @@ export class Gateway {
   }
 
   async #handle(exchange: Exchange, match: Match, caller: Caller): Promise<Reply> {
-    const { route, params, query: lists } = match as Required<Match>;
+    const [route, params] = [match.route!, match.params!];
     const reading = exchange.readBody(this.#options.maxBodyBytes, [caller, this.#budget]);
-    const [client, bytes] = await Promise.all([caller.client, reading]);
+    if (caller.connected === null) await Promise.all([caller.client, reading]);
+    const bytes = await reading;
     if (exchange.header("content-encoding") !== undefined) {
       throw new Problem(415, "unsupported", "the body must not be compressed");
     }
     if (route.withoutKey !== undefined && exchange.header("idempotency-key") !== undefined) {
       throw invalid(`this request cannot honour an Idempotency-Key: ${route.withoutKey}`);
     }
-    const query = queryOf(route, lists);
+    const query = match.checked ??= queryOf(route, match.query!);
     const name = params["queue"] ?? params["stream"] ?? params["cache"]!;
-    const felix = this.#callers.viewOf(caller, client, name, query);
+    const felix = this.#callers.viewOf(caller, name, query);
     const { header, signal } = exchange;
     return await route.handle({ felix, params, query, body: bodyOf(route, bytes), header, signal });
   }

@@ -19,8 +19,17 @@ const LINGER = { ms: 2000, bytes: 32 * 1024 * 1024 };
 const WRITE_BYTES = 256 * 1024;
 const MAX_UNPARSED_BYTES = 1024 * 1024;
 const MAX_PIPELINED = 16;
-/** Fits the largest token that a control plane issues beside the headers of proxies. */
-const MAX_HEADER_BYTES = 64 * 1024;
+const SERVER_OPTIONS = {
+  // Fits the largest token that a control plane issues beside the headers of proxies.
+  maxHeaderSize: 64 * 1024,
+  // Others, such as the `h2c` of Java's client, are ignored.
+  shouldUpgradeCallback: ({ headers }: IncomingMessage) => /websocket/i.test(`${headers.upgrade}`),
+};
+
+interface Chunk {
+  readonly chunk: Uint8Array | string;
+  readonly encoding: Parameters<typeof Buffer.byteLength>[1];
+}
 
 /** Handles a request. */
 export type OnRequest = (request: IncomingMessage, response: ServerResponse, link: Link) => void;
@@ -39,7 +48,7 @@ export class Link extends Duplex {
   #socket: Socket | null;
 
   constructor(connection: HttpConnection) {
-    super();
+    super({ decodeStrings: false });
     this.connection = connection;
     this.setMaxListeners(4 * MAX_PIPELINED);
     this.#socket = connection.socket as Socket;
@@ -69,10 +78,17 @@ export class Link extends Duplex {
 
   override _read(): void {}
 
-  override _writev(chunks: { chunk: Uint8Array }[], done: (error?: Error | null) => void): void {
+  override _writev(all: Chunk[], done: (error?: Error | null) => void): void {
     // `node:http` ends each response with an empty chunk.
-    const bytes = chunks.map(({ chunk }) => chunk).filter(({ length }) => length > 0);
-    if (bytes.length === 0) return done();
+    const chunks = all.filter(({ chunk }) => chunk.length > 0);
+    if (chunks.length === 0) return done();
+    const { chunk, encoding } = chunks[0]!;
+    if (chunks.length === 1 && chunk.length <= WRITE_BYTES) {
+      return this.#write(chunk, encoding, done);
+    }
+    const bytes = chunks.map(({ chunk, encoding }) =>
+      typeof chunk === "string" ? Buffer.from(chunk, encoding) : chunk
+    );
     this.#send(bytes.length === 1 ? bytes[0]! : Buffer.concat(bytes), done);
   }
 
@@ -89,12 +105,21 @@ export class Link extends Duplex {
 
   /** In pieces, so that the deadline is for progress and not for the whole response. */
   #send(bytes: Uint8Array, done: (error?: Error | null) => void): void {
-    this.#writeDueMs = performance.now() + TRANSFER_MS;
-    const isLast = bytes.length <= WRITE_BYTES;
-    this.#socket?.write(isLast ? bytes : bytes.subarray(0, WRITE_BYTES), (error) => {
-      this.#writeDueMs = Infinity;
-      if (error || isLast) done(error);
+    this.#write(bytes.subarray(0, WRITE_BYTES), undefined, (error) => {
+      if (error || bytes.length <= WRITE_BYTES) done(error);
       else this.#send(bytes.subarray(WRITE_BYTES), done);
+    });
+  }
+
+  #write(
+    chunk: Chunk["chunk"],
+    encoding: Chunk["encoding"],
+    done: (error?: Error | null) => void,
+  ): void {
+    this.#writeDueMs = performance.now() + TRANSFER_MS;
+    this.#socket?.write(chunk, encoding, (error) => {
+      this.#writeDueMs = Infinity;
+      done(error);
     });
   }
 
@@ -117,38 +142,11 @@ export class HttpServer {
   readonly #options: GatewayOptions;
   readonly #links = new Set<Link>();
   readonly #perAddress = new Map<string, number>();
-  readonly #server = createServer({
-    maxHeaderSize: MAX_HEADER_BYTES,
-    // Others, such as the `h2c` of Java's client, are ignored.
-    ...{
-      shouldUpgradeCallback: ({ headers }: IncomingMessage) =>
-        /websocket/i.test(`${headers.upgrade}`),
-    },
-  });
+  readonly #onRequest: OnRequest;
 
   constructor(options: GatewayOptions, onRequest: OnRequest) {
     this.#options = options;
-    // Deno closes each connection after one response unless the server listens.
-    Object.defineProperty(this.#server, "listening", { value: true });
-    // This only sets the `Keep-Alive` header.
-    this.#server.keepAliveTimeout = IDLE_MS;
-    this.#server.on("request", (request, response) => {
-      const link = request.socket as unknown as Link;
-      if (++link.requests > MAX_PIPELINED) return void link.destroy();
-      link.readDueMs = performance.now() + TRANSFER_MS;
-      request.on("end", () => link.requests > 0 && (link.readDueMs = Infinity));
-      response.on("close", () => {
-        if (--link.requests > 0 || link.writableEnded) return;
-        link.readDueMs = performance.now() + IDLE_MS;
-      });
-      onRequest(request, response, link);
-    });
-    this.#server.on("upgrade", ({ method, url, httpVersion, headers }, link: Link, rest) => {
-      if (link.requests > 0) return void link.destroy();
-      link.detach();
-      const fields = Object.entries(headers).map(([name, value]) => [name, `${value}`] as const);
-      link.connection.upgrade(`${method} ${url} HTTP/${httpVersion}`, new Map(fields), rest);
-    });
+    this.#onRequest = onRequest;
   }
 
   /** Serves a connection until it ends. */
@@ -169,7 +167,7 @@ export class HttpServer {
       if (left === 0) this.#perAddress.delete(address);
       else this.#perAddress.set(address, left);
     });
-    this.#server.emit("connection", link);
+    parse(link, this.#onRequest);
   }
 
   /** Closes the connections whose deadline has passed. */
@@ -181,4 +179,33 @@ export class HttpServer {
   close(): void {
     for (const link of this.#links) link.destroy();
   }
+}
+
+/**
+ * Reads the requests of a connection. Each has its own server, because a server lists its requests
+ * in a `Map`, and V8 keeps what a busy `Map` has held until a full garbage collection.
+ */
+function parse(link: Link, onRequest: OnRequest): void {
+  const server = createServer(SERVER_OPTIONS);
+  // Deno closes each connection after one response unless the server listens.
+  Object.defineProperty(server, "listening", { value: true });
+  // This only sets the `Keep-Alive` header.
+  server.keepAliveTimeout = IDLE_MS;
+  server.on("request", (request, response) => {
+    if (++link.requests > MAX_PIPELINED) return void link.destroy();
+    link.readDueMs = performance.now() + TRANSFER_MS;
+    request.on("end", () => link.requests > 0 && (link.readDueMs = Infinity));
+    response.on("close", () => {
+      if (--link.requests > 0 || link.writableEnded) return;
+      link.readDueMs = performance.now() + IDLE_MS;
+    });
+    onRequest(request, response, link);
+  });
+  server.on("upgrade", ({ method, url, httpVersion, headers }, _, rest) => {
+    if (link.requests > 0) return void link.destroy();
+    link.detach();
+    const fields = Object.entries(headers).map(([name, value]) => [name, `${value}`] as const);
+    link.connection.upgrade(`${method} ${url} HTTP/${httpVersion}`, new Map(fields), rest);
+  });
+  server.emit("connection", link);
 }

@@ -5,7 +5,7 @@ import { JobError, TimeoutError } from "@felix/client/errors";
 import { z } from "zod";
 import { CONTENT, contentOf, ENCODING, HEADERS, ONE_CONTENT, payloadOf } from "../content.ts";
 import { invalid, Problem } from "../problem.ts";
-import { json, NO_CONTENT } from "../reply.ts";
+import { json, JsonText, NO_CONTENT } from "../reply.ts";
 import { type Call, FLAG, integer, query, type Route, route, WAIT_MS, WHOLE } from "../route.ts";
 
 const JOBS = "/v1/queues/{queue}/jobs";
@@ -108,7 +108,7 @@ const add = route({
     );
     const receipts = added.map(({ id, duplicate }) => ({ id, duplicate }));
     const status = receipts.every(({ duplicate }) => duplicate) ? 200 : 201;
-    return json(status, Array.isArray(body) ? receipts : receipts[0]);
+    return json(status, new JsonText(JSON.stringify(Array.isArray(body) ? receipts : receipts[0])));
   },
 });
 

@@ -73,6 +73,24 @@ Deno.test("callers of the HTTP API", async (test) => {
     }
   });
 
+  await test.step("each request of a connection has its own method, path and token", async () => {
+    using raw = await RawHttp.open(broker);
+    const reader = await broker.mintToken(["stream.read:stream:t1/default/events"]);
+    const entry = "caches/sessions/entries";
+    const requests: [string, RegExp][] = [
+      [headOf(broker, `PUT ${entry}/one`, "Content-Length: 6") + "grüß", /^HTTP\/1.1 204/],
+      [headOf(broker, `GET ${entry}/one`), /^HTTP\/1.1 200.*grüß$/s],
+      [headOf(broker, `GET ${entry}/one`).replace(broker.token, reader), /^HTTP\/1.1 403/],
+      [headOf(broker, `GET ${entry}/two`), /^HTTP\/1.1 404/],
+      [headOf(broker, `GET ${entry}/one?%C3%BC=1`), /^HTTP\/1.1 400.*"ü/s],
+      [headOf(broker, `GET ${entry}/one?%C3%BC=1`), /^HTTP\/1.1 400.*"ü/s],
+    ];
+    for (const [request, expected] of requests) {
+      await raw.send(request);
+      assertMatch(await raw.until(/^HTTP\/1.1 204.*?\r\n\r\n|grüß|}\n/s), expected);
+    }
+  });
+
   await test.step("a proxy may upgrade a connection that it has used before", async () => {
     using raw = await RawHttp.open(broker);
     await raw.send(headOf(broker, "GET health", "Connection: Upgrade", "Upgrade: h2c"));
