@@ -5,11 +5,10 @@ import { chromium, type WebSocket } from "playwright-core";
 import { CuttableLink } from "../cluster/replication/cuttable_link.ts";
 import { locate, testWith } from "../deploy/program.ts";
 import { freePorts } from "../support/free_ports.ts";
-import { freeBasePort, Machines } from "../support/clusters/machines.ts";
 import { felix, PATIENT } from "../support/clusters/operations_page.ts";
 import { poll, sleep } from "../support/poll.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
-import { installFelix } from "../support/clusters/shell_page.ts";
+import { startThreeServers } from "../support/clusters/three_servers.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 import { startNginx } from "./nginx.ts";
 
@@ -20,18 +19,8 @@ const needed = locate("nginx") === undefined ? "nginx" : "chromium";
 
 testWith(needed, "a chat user reaches one room, and outlasts being offline", async () => {
   await using folder = await temporaryFolder();
-  await installFelix(folder.path);
-  await using machines = new Machines(folder.path, folder.path);
   const origin = `http://localhost:${(await freePorts(1))[0]}`;
-  const hosts = "127.0.0.1,127.0.0.2,127.0.0.3";
-  await machines.shell.type(
-    `felix cluster init --hosts ${hosts} --out prod --base-port ${await freeBasePort()}`,
-  );
-  for (const id of [1, 2, 3]) {
-    await machines.install(id);
-    machines.start(id, `env FELIX_WEB_ORIGINS=${origin} felix server prod/node-${id}`);
-  }
-  await machines.status();
+  await using machines = await startThreeServers(folder.path, `FELIX_WEB_ORIGINS=${origin}`);
   const allow = "stream.manage,stream.read,stream.append:room-*";
   await felix(machines, `credential create chat --allow '${allow}'`);
   const credentials = `${folder.path}/chat.credentials.json`;

@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { testWith } from "../deploy/program.ts";
 import { commitAnywhere, produceAnywhere } from "../kafka/any_broker.ts";
-import { startKafkaDev } from "../support/clusters/kafka_dev.ts";
+import { startKafkaDev } from "../support/clusters/dev_cluster.ts";
 import { done, felixIn } from "../support/felix_command.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 import { ConsoleTab, launchChromium, MARKUP, printedLink } from "./console_tab.ts";

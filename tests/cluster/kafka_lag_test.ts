@@ -3,8 +3,7 @@
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { askAnywhere, commitAnywhere, produceAnywhere } from "../kafka/any_broker.ts";
 import { bytes, KafkaClient } from "../kafka/client.ts";
-import { connectToCluster } from "../support/clusters/dev_cluster.ts";
-import { startKafkaDev } from "../support/clusters/kafka_dev.ts";
+import { connectToCluster, startKafkaDev } from "../support/clusters/dev_cluster.ts";
 import { freeKafkaPorts, Machines } from "../support/clusters/machines.ts";
 import { installFelix } from "../support/clusters/shell_page.ts";
 import { done, fails, felixIn } from "../support/felix_command.ts";

@@ -1,7 +1,8 @@
-// A development cluster as its launcher starts it, `deno task dev --cluster`, on the state that a
-// directory holds.
+// A development cluster or broker as `deno task dev` starts it, on the state that a directory
+// holds.
 
 import { connect, type FelixClient } from "@felix/client";
+import { freePortRange } from "../free_ports.ts";
 import { poll } from "../poll.ts";
 import { ServerFailed, ServerProcess } from "../server_process.ts";
 
@@ -27,16 +28,39 @@ export interface ClusterFile {
   readonly streams: readonly string[];
 }
 
-/** Starts one and waits until it serves; the caller ends `launcher`. `flags`: further ones. */
-export async function startDevCluster(
+/** A launcher that serves, and its `dev.json`; the caller ends it. */
+export interface Launched<File> {
+  readonly launcher: ServerProcess;
+  readonly dev: File;
+}
+
+/** Starts a cluster. `flags`: further ones. */
+export function startDevCluster(
   state: string,
   ...flags: readonly string[]
-): Promise<{ readonly launcher: ServerProcess; readonly dev: ClusterFile }> {
+): Promise<Launched<ClusterFile>> {
+  return launch(state, ["--cluster", ...flags]);
+}
+
+/** Starts one broker with a Kafka listener. */
+export async function startKafkaDev(
+  state: string,
+  env: Record<string, string> = {},
+): Promise<Launched<ClusterFile & { readonly kafka: string; readonly metrics: string }>> {
+  return await launch(state, ["--kafka-port", `${await freePortRange(1)}`], env);
+}
+
+async function launch<File extends object>(
+  state: string,
+  flags: readonly string[],
+  env: Record<string, string> = {},
+): Promise<Launched<File>> {
   const launcher = new ServerProcess({
     module: "broker/dev/dev.ts",
-    args: ["--cluster", "--port", "0", "--metrics-port", "0", "--state", state, ...flags],
+    args: ["--port", "0", "--metrics-port", "0", "--state", state, ...flags],
+    env,
   });
-  const read = (): ClusterFile | "ended" => {
+  const read = (): File | "ended" => {
     if (launcher.status !== null) return "ended";
     return JSON.parse(Deno.readTextFileSync(`${state}/dev.json`));
   };
