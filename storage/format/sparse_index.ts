@@ -12,6 +12,12 @@ const INDEX_ENTRY_BYTES = 16;
 const MAGIC = 0x464C_5349;
 const VERSION = 3;
 
+/** A record's offset, and its byte position in its segment. */
+export interface IndexEntry {
+  readonly offset: number;
+  readonly position: number;
+}
+
 /** Maps a sample of a segment's offsets to byte positions, in ascending order. */
 export class SparseIndex {
   readonly #offsets: number[] = [];
@@ -27,7 +33,7 @@ export class SparseIndex {
   }
 
   /** Offset and position of the last entry; `null` when there is none. */
-  get last(): { readonly offset: number; readonly position: number } | null {
+  get last(): IndexEntry | null {
     const at = this.#offsets.length - 1;
     return at < 0 ? null : { offset: this.#offsets[at]!, position: this.#positions[at]! };
   }
@@ -43,12 +49,21 @@ export class SparseIndex {
   }
 
   /** A record at or before `offset` from which to read forward; the first when there is none. */
-  find(offset: number): { readonly offset: number; readonly position: number } {
+  find(offset: number): IndexEntry {
+    return this.#lastUpTo(this.#offsets, offset);
+  }
+
+  /** A record that starts at or before the byte `position`; the first when there is none. */
+  findByPosition(position: number): IndexEntry {
+    return this.#lastUpTo(this.#positions, position);
+  }
+
+  #lastUpTo(values: readonly number[], limit: number): IndexEntry {
     let low = 0;
-    let high = this.#offsets.length;
+    let high = values.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (this.#offsets[middle]! <= offset) low = middle + 1;
+      if (values[middle]! <= limit) low = middle + 1;
       else high = middle;
     }
     if (low === 0) return { offset: this.base, position: SEGMENT_HEADER_BYTES };

@@ -8,7 +8,7 @@ import { FileWindow } from "../recovery/file_window.ts";
 import { readRecord, scanSegment } from "../recovery/segment_scan.ts";
 import type { DiskFile } from "../disk/disk.ts";
 import { readWhole } from "../disk/whole_file.ts";
-import { SparseIndex } from "../format/sparse_index.ts";
+import { type IndexEntry, SparseIndex } from "../format/sparse_index.ts";
 import { CorruptionError, StorageError } from "../storage_error.ts";
 import { RecordRun } from "../format/record_run.ts";
 import { BodyCollector, RunCollector } from "./log_bodies.ts";
@@ -261,6 +261,21 @@ async function readSegment(
   });
 }
 
+/** An indexed record of a sealed segment that starts at or before the byte `position`. */
+export function recordBefore(
+  state: LogState,
+  segment: Segment,
+  position: number,
+): Promise<IndexEntry> {
+  return state.environment.openSegments.use(segment.path, async (open) => {
+    const entry = (open.index ??= await loadIndex(state, segment, open.file))
+      .findByPosition(position);
+    const window = new FileWindow(open.file, segment.bytes, MIN_WINDOW_BYTES);
+    if (await landsOn(window, segment, entry)) return entry;
+    return (open.index = await rebuildIndex(state, segment, open.file)).findByPosition(position);
+  });
+}
+
 /** The index of a sealed segment: its file, or where that is unusable a scan of the segment. */
 async function loadIndex(state: LogState, segment: Segment, file: DiskFile): Promise<SparseIndex> {
   const { disk, settings } = state.environment;
@@ -275,7 +290,7 @@ async function loadIndex(state: LogState, segment: Segment, file: DiskFile): Pro
 async function landsOn(
   window: FileWindow,
   segment: Segment,
-  entry: { offset: number; position: number },
+  entry: IndexEntry,
 ): Promise<boolean> {
   if (entry.position >= segment.bytes) return false;
   const cursor = new RecordCursor();
@@ -299,7 +314,7 @@ async function collect(
   state: LogState,
   segment: Segment,
   window: FileWindow,
-  entry: { offset: number; position: number },
+  entry: IndexEntry,
   start: number,
   budget: Budget,
   take: Take,

@@ -149,6 +149,12 @@ export class LogState {
     return sealed[low]!;
   }
 
+  /** Drops the derived state of the records below the base. */
+  forgetRemoved(): void {
+    this.producers?.forgetBelow(this.base);
+    this.landmarks.forgetBelow(this.base);
+  }
+
   /** Throws `TrimmedError` for an offset below the base. */
   checkHeld(offset: number): void {
     if (offset < this.base) throw new TrimmedError(this.label, offset, this.base);

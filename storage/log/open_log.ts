@@ -11,6 +11,7 @@ import { openProducers } from "./metadata/producer_state.ts";
 import { createSegment, segmentOf } from "./segment.ts";
 import { checkLogSettings } from "./settings.ts";
 import type { LogEnvironment } from "./settings.ts";
+import { removeDraft } from "./shorten.ts";
 
 /** Returns the state for `SegmentLog.open`, and the recovery plan that was applied. */
 export async function openLog(
@@ -26,6 +27,7 @@ export async function openLog(
   if (plan.newest === null) await disk.makeDirectory(directory);
   const promises = await readPromises(disk, directory, plan.newest?.next ?? base, label);
   await applyPlan(disk, directory, plan, counters);
+  removeDraft(disk, directory);
   const { newest } = plan;
   const active = newest === null
     ? await createSegment(disk, {

@@ -1,5 +1,5 @@
-// Removes a log's oldest records, by offset or by retention policy (spec/storage.md §12). Only
-// whole sealed segments are removed, oldest first and each durably, so a crash never leaves a gap.
+// Removes a log's oldest records, by offset or by retention policy (spec/storage.md §12).
+// Sealed segments are removed oldest first and each durably, so a crash never leaves a gap.
 // A segment becomes unreadable before it is unlinked. The active segment is never removed, so a
 // retention policy rolls it long before it is full.
 
@@ -36,6 +36,11 @@ export function partBytes({ maxBytes }: RetentionPolicy, segmentBytes: number): 
   return Math.min(segmentBytes, Math.max(MIN_PART_BYTES, Math.ceil(maxBytes / PARTS)));
 }
 
+/** The bytes that size retention always leaves of a log, however large its segments are. */
+export function keptBytes(maxBytes: number): number {
+  return Math.max(maxBytes - partBytes({ maxBytes }, Infinity), Math.floor(maxBytes / 2));
+}
+
 /** Whether the active segment must be rolled. `sinceMicros` is its first record's time. */
 export function isRollDue(
   activeBytes: number,
@@ -58,11 +63,13 @@ export function countExpired(
   policy: RetentionPolicy,
   nowMicros: number,
 ): number {
+  const { maxBytes } = policy;
   let bytes = activeBytes;
   for (const segment of sealed) bytes += segment.bytes;
   let count = 0;
   for (const segment of sealed) {
-    const tooMany = policy.maxBytes !== undefined && bytes > policy.maxBytes;
+    const tooMany = maxBytes !== undefined && bytes > maxBytes &&
+      bytes - segment.bytes >= keptBytes(maxBytes);
     const age = nowMicros - segment.newestTimestampMicros;
     const tooOld = policy.maxAgeMicros !== undefined && age > policy.maxAgeMicros;
     // Never expire a segment whose time is unknown.
@@ -73,13 +80,14 @@ export function countExpired(
   return count;
 }
 
-/**
- * Hides the `count` oldest sealed segments from readers and queues them for removal, except those
- * with records that are uncommitted or that a snapshot has yet to read.
- */
+/** The lowest offset that is uncommitted or that a snapshot has yet to read. */
+export function removableBelow(state: LogState): number {
+  return Math.min(state.generations.floor, ...Array.from(state.readers, (at) => at.position));
+}
+
+/** Hides up to `count` of the oldest sealed segments from readers and queues them for removal. */
 export function condemn(state: LogState, count: number): number {
-  const unread = Array.from(state.readers, ({ position }) => position);
-  const going = Math.min(count, countBelow(state, Math.min(state.generations.floor, ...unread)));
+  const going = Math.min(count, countBelow(state, removableBelow(state)));
   state.condemned.push(...state.sealed.splice(0, going));
   return going;
 }

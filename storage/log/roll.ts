@@ -9,6 +9,7 @@ import { saveProducers } from "./metadata/producer_state.ts";
 import { createSegment, writeFileSynced } from "./segment.ts";
 import type { ActiveSegment } from "./segment.ts";
 import { SEGMENT_HEADER_BYTES } from "../format/segment_header.ts";
+import type { SparseIndex } from "../format/sparse_index.ts";
 
 /** Seals the active segment and starts a new one of `version` or newer. */
 export async function rollSegment(state: LogState, version: number): Promise<void> {
@@ -42,7 +43,7 @@ export async function rollSegment(state: LogState, version: number): Promise<voi
     // A roll that only upgrades the version can leave an empty segment, which must not be sealed.
     const empty = old.next === old.base;
     (empty ? state.condemned : state.sealed).push(sealed);
-    if (!empty) await writeIndex(state, old);
+    if (!empty) await writeIndex(state, old.indexPath, old.index);
     state.mark.advance({ segment: active.id, syncedBytes: SEGMENT_HEADER_BYTES });
     counters.segmentRolls++;
     await saveProducers(state);
@@ -73,9 +74,10 @@ export async function newActive(
   }
 }
 
-async function writeIndex(state: LogState, segment: ActiveSegment): Promise<void> {
+/** Writes the index file of a sealed segment, if the disk allows. */
+export async function writeIndex(state: LogState, path: string, index: SparseIndex): Promise<void> {
   try {
-    await writeFileSynced(state.environment.disk, segment.indexPath, segment.index.encode());
+    await writeFileSynced(state.environment.disk, path, index.encode());
   } catch (error) {
     // Recovery rebuilds the index.
     if (!(error instanceof StorageError)) throw error;

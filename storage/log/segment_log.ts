@@ -31,6 +31,7 @@ import {
 } from "./retention.ts";
 import type { RetentionGuard, RetentionPolicy } from "./retention.ts";
 import { rollSegment } from "./roll.ts";
+import { planShortening, shortenOldest } from "./shorten.ts";
 import { writeAll, writeInBackground } from "../disk/write_all.ts";
 import { SnapshotFile } from "./metadata/snapshot_file.ts";
 import { StoredBatch } from "./stored_records.ts";
@@ -334,7 +335,7 @@ export class SegmentLog {
   }
 
   /**
-   * Removes the segments that `policy` expires at `nowMicros` or that a committed trim hides, and
+   * Removes the records that `policy` expires at `nowMicros` or that a committed trim hides, and
    * resolves to the bytes freed. Rolls the active segment if due, so that it can be removed later.
    */
   async retain(
@@ -352,11 +353,16 @@ export class SegmentLog {
     try {
       const expired = countExpired(sealed, active.bytes, policy, nowMicros);
       const going = sealed.slice(0, Math.max(expired, countBelow(this.#state, hidden)));
-      const until = going.at(-1)?.next ?? 0;
+      const shortening = await planShortening(this.#state, going.length, policy);
+      if (shortening !== null) going.push(shortening.segment);
+      const until = shortening?.first.offset ?? going.at(-1)?.next ?? 0;
       const hasHeaders = going.some(({ version }) => version >= EXTENDED_VERSION);
       const needed = guard === undefined || until === 0 ? until : await guard(until, hasHeaders);
       this.#state.check();
-      const bytes = await this.#remove(countBelow(this.#state, Math.min(until, needed)));
+      let bytes = await this.#remove(countBelow(this.#state, Math.min(until, needed)));
+      if (shortening !== null && needed >= until) {
+        bytes += await shortenOldest(this.#state, this.#operations, shortening);
+      }
       this.isOverfull = needed < until && this.bytes > (policy.maxBytes ?? Infinity);
       counters.retentionBytesReclaimed += bytes;
       if (isDue) await this.roll();
@@ -505,8 +511,7 @@ export class SegmentLog {
   #remove(count: number): Promise<number> {
     const state = this.#state;
     state.environment.counters.retentionSegmentsDeleted += condemn(state, count);
-    state.producers?.forgetBelow(state.base);
-    state.landmarks.forgetBelow(state.base);
+    state.forgetRemoved();
     const removal = this.#removal.then(() => removeCondemned(state));
     this.#removal = removal.then(() => {}, () => {});
     return removal;

@@ -239,6 +239,31 @@ Deno.test("retention limits hold for any segment size, even on an idle log", asy
   }
 });
 
+Deno.test("lowering the size limit keeps the newest records, also for running reads", async () => {
+  await withFolder(async (directory) => {
+    const shared = environment({});
+    let log = await SegmentLog.open(shared, directory, "l");
+    const values = Array.from({ length: 4000 }, (_, at) => `${at}`.padEnd(1000));
+    await log.append(values.map((value) => plain(value)));
+    let isRetaining = true;
+    const reading = (async () => {
+      while (isRetaining) assertEquals(texts((await log.read(3500)).records), values.slice(3500));
+    })();
+    let freed = 0;
+    const before = log.bytes;
+    for (let pass = 0; pass < 2; pass++) freed += await log.retain({ maxBytes: 1_000_000 }, 0);
+    isRetaining = false;
+    await reading;
+    const { base, bytes } = log;
+    assert(bytes >= 875_000 && bytes <= 1_000_000 && freed >= before - bytes, `${bytes} bytes`);
+    await assertRejects(() => log.read(base - 1), TrimmedError);
+    await log.close();
+    log = await SegmentLog.open(shared, directory, "l");
+    assertEquals(texts(await everything(log)), values.slice(base));
+    await log.close();
+  });
+});
+
 Deno.test("a truncation at any offset leaves exactly the records before it", async () => {
   for (let cut = 0; cut <= 10; cut++) {
     await withFolder(async (directory) => {

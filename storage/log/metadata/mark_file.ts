@@ -27,9 +27,11 @@ export class MarkFile {
   readonly #file: DiskFile;
   readonly #buffer = new ArrayBuffer(DURABLE_MARK_BYTES);
   #isSynced = true;
+  #latest: DurableMark;
 
-  private constructor(file: DiskFile) {
+  private constructor(file: DiskFile, mark: DurableMark) {
     this.#file = file;
+    this.#latest = mark;
   }
 
   /**
@@ -43,7 +45,7 @@ export class MarkFile {
   ): Promise<MarkFile> {
     const path = `${directory}/${MARK_FILE}`;
     const file = disk.open(path, disk.fileSize(path) === null ? "create" : "write", true);
-    const opened = new MarkFile(file);
+    const opened = new MarkFile(file, mark);
     if (isThere) return opened;
     await opened.moveBack(mark);
     await disk.syncDirectory(directory);
@@ -66,6 +68,12 @@ export class MarkFile {
     this.#isSynced = true;
   }
 
+  /** Makes the latest mark durable. */
+  async persist(): Promise<void> {
+    this.#write(this.#latest);
+    await this.#file.sync();
+  }
+
   /** Makes the mark durable, unless it was not moved, and closes the file. */
   async close(): Promise<void> {
     try {
@@ -77,6 +85,7 @@ export class MarkFile {
 
   #write(mark: DurableMark): void {
     this.#isSynced = false;
+    this.#latest = mark;
     const bytes = encodeDurableMark(mark, this.#buffer);
     writeAll(this.#file, bytes, bytes.length, 0);
   }

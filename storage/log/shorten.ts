@@ -1,0 +1,105 @@
+// Removes the oldest records of a log's first segment, by replacing the file with a copy of the
+// rest (spec/storage.md §12). Size retention needs this for a segment that is too large to remove
+// whole. The copy is verified and fsynced before one rename installs it, so a crash leaves either
+// the old segment or the new one.
+
+import { writeAll, writeInBackground } from "../disk/write_all.ts";
+import { encodeSegmentHeader, SEGMENT_HEADER_BYTES } from "../format/segment_header.ts";
+import type { IndexEntry } from "../format/sparse_index.ts";
+import { FileWindow } from "../recovery/file_window.ts";
+import { readSegmentHeader, scanSegment } from "../recovery/segment_scan.ts";
+import type { Disk, DiskFile } from "../disk/disk.ts";
+import { recordBefore } from "./log_read.ts";
+import type { LogState } from "./log_state.ts";
+import { moveRecordedBase } from "./metadata/base_marker.ts";
+import type { OperationQueue } from "./operation_queue.ts";
+import { keptBytes, removableBelow, type RetentionPolicy } from "./retention.ts";
+import { writeIndex } from "./roll.ts";
+import type { Segment } from "./segment.ts";
+
+const DRAFT_FILE = "segment.tmp";
+
+/** Removes the copy of a shortening that did not finish. */
+export function removeDraft(disk: Disk, directory: string): void {
+  const path = `${directory}/${DRAFT_FILE}`;
+  if (disk.fileSize(path) !== null) disk.unlink(path);
+}
+
+/** A sealed segment, and the record that is to become its first. */
+export interface Shortening {
+  readonly segment: Segment;
+  readonly first: IndexEntry;
+}
+
+/** What brings a log within its size limit once its `removed` oldest segments are gone, if any. */
+export async function planShortening(
+  state: LogState,
+  removed: number,
+  { maxBytes = Infinity }: RetentionPolicy,
+): Promise<Shortening | null> {
+  const segment = state.sealed[removed];
+  const left = state.sealed.slice(0, removed).reduce((sum, { bytes }) => sum - bytes, state.bytes);
+  if (segment === undefined || left <= maxBytes) return null;
+  const first = await recordBefore(state, segment, left - keptBytes(maxBytes));
+  return first.offset > segment.base ? { segment, first } : null;
+}
+
+/**
+ * Applies a shortening and resolves to the bytes freed. Does nothing if the records that it removes
+ * are still needed, or if the segment is no longer the log's oldest.
+ */
+export async function shortenOldest(
+  state: LogState,
+  operations: OperationQueue,
+  { segment, first }: Shortening,
+): Promise<number> {
+  const { directory, cuts, environment: { disk, openSegments } } = state;
+  const bytes = SEGMENT_HEADER_BYTES + segment.bytes - first.position;
+  const isAllowed = () =>
+    !state.closed && state.cuts === cuts && state.sealed[0] === segment &&
+    state.condemned.length === 0 && first.offset <= removableBelow(state);
+  if (!isAllowed()) return 0;
+  // A copy that fills the disk would fail the writes of other logs.
+  if (2 * bytes > (disk.space?.(directory)?.freeBytes ?? Infinity)) return 0;
+  const draft = `${directory}/${DRAFT_FILE}`;
+  const file = disk.open(draft, "create");
+  try {
+    const index = await copy(state, segment, first, file).finally(() => file.close());
+    return await operations.run(async () => {
+      if (!isAllowed()) return 0;
+      // After a crash, an older mark could claim more bytes of the segment than the copy has.
+      await state.mark.persist();
+      if (isAllowed()) await moveRecordedBase(disk, directory, first.offset);
+      if (!isAllowed()) return 0;
+      disk.rename(draft, segment.path);
+      // Reads in progress keep the old file open.
+      openSegments.drop(segment.path);
+      state.sealed[0] = { ...segment, base: first.offset, bytes };
+      state.forgetRemoved();
+      await writeIndex(state, segment.indexPath, index);
+      await disk.syncDirectory(directory);
+      return segment.bytes - bytes;
+    });
+  } finally {
+    removeDraft(disk, directory);
+  }
+}
+
+/** Durably writes the records of `segment` from `first` on to `file`; resolves to their index. */
+async function copy(state: LogState, segment: Segment, first: IndexEntry, file: DiskFile) {
+  const { label, environment: { openSegments, settings: { indexSpacingBytes } } } = state;
+  let length = SEGMENT_HEADER_BYTES;
+  await openSegments.use(segment.path, async ({ file: source }) => {
+    const header = readSegmentHeader(source, segment.bytes, label, segment.id);
+    writeAll(file, encodeSegmentHeader({ ...header, base: first.offset }), length, 0);
+    const window = new FileWindow(source, segment.bytes);
+    for (let position = first.position; position < segment.bytes; position = window.end) {
+      await window.load(position, 1);
+      await writeInBackground(file, window.bytes.subarray(0, window.end - position), length);
+      length += window.end - position;
+    }
+  });
+  await file.sync();
+  const request = { label, segment: segment.id, file, length, repair: null, indexSpacingBytes };
+  return (await scanSegment(request)).index!;
+}
