@@ -69,7 +69,7 @@ interface Registered extends Terms {
 }
 
 /** Used until the control plane's first response. */
-const FIRST_TERMS: Terms = { heartbeat_interval_ms: 5000, expiry_timeout_ms: 15_000 };
+export const FIRST_TERMS: Terms = { heartbeat_interval_ms: 5000, expiry_timeout_ms: 15_000 };
 const REGISTER_TIMEOUT_MS = 5000;
 
 /** One broker's membership. */
@@ -94,6 +94,11 @@ export class Membership {
   /** Milliseconds since the last accepted heartbeat was sent, or since the start. */
   get heartbeatAgeMs(): number {
     return elapsedMs(this.#accepted, this.#options.now());
+  }
+
+  /** After how many silent milliseconds the control plane declares a broker down. */
+  get expiryTimeoutMs(): number {
+    return this.#terms.expiry_timeout_ms;
   }
 
   /**

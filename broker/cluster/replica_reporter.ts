@@ -11,8 +11,6 @@ import { ControlPlaneError } from "./control_plane/control_plane_client.ts";
 
 /** Shards in one request. */
 const MAX_SHARDS = 256;
-/** An unchanged report is repeated after this, well before the control plane considers it stale. */
-const REPEAT_MS = 10_000;
 /** Pause between two requests, so that a burst of changes is sent together. */
 const PAUSE_MS = 100;
 const TIMEOUT_MS = 5000;
@@ -29,8 +27,10 @@ export interface ReplicaReporterOptions {
   readonly node: string;
   readonly controlPlane: ControlPlane;
   readonly reported: Reported;
-  /** Milliseconds between two full reports. */
+  /** Milliseconds between two full reports, unless the expiry timeout needs them sooner. */
   readonly tickMs: number;
+  /** The control plane's expiry timeout. It considers a report stale after about twice that. */
+  readonly expiryTimeoutMs: () => number;
   readonly log: Logger;
   /** Monotonic milliseconds. */
   readonly nowMs: () => number;
@@ -69,6 +69,11 @@ export class ReplicaReporter {
     this.#options = options;
   }
 
+  /** An unchanged report is repeated after this, so that one failed request does not age it out. */
+  get #repeatMs(): number {
+    return this.#options.expiryTimeoutMs() * 2 / 3;
+  }
+
   /** Checks for urgent changes now. */
   wake(): void {
     this.#waking.abort();
@@ -76,14 +81,15 @@ export class ReplicaReporter {
 
   /** Reports until `signal` is aborted. */
   async run(signal: AbortSignal): Promise<void> {
-    const { tickMs, nowMs, sleep } = this.#options;
-    for (let tick = nowMs() + tickMs; !signal.aborted;) {
+    const { nowMs, sleep } = this.#options;
+    const nextTick = () => nowMs() + Math.min(this.#options.tickMs, this.#repeatMs);
+    for (let tick = nextTick(); !signal.aborted;) {
       await sleep(Math.max(0, tick - nowMs()), AbortSignal.any([signal, this.#waking.signal]));
       this.#waking = new AbortController();
       if (nowMs() < tick) await this.reportUrgent(signal);
       else {
         await this.reportAll(signal);
-        tick = nowMs() + tickMs;
+        tick = nextTick();
       }
       await sleep(PAUSE_MS, signal);
     }
@@ -114,7 +120,7 @@ export class ReplicaReporter {
       const sent = this.#sent.get(name);
       // Always repeat "cannot lead": a registration clears that report, and may arrive after it.
       if (status.leader_offset === undefined) return true;
-      return sent?.text !== JSON.stringify(status) || nowMs() - sent.atMs >= REPEAT_MS;
+      return sent?.text !== JSON.stringify(status) || nowMs() - sent.atMs >= this.#repeatMs;
     });
     await this.#send(due.map(([, status]) => status), signal);
   }

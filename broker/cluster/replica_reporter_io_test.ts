@@ -1,7 +1,7 @@
 // What a broker reports of its replicas, and when.
 
 import { silentLog } from "@felix/service";
-import { assertEquals } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import type { ShardReport } from "../replication/mod.ts";
 import { ControlPlane } from "./control_plane/control_plane_client.ts";
 import { ReplicaReporter } from "./replica_reporter.ts";
@@ -31,6 +31,7 @@ function play() {
     reports: [] as ShardReport[],
     changed: [] as ShardReport[],
     status: 200,
+    expiryTimeoutMs: 15_000,
     nowMs: 0,
     onLook: () => {},
   };
@@ -50,6 +51,7 @@ function play() {
       takeReports: () => state.changed.splice(0).map(ofStream),
     },
     tickMs: 2000,
+    expiryTimeoutMs: () => state.expiryTimeoutMs,
     log: silentLog,
     nowMs: () => state.nowMs,
     sleep: (ms, signal) => {
@@ -106,6 +108,24 @@ Deno.test("replica reporter: an unchanged report is repeated after ten seconds",
   told.state.nowMs = 10_000;
   await told.reportAll();
   assertEquals(told.shards(), [[0, 1]]);
+});
+
+Deno.test("replica reporter: a report stays fresh under any expiry timeout", async () => {
+  for (const expiryTimeoutMs of [600, 4000, 15_000]) {
+    await using told = play();
+    const { state, heard } = told;
+    Object.assign(state, { expiryTimeoutMs, reports: [report(0)] });
+    const stop = new AbortController();
+    let [count, sentMs] = [0, 0];
+    let lookedMs = 0;
+    state.onLook = () => {
+      if (heard.length > count) [count, sentMs] = [heard.length, lookedMs];
+      lookedMs = state.nowMs;
+      assert(lookedMs - sentMs <= 2 * expiryTimeoutMs, `stale at ${lookedMs}`);
+      if (count === 3) stop.abort();
+    };
+    await told.reporter.run(stop.signal);
+  }
 });
 
 Deno.test("replica reporter: only urgent changes are sent before the next tick", async () => {

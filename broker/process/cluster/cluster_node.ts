@@ -21,7 +21,7 @@ import {
 } from "../../cluster/control_plane/exchanged_credential.ts";
 import { keyFailover } from "../../cluster/control_plane/key_failover.ts";
 import { LogCollector } from "../../cluster/log_collector.ts";
-import { Membership } from "../../cluster/membership.ts";
+import { FIRST_TERMS, Membership } from "../../cluster/membership.ts";
 import { NodeCredential } from "../../cluster/control_plane/node_credential.ts";
 import type {
   NodeCredentialOptions,
@@ -183,6 +183,7 @@ export class ClusterLink {
         map,
         catalog,
         controlPlane,
+        expiryTimeoutMs: () => this.#membership?.expiryTimeoutMs ?? FIRST_TERMS.expiry_timeout_ms,
         log,
       });
       return true;

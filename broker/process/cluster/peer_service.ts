@@ -45,6 +45,8 @@ export interface PeerLinkOptions {
   readonly map: ClusterMap;
   readonly catalog: ListedCatalog;
   readonly controlPlane: ControlPlane;
+  /** The control plane's current expiry timeout for brokers. */
+  readonly expiryTimeoutMs: () => number;
   readonly log: Logger;
 }
 
@@ -84,6 +86,7 @@ export class PeerLink {
         takeReports: () => replication.driver.takeReports(),
       },
       tickMs: settings.controlplaneSyncIntervalMs,
+      expiryTimeoutMs: options.expiryTimeoutMs,
       log,
       nowMs: () => performance.now(),
       sleep: interruptibleSleep,

@@ -49,6 +49,7 @@ async function start(node: string, url: string, env: Readonly<Record<string, str
   const map = new ClusterMap({ node_id: node, addr: "127.0.0.1:1" }, `disk of ${node}`);
   const { catalog } = makeParts(settings, store, map, silentLog);
   const link = await PeerLink.open({
+    expiryTimeoutMs: () => 15_000,
     settings,
     identity,
     storage: { store, storeId: `disk of ${node}`, retention: {} },

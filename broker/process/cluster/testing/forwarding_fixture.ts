@@ -103,6 +103,7 @@ async function startLinked(node: string, options: LinkedOptions) {
     storage: options.copies && store ? { store, storeId: node, retention: {} } : null,
     map,
     catalog: parts.catalog,
+    expiryTimeoutMs: () => 15_000,
     controlPlane: new ControlPlane({ urls: ["http://127.0.0.1"], token: () => "t", fetch }),
     log: silentLog,
   });
