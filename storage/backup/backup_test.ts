@@ -145,3 +145,16 @@ Deno.test("a snapshot skips only a matching prefix and fails after truncation", 
   assertEquals(await positionAfterSkip(), 0, "the same payload at another time is another record");
   assert(await assertRejects(() => overtaken.read(1), StorageError, "truncated"));
 });
+
+Deno.test("a large restore is fsynced while it arrives, not only when a segment is full", async () => {
+  const open = () =>
+    LogStore.open({ disk: new SimulatedDisk(), root: "/data", nowMicros: () => 1, owner: "test" });
+  const [source, target] = [await (await open()).openLog("streams", KEY), await open()];
+  await source.append(Array.from({ length: 20 }, () => plain(1 << 20)));
+  const incoming = await target.receiveLog("streams", KEY, 0, {});
+  for (const snapshot = source.snapshot(); snapshot.position < snapshot.next;) {
+    await incoming.write((await snapshot.read(1 << 20)).bytes);
+  }
+  assertEquals(target.counters.syncs, 1);
+  await incoming.complete(20, []);
+});

@@ -11,6 +11,9 @@ import { StorageError } from "../storage_error.ts";
 /** Directory under a store's root for logs being restored. Emptied at every start. */
 export const INCOMING = "restoring";
 
+/** Fsync in the background this often, so that sealing a segment does not stall the transfer. */
+const SYNC_BYTES = 16 * 1024 * 1024;
+
 const EMPTY = new Uint8Array(0);
 
 /** A log being restored. Created by `LogStore.receiveLog`; finish with `install` or `discard`. */
@@ -26,6 +29,7 @@ export class IncomingLog {
   /** The offset after the records that have been verified. */
   #next: number;
   #writing: Promise<unknown> = Promise.resolve();
+  #unsyncedBytes = 0;
 
   /** `log` is open and empty in `directory`, which is to become `target`. */
   constructor(disk: Disk, log: SegmentLog, directory: string, target: string) {
@@ -53,6 +57,11 @@ export class IncomingLog {
     this.#writing = Promise.resolve(log.stageStored(batch));
     this.#writing.catch(() => {});
     this.#buffers.reverse();
+    this.#unsyncedBytes += batch.size;
+    if (this.#unsyncedBytes < SYNC_BYTES) return;
+    this.#unsyncedBytes = 0;
+    // A failed fsync fails the log, and so the next write.
+    log.flush().catch(() => {});
   }
 
   /**

@@ -74,18 +74,19 @@ export class BackupFolder {
    */
   async *read(piece: Piece): AsyncGenerator<Uint8Array, void, void> {
     const path = this.pathOf(piece);
-    await using file = await orElse(fs.open(path), null);
+    // Unlike `node:fs` in Deno, it reads on another thread.
+    using file = await orElse(Deno.open(path), null);
     if (file === null) throw damaged(`${path} is missing`);
     const size = Math.min(CHUNK_BYTES, piece.bytes);
     const buffers = [new Uint8Array(size), new Uint8Array(size)];
     let left = piece.bytes;
-    const readNext = () => file.read(buffers.reverse()[0]!, 0, Math.min(left, size));
+    const readNext = () => file.read(buffers.reverse()[0]!.subarray(0, left));
     let reading = readNext();
     let sum = 0;
     try {
       while (left > 0) {
-        const { buffer, bytesRead } = await reading;
-        if (bytesRead === 0) throw damaged(`${path} is too short`);
+        const [bytesRead, buffer] = [await reading, buffers[0]!];
+        if (bytesRead === null) throw damaged(`${path} is too short`);
         left -= bytesRead;
         // A failure is thrown when its chunk is awaited.
         if (left > 0) (reading = readNext()).catch(() => {});

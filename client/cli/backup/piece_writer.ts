@@ -34,10 +34,10 @@ export class PieceWriter {
       const options = { append: true, create: true, mode: 0o600 };
       this.#open = { name: piece.file, file: await Deno.open(this.#folder.pathOf(piece), options) };
     }
-    for (let at = 0; at < records.length;) {
-      at += await this.#open.file.write(records.subarray(at));
-    }
+    const { file } = this.#open;
+    const writing = file.write(records);
     const sums = { bytes: piece.bytes + records.length, crc32: crc32(records, piece.crc32) };
+    for (let at = await writing; at < records.length;) at += await file.write(records.subarray(at));
     pieces[pieces.length - (continues ? 1 : 0)] = { file: piece.file, ...sums, next, fingerprint };
   }
 
