@@ -1,6 +1,5 @@
-// The command `felix`: sends each sub-command to the room that knows it. Rule: a room is loaded
-// only when its command is called, so that looking at a log needs no client and the other way
-// round.
+// The `felix` command: dispatches each subcommand to the package that implements it. Packages are
+// loaded on demand, so `felix log` does not load the client, and vice versa.
 
 import manifest from "./package.json" with { type: "json" };
 

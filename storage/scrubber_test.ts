@@ -26,7 +26,7 @@ async function tenRecords() {
   return { corrupt, damagedAfter, warnings };
 }
 
-Deno.test("scrub: a step reads its budget, and a finding is reported once", async () => {
+Deno.test("scrub: each step keeps to its byte budget; damage is reported once", async () => {
   const { corrupt, damagedAfter, warnings } = await tenRecords();
   corrupt(".log", 190_000);
   assertEquals([await damagedAfter(8, 0), await damagedAfter(2, 0)], [0, 1]);

@@ -196,7 +196,10 @@ export class LogCollector {
     }
   }
 
-  /** Also under another node id, which an operator may yet give to this broker. */
+  /**
+   * Whether the replica set includes this broker's node id or its store id. The store may be listed
+   * under another node id, which an operator could still assign to this broker.
+   */
   #isMember({ set, stores }: AssignedShard): boolean {
     const { map, storeId } = this.#options;
     return [set.leader, ...set.followers].includes(map.nodeId) ||

@@ -34,7 +34,7 @@ Deno.test("an unreachable control plane: the log line names the cause", async ()
   assertStringIncludes(await failureOf(`http://127.0.0.1:${http}`), "Connection refused");
 });
 
-Deno.test("a control plane whose certificate has expired: the line says so", async () => {
+Deno.test("an expired control plane certificate is reported in the log", async () => {
   const authority = await createCertificateAuthority("a test");
   const { cert, key } = await issueCertificate(authority, {
     names: ["127.0.0.1"],

@@ -192,7 +192,7 @@ Deno.test("ST22: without waiting, an acked publish at a full queue is overloaded
   assertEquals(shard.tail, 1);
 });
 
-Deno.test("ST23: room after 1 s lets a waiting publish in; after 2 s it is overloaded", () => {
+Deno.test("ST23: a waiting publish is admitted after 1 s, but times out after 2 s", () => {
   const { pipeline, budget } = newPipeline({ queueDepth: 1, executors: 2 });
   const shard = newShard();
   const blocker = blockShard(shard);

@@ -241,7 +241,7 @@ class ResourceList {
     const existing = this.#findCreated(name);
     await this.#replace(name);
     const listed = namespaceIn(this.catalog.served(), this.scope)?.[this.kind];
-    // The `--catalog` file may list it too by now.
+    // Keep the logs if the `--catalog` file has since defined the same name.
     if (listed?.some((entry) => entry.name === name)) throw this.#isInFile(name);
     await this.catalog.removeLogs(this.scope, this.kind, existing);
     return new Response(null, { status: 204 });

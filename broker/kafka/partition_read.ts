@@ -63,7 +63,7 @@ export class PartitionRead {
     return this.#isFull && this.count > 0 ? this.#out!.lastOffset + 1 : null;
   }
 
-  /** Whether waiting cannot change it. */
+  /** Whether the read has hit its size limit or failed, so waiting for records cannot add to it. */
   get isFinal(): boolean {
     return this.#isFull || this.#errorCode !== ErrorCode.NONE;
   }
@@ -75,7 +75,7 @@ export class PartitionRead {
     return !shard.active || this.#next < end || this.#next > log.tail;
   }
 
-  /** Adds the records that are there and fit, or finds the error. */
+  /** Adds the available records that fit the limits, or sets the error code. */
   async fill(room: Room, broker: BrokerContext): Promise<void> {
     const { shard, log, start, end } = this.partition!;
     try {

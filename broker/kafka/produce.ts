@@ -1,6 +1,6 @@
 // Produce and InitProducerId (spec/kafka.md §6). Rules: a batch is one append of the publish
 // pipeline, stored whole or not at all; `acks=all` is answered only once a majority has it; while
-// the pipeline or a quota has no room, the connection's next request waits.
+// the pipeline or a quota has no capacity, the connection's next request waits.
 
 import { decodeBatches, ErrorCode, KafkaError } from "@felix/kafka";
 import type { Request, Response } from "@felix/kafka";
@@ -194,7 +194,7 @@ async function submit(limits: Produce, append: Append): Promise<{ result: Promis
   }
 }
 
-/** Submits a batch once. `admitted` is false if the pipeline had no room for it. */
+/** Submits a batch once. `admitted` is false if the pipeline had no capacity for it. */
 function offer(
   { call: { kafka: { broker }, caller, link } }: Produce,
   { partition, batch, producerId, stamp }: Append,

@@ -12,7 +12,7 @@ const MAX_CONNECTION_BYTES = 4 * 1024 * 1024;
 const MAX_LISTENER_BYTES = 64 * 1024 * 1024;
 const KEEP_MS = 2000;
 
-/** Returns the prepared equivalent of a read, if there is one that fits, and takes its room. */
+/** Returns a matching prefetched read, if one fits in `room`, and deducts its size from `room`. */
 export type Prepared = (read: PartitionRead, room: Room) => PartitionRead | undefined;
 
 /** What all connections of a listener share. */

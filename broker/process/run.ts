@@ -28,7 +28,7 @@ import { Workers } from "./workers/workers.ts";
 
 const LAST_SCRAPE_MS = 1000;
 
-/** Runs until told to stop; resolves with the exit code. */
+/** Runs until shutdown is requested; resolves with the exit code. */
 export async function runBroker(
   settings: BrokerSettings,
   prepared: Prepared,
@@ -201,7 +201,7 @@ async function bindProbes(
   }
 }
 
-/** Resolves with the exit code when the broker has been told to stop and has drained. */
+/** Resolves with the exit code once shutdown was requested and the broker has drained. */
 async function stopped(
   { broker, kafkaPort }: Serving,
   { settings, catalog, store, metrics, log }: Parts,

@@ -6,7 +6,7 @@ import { SimulatedDisk, StorageError } from "@felix/storage";
 import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
 import { faultyDisk } from "./storage_faults.ts";
 
-Deno.test("a disk syncs and writes until a file says that it fails", async () => {
+Deno.test("a fault file injects write and fsync failures into a disk", async () => {
   await using folder = await temporaryFolder();
   const path = `${folder.path}/faults`;
   const ask = (...lines: string[]) => Deno.writeTextFileSync(path, lines.join("\n"));

@@ -71,7 +71,7 @@ export interface ReplicationRefusal {
 
 /** A replica's response. */
 export type LogAnswer =
-  /** Everything below `durable` is the leader's, and as safe as the log's fsync mode says. */
+  /** Records below `durable` match the leader's and are stored according to the fsync mode. */
   | { readonly kind: "stored"; readonly durable: number }
   | {
     readonly kind: "fenced";

@@ -208,7 +208,7 @@ export class Replica {
   /** Answers a broker that leads the shard, or is about to. */
   async answer(sender: Leadership, name: ShardLogName, request: LogRequest): Promise<LogAnswer> {
     const lease = request.kind === "fence" && name === "cache" ? request.lease : undefined;
-    // Also from a leader that has been replaced: its successor may be waiting.
+    // Accept a release even from a deposed leader: its successor may be waiting for it.
     if (lease === "release") this.#grants?.release(this.shard, sender);
     const logs = this.#logs;
     if (logs === null || !this.isMember) return this.#refuseClosed(sender, request);
@@ -475,7 +475,7 @@ export class Replica {
     this.#cancelRetry = this.#setup.later(delayMs, () => this.#reconcile());
   }
 
-  /** Leads as `set` says, or finds that it must not; false: to be tried again. */
+  /** Takes up leadership of `set`, or resigns if it must not lead; `false` means retry later. */
   async #lead(logs: ShardLogs, set: ReplicaSet): Promise<boolean> {
     const before = this.leader?.set;
     if (before?.generation === set.generation) {

@@ -15,7 +15,7 @@ export function labelOf({ kind, tenant, namespace, name, shard }: ReplicatedShar
   return `${kind} ${tenant}/${namespace}/${name}/${shard}`;
 }
 
-/** The leadership has ended. `isWritten`: the records may be committed all the same. */
+/** The leadership has ended. `isWritten`: the records may still be committed. */
 export class NotLeadingError extends Error {
   override readonly name = "NotLeadingError";
 

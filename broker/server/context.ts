@@ -14,7 +14,7 @@ import type { QuickRequest } from "./caches/cache_fast_path.ts";
 import type { Quotas } from "./quotas/quotas.ts";
 import type { TurnQueue } from "./output/turn.ts";
 
-/** What a broker's process knows of itself, its storage and certificates; absent: unknown. */
+/** Health data about the broker's process, storage and certificates. Absent fields are unknown. */
 export interface BrokerHealth {
   /** Its release. */
   readonly version?: string;

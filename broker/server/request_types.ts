@@ -65,7 +65,7 @@ export interface LogRow<Request> extends HandledRow<Request, LogCall> {
 /** Served by the leader of a stream's shard, once a majority has confirmed that it still leads. */
 export interface JournalRow<Request> extends HandledRow<Request, JournalCall> {
   readonly owner: "journal";
-  /** All are needed. */
+  /** The caller must have all of these permissions. */
   readonly permissions:
     readonly ("group.read" | "group.consume" | "group.manage" | "stream.publish")[];
   /** It cannot create the group that it names, so the quota of groups does not apply. */

@@ -28,7 +28,7 @@ export function storageRefusal(
     const message = `${operation} not served: ${DISK_FULL_MESSAGE}`;
     return { code: "storage", message, retry: "retry", reason: "disk_full" };
   }
-  // A failed flush leaves it open whether the record is there; everything else wrote nothing.
+  // After a failed fsync the record may or may not be stored; other failures wrote nothing.
   const unsure = code === "sync_failed";
   const message = unsure
     ? `${operation} not served: whether it was stored is known only after a restart`

@@ -4,7 +4,7 @@ import { assertEquals, assertRejects } from "@std/assert";
 import { type Transport, webSocketTransport } from "@felix/transport";
 import { connect } from "../connect.ts";
 
-Deno.test("a slow WebSocket handshake is the only one to its broker", async () => {
+Deno.test("no second dial starts while a WebSocket handshake is pending", async () => {
   let [pending, mostPending] = [0, 0];
   const transport: Transport = {
     ...webSocketTransport,

@@ -12,7 +12,7 @@ import type { CallOptions, StreamRouting } from "../types.ts";
 import { type AddCall, JobProducer, randomName, sizeOf } from "./job_producer.ts";
 import { ResultWaits } from "./result_waits.ts";
 
-/** With more bytes of unanswered jobs, further calls are refused. */
+/** Limit on the bytes of unacknowledged jobs; beyond it, calls are refused. */
 const MAX_PENDING_BYTES = 256 * 1024 * 1024;
 
 /** A job, and its shard: by number, by routing key, or any (`null`). */
@@ -25,7 +25,7 @@ export interface RoutedJob {
 export interface PlacedJob {
   readonly shard: number;
   readonly receipt: JobReceipt;
-  /** The log that it was added to, if the broker said. */
+  /** The log that it was added to, if the broker reported it. */
   readonly logId?: string | undefined;
 }
 

@@ -398,7 +398,7 @@ export interface ScheduleRule {
   readonly timeZone?: string | undefined;
   /** At each multiple of this interval since the Unix epoch; at least 100. */
   readonly everyMs?: number | undefined;
-  /** Ticks that are made up after an outage; default `one`. `all` is at most 1,000. */
+  /** Missed ticks to run after an outage; default `one`. `all` is at most 1,000. */
   readonly missed?: "one" | "none" | "all" | undefined;
   /** No tick is before this time. */
   readonly startAt?: Date | number | undefined;

@@ -31,7 +31,7 @@ export class BrokerWriters {
   readonly #windows = new WeakMap<Link, Window>();
   readonly #writers = new Set<PublishWriter>();
 
-  /** No streams yet; `depth` bounds unanswered publishes where the broker grants no window. */
+  /** `depth` limits the publishes in flight if the broker grants no publish window. */
   constructor(options: {
     broker: Broker;
     pools: PoolSettings;

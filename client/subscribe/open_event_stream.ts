@@ -51,7 +51,7 @@ export interface EventStreamRequest<T extends StartedType> {
   readonly guard: CallGuard;
   /** Default: the client's policy. */
   readonly policy?: ResolvedPolicy;
-  /** Throws when the broker at the other end cannot serve it. */
+  /** Throws if the broker on `link` cannot serve this request. */
   check(link: Link): void;
 }
 

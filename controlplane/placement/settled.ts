@@ -18,8 +18,8 @@ function isHeld(report: ReplicaReport, assignment: ShardAssignment, offset: numb
 }
 
 /**
- * Carries the settled state over from earlier reports of the same generation. Without it, a set of
- * two could not be repaired after losing one.
+ * Records in `report` whether the replica set is settled (see the file header). It stays settled
+ * for the whole generation; otherwise a set of two replicas could not be repaired after losing one.
  */
 export function noteSettled(
   held: ReplicaReport | undefined,
@@ -35,8 +35,8 @@ export function noteSettled(
 }
 
 /**
- * Carries the settled state into `after` if its voters are those of `before`. A set of two that has
- * lost one could not prove it again.
+ * Keeps the replica set settled in the assignment `after` if its voters are unchanged. A set of two
+ * replicas that has lost one could not become settled again.
  */
 export function carrySettled(
   held: ReplicaReport,

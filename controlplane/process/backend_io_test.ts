@@ -1,4 +1,4 @@
-// A control plane that is told to use PostgreSQL: it starts only on a store that it has already.
+// A control plane configured for PostgreSQL starts only if it already has a local store.
 
 import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { poll } from "../../tests/support/poll.ts";

@@ -108,7 +108,7 @@ const BATCHES = [1, 64];
 const CACHE_PAYLOADS = [0, 256, 4096];
 const CONCURRENCY = 32;
 
-/** Rows that move their bytes once or twice move more of them, to last long enough. */
+/** Volume multipliers for ingest and single-subscriber runs, which would otherwise be too short. */
 const INGEST_TIMES = 4;
 const SINGLE_FANOUT_TIMES = 2;
 

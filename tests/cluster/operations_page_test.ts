@@ -167,7 +167,7 @@ Deno.test("recovery from copied directories, damaged logs and lost brokers", asy
   });
   await machines.expectRecords(records);
 
-  // The whole cluster comes back from the copies, but the brokers of two machines never do.
+  // Restore the whole cluster from backups, except for the broker data of two machines.
   await Promise.all([1, 2, 3].map((id) => machines.kill(id)));
   for (const id of [1, 2, 3]) await putBack(id, "metadata");
   await putBack(3, "broker");

@@ -26,7 +26,7 @@ testWithPermissions(
     await test.step("calls wait for the creation, in order", async () => {
       const orders = client.stream("orders", create);
       const sent = [0, 1, 2].map((at) => orders.publish(`${at}`));
-      // A flush waits for the creation and the transport; only the acks say that a read sees them.
+      // A flush waits for creation and sending; only the acks guarantee that reads see the records.
       await client.flush();
       assertEquals((await admin.streams.get("orders")).name, "orders");
       await Promise.all(sent);

@@ -57,7 +57,7 @@ Deno.test({
     let peak = 0;
     let requestId = 0;
     const reading = countUntil(quickEvents, 1, (count) => read = count);
-    reading.catch(() => {}); // Told when it is awaited; a failure before that has its own message.
+    reading.catch(() => {}); // Rethrown when awaited; an earlier failure has its own message.
     const publishBatch = async (batch: readonly Uint8Array[]): Promise<void> => {
       await publisher.send(publish({ payloads: batch, requestId: ++requestId }));
       assertEquals(readAck(await publisher.frame()).ok, true);
@@ -160,7 +160,7 @@ Deno.test({
           }
         }
       })();
-      reading.catch(() => {}); // Told when it is awaited.
+      reading.catch(() => {}); // Rethrown when awaited.
       await poll(async () => {
         await publisher.send(publish({ payloads: [new Uint8Array(1)], requestId: 0 }));
         return readAck(await publisher.frame()).ok;
@@ -184,7 +184,7 @@ Deno.test({
           await publisher.send(publish({ payloads: [numbered(sent)] }));
         }
       })();
-      sending.catch(() => {}); // Told when it is awaited.
+      sending.catch(() => {}); // Rethrown when awaited.
       let before = -1;
       let unchanged = 0;
       await poll(async () => {

@@ -121,7 +121,7 @@ interface Suspect {
   readonly piece: readonly Entry[];
 }
 
-/** Tells whether a value may not be where it was found, or not at that time. */
+/** Whether a value is invalid at the place or time at which it was observed. */
 type IsWrong = (writer: Append | undefined, object: string, seenMs: number) => boolean;
 
 /** Every value in the final logs and in reads that `isWrong`. */

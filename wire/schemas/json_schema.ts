@@ -26,7 +26,7 @@ export interface JsonMember {
   readonly name: string;
   /** `,"name":`, as every encoder writes it. */
   readonly lead: Uint8Array;
-  /** `lead` without its comma. */
+  /** `"name":`, the prefix for an object's first member, which has no leading comma. */
   readonly firstLead: Uint8Array;
   readonly shape: JsonShape;
   /**

@@ -15,7 +15,7 @@ export type AdmissionResult = "room" | "connection_bytes" | "process_bytes" | "q
 export class Admission {
   /** Bytes charged in the whole process. */
   usedBytes = 0;
-  /** Publishes waiting for room. */
+  /** Publishes waiting for capacity. */
   waiting = 0;
   /** Whether capacity has been freed since the waiting publishes were last checked. */
   freed = false;
@@ -31,7 +31,7 @@ export class Admission {
     this.#limitBytes = limitBytes;
   }
 
-  /** Charges the budgets for `publish` if there is room everywhere. */
+  /** Charges the budgets for `publish` if all of them have capacity. */
   enter(publish: QueuedPublish): AdmissionResult {
     const { budget } = publish.job;
     const { tenant } = publish.lane;

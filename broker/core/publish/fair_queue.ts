@@ -17,7 +17,7 @@ export interface QueuedJob {
 /** The states of a lane. */
 const IDLE = 0; // no jobs
 const READY = 1; // has jobs and stands in its tenant's list
-const BUSY = 2; // somebody holds it
+const BUSY = 2; // an executor is running its jobs
 const PARKED = 3; // has jobs, but they cannot run until `unpark`
 
 /** The jobs of one shard in order of arrival. */
@@ -75,7 +75,7 @@ export class FairQueue<Job extends QueuedJob> {
     return new Lane<Job>(queue);
   }
 
-  /** Whether `tenant` may queue one more job: it may borrow idle room but not the last share. */
+  /** Whether `tenant` may queue another job. It may exceed its share while one share stays free. */
   admits(tenant: TenantQueue<Job>): boolean {
     if (this.queued >= this.#capacity) return false;
     return tenant.queued < this.#share || this.queued + this.#share < this.#capacity;

@@ -1,6 +1,6 @@
 // Producers that send everything again until it is acknowledged, on a disk that fills up, fails and
-// loses what was not synced, at random: every batch ends up in the log once, where its answer said
-// (spec/semantics.md §5.1, README B13).
+// loses what was not synced, at random: every batch ends up in the log once, at the acknowledged
+// offset (spec/semantics.md §5.1, README B13).
 
 import { assert, assertEquals } from "@std/assert";
 import { CRASH_SHAPES, type LogRecord, RecordKind, SimulatedDisk } from "@felix/storage";

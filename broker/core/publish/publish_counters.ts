@@ -6,7 +6,7 @@ export const MAX_APPEND_JOBS = 64;
 /** Row of the tenants past the bound. */
 export const OVERFLOW_TENANT = "_overflow";
 
-/** Publishes of one tenant that found no room. */
+/** Publishes of one tenant that found no capacity. */
 export interface QueueFullRow {
   /** Acked: answered `overloaded`. */
   refused: number;
@@ -20,13 +20,13 @@ export class PublishCounters {
   ingressDropped = 0;
   /** Acked publishes that were refused for lack of capacity. */
   ingressRejected = 0;
-  /** Publishes that had to wait for room. */
+  /** Publishes that had to wait for capacity. */
   ingressWaited = 0;
-  /** No room: the queue of publishes. */
+  /** Times that the publish queue was full. */
   queueFull = 0;
-  /** No room: the byte budget of the process. */
+  /** Times that the process's byte budget was exhausted. */
   bytesFull = 0;
-  /** No room: the byte budget of the connection. */
+  /** Times that a connection's byte budget was exhausted. */
   connBytesFull = 0;
   /** Publishes that were waiting when their connection ended. */
   backpressureCancelled = 0;

@@ -10,7 +10,7 @@ import type { StreamShard } from "../stream/stream_shard.ts";
 export type PublishOutcome =
   /** Appended and fanned out; `offset` = sequence of the job's first record. */
   | { readonly kind: "written"; readonly offset: number; readonly durable: boolean }
-  /** Nothing was appended: there was no room, or not in time. */
+  /** Nothing was appended: capacity was unavailable, or the wait for it timed out. */
   | {
     readonly kind: "refused";
     readonly code: "overloaded";
@@ -63,7 +63,7 @@ export interface PublishJob {
   readonly settled?: boolean;
   /** Called exactly once, possibly within `submit` or `pump`. */
   settle(outcome: PublishOutcome): void;
-  /** Called when a job that had to wait has found room and is queued. */
+  /** Called when a job that waited for capacity is queued. */
   onAdmitted?(): void;
 }
 
@@ -90,9 +90,9 @@ export interface PipelineSettings {
   readonly inflightBytes: number;
   /** Bytes queued or being processed for one connection. */
   readonly connectionInflightBytes: number;
-  /** Unacked publishes wait for room instead of being shed. */
+  /** Unacked publishes wait for capacity instead of being shed. */
   readonly ingressWait: boolean;
-  /** How long an acked publish waits for room; 0 = it is refused at once. */
+  /** How long an acked publish waits for capacity; 0 = it is refused at once. */
   readonly queueWaitMs: number;
   /** How long a queued acked publish may stay unanswered. */
   readonly ackWaitMs: number;

@@ -6,7 +6,7 @@ import type { CommitFailure } from "../committer.ts";
 import type { PublishOutcome } from "./publish_job.ts";
 import type { StreamShard } from "../stream/stream_shard.ts";
 
-/** There was no room, or not in time. */
+/** Capacity was unavailable, or the wait for it timed out. */
 export const OVERLOADED: PublishOutcome = Object.freeze({
   kind: "refused",
   code: "overloaded",

@@ -86,8 +86,8 @@ export class PublishPipeline {
   }
 
   /**
-   * The connection is gone: its publishes that wait for room are dropped and counted. Those in the
-   * queue are appended all the same (spec/semantics.md §3.5).
+   * Drops and counts a closed connection's publishes that wait for capacity. Those already queued
+   * are still appended (spec/semantics.md §3.5).
    */
   closeBudget(budget: ConnectionBudget): void {
     if (budget.closed) return;

@@ -187,7 +187,7 @@ class World {
   }
 }
 
-/** What is in the shards must be what the outcomes say. */
+/** The shards' contents must match the reported outcomes. */
 function checkOutcomes(world: World): void {
   for (const { job } of world.sent) assertEquals(job.outcomes.length, 1);
   world.records.forEach((records, shard) => {

@@ -75,7 +75,7 @@ Deno.test("an empty publish is written at the tail, alone, and nothing overtakes
   assertEquals(drain(subscriber), ["0:a", "1:b", "2:c", "3:d"]);
 });
 
-Deno.test("a blocked lane resumes when its shard has room, and blocks no other", () => {
+Deno.test("a blocked lane resumes when its shard has capacity, and blocks no other", () => {
   const { pipeline, budget } = newPipeline();
   const registry = new StreamRegistry();
   const shards = ["a", "b"].map((name) => streamIn(registry, name).shards[0]!);

@@ -40,7 +40,7 @@ export class QueuedPublish implements RecordBatch, QueuedJob {
   settled = false;
   /** It was refused while in its lane, and must not be appended. */
   isWithdrawn = false;
-  /** It had to wait for room. */
+  /** It had to wait for capacity. */
   waited = false;
   /** `body` is the pipeline's own copy. */
   owned = false;

@@ -21,7 +21,7 @@ async function everything(subscriber: Subscriber): Promise<string[]> {
   }
 }
 
-Deno.test("answers come after the flush, with offsets; readers see it then [ST26]", async () => {
+Deno.test("records are acked with offsets and delivered only after fsync [ST26]", async () => {
   const { disk, shard, publish } = await world();
   const subscriber = subscribed(shard);
   let release = () => {};
@@ -37,7 +37,7 @@ Deno.test("answers come after the flush, with offsets; readers see it then [ST26
   assertEquals(drain(subscriber), ["0:a", "1:b", "2:c", "3:d"]);
 });
 
-Deno.test("a failed flush: not acknowledged, not seen, nothing later either [ST29]", async () => {
+Deno.test("after a failed fsync, no record is acked or delivered any more [ST29]", async () => {
   const { disk, shard, publish } = await world();
   const subscriber = subscribed(shard);
   assertEquals(await publish("kept"), written(0));

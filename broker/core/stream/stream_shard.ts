@@ -89,7 +89,7 @@ export class StreamShard implements SubscribedShard {
   /** Producers of an in-memory stream, once there are any. */
   #producers: ProducerTable | null = null;
 
-  /** `handle` is dense and unique among live shards; `generation` tells its users apart. */
+  /** `handle` is dense and unique among live shards; `generation` detects its reuse. */
   constructor(
     readonly stream: RegisteredStream,
     readonly index: number,
@@ -136,7 +136,7 @@ export class StreamShard implements SubscribedShard {
     return this.log?.endAfter(this.tail) ?? this.tail;
   }
 
-  /** Offset after the newest event: `tail` without trailing generation starts and trims. */
+  /** Offset after the newest event, ignoring trailing generation-start and trim records. */
   get eventsEnd(): number {
     return this.#eventsEnd;
   }
@@ -309,7 +309,7 @@ export class StreamShard implements SubscribedShard {
     return true;
   }
 
-  /** A `block` subscriber fell behind; for `Subscriber`. */
+  /** Called by a `Subscriber` with the `block` policy when it falls behind. */
   subscriberBehind(): void {
     this.#behind++;
   }
@@ -336,7 +336,7 @@ export class StreamShard implements SubscribedShard {
     this.#full++;
   }
 
-  /** A full `block` subscriber has room again or closed; for `Subscriber`. */
+  /** Called by a full `Subscriber` with the `block` policy when it regains capacity or closes. */
   subscriberHasCapacity(): void {
     this.#full--;
     invariant(this.#full >= 0, "B6: a subscriber blocks its shard once");

@@ -82,7 +82,7 @@ export interface SubscribedShard {
   subscriberCaughtUp(): void;
   /** Its `block` queue is full. */
   subscriberFull(): void;
-  /** That queue has room again, or is gone. */
+  /** Its `block` queue has capacity again, or was closed. */
   subscriberHasCapacity(): void;
 }
 

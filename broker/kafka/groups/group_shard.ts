@@ -60,7 +60,7 @@ export class GroupShard {
     this.loaded = this.#load().catch((error) => this.#fail(error));
   }
 
-  /** Whether there is room for something new, or else for a change to what exists. */
+  /** Whether the size limit allows a write. Updates have twice the limit of new entries. */
   hasRoom(isNew: boolean): boolean {
     return this.#bytes < (isNew ? MAX_BYTES : 2 * MAX_BYTES);
   }

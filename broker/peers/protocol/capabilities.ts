@@ -7,7 +7,7 @@ import { Kind } from "./kinds.ts";
 /** The peer grants read leases. */
 export const READ_LEASE: bigint = 1n << 33n;
 
-/** `message`, or its replacement for a peer with the capability `bits` that could not read it. */
+/** Downgrades a lease message to a plain fence if the peer's capabilities lack `READ_LEASE`. */
 export function readableBy(bits: bigint, message: PeerMessage): PeerMessage {
   const isLease = message.kind === Kind.leaseRequest || message.kind === Kind.leaseRelease;
   return isLease && (bits & READ_LEASE) === 0n ? { ...message, kind: Kind.fence } : message;

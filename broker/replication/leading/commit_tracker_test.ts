@@ -5,7 +5,7 @@ import { CommitUnknownError } from "../../core/mod.ts";
 import { NotLeadingError } from "../replica_setup.ts";
 import { CommitTracker } from "./commit_tracker.ts";
 
-/** A committer whose replica does what the test says, and whose time passes likewise. */
+/** A commit tracker with a fake replica and clock, both controlled by the test. */
 function committer() {
   const timers: { delayMs: number; run: () => void }[] = [];
   const kept: PromiseWithResolvers<void>[] = [];

@@ -1,6 +1,6 @@
 // One unbroken leadership of a shard, over all of its logs (spec/replication.md §8, §9.3). It spans
 // the generations in which only the replica set changes. Rules: a shard is served only once a
-// majority holds what the election found; every waiting write is told when the leadership ends.
+// majority holds what the election found; every waiting write is notified when the leadership ends.
 
 import type { SegmentLog } from "@felix/storage";
 import { invariant } from "../../core/mod.ts";
@@ -82,7 +82,9 @@ export class Leader implements ShardLeader {
   /** Followers with a probe in flight. */
   readonly #probed = new Set<string>();
   #set: ReplicaSet;
-  /** `settling`: no majority holds the logs yet. `suspended`: another broker may lead by now. */
+  /**
+   * `settling`: no majority holds the logs yet. `suspended`: another broker may have taken over.
+   */
   #phase: "settling" | "serving" | "suspended" | "draining" | "ended" = "settling";
   /** While the lease is lapsed: when the last successful leadership round began. */
   #doubt: { confirmedMs: number; isAsking: boolean } | null = null;

@@ -195,7 +195,7 @@ export class LogShipper {
     }
     const end = answer?.kind === "fenced" ? answer : null;
     if (end !== null) follower.isUnverified = end.isUnverified === true;
-    // While records flow, their answers say more than this one.
+    // While records are being shipped, their responses take precedence over this probe's.
     if (follower.cursor === cursor && !follower.isShipping && this.isInSync(node)) {
       if (code !== "malformed") follower.isReached = end !== null;
       if (answer !== null) follower.isFailing = code === "storage_failed";

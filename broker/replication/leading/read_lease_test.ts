@@ -96,7 +96,7 @@ Deno.test("a grant blocks other candidates until it expires or is released", asy
   assert(!grants.blocks(CACHE, "b"));
 });
 
-Deno.test("a leader's lease ends with its generation and with its own vote", async () => {
+Deno.test("a read lease ends on a new generation or a vote for another leader", async () => {
   let nowMs = 0;
   const drivers = new TestDrivers();
   drivers.clocks = { nowMs: () => nowMs, wallMs: () => 0 };

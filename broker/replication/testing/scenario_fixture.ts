@@ -15,7 +15,7 @@ const decoder = new TextDecoder();
 export class Scenario {
   readonly #copies = new Map<string, ReplicaLog>();
 
-  /** Does what a line says; what comes of it. */
+  /** Executes one line of a scenario and returns its output. */
   async play(line: string): Promise<string[]> {
     const [name, word, ...rest] = line.split(/\s+/) as [string, string, ...string[]];
     switch (word) {

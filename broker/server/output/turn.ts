@@ -34,7 +34,7 @@ export class TurnQueue {
     this.#schedule();
   }
 
-  /** Runs the publish pipeline when the turn's work is done: a subscriber has room again. */
+  /** Runs the publish pipeline when the turn's work is done: a subscriber has capacity again. */
   pumpLater(): void {
     this.#pump = true;
     this.#schedule();

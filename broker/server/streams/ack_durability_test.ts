@@ -21,7 +21,7 @@ const clusterOf = (...sets: ReplicaAssignment[]): ClusterView => ({
   replicasOf: ({ shard }) => ({ set: sets[shard]! }),
 });
 
-/** `ack_at copies fsync` under these settings. */
+/** The fields `ack_at`, `copies` and `fsync` under these settings, joined by spaces. */
 function promised(
   env: Record<string, string> = {},
   cluster: ClusterView | null = null,

@@ -30,7 +30,7 @@ const MAX_QUIET_MS = 30_000;
 
 /** The optional fields and messages that a subscription's client supports. */
 export interface EventStreamContent extends FrameContent {
-  /** Frames may say how many offsets before their first event hold none. */
+  /** Frames may include the number of offsets without an event before their first event. */
   readonly skips: boolean;
   /** A drop ends the stream with `subscription_lagged`. */
   readonly lagged: boolean;

@@ -45,7 +45,7 @@ async function seek(call: Call): Promise<void> {
   printPositions(call, await group.seek(to));
 }
 
-/** Refuses to take a group away from somebody who works on it. @throws {InvalidArgumentError} */
+/** Refuses a group that has active consumers. @throws {InvalidArgumentError} */
 async function checkUnused(client: FelixClient, group: GroupHandle): Promise<void> {
   const { shards } = await group.describe();
   const held = shards.reduce((sum, { inFlight }) => sum + inFlight, 0);

@@ -1,4 +1,4 @@
-// Removing a group asks first, and takes it from nobody who works on it without `--yes`.
+// Removing a group asks for confirmation, and requires `--yes` if it has active consumers.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { connectTo, networkTest } from "../../testing/fixture.ts";

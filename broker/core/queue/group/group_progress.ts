@@ -434,7 +434,7 @@ export class GroupProgress implements TrackerObserver {
         ...retries.map((offset, at) => journal.setRetry(name, offset, values[at] ?? null)),
         ...batches.map(([first, batch]) => journal.setClaims(name, first, batch)),
       ]);
-      // A parked job stays for long, so it shares the journal's copy of its retry.
+      // A job may stay parked for a long time, so share the journal's retry entry to save memory.
       retries.forEach((offset, at) => {
         if (!values[at]?.detail?.isParked || this.#retried.get(offset) !== values[at]) return;
         this.#retried.set(offset, journal.groups.get(name)?.retries.get(offset) ?? values[at]);

@@ -9,7 +9,7 @@ import { LostJobs } from "./lost_jobs.ts";
 import { OffsetSet } from "../journal/offset_set.ts";
 import type { KeyRate } from "./key_rate.ts";
 
-/** A record that is not to be handed out now. */
+/** A record that cannot be delivered at present. */
 interface Held {
   /** Deliveries so far. */
   readonly attempts: number;
@@ -19,12 +19,12 @@ interface Held {
    */
   readonly state: "claimed" | "delayed" | "parked" | "lost" | "buried";
   readonly sinceMs: number;
-  /** When it is owed again. */
+  /** When the record becomes due for redelivery. */
   untilMs: number;
   readonly holder: Holder | null;
   /** The connection that reclaimed it by member name, and gets it next; -1: none. */
   reservedFor: number;
-  /** Names a worker's claim, also after it was lost; 0: the holder is no worker. */
+  /** Identifies a worker's claim, even after it expires; 0 if the consumer is not a worker. */
   readonly token: number;
   /** Whether the claim counts as an attempt. A worker's does once its handler has started. */
   started: boolean;
@@ -32,7 +32,7 @@ interface Held {
   isPrefetched: boolean;
   /** Its last worker was lost. */
   readonly wasLost: boolean;
-  /** While claimed: wake-ups received. While parked: wake-ups still awaited; 0: none ends it. */
+  /** Wake-ups received (if claimed) or still awaited (if parked; 0: wake-ups are ignored). */
   wakes: number;
 }
 
@@ -48,20 +48,20 @@ export interface Parking {
 /** A read-only view of a `Held`. */
 export type HeldView = Readonly<Omit<Held, "holder" | "reservedFor">>;
 
-/** The token of a restored claim whose journal had no room for one. It matches every token. */
+/** Stands in for the token of a claim that was journaled without one. It matches every token. */
 export const ANY_TOKEN = -1;
 
 const ALL_WAKES = 2 ** 30;
 
 /** Members whose last reclaim is remembered. */
 const MAX_RECLAIMS = 1024;
-/** Scans for lapsed claims are 1 ms apart for every so many records in flight. */
+/** The interval between scans for expired claims grows by 1 ms per this many held records. */
 const HELD_PER_MS = 1000;
 
 /** With this many delayed records in memory, no new records are delivered. */
 export const MAX_DELAYED = 100_000;
 
-/** Receives the changes of a tracker that have to survive it. */
+/** Receives the tracker's state changes that must be persisted. */
 export interface TrackerObserver {
   /** A record is finished; `isAhead`: the cursor has not passed it. */
   finished(offset: number, isAhead: boolean): void;
@@ -96,12 +96,12 @@ export class GroupTracker {
   readonly #limits = new Map<number, number>();
   /** Next offset that was never handed out by this tracker. */
   #highWater: number;
-  /** Below it a predecessor may have handed records out. */
+  /** A previous tracker may have delivered the records below this offset. */
   readonly #inheritedBelow: number;
   readonly #held = new Map<number, Held>();
-  /** To be handed out again, lowest first. */
+  /** Offsets awaiting redelivery, lowest first. */
   readonly #owed = new OffsetSet();
-  /** Deliveries of those owed that had any. */
+  /** Delivery counts of the records in `#owed`; absent if zero. */
   readonly #attempts = new Map<number, number>();
   /** Finished and not below the cursor. */
   readonly #finished = new OffsetSet();
@@ -124,13 +124,13 @@ export class GroupTracker {
   readonly #lost = new LostJobs((offset) => this.attemptsOf(offset) + 1 >= this.#limitOf(offset));
   /** Open records below this offset were spared by `trim`. */
   #trimmedTo = 0;
-  /** The lanes know the owed records below, which no scan of the log will find. */
+  /** Redeliveries below this offset are already in the priority lanes; log scans skip them. */
   #placedBelow = 0;
   /** Records in `#held` whose last delivery lapsed, and which await their dead letter. */
   #spent: number[] = [];
-  /** Nothing in `#held` is owed again before. */
+  /** No record in `#held` becomes due for redelivery before this time. */
   #nextLapseMs = Infinity;
-  /** No last delivery lapses before. */
+  /** No record's final attempt expires before this time. */
   #nextSpentMs = Infinity;
 
   /**
@@ -194,12 +194,12 @@ export class GroupTracker {
     return this.#highWater > 0;
   }
 
-  /** A time before which no record in flight is owed again; `Infinity`: none is in flight. */
+  /** Lower bound on when a record in flight is next due for redelivery; `Infinity` if none. */
   get nextLapseMs(): number {
     return this.#held.size === 0 ? Infinity : Math.min(this.#nextLapseMs, this.#lost.dueMs);
   }
 
-  /** A time before which no last delivery lapses; `Infinity`: there is none. */
+  /** Lower bound on when a record's final attempt next expires; `Infinity` if none. */
   get nextSpentMs(): number {
     return this.#held.size === 0 ? Infinity : this.#nextSpentMs;
   }
@@ -366,7 +366,7 @@ export class GroupTracker {
     return spent;
   }
 
-  /** Hands out records: reclaimed ones, then a lost one, then those owed, then new ones. */
+  /** Delivers in this order: reclaimed records, one of a lost worker, redeliveries, new ones. */
   claim(request: ClaimRequest): Claimed {
     const { nowMs, tail, max, holder, token = 0, free = Infinity } = request;
     this.expire(nowMs);
@@ -654,7 +654,7 @@ export class GroupTracker {
     this.#hold(offset, { ...unheld("buried", attempts), wasLost });
   }
 
-  /** Makes records owed again after their dead letters could not be written. */
+  /** Queues records for redelivery after their dead letters could not be written. */
   unbury(offsets: readonly number[]): void {
     for (const offset of offsets) {
       const held = this.#held.get(offset);
@@ -703,7 +703,7 @@ export class GroupTracker {
     if (attempts >= this.#limitOf(offset)) this.#nextSpentMs = Math.min(this.#nextSpentMs, untilMs);
   }
 
-  /** Forgets who holds a record and that it is owed. */
+  /** Clears a record's claim and any pending redelivery. */
   #drop(offset: number): void {
     const held = this.#held.get(offset);
     if (held !== undefined) {

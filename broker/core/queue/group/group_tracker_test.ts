@@ -37,7 +37,7 @@ Deno.test("a nack of the previous leader's delivery is applied once", () => {
   assertEquals([claim(DELAY_MS - 1), claim(DELAY_MS)], [[], [{ offset: 0, attempts: 2 }]]);
 });
 
-Deno.test("any number of parked jobs neither stops deliveries nor hides a waiting one", () => {
+Deno.test("parked jobs do not block deliveries; firstUnparked finds a woken one", () => {
   const settings = { maxAttempts: 1, maxInFlight: 1 };
   const tracker = new GroupTracker({ committed: 0, inheritedBelow: 0, owed: [], ...settings });
   const holder = { connection: 1, member: null };

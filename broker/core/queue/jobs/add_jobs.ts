@@ -39,7 +39,7 @@ export interface AddedJob {
   /** `null`: it is not in the stream. */
   readonly offset: number | null;
   readonly isDuplicate: boolean;
-  /** Without an offset: tells it from other jobs with its id. */
+  /** For a job without an offset, distinguishes it from other jobs with the same id. */
   readonly request?: number;
 }
 

@@ -171,7 +171,7 @@ Deno.test("a job in reserve is waiting, can be cancelled, and is awaited by a pa
   assertEquals([await cancels, isPaused], [[false, true, false], true]);
 });
 
-Deno.test("a back-off of days is kept whole, also through a crash, and can be ended", async () => {
+Deno.test("a back-off of days is not shortened, even by a crash, and can be ended", async () => {
   const world = await worldWith(1);
   const { token } = await claim(world, 1);
   await world.group().nack(0, 1, 30 * DAY_MS, { token, isExact: true });

@@ -14,7 +14,7 @@ import { allEnded } from "./key_locks.ts";
 const STEP = { pages: 16_384, bytes: 16 * 1024 * 1024, deletes: 8192 };
 /** A page that still gets events is merged once it has this many small parts. */
 const CROWDED_PARTS = 64;
-/** A page without an event for this long is merged whatever it has. */
+/** A page without an event for this long is merged, however few parts it has. */
 const QUIET_MS = 10_000;
 
 interface Page {

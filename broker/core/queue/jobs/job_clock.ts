@@ -17,7 +17,7 @@ const ROUND = { timers: 1024, schedules: 64, bytes: 4 * 1024 * 1024 };
 const MAX_WAIT_MS = 1000;
 /** With `missed: "none"`, a later tick is skipped. */
 const GRACE_MS = 60_000;
-/** With `missed: "all"`, ticks in a row that are made up. */
+/** With `missed: "all"`, the maximum number of consecutive missed ticks to catch up on. */
 const MAX_MISSED = 1000;
 
 interface DueTimer {
@@ -32,7 +32,7 @@ export class JobClock {
   readonly #onFailure: (error: unknown) => void;
   /** No schedule is due before. */
   #nextTickMs = 0;
-  /** By schedule, the missed ticks that it has made up so far. */
+  /** Number of missed ticks caught up on so far, by schedule. */
   readonly #missed = new Map<string, number>();
   /** The earliest due time in the running round. */
   #firingMs = Infinity;

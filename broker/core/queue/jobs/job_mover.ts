@@ -12,7 +12,7 @@ import { allEnded } from "./key_locks.ts";
 const STEP = { jobs: 16_384, bytes: 64 * 1024 * 1024 };
 /** Bytes that are written in one turn. */
 const TURN_BYTES = 1024 * 1024;
-/** Copies whose need one sweep checks. */
+/** Maximum number of moved jobs that one sweep checks for deletion. */
 const SWEEP_JOBS = 4096;
 /** Jobs are moved only if that frees this many records for each of them. */
 const MIN_GAIN = 2;

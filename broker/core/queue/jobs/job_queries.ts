@@ -21,7 +21,7 @@ import type { ChangePage, JobChange } from "../shared/job_changes.ts";
 /** A job; what is absent does not apply or is no longer stored. */
 export interface JobView extends JobStatus {
   readonly id?: string;
-  /** The id names a newer job by now. */
+  /** A newer job has reused the id. */
   readonly isSuperseded?: boolean;
   /** Distinguishes a job that is not in the stream from others with its id. */
   readonly request?: number;
@@ -49,7 +49,7 @@ export interface ListPage<Item> {
 /** A page ends at either bound. */
 export const PAGE = { items: 100, bytes: 1024 * 1024 } as const;
 
-/** Offsets that one page looks at. */
+/** Maximum number of offsets examined for one page. */
 const MAX_LOOKS = 1024;
 const FINAL = ["dead", "finished"];
 

@@ -1,5 +1,6 @@
-// Everything that writes jobs on one shard (spec/jobs.md): adds, schedules, settings, and the
-// upkeep behind them. Rule: a shard that never had a job stores nothing and runs no timer for them.
+// Everything that writes jobs on one shard (spec/jobs.md): adds, schedules, settings, and their
+// background maintenance. Rule: a shard that never had a job stores nothing and runs no timer for
+// them.
 
 import { GroupRefused, invalid } from "../shared/group_refused.ts";
 import type { GroupShard, WorkerClaim } from "../shared/group_types.ts";
@@ -60,7 +61,7 @@ export class ShardJobs {
     this.#mover = new JobMover(on);
   }
 
-  /** Whether the journal is prepared for jobs, in the newest format that it may have. */
+  /** Whether `enable` has nothing to do: jobs are started and the journal needs no upgrade. */
   get isEnabled(): boolean {
     const { journal } = this.#on;
     return this.#isStarted && (journal.jobs.recordedFrom !== Infinity || !journal.mayRecord);
@@ -289,8 +290,9 @@ export class ShardJobs {
   }
 
   /**
-   * Retention wants to remove the records below `until`: copies the few jobs that would prevent it,
-   * up to `maxBytes` in all. @throws {StorageError}
+   * Copies the few jobs that block retention below `until` into the journal, up to `maxBytes` in
+   * total.
+   * @throws {StorageError}
    */
   makeRoom(until: number, maxBytes: number): Promise<void> {
     const { journal, shard } = this.#on;
@@ -372,7 +374,7 @@ export class ShardJobs {
     if (this.#clock.takeBurst() && this.#skippedUpkeeps++ < MAX_SKIPPED_UPKEEPS) return;
     this.#skippedUpkeeps = 0;
     await this.ledger.checkpoint();
-    // The journal may be a follower's by now.
+    // This broker may have become a follower meanwhile.
     if (this.ledger.appender.failure !== null) return;
     await this.#sweeper.step();
     await this.#history.step();

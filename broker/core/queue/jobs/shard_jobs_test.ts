@@ -94,7 +94,7 @@ Deno.test("a timer beyond the range of setTimeout fires when the clock reaches i
   assertEquals(await streamOf(world), ["timer"]);
 });
 
-Deno.test("missed ticks are made up as the schedule says", async () => {
+Deno.test("missed ticks are caught up on per the schedule's policy", async () => {
   const outages = [["one", 5, 1], ["none", 5, 0], ["all", 5, 5], ["all", 5000, 1000]] as const;
   for (const [missed, hours, expected] of outages) {
     const world = await GroupWorld.open();

@@ -361,7 +361,7 @@ export class GroupJournal {
     value: Uint8Array | null,
     ttlMs: number | null = null,
   ): Promise<WriteResult> {
-    // The log may belong to a follower by now.
+    // This broker may have become a follower meanwhile.
     if (this.#isClosed) {
       return Promise.reject(new StorageError("stale_generation", "the group journal is closed"));
     }

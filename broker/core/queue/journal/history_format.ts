@@ -35,7 +35,7 @@ export interface Part {
   readonly to: number;
   readonly newestMs: number;
   readonly bytes: number;
-  /** The jobs whose errors kept it from expiring when it was last read for that. */
+  /** Jobs whose errors prevented this part from expiring at the last expiry check. */
   pinnedBy: readonly number[] | null;
 }
 
@@ -45,7 +45,9 @@ export const NO_DATA: Uint8Array = new Uint8Array(0);
 const HEADER_BYTES = 15;
 const RUN_BYTES = 23;
 
-/** Names the history of a group; `created` tells it from a deleted group of the same name. */
+/**
+ * Names the history of a group; `created` distinguishes it from a deleted group of the same name.
+ */
 export function ownerKey(group: string, created: number): string {
   return PREFIX.history + group + SEPARATOR + created;
 }

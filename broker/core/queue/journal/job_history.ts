@@ -8,7 +8,7 @@ import type { JobEvent, Part } from "./history_format.ts";
 
 /** A part is closed at this size; one event may be larger. */
 export const PART_BYTES = 256 * 1024;
-/** Failed attempts that are kept of a job. */
+/** Maximum number of failed attempts retained per job. */
 export const MAX_ERRORS = 5;
 /** Decoded parts that are cached, for the pages of a list. */
 const CACHED_PARTS = 4;

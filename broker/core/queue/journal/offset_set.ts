@@ -1,5 +1,5 @@
-// A set of offsets that is kept as its runs, so that it costs what its gaps do and not what its
-// members do: a group that finished a million records behind one that is stuck holds two numbers.
+// A set of offsets stored as contiguous ranges, so memory grows with the number of gaps, not of
+// offsets: a million finished records after one stuck record take two numbers.
 
 /** Offsets, in order. */
 export class OffsetSet {

@@ -19,7 +19,7 @@ export interface ReadClaims {
   readonly records: readonly ClaimedRecord[];
   /** Offsets that hold nothing for a group: generation starts. */
   readonly empty: readonly number[];
-  /** Claims that found no room in the answer. */
+  /** Claims that did not fit in the response. */
   readonly left: readonly Claim[];
 }
 

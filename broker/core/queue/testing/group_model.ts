@@ -135,7 +135,7 @@ export class GroupModel {
     return this.#entries.flatMap(({ letter }, offset) => letter === "dead" ? [offset] : []);
   }
 
-  /** Only standing claims are lost. */
+  /** A restart loses only the outstanding claims. */
   restart(): void {
     for (const entry of this.#entries) {
       if (entry.state !== "claimed") continue;

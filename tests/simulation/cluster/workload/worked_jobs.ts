@@ -191,7 +191,7 @@ export class WorkedJobs {
       .catch((error) => error instanceof JobError ? error.code : ignoreFailedCall(error));
     if (said === null) return;
     const info = await this.inspect(job);
-    // `inspect` checks the allowed transitions of a dead job.
+    // A job reported as dead may have changed state since; `inspect` validates that transition.
     const isSame = said === (info?.result ?? `job_${info?.state}`) ||
       (said === "job_dead" && job.ended !== null && info?.errors !== undefined);
     this.#check(isSame, `the result of ${job.data.name} is ${said}, but it is ${info?.state}`);
