@@ -146,7 +146,7 @@ Deno.test("a snapshot skips only a matching prefix and fails after truncation", 
   assert(await assertRejects(() => overtaken.read(1), StorageError, "truncated"));
 });
 
-Deno.test("a large restore is fsynced while it arrives, not only when a segment is full", async () => {
+Deno.test("a large restore is fsynced while it arrives, before a segment is full", async () => {
   const open = () =>
     LogStore.open({ disk: new SimulatedDisk(), root: "/data", nowMicros: () => 1, owner: "test" });
   const [source, target] = [await (await open()).openLog("streams", KEY), await open()];
