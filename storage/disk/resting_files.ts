@@ -3,7 +3,7 @@
 // write-back error would otherwise be lost. Hitting the process's open-file limit lowers the limit.
 
 import { StorageError } from "../storage_error.ts";
-import type { Disk, DiskFile, DiskLock, OpenMode } from "./disk.ts";
+import type { Disk, DiskFile, DiskLock, DiskSpace, OpenMode } from "./disk.ts";
 import { writeInBackground } from "./write_all.ts";
 
 /** Default limit on idle open files. */
@@ -91,6 +91,10 @@ export class RestingFiles implements Disk {
   /** Unregisters a permanently closed file. */
   closed(file: RestingFile): void {
     this.#awake.delete(file);
+  }
+
+  space(path: string): DiskSpace | undefined {
+    return this.disk.space?.(path);
   }
 
   list(path: string): string[] | null {

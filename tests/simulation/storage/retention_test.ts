@@ -66,6 +66,18 @@ Deno.test("a segment is not shortened while its oldest records are needed", asyn
   await assertRetained(log);
 });
 
+Deno.test("a segment is not shortened until the disk has space for the copy", async () => {
+  const disk = new SimulatedDisk();
+  const log = await openLog(disk);
+  await fill(log);
+  for (const [freeBytes, isShortened] of [[600, false], [6000, true]] as const) {
+    Object.assign(disk, { space: () => ({ bytes: 1 << 20, freeBytes }) });
+    await log.retain(POLICY, 0);
+    assertEquals(log.base > 0, isShortened);
+    await assertRetained(log);
+  }
+});
+
 Deno.test("a truncation at any moment of a shortening leaves the records before it", async () => {
   for (let turns = 0; turns < 120; turns++) {
     const disk = new SimulatedDisk();
