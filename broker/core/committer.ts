@@ -32,8 +32,8 @@ export interface QuorumCommitter extends Committer {
    */
   within<Result>(work: Promise<Result>): Promise<Result>;
   /**
-   * Like `confirm`, but asks the followers only after `work`, and not at all if `isProof` finds
-   * that it committed a new record. @throws {CommitUnknownError}
+   * Confirms leadership after `work`, unless `isProof` finds that `work` committed a new record,
+   * which already proves it. @throws {CommitUnknownError}
    */
   confirmUnless?<Result>(
     work: Promise<Result>,

@@ -53,7 +53,7 @@ class TestCommitter implements QuorumCommitter {
     }
   }
 
-  /** Fails the oldest write alone. */
+  /** Fails only the oldest pending write. */
   loseFirst(): void {
     this.#waiting.shift()!.reject(new CommitUnknownError("leadership_lost"));
   }
@@ -160,7 +160,7 @@ Deno.test("a record that commits after its timeout is delivered without an ack",
 
 Deno.test("a stalled shard writes nothing and refuses queued publishes", async () => {
   const { committer, log, shard, outcomes, publish } = await open();
-  // One more than may be in flight waits in the queue.
+  // Publish one more than the in-flight limit, so that the last one waits in the queue.
   for (let at = 0; at < 33; at++) publish(`${at}`);
   await settled();
   assertEquals([log.tail, outcomes], [32, []]);

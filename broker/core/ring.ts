@@ -51,7 +51,7 @@ export class Ring<T> {
     return element;
   }
 
-  /** Removes everything and gives the array back. */
+  /** Removes all elements and releases the array. */
   clear(): void {
     this.#slots = [];
     this.#mask = -1;

@@ -1,5 +1,5 @@
-// The scenarios of spec/semantics.md §12 that a core in memory can show, by their numbers.
-// Those of durable streams, and those that need a client, are shown where such things exist.
+// The scenarios of spec/semantics.md §12 that an in-memory core can show, by their numbers. Those
+// that need a durable stream or a client are tested with those components.
 
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import {
@@ -50,7 +50,7 @@ Deno.test("ST2: 100 pipelined publishes of one stream get offsets 0 to 99 in ord
   assertEquals(answers, Array.from({ length: 100 }, (_, at) => at));
 });
 
-Deno.test("ST3: a slow drop_new subscriber gets what fits, others all, no publisher waits", () => {
+Deno.test("ST3: a slow drop_new subscriber loses records but delays no one else", () => {
   const counters = noDeliveries();
   const shard = streamIn(new StreamRegistry({ deliveryCounters: counters })).shards[0]!;
   const { pipeline, budget } = newPipeline();
@@ -239,11 +239,11 @@ Deno.test("ST24: while one tenant floods, another is admitted and served within 
   assertEquals(pipeline.submit(job, 0), "queued");
   pipeline.pump();
   assertEquals(job.result, "written 0");
-  // One append of the flooding tenant: all that its one lane could put behind a first publish.
+  // At most one append of the flooding tenant may come first.
   assert(servedBefore <= 6, `${servedBefore} publishes were served first`);
 });
 
-Deno.test("ST25: tenants with 1 MB and 1 KB jobs get equal bytes but for Q + 2 x largest", () => {
+Deno.test("ST25: tenants with 1 MB and 1 KB jobs are served nearly equal bytes", () => {
   const { pipeline, budget } = newPipeline({
     queueDepth: 4096,
     inflightBytes: 1e9,
@@ -293,7 +293,7 @@ Deno.test("ST26: 8 publishes queued on one lane are one append, one envelope, ow
   assertEquals(counters.claimJobs[8], 1);
 });
 
-Deno.test("ST31: what a client that went away had queued is appended and fanned out", () => {
+Deno.test("ST31: publishes queued by a disconnected client are still delivered", () => {
   const { pipeline, budget } = newPipeline();
   const shard = newShard();
   const blocker = blockShard(shard);
@@ -360,7 +360,7 @@ Deno.test("CA6: a put without ttl removes the expiry", () => {
   assertEquals(store.get("k", T0 + 3600 * SECOND), Uint8Array.of(2));
 });
 
-Deno.test("CA7: a put with a ttl restarts the life; the sweep in between removes nothing", () => {
+Deno.test("CA7: a put with a TTL restarts the expiry; a sweep in between removes nothing", () => {
   const store = cache();
   store.put("k", Uint8Array.of(1), 10 * SECOND, T0);
   store.put("k", Uint8Array.of(2), 10 * SECOND, T0 + 9 * SECOND);

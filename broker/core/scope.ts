@@ -6,7 +6,7 @@ import { CoreError } from "./core_error.ts";
 /** Maximum shard count of a stream or cache (spec/controlplane.md §2). */
 export const MAX_SHARDS = 1024;
 
-/** A map key that no other scope has: the lengths in it keep the names apart. */
+/** A unique map key for a stream or cache. Length prefixes keep different names from colliding. */
 export function scopeKey(tenant: string, namespace: string, name: string): string {
   return `${tenant.length}:${tenant}${namespace.length}:${namespace}${name}`;
 }

@@ -1,13 +1,12 @@
-// Memory for the envelopes of one shard: views of a buffer that is filled from front to back and
-// then left to its views. A small first buffer keeps an idle shard cheap; traffic doubles the next
-// one.
+// A bump allocator for the envelopes of one shard. A full buffer is garbage collected with its last
+// view. The first buffer is small, so an idle shard is cheap; each next one doubles.
 
 const FIRST_SLAB_BYTES = 4 * 1024;
 const LARGEST_SLAB_BYTES = 256 * 1024;
 /** From this size on an allocation gets a buffer of its own. */
 const OWN_BUFFER_BYTES = 64 * 1024;
 
-/** Hands out views that are never handed out again. */
+/** Allocates views of shared buffers. Memory is never reused. */
 export class Slab {
   #buffer = new Uint8Array(0);
   #used = 0;

@@ -1,4 +1,4 @@
-// One sorted page of an unsorted collection, in one pass and with memory for two pages.
+// Selects one sorted page of an unsorted collection in one pass, using memory for two pages.
 
 /** Collects the `limit` smallest of the items that it is offered. */
 export class Smallest<Item> {
@@ -12,12 +12,12 @@ export class Smallest<Item> {
     this.#compare = compare;
   }
 
-  /** No item from this one on is among them; `undefined` while any may be. */
+  /** Items at or above this one cannot be in the result; `undefined` while any item can. */
   get bound(): Item | undefined {
     return this.#bound;
   }
 
-  /** Whether `item` may be among them; lets a caller skip an expensive filter. */
+  /** Whether `item` could be in the result; lets a caller skip an expensive filter. */
   wants(item: Item): boolean {
     return this.#bound === undefined || this.#compare(item, this.#bound) < 0;
   }

@@ -17,7 +17,7 @@ export interface ChildPlan {
   readonly env: Readonly<Record<string, string>>;
 }
 
-/** Variables that the broker's libraries read; they are unset, but denying access would throw. */
+/** Variables that the broker's libraries read. They are unset, but denying access would throw. */
 const LIBRARY_VARIABLES = ["LOG_STREAM", "LOG_TOKENS"];
 /** If any of these is set, no ALPN listener is added, because it conflicts with some values. */
 const LISTENER_VARIABLES = [

@@ -56,7 +56,7 @@ export async function runCluster(options: DevOptions, output: ClusterOutput): Pr
   }
 }
 
-/** Resolves when everything serves and `devFile` says how to reach it. @throws {ClusterFailed} */
+/** Resolves once every process is serving and `devFile` lists them. @throws {ClusterFailed} */
 async function startCluster(
   options: DevOptions,
   { out, err }: ClusterOutput,
@@ -136,7 +136,7 @@ async function startControlPlanes(
       ...kafkaPort !== undefined && kafkaControlPlaneSettings(BROKERS.length),
     },
   );
-  // The cluster cannot place shards without them, so stop everything.
+  // The cluster cannot place shards without the control planes, so stop everything if they exit.
   void child.status.then(({ code }) => processes.stop(code));
   const planes = await child.read<ControlPlaneFile>(file);
   if (planes !== null) return planes;

@@ -8,7 +8,7 @@ const POLL_MS = 50;
 /** Replicated on every broker; a write is acknowledged once two of them have it. */
 const COPIED = { consistency: "Quorum", replication_factor: 3 };
 const LEDGER = { name: "ledger", shards: 4, ...COPIED };
-/** The cache that is replicated too. */
+/** The name of the built-in cache that is replicated. */
 const COPIED_CACHE = "sessions";
 
 /** Waits for `brokers` live brokers, creates the missing resources, and returns all names. */

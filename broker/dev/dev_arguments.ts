@@ -17,7 +17,7 @@ export interface DevOptions {
   readonly port: number | null;
   /** TCP port of metrics and probes; `null`: not given. */
   readonly metricsPort: number | null;
-  /** Nothing is kept on disk but keys and certificates. */
+  /** Whether to store only keys and certificates on disk. */
   readonly memory: boolean;
   /** A catalog file with additional streams and caches; `null` if none. */
   readonly catalog: string | null;
@@ -63,7 +63,7 @@ const TEXT = { type: "string" } as const;
 const FLAG = { type: "boolean" } as const;
 const HELP = { type: "boolean", short: "h" } as const;
 
-/** @throws {ConfigError} `bad_argument` */
+/** Parses the launcher's arguments. @throws {ConfigError} `bad_argument` */
 export function parseDevArguments([first, ...rest]: readonly string[]): DevCommand {
   if (first === "token") return parseToken(rest);
   const { state = DEFAULT_STATE, memory = false, catalog = null, cluster = false, ...given } =

@@ -56,7 +56,7 @@ Deno.test("the command line is parsed and validated", () => {
   }
 });
 
-Deno.test("the broker gets its state directory, FELIX_* and no more", async () => {
+Deno.test("the broker may access only its state directory and FELIX_* variables", async () => {
   const state = await prepareState(OPTIONS.state, null, true);
   const plan = planChild(OPTIONS, state, { FELIX_X: "1", AWS_SECRET: "s", RUST_LOG: "warn" });
   assertEquals(Object.keys(plan.env).includes("AWS_SECRET"), false);

@@ -8,7 +8,7 @@ export const KAFKA_PORT = 9092;
 /** A broker reads its anonymous token only once, so the token must outlast any run. */
 export const ANONYMOUS_TTL_SECONDS = 10 * 365 * 24 * 3600;
 
-/** A broker's Kafka settings. `env`, the launcher's environment, can change the conveniences. */
+/** A broker's Kafka settings. The launcher's environment, `env`, overrides the defaults. */
 export function kafkaSettings(
   port: number,
   anonymousToken: string,
@@ -31,7 +31,7 @@ export function kafkaSettings(
 /** The settings of a development cluster's control planes that its Kafka listeners rely on. */
 export function kafkaControlPlaneSettings(brokers: number): Record<string, string> {
   return {
-    // The anonymous token is a broker token, and it creates topics.
+    // Accept broker tokens, because the anonymous Kafka client creates topics with one.
     FELIX_CONTROLPLANE_ACCEPT_BROKER_AUDIENCE: "true",
     FELIX_EXCHANGE_TOKEN_TTL_SECONDS: `${ANONYMOUS_TTL_SECONDS}`,
     FELIX_DEFAULT_REPLICATION_FACTOR: `${brokers}`,

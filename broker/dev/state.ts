@@ -68,7 +68,7 @@ export function developmentPermissions(tenant: string): string[] {
   ];
 }
 
-/** Makes a state directory that git ignores. An existing one may hold the user's files too. */
+/** Creates a state directory. It is git-ignored unless it existed and may hold the user's files. */
 export async function makeStateDirectory(directory: string): Promise<void> {
   const isOurs = !existsSync(directory) || basename(resolve(directory)) === ".felix";
   await Deno.mkdir(directory, { recursive: true, mode: 0o700 });

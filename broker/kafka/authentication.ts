@@ -1,7 +1,7 @@
-// Who a connection acts as (spec/kafka.md §3). Rules: a connection never changes its principal, and
-// it ends when its token expires or its credential is deleted. A failure that may pass, such as an
-// unreachable control plane, closes the connection without a response, since clients treat every
-// authentication error as final.
+// The principal of a Kafka connection (spec/kafka.md §3). Rules: a connection never changes its
+// principal, and it ends when its token expires or its credential is deleted. A transient failure,
+// such as an unreachable control plane, closes the connection without a response, since clients
+// treat every authentication error as final.
 
 import { claimsOf, type CredentialTokens } from "@felix/gateway/credentials";
 import { ErrorCode } from "@felix/kafka";
@@ -14,21 +14,21 @@ import type { Credentials } from "./credentials.ts";
 import { MECHANISMS, parseSasl, type SaslClaim } from "./sasl.ts";
 import type { AdminToken } from "./topic_admin.ts";
 
-/** How often a connection with a credential takes its newest token. */
+/** How often a connection that logged in with a credential switches to its newest token. */
 const RENEW_MS = 10_000;
 
-/** An authenticated client. It is replaced when its token is. */
+/** An authenticated client. The object is replaced whenever its token is renewed. */
 export interface Caller {
   readonly tenant: string;
   readonly namespace: string;
   readonly grants: Grants;
-  /** What it presents to the control plane. */
+  /** The token that is sent to the control plane on the client's behalf. */
   readonly adminToken: AdminToken;
-  /** The last group that it was allowed to consume in. */
+  /** Caches the last group for which the `group.consume` check succeeded. */
   allowedGroup?: string;
 }
 
-/** A claim was not accepted. */
+/** An authentication attempt was rejected. */
 class Refused extends Error {
   constructor(message: string, readonly isFinal = true) {
     super(message);
@@ -37,7 +37,7 @@ class Refused extends Error {
 
 /** The SASL exchange of one connection, and its result. */
 export class Authentication {
-  /** `null` until it has authenticated. */
+  /** The authenticated client; `null` until authentication succeeds. */
   caller: Caller | null = null;
   /** Whether the connection must close after the response. */
   hasFailed = false;
@@ -71,7 +71,7 @@ export class Authentication {
     return this.caller === null && this.#broker.settings.kafka.anonymousToken === null;
   }
 
-  /** Begins an exchange. Version 0 would continue outside Kafka's framing. */
+  /** Handles SaslHandshake. Version 0 is refused, as it continues outside Kafka's framing. */
   handshake({ mechanism }: Request<"SaslHandshake">, version: number): Response<"SaslHandshake"> {
     const errorCode = version === 0
       ? ErrorCode.UNSUPPORTED_VERSION
@@ -83,7 +83,7 @@ export class Authentication {
     return { errorCode, mechanisms: MECHANISMS };
   }
 
-  /** Completes an exchange. */
+  /** Handles SaslAuthenticate, which completes the exchange. */
   async authenticate(
     { authBytes }: Request<"SaslAuthenticate">,
   ): Promise<Response<"SaslAuthenticate"> | "close"> {
@@ -95,7 +95,7 @@ export class Authentication {
         : parseSasl(mechanism, authBytes);
       if (typeof claim === "string") throw new Refused(claim);
       const { grants } = await this.#accept(claim);
-      // The broker renews a credential's token itself.
+      // Report no session lifetime for a credential: the broker renews its token itself.
       const leftMs = Math.floor(grants.expiresAtSeconds * 1000 - this.#broker.wallMs());
       return { sessionLifetimeMs: this.#tokens === null ? Math.max(1000, leftMs) : 0 };
     } catch (error) {
@@ -132,7 +132,7 @@ export class Authentication {
     return hasExpired(grants, broker.wallMs() / 1000) ? "its token has expired" : null;
   }
 
-  /** The connection has closed. */
+  /** Releases the connection's quota after it has closed. */
   release(): void {
     this.#isReleased = true;
     this.#seats.release();

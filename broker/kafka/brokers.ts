@@ -7,13 +7,13 @@ const STANDALONE_ID = 1;
 
 /** The leader and replicas of a shard. */
 export interface Placement {
-  /** `undefined`: it has none that a client can reach. */
+  /** `undefined` if the shard has no leader that a client can reach. */
   readonly leader: KafkaBroker | undefined;
-  /** Only those with a Kafka listener. */
+  /** The replicas whose brokers have a Kafka listener. */
   readonly replicas: readonly KafkaBroker[];
 }
 
-/** The cluster at one moment, as one client may reach it. */
+/** A snapshot of the cluster, with addresses that one particular client can reach. */
 export interface BrokerList {
   readonly live: readonly KafkaBroker[];
   /** This broker's id, or another's until the control plane has given it one; -1: there is none. */
@@ -31,7 +31,7 @@ export class Brokers {
     this.#broker = broker;
   }
 
-  /** The name that clients give the cluster. */
+  /** The cluster id reported to Kafka clients. */
   get clusterId(): string {
     return this.#broker.cluster?.clusterId ?? "felix";
   }

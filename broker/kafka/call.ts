@@ -47,7 +47,7 @@ export interface Call {
 
 /** A response that the connection does not wait for before it handles the next request. */
 export class Deferred<Api extends ApiName> {
-  /** `none`: the request has no response. `close`: the connection is closed instead. */
+  /** `response` may resolve to `none`, to send nothing, or `close`, to close the connection. */
   constructor(readonly response: Promise<Response<Api> | "none" | "close">) {}
 }
 

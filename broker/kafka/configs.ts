@@ -13,7 +13,7 @@ type Configs = Readonly<Record<string, string | number | boolean>>;
 
 const RESOURCE = { topic: 2, broker: 4 } as const;
 const SOURCE = { topic: 1, default: 5 } as const;
-/** Set on the topic; every other value is the same for all topics. */
+/** The configs that can differ between topics; all others are the same for every topic. */
 const OWN = new Set(["cleanup.policy", "retention.ms", "retention.bytes"]);
 
 /** Accepted and ignored, because they tune what Felix does differently or not at all. */
@@ -38,7 +38,7 @@ const IGNORED = new Set([
   "unclean.leader.election.enable",
 ]);
 
-/** What the configuration of a new topic with this many `replicas` asks for. */
+/** Converts the configs of a new topic with this many `replicas` into stream settings. */
 export function parseConfigs(
   configs: readonly { readonly name: string; readonly value: string | null }[],
   replicas: number,
@@ -73,7 +73,7 @@ export function describeConfigs(
   { resources }: Request<"DescribeConfigs">,
   call: Call,
 ): Response<"DescribeConfigs"> {
-  // Only topics and brokers that exist have a result of any size, and each has one.
+  // Deduplicate the resources, which bounds the size of the response.
   const wanted = new Map(
     resources.map((each) => [`${each.resourceType} ${each.resourceName}`, each]),
   );

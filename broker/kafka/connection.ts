@@ -17,17 +17,17 @@ import { Waits } from "./waits.ts";
 
 /** Reading stops above this many bytes of unhandled requests. */
 const READ_AHEAD_BYTES = 1024 * 1024;
-/** For a runtime whose sockets cannot be paused. */
+/** Hard limit on unhandled bytes, for runtimes whose sockets cannot be paused. */
 const MAX_UNHANDLED_BYTES = 64 * 1024 * 1024;
-/** No request is handled above this many unsent bytes, or with this many responses owed. */
+/** Request handling pauses at this many unsent bytes, or this many outstanding responses. */
 const MAX_UNSENT_BYTES = 1024 * 1024;
 const MAX_OWED = 256;
 /** Kafka's `connections.max.idle.ms`; clients close theirs after nine minutes. */
 const IDLE_MS = 600_000;
-/** Time for the client to take one write. */
+/** Timeout for the client to read one write. */
 const WRITE_MS = 120_000;
 
-/** A response in the order of the requests; its chunks are `null` until it is ready. */
+/** A response slot, queued in request order; its chunks are `null` until it is ready. */
 interface Owed {
   chunks: readonly Uint8Array[] | null;
 }
@@ -106,7 +106,9 @@ export class KafkaConnection implements SocketReceiver, Link {
     void this.#handleFrames();
   }
 
-  /** Closes it if a deadline has passed or its token has ended. Called every second. */
+  /**
+   * Closes the connection if a deadline has passed or its token is invalid. Called every second.
+   */
   sweep(nowMs: number): void {
     this.readAhead.sweep(nowMs);
     const ended = this.#authentication.check(nowMs);
@@ -115,7 +117,7 @@ export class KafkaConnection implements SocketReceiver, Link {
     else if (this.#owed.length === 0 && nowMs - this.#activeMs > IDLE_MS) this.close();
   }
 
-  /** Closes it once the requests in progress are answered. */
+  /** Closes the connection once the requests in progress are answered. */
   finish(): void {
     if (this.#state !== "open") return;
     this.#state = "finishing";
@@ -123,7 +125,7 @@ export class KafkaConnection implements SocketReceiver, Link {
     this.#flush();
   }
 
-  /** Closes it at once. Idempotent. */
+  /** Closes the connection immediately. Idempotent. */
   close(): void {
     if (this.#state === "closed") return;
     this.#state = "closed";
@@ -213,7 +215,9 @@ export class KafkaConnection implements SocketReceiver, Link {
     return await handler(body, { kafka: this.#kafka, link: this, caller, version, clientId });
   }
 
-  /** Only ApiVersions has a response that every version can read. */
+  /**
+   * Handles an unsupported version. Only ApiVersions can be answered; others close the connection.
+   */
   #unsupported(frame: Uint8Array): void {
     const { apiKey, apiVersion, correlationId } = decodeHeader(frame);
     if (apiKey !== API_VERSIONS_KEY) {

@@ -7,7 +7,7 @@ import type { Call } from "./call.ts";
 import { PartitionRead, type Room, type Wanted } from "./partition_read.ts";
 import { findPartition, findTopic, topicNames, UNKNOWN_ID } from "./topics.ts";
 
-/** While the listener holds more than this in responses, each new one is small. */
+/** Once the listener buffers this many response bytes, new fetches are limited to `SMALL_BYTES`. */
 const SHARED_BYTES = 128 * 1024 * 1024;
 const SMALL_BYTES = 64 * 1024;
 /** From this version on, a request names its topics by id. */
@@ -15,7 +15,7 @@ const BY_ID_VERSION = 13;
 
 /** Resolves when there are `minBytes`, a partition has failed, or `maxWaitMs` has passed. */
 export async function fetch(request: Request<"Fetch">, call: Call): Promise<Response<"Fetch">> {
-  // Session id 0 in a response declines a session, so a client has no other to send.
+  // This broker never creates fetch sessions, so any non-zero session id is unknown.
   if (request.sessionId !== 0) return { errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND };
   const { kafka, caller, link: { waits, readAhead } } = call;
   const { broker } = kafka;

@@ -116,7 +116,7 @@ export class KafkaListener implements RunningKafka {
     return connection;
   }
 
-  /** Kafka's protocol cannot tell a client why it is closed, so this line is where to look. */
+  /** Logs why a connection was closed, which Kafka's protocol cannot tell the client. */
   #logRefusal(reason: string, remoteHost: string): void {
     const { log, nowMs } = this.#kafka.broker;
     if (!this.#logGate.open(nowMs())) return;

@@ -42,7 +42,9 @@ export class Partition implements Watchable {
     for (const wake of this.#waiting) wake();
   };
 
-  /** One wait for the followers serves all requests, so none pile up while they are away. */
+  /**
+   * Shares one wait for replication among all requests, so none pile up while followers are down.
+   */
   #followReplication(): void {
     const { eventsEnd } = this.shard;
     if (this.#isReplicating || this.log.replicated >= eventsEnd) return;

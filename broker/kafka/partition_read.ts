@@ -13,7 +13,7 @@ import { addStored } from "./stored_form.ts";
 type TopicResponse = NonNullable<Response<"Fetch">["responses"]>[number];
 type PartitionResponse = NonNullable<TopicResponse["partitions"]>[number];
 
-/** The most that one read of a log takes. */
+/** Maximum bytes per read of the log. */
 const PAGE_BYTES = 1024 * 1024;
 /** An upper bound for a batch header and a record's own fields. */
 const OVERHEAD_BYTES = 96;
@@ -26,7 +26,7 @@ export interface Wanted {
   readonly partitionMaxBytes: number;
 }
 
-/** What a response may still take. */
+/** The bytes that a fetch response may still include, and whether it has any record yet. */
 export interface Room {
   bytes: number;
   isEmpty: boolean;
@@ -80,7 +80,8 @@ export class PartitionRead {
     const { shard, log, start, end } = this.partition!;
     try {
       if (shard.active && (this.#next < start || this.#next > log.tail)) {
-        // A deposed leader lacks the offsets that its successor has written.
+        // Confirm leadership first: a deposed leader lacks the offsets that its successor has
+        // written.
         await log.confirm();
         this.#errorCode = ErrorCode.OFFSET_OUT_OF_RANGE;
       }
@@ -98,7 +99,7 @@ export class PartitionRead {
     if (!shard.active) this.#errorCode = ErrorCode.NOT_LEADER_OR_FOLLOWER;
   }
 
-  /** The records that were read before an error are valid; the next fetch reports the error. */
+  /** Builds the response. Records read before an error are returned; the next fetch reports it. */
   response(): PartitionResponse {
     const errorCode = this.count > 0 ? ErrorCode.NONE : this.#errorCode;
     const isKnown = errorCode === ErrorCode.NONE || errorCode === ErrorCode.OFFSET_OUT_OF_RANGE;

@@ -27,7 +27,7 @@ interface Produce {
   readonly call: Call;
   readonly needsMajority: boolean;
   readonly deadlineMs: number;
-  /** What its batches may still expand to. */
+  /** Remaining budget for the decompressed size of the request's batches. */
   readonly budget: { remainingBytes: number };
 }
 
@@ -141,7 +141,8 @@ function prepare(
       producerId: BigInt(producerId),
       sequence: packSequence({ epoch, first }),
       kafka: {
-        // Read at the append: an earlier batch may fail while this one is queued.
+        // A getter, evaluated at append time, because an earlier batch may fail while this one is
+        // queued.
         get mayResume(): boolean {
           return link.failedProducers.get(partition) !== producerId;
         },

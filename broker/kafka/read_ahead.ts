@@ -1,7 +1,7 @@
 // Prepares the next fetch of a consumer that is behind, while it handles the previous response
-// (spec/kafka.md §5). Consumers have one fetch per broker in flight, so the two would otherwise
-// take turns. Rule: it is only a shortcut, and a fetch returns nothing that it would not have read
-// itself.
+// (spec/kafka.md §5). Consumers have one fetch per broker in flight, so broker and consumer would
+// otherwise wait for each other. Rule: it is only a shortcut, and a fetch returns nothing that it
+// would not have read itself.
 
 import type { BrokerContext } from "../server/context.ts";
 import type { Partition } from "./partition.ts";
@@ -21,14 +21,14 @@ interface Listener {
   responseBytes: number;
 }
 
-/** The reads that one connection is expected to ask for next. */
+/** Prefetches the reads that one connection is expected to request next. */
 export class ReadAhead {
   readonly #listener: Listener;
   #planned: PartitionRead[] = [];
   /** The reads that were started. They are complete once `#filling` resolves. */
   #reads = new Map<Partition | null, PartitionRead>();
   #filling: Promise<void> = Promise.resolve();
-  /** The most that `#reads` can hold. */
+  /** Bytes reserved for `#reads`: the most that they can hold. */
   #bytes = 0;
   #dueMs = Infinity;
 
@@ -36,14 +36,14 @@ export class ReadAhead {
     this.#listener = listener;
   }
 
-  /** Notes which reads of a response have left records out. */
+  /** Plans a follow-up for each read of a response that a size limit cut short. */
   plan(reads: readonly PartitionRead[]): void {
     this.#planned = reads.flatMap(({ continuation: fetchOffset, wanted, partition }) =>
       fetchOffset === null ? [] : new PartitionRead({ ...wanted, fetchOffset }, partition!)
     );
   }
 
-  /** Starts the planned reads. Call it once the response is written, which it would delay. */
+  /** Starts the planned reads. Call it after the response is written, so as not to delay that. */
   start(): void {
     const listener = this.#listener;
     if (this.#planned.length === 0) return;
@@ -55,7 +55,7 @@ export class ReadAhead {
       this.#bytes += bytes;
       listener.responseBytes += bytes;
       const reads = this.#reads.set(read.partition, read);
-      // The fetch reads again, and so meets and reports any failure itself.
+      // Discard a failed read: the next fetch reads again and reports the failure itself.
       this.#filling = this.#filling.then(() =>
         read.fill({ bytes, isEmpty: false }, listener.broker)
       )

@@ -5,9 +5,9 @@ export const MECHANISMS: readonly string[] = ["PLAIN", "OAUTHBEARER"];
 
 /** Who a client claims to be. */
 export interface SaslClaim {
-  /** `null`: the tenant of the token. */
+  /** `null` to use the tenant that the token names. */
   readonly tenant: string | null;
-  /** `null`: the default. */
+  /** `null` to use the default namespace. */
   readonly namespace: string | null;
   readonly proof: { readonly token: string } | { readonly name: string; readonly secret: string };
 }

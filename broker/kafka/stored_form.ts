@@ -13,7 +13,7 @@ const RESERVED_BYTES = 6;
 const NULL_VALUE = 1;
 /** The flags and the timestamp. */
 const VALUE_BYTES = 9;
-/** A block without key and headers: its length, flags, header count, and our header. */
+/** Size of a block with no key or user headers: length, flags, header count and `felix.kafka`. */
 const BLOCK_BYTES = RECORD_PREFIX_BYTES + 1 + 4 + 2 + NAME.length + 4 + VALUE_BYTES;
 const TWO_TO_32 = 2 ** 32;
 

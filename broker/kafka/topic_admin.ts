@@ -61,7 +61,7 @@ interface Answer {
   readonly isRetry: boolean;
 }
 
-/** Per instance; above the time for which a new cluster waits for its first brokers. */
+/** Timeout per control plane; longer than a new cluster waits for its first brokers. */
 const ATTEMPT_TIMEOUT_MS = 10_000;
 const TOTAL_TIMEOUT_MS = 25_000;
 const DONE: Outcome = { kind: "done", message: "" };

@@ -15,7 +15,7 @@ export function streamOf(
   return stream?.definition.durable ? stream : undefined;
 }
 
-/** What is stored with an offset; `0` if the stream has no incarnation. A restore keeps it. */
+/** The stream incarnation stored with a committed offset, or `0`. A restore preserves it. */
 export function incarnationOf({ cluster }: BrokerContext, { definition }: Stream): string {
   const { tenant, namespace, stream: name, incarnation = 0 } = definition;
   return `${cluster?.offsetIncarnationOf?.({ tenant, namespace, name }) ?? incarnation}`;

@@ -23,7 +23,7 @@ export const NOT_LEADER: Failure = failure(
   "this broker does not lead the partition",
 );
 
-/** No topic that the caller may know of has the id. */
+/** The failure for a topic id that is unknown, or that the caller may not see. */
 export const UNKNOWN_ID: Failure = failure(ErrorCode.UNKNOWN_TOPIC_ID, "there is no such topic");
 
 const ID_BYTES = 16;
@@ -66,7 +66,7 @@ export function findTopic(
     failure(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `there is no durable stream ${name}`);
 }
 
-/** A partition that this broker leads, of the result of `findTopic`. */
+/** Looks up a partition that this broker leads, given the result of `findTopic`. */
 export function findPartition(
   { kafka: { partitions } }: Call,
   topic: Stream | Failure,

@@ -7,7 +7,7 @@ export interface Watchable {
   readonly watchers: { add(wake: () => void): void; delete(wake: () => void): void };
 }
 
-/** The longest wait; a timer cannot hold every value that a request can. */
+/** Cap on one wait, because a request's timeout may overflow `setTimeout`. */
 const MAX_WAIT_MS = 600_000;
 
 /** Waits that end together. */
@@ -32,7 +32,7 @@ export class Waits {
     });
   }
 
-  /** Ends all waits, now and later. */
+  /** Ends all current waits, and makes future ones return immediately. */
   end(): void {
     this.isEnding = true;
     for (const wake of this.#waiting) wake();

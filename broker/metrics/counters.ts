@@ -221,9 +221,9 @@ export interface KafkaMetrics {
 /** All counters of one broker process. */
 export interface BrokerMetrics {
   readonly connections: ConnectionMetrics;
-  /** Absent in counters that a program has built for an earlier release. */
+  /** Absent if a program written for an earlier release built these counters itself. */
   readonly http?: GatewayCounters;
-  /** Absent in counters that a program has built for an earlier release. */
+  /** Absent if a program written for an earlier release built these counters itself. */
   readonly kafka?: KafkaMetrics;
   readonly publish: PublishMetrics;
   /** The publish pipeline's own counters. */

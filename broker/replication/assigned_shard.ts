@@ -15,7 +15,7 @@ export interface AssignedCopies {
   readonly joining?: string;
   readonly joining_is_learner?: boolean;
   readonly stores?: Readonly<Record<string, string>>;
-  /** In a snapshot: how far the leader last reported each replica to be. */
+  /** Only in a metadata snapshot: each replica's offset, as last reported by the leader. */
   readonly copies?: readonly { readonly node_id: string; readonly durable_offset?: number }[];
 }
 
@@ -27,7 +27,7 @@ export interface AssignedShard {
   readonly successor: string | null;
   /** The id of the data directory that holds each replica, by broker. */
   readonly stores: Readonly<Record<string, string>>;
-  /** How far the control plane knows each broker's main log to have been. */
+  /** By broker, the end offset of its main log as last reported to the control plane. */
   readonly reported?: Readonly<Record<string, number | undefined>>;
 }
 

@@ -1,6 +1,6 @@
 // All replicas of one broker (spec/replication.md §9.1, §15): routes assignments and requests to
-// them, ticks them, and hands their shards over at shutdown. Rule: a shard that no assignment has
-// named is not answered for, because the replica on this disk may be one that does not count.
+// them, ticks them, and hands their shards over at shutdown. Rule: requests for a shard without a
+// known assignment are refused, because the log on this disk may no longer be a member's.
 
 import type { SegmentLog, ShardKey } from "@felix/storage";
 import type { AssignedShard } from "./assigned_shard.ts";
@@ -17,28 +17,28 @@ import { LOGS_OF } from "./shard_logs.ts";
 import type { ReportedShard } from "./shard_report.ts";
 
 const TICK_MS = 1000;
-/** Ticks in which fsyncs are pending and none completes, until the disk counts as hung. */
+/** The disk counts as hung after this many ticks with fsyncs pending and none completing. */
 const STALL_TICKS = 5;
 /** Shards whose followers are probed in one tick. */
 const PROBES_PER_TICK = 64;
 /** How long a broker that shuts down waits for its followers to catch up. */
 const QUIESCE_MS = 1000;
-/** How long it then waits for other brokers to be named leaders. */
+/** How long a broker that shuts down then waits for the control plane to name new leaders. */
 const HAND_OVER_MS = 3000;
 const POLL_MS = 20;
-/** Silence that a leader without a lease tolerates, before its first heartbeat. */
+/** How long a leader tolerates silent followers before the first heartbeat grants a lease. */
 const DEFAULT_SILENCE_MS = 3000;
 
 export interface DriverSetup extends ReplicaSetup {
   /** The current assignment of a durable shard; `null`: it has none. */
   readonly assignmentOf: (shard: ReplicatedShard) => AssignedShard | null;
-  /** `takeReports` has something new. */
+  /** Called when `takeReports` has a new report. */
   readonly onChange?: () => void;
 }
 
 /** The followers of all shards that a broker leads. */
 export interface FollowerStatus {
-  /** Records that the slowest lacks, of those that are not halted. */
+  /** Records that the slowest follower lacks, ignoring halted followers. */
   readonly lagRecords: number;
   readonly halted: number;
 }
@@ -135,7 +135,7 @@ export class ReplicationDriver {
     return this.#replicas.get(labelOf(shard)) ?? null;
   }
 
-  /** Whether a replica opens and closes the logs of a shard. */
+  /** Whether the shard has a replica here, which then owns the opening and closing of its logs. */
   has(shard: ReplicatedShard): boolean {
     return this.#replicas.has(labelOf(shard));
   }
@@ -211,8 +211,9 @@ export class ReplicationDriver {
   }
 
   /**
-   * Suspends shards that another broker may lead by now; called several times in a quarter of the
-   * lease. `isStrict`: `Leader` shards stop when the lease lapses, whatever their followers say.
+   * Suspends shards that another broker may have taken over. Call several times per quarter lease.
+   * With `isStrict`, shards of `Leader` consistency stop as soon as the lease lapses, even if their
+   * followers still respond.
    */
   checkLease({ isValid, usableMs }: KnownLease, nowMs: number, isStrict: boolean): void {
     if (isValid && this.#lapse === null) return;
@@ -225,8 +226,8 @@ export class ReplicationDriver {
   }
 
   /**
-   * Takes no more writes to shards that have followers; resolves when those hold what was accepted,
-   * or after `maxMs`.
+   * Stops accepting writes to replicated shards. Resolves when their followers hold every accepted
+   * write, or after `maxMs`.
    */
   async quiesce(maxMs: number = QUIESCE_MS): Promise<void> {
     this.#handedOver = [...this.#replicas.values()].filter(({ leader }) =>

@@ -92,7 +92,7 @@ Deno.test("driver: a removed replica closes its log and still knows the leader",
   assertEquals((await c!.write([record("x")])).next, 1, "the last copy is led on");
 });
 
-Deno.test("driver: a failed log is reopened, for another generation", async () => {
+Deno.test("driver: a failed log is reopened, and leads only in a new generation", async () => {
   const [brokers, a] = await three();
   await brokers.assign({});
   await a!.write([record("x")]);
@@ -102,7 +102,7 @@ Deno.test("driver: a failed log is reopened, for another generation", async () =
   await brokers.elapse();
   assertEquals(a!.done, ["open", "close", "open"]);
   await brokers.elapse();
-  // The others may hold what it could not sync: it must not write something else there.
+  // Followers may hold the record that failed to fsync, so the leader must not reuse its offset.
   assertEquals(a!.report?.halted, [{ node: "a", reason: "needs_bootstrap" }]);
   await brokers.assign({ generation: 2 });
   await a!.write([record("z")]);
@@ -196,7 +196,7 @@ Deno.test("driver: a restarted leader writes nothing in its old generation", asy
   await brokers.assign({});
   brokers.stop("a");
   await a!.store.close();
-  // Its log is empty, as it would be if the first record had reached the followers alone.
+  // The restarted leader's log is empty, as if only the followers had stored the first record.
   const again = await brokers.start("a", a!.disk);
   await brokers.assign({});
   await assertRejects(() => again.write([record("y")]), NotLeadingError);

@@ -1,5 +1,6 @@
 // Elects this broker for every log of a shard (spec/replication.md §9.2). Rule: each log is taken
-// from the replica on which it is furthest, and the shard is led only if all of them are.
+// from the replica where it is most advanced, and the shard is led only if every log's election
+// succeeds.
 
 import type { AskReplica } from "./environment.ts";
 import { fenceMajority } from "./fence_majority.ts";
@@ -31,12 +32,12 @@ export async function elect(
   const leadership = { node: self, generation: set.generation };
   const { isUnverified } = logs;
   const { generations } = logs.main.log;
-  // The previous leader is usually the one that is gone.
+  // Do not wait for the previous leader, which is usually the broker that failed.
   const stragglers: Stragglers = { later, except: generations.leader };
   const electFor = async (name: ShardLogName): Promise<StartedLog | LostElection | null> => {
     const direct = askAbout(shard, leadership, name);
     const ask = isGroupLog(name) ? toleratingOlderBrokers(direct) : direct;
-    // A learner may bring a journal from an abandoned history, which only a newer one replaces.
+    // Create the journal for learners: only a newer one can replace a stale journal that they hold.
     const isNeeded = name === "group_cursors" && set.learners.length > 0;
     if (!logs.exists(name) && !isNeeded) {
       const own = { ...EMPTY_LOG, node: self, isUnverified };
@@ -51,7 +52,7 @@ export async function elect(
     return taken.kind === "failed" ? "no_majority" : taken.kind;
   };
   const elections = LOGS_OF[shard.kind].map(electFor);
-  // No log is still being written when an error is passed on.
+  // Wait for every election, so that no log is still being written when an error propagates.
   await Promise.allSettled(elections);
   const outcomes = await Promise.all(elections);
   if (outcomes.includes("superseded")) return "superseded";
@@ -73,7 +74,10 @@ export async function startGroupLog(
   return { name, copy, start: await copy.log.beginGeneration(generation) };
 }
 
-/** The previous release refuses to fence group logs; the stream's ballot binds them there too. */
+/**
+ * Treats an older broker's refusal to fence a group log as an empty log; the stream's fence covers
+ * it.
+ */
 function toleratingOlderBrokers(ask: AskReplica): AskReplica {
   return async (node, request) => {
     const answer = await ask(node, request);

@@ -3,10 +3,7 @@
 
 import type { LogAnswer, LogRequest } from "./messages.ts";
 
-/**
- * Sends a request to a broker's replica; `null`: no response, and it may have arrived. Never
- * rejects.
- */
+/** Sends a request to a replica. Never rejects; `null`: no response, though it may have arrived. */
 export type AskReplica = (node: string, request: LogRequest) => Promise<LogAnswer | null>;
 
 /** Runs `run` after a delay; returns a function that cancels it. */

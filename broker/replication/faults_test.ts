@@ -16,7 +16,7 @@ const recordOf = (text: string) => [{ payload: new TextEncoder().encode(text) }]
 const write = (broker: TestDriver, text: string) => broker.write(recordOf(text));
 const logOf = ({ driver }: TestDriver) => driver.logOf(SHARD)!;
 
-/** What a broker holds; `!` begins a generation. */
+/** The broker's log as text, in which `!` is a generation-start record. */
 async function held(broker: TestDriver): Promise<string> {
   const { records } = await logOf(broker).read(logOf(broker).base);
   return records.map(({ kind, payload }) =>
@@ -24,20 +24,20 @@ async function held(broker: TestDriver): Promise<string> {
   ).join("");
 }
 
-/** Retention takes all that it may. */
+/** Runs retention so that it removes every record that it is allowed to. */
 async function expire(broker: TestDriver): Promise<void> {
   await logOf(broker).roll();
   await logOf(broker).retain({ maxBytes: 1 }, 1);
 }
 
-/** `a` leads, and all hold `x`. */
+/** Three replicas with leader `a`, all holding the record `x`. */
 async function three(isQuorum = true) {
   const brokers = new TestDrivers();
   brokers.isQuorum = isQuorum;
   const [a, b, c] = [await brokers.start("a"), await brokers.start("b"), await brokers.start("c")];
   await brokers.assign({});
   await write(a, "x");
-  /** Time passes while these are cut off. */
+  /** Advances time while the given brokers are partitioned. */
   const pass = (...cutOff: string[]) => {
     brokers.cutOff = cutOff;
     return brokers.elapse();
@@ -87,7 +87,7 @@ Deno.test("faults: a ballot survives a crash between its two files [FE3]", async
   assertEquals(await ask("b", 2), "fenced");
 });
 
-Deno.test("faults: however a leader is chosen, earlier leaders are refused [FE4]", async () => {
+Deno.test("faults: after any change of leader, earlier leaders are refused [FE4]", async () => {
   const draining = { generation: 2, state: "draining", successor: "b" };
   const cutOver = [draining, { generation: 3, ...LED_BY_B }];
   for (const steps of [cutOver, [draining, { generation: 3 }], [{ generation: 3 }]]) {
@@ -99,7 +99,7 @@ Deno.test("faults: however a leader is chosen, earlier leaders are refused [FE4]
     await pass();
     assertEquals([replica.leader?.isServing, replica.leader?.set.generation], [true, 3]);
     for (const node of ["a", "b"]) {
-      // By the ballot alone, whatever assignment is known.
+      // The stored ballot alone must refuse the old leader, without a newer assignment.
       const answer = await new ReplicaLog(logOf(c)).answer({ node, generation: 2 }, FENCE);
       assertEquals(answer.kind === "refused" && answer.code, "fenced_epoch");
     }
@@ -121,7 +121,7 @@ Deno.test("faults: a batch racing a fence is reported in it or refused [FE8]", a
   assertEquals([...seen], ["refused 1", "refused 2", "stored 2"]);
 });
 
-Deno.test("faults: a follower resumes when restarted, empty or ahead [SH1]", async () => {
+Deno.test("faults: shipping resumes if a follower restarts, empty or ahead [SH1]", async () => {
   const { brokers, pass, a, c } = await three();
   let expected = "x";
   for (const disk of [c.disk.afterCrash({ names: "lost", data: "lost" }), undefined]) {

@@ -23,7 +23,7 @@ export interface Stragglers {
   readonly except: string | null;
 }
 
-/** Fences `voters` until `needed` is met; returns the ends of their logs and of `own`. */
+/** Fences `voters` until enough have accepted; returns the ends of their logs and of `own`. */
 export async function fenceMajority(
   own: Fenced,
   voters: readonly string[],

@@ -23,7 +23,7 @@ async function three(isQuorum = true) {
   return { brokers, pass, a, b, c };
 }
 
-/** What a broker's cursor log holds; `!` starts a generation. */
+/** A broker's cursor log as text, in which `!` is a generation-start record. */
 async function cursorsOf({ driver }: TestDriver): Promise<string> {
   const log = driver.logOf(SHARD, CURSORS);
   return (await log?.read(log.base))?.records.map(({ kind, payload }) =>
@@ -31,7 +31,7 @@ async function cursorsOf({ driver }: TestDriver): Promise<string> {
   ).join("") ?? "none";
 }
 
-Deno.test("group logs: a shard without groups has none, through a failover", async () => {
+Deno.test("group logs: a shard without groups creates none, even in a failover", async () => {
   const { brokers, a, b } = await three();
   await a.write(record("x"));
   await brokers.assign(LED_BY_B);
@@ -54,7 +54,7 @@ Deno.test("group logs: a write waits for a majority, and the next leader fetches
   assertEquals([b.leader!.isServing, await cursorsOf(b)], [true, "!xy!"]);
 });
 
-Deno.test("group logs: what a deposed leader alone holds never comes back", async () => {
+Deno.test("group logs: entries that only a deposed leader holds never reappear", async () => {
   const { brokers, pass, a } = await three(false);
   await a.leader!.open(CURSORS);
   await pass("a");
@@ -86,7 +86,7 @@ Deno.test("group logs: followers of the previous release do not block an electio
   assertEquals(await cursorsOf(a), "!x!y");
 });
 
-Deno.test("group logs: a cursor waits for the dead letters before it", async () => {
+Deno.test("group logs: a cursor is replicated only after earlier dead letters", async () => {
   const { brokers, pass, a, b } = await three(false);
   for (const name of [CURSORS, LETTERS] as const) await a.leader!.open(name);
   brokers.intercept = (_, log) => log === LETTERS ? null : undefined;
@@ -123,7 +123,7 @@ Deno.test("group logs: followers drop what the leader has compacted", async () =
     await pass("c");
     assertEquals([copy.tail, copy.base <= cursors.base], [cursors.tail, true]);
   }
-  // One compaction behind, because its segments end elsewhere.
+  // The follower lags one compaction, because its segment boundaries differ.
   assertEquals([cursors.base, copy.base], [44, 34]);
   await pass();
   assertEquals(await cursorsOf(c), "live", "a replica that is too far behind is rebuilt");

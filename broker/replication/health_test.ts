@@ -1,4 +1,4 @@
-// A replica that has lost data or its disk resigns, stops voting, says so and is rebuilt
+// A replica that has lost data or its disk resigns, stops voting, reports that and is rebuilt
 // (spec/replication.md §10.5).
 
 import { assertEquals, assertRejects } from "@std/assert";
@@ -24,7 +24,7 @@ async function held({ driver }: TestDriver, name?: ShardLogName): Promise<string
     .map(({ payload }) => new TextDecoder().decode(payload)).join("");
 }
 
-/** `a` leads, and all hold `x`. */
+/** Three replicas with leader `a`, all holding the record `x`. */
 async function three(isQuorum = true) {
   const brokers = Object.assign(new TestDrivers(), { isQuorum });
   const [a, b, c] = [await brokers.start("a"), await brokers.start("b"), await brokers.start("c")];
@@ -60,7 +60,7 @@ const LOSSES: Record<string, (disk: SimulatedDisk, backup: SimulatedDisk) => Sim
 };
 
 for (const [what, lose] of Object.entries(LOSSES)) {
-  Deno.test(`health: a replica with ${what} decides no election`, async () => {
+  Deno.test(`health: a replica with ${what} does not count in an election`, async () => {
     const { brokers, pass, restart, a, b } = await three();
     const backup = b.disk.afterCrash(WHOLE);
     await pass("c");
@@ -70,7 +70,7 @@ for (const [what, lose] of Object.entries(LOSSES)) {
     const disk = lose(b.disk, backup);
     await restart("b", disk);
     await brokers.assign(disk === backup ? { copies: [{ node_id: "b", durable_offset: 2 }] } : {});
-    // The finding outlives its evidence.
+    // The replica stays unverified after a restart, when the loss is no longer detectable.
     const again = await restart("b", brokers.of("b").disk);
     await brokers.assign({});
     assertEquals([again.logged, again.driver.ailments().unverified], [["replica_unverified"], 1]);
@@ -101,7 +101,7 @@ Deno.test("health: a restored leader finds a generation that no replica has seen
   const { disk } = await restart("b", brokers.of("b").disk);
   await brokers.assign({ generation: 3, leader: "b", replicas: ["a", "c"] });
   await pass();
-  // The metadata is restored to generation 1, and `a` to less than it had then.
+  // Restore the metadata to generation 1, and `a` to an even older state.
   await restart("b", disk);
   await restart("c", brokers.of("c").disk);
   await brokers.start("a");

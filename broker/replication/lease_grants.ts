@@ -15,7 +15,7 @@ export class LeaseGrants {
   /** When the grants of this broker's previous process have certainly expired. */
   readonly #unknownUntilMs: number;
   readonly #grants = new Map<string, { readonly holder: Leadership; readonly untilMs: number }>();
-  /** Each ends the sleep of one `waitOut`. */
+  /** Functions that each wake one pending `waitOut`. */
   readonly #sleepers = new Set<() => void>();
   #isStopped = false;
 

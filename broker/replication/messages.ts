@@ -26,7 +26,7 @@ export interface ReplicationBatch {
   readonly records: RecordRun;
   /** One past the last record that the sender knows to be committed. */
   readonly commit: number;
-  /** The generations that wrote them, oldest first; the first may have begun before. */
+  /** The generations that wrote the records, oldest first; the first may start before the batch. */
   readonly epochs: readonly Epoch[];
 }
 
@@ -34,7 +34,7 @@ export interface ReplicationBatch {
 export type LogRequest =
   /** Store these records. */
   | { readonly kind: "records"; readonly batch: ReplicationBatch }
-  /** My log begins at `base`, and yours ends before it. */
+  /** The leader's log begins at `base`; reset or trim the follower's log to match. */
   | { readonly kind: "bootstrap"; readonly base: number }
   /** Rebuild from `base`, without dropping committed records. */
   | { readonly kind: "rebuild"; readonly base: number }
@@ -43,9 +43,9 @@ export type LogRequest =
    * leader also requests a read lease, or gives it up for the rest of its generation.
    */
   | { readonly kind: "fence"; readonly lease?: "request" | "release" }
-  /** You reported that you may lack records; you now hold all that are committed. */
+  /** Tells an unverified follower that it now holds every committed record. */
   | { readonly kind: "in_sync" }
-  /** Send me what you hold from `from` on. */
+  /** Requests the replica's records from offset `from` on, for an election. */
   | { readonly kind: "fetch"; readonly from: number; readonly maxBytes: number };
 
 /** Why a replica refuses (spec/replication.md §3.2). */

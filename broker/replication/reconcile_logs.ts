@@ -16,7 +16,7 @@ const FETCH_BYTES = 1024 * 1024;
 
 /** The outcome of an election for one log. */
 export type TakenLead =
-  /** It leads; its generation begins at `start`. */
+  /** The election was won; the new generation begins at offset `start`. */
   | { readonly kind: "leads"; readonly start: number }
   /** A newer leader has been accepted: wait for the next assignment. */
   | { readonly kind: "superseded" }
@@ -87,7 +87,7 @@ async function takeOver(
   const probe = (from: number) => ask(best.node, { kind: "fetch", from, maxBytes: 1 });
   let known = await probe(first);
   if (known?.kind === "refused" && known.code === "log_gap") known = await probe(known.expected);
-  // Without that history this log might be reset, and lose records that it holds for a majority.
+  // Without that history, a reset could discard local records that count towards a majority.
   if (known?.kind !== "fetched") return `${best.node} did not send its log`;
   let next = Math.max(first, sameUntil(history, known.batch.epochs, [log.tail, end]));
   while (next < end) {

@@ -35,7 +35,9 @@ const RETRY_MS = 200;
 const MAX_RETRY_MS = 2000;
 /** Ticks after a storage error during which a replica does not offer to lead again. */
 const FAULT_TICKS = 3;
-/** Ticks for which a deposed leader holds a moving stream's writers, to tell them its successor. */
+/**
+ * Ticks for which a deposed leader delays a moving stream's writers, until it can redirect them.
+ */
 const HOLD_TICKS = 3;
 
 type State =
@@ -63,7 +65,7 @@ const TRANSITIONS: Readonly<Record<State["kind"], readonly State["kind"][]>> = {
   stopped: ["stopped"],
 };
 
-/** How far a broker is with a shard that it is assigned to lead. */
+/** The phase of a shard that this broker is assigned to lead. */
 export type LeadPhase = "opening" | "fencing" | "active" | "draining" | "failed";
 
 /** A replica as an operator sees it. */
@@ -72,7 +74,7 @@ export interface ReplicaStatus {
   /** Why its logs cannot be used. */
   readonly failure: string | null;
   readonly lead: LeadState | null;
-  /** Of the main log; `null` while it is not open. */
+  /** Offsets and accepted generation of the main log; `null` while it is not open. */
   readonly ends: Readonly<Record<"tail" | "committed" | "acceptedGeneration", number>> | null;
 }
 
@@ -87,7 +89,7 @@ export class Replica {
   #assigned: AssignedShard;
   /** The assignment that the open logs were last reconciled with. */
   #applied: ReplicaSet | null = null;
-  /** The newest generation that it may have led before; it is elected only above it (P4). */
+  /** The newest generation that this replica may have led. It may only lead a later one (P4). */
   #spentGeneration = -1;
   /** Ticks until the replica may lead again after a storage error. */
   #faultTicks = 0;
@@ -126,7 +128,7 @@ export class Replica {
     return this.#state.kind === "leader" ? this.#state.leader : null;
   }
 
-  /** Whether the set names this broker with the data directory that it has. */
+  /** Whether the replica set names this broker with its current data directory. */
   get isMember(): boolean {
     const { self, storeId } = this.#setup;
     const { set: { leader, followers }, stores } = this.#assigned;
@@ -135,12 +137,12 @@ export class Replica {
 
   /** Whether clients' requests are served here. */
   get isServing(): boolean {
-    // The first follower is a learner, so a shard that had one replica is served throughout.
+    // A shard with a single voter stays served while its first follower joins as a learner.
     const mayServe = this.leader !== null || !this.#hasPeers || this.shard.kind === "cache";
     return mayServe && this.#setup.server.isServed(this.shard);
   }
 
-  /** Why it does not vote; `null`: it is healthy, or no member. */
+  /** Why the replica does not vote; `null` if it is healthy or not a member. */
   get ailment(): "damaged" | "storage_error" | "unverified" | null {
     if (!this.isMember) return null;
     if (this.#damage !== null) return "damaged";
@@ -148,7 +150,7 @@ export class Replica {
     return this.#logs?.isUnverified ? "unverified" : null;
   }
 
-  /** How far it is as the shard's leader; `null`: it is not assigned to lead. */
+  /** The phase of its leadership; `null` if this broker is not assigned to lead the shard. */
   get phase(): LeadPhase | null {
     if (!this.#isNamedLeader) return null;
     if (this.#logs === null) return this.#state.kind === "failed" ? "failed" : "opening";
@@ -214,7 +216,7 @@ export class Replica {
     if (logs === null || !this.isMember) return this.#refuseClosed(sender, request);
     const refused = checkSender(this.set, this.#setup.self, sender, request.kind);
     if (refused !== null) return refused;
-    // Local writers stop before the logs become the other leader's.
+    // Step down first, so that local writers stop before the newer leader writes to the logs.
     if (sender.generation > (this.leader?.set ?? this.set).generation) this.#stepDown();
     // Granted in the same turn as the ballot is checked, so every later election sees the grant.
     const isLeaseGranted = lease === "request" && this.#grants !== null &&
@@ -308,7 +310,7 @@ export class Replica {
     return this.set.leader !== this.#setup.self || votingFollowers(this.set).length > 0;
   }
 
-  /** The fault that opening the logs again would not cure. */
+  /** The corruption that failed this replica, which reopening would not fix; otherwise `null`. */
   get #damage(): LogFault | null {
     const state = this.#state;
     return state.kind === "failed" && state.fault.error.code === "corruption" ? state.fault : null;
@@ -386,7 +388,7 @@ export class Replica {
     const { set, stores } = this.#assigned;
     const refused = stores[self] === storeId && checkSender(set, self, sender, kind);
     if (refused) return refused;
-    // The leader then reports this replica as halted. A learner is about to be rebuilt anyway.
+    // An error makes the leader report a voter as halted. A learner will be rebuilt anyway.
     const isVoter = sender.generation === set.generation && !set.learners.includes(self);
     if (this.#state.kind !== "failed" || !isVoter) {
       return refusal("unavailable", "this broker has no open replica of the shard");
@@ -401,7 +403,7 @@ export class Replica {
     this.#queuedSteps++;
     const step = this.#steps.then(work).finally(() => this.#queuedSteps--);
     this.#steps = step.catch(() => {});
-    // A promise of its own, so that an error which no caller handles is not swallowed.
+    // Return a derived promise, so that an error that no caller handles is not swallowed.
     return step.then();
   }
 
@@ -421,10 +423,10 @@ export class Replica {
   }
 
   get #mayOpen(): boolean {
-    // P5: while it counts towards a majority, a replica that lacks records is worse than none.
+    // P5: rebuild only as a learner, since a voter that lacks records could cause their loss.
     const damage = this.#damage;
     const mayRebuild = damage === null || this.set.learners.includes(this.#setup.self) ||
-      // No other voter has the journal, and it must not take the stream down with it.
+      // A sole voter sets a damaged journal aside, so that it does not take the stream down.
       !this.#hasPeers && isGroupLog(damage.name);
     return this.isMember && mayRebuild && this.#state.kind !== "stopped";
   }
@@ -453,7 +455,7 @@ export class Replica {
   async #apply(logs: ShardLogs): Promise<void> {
     const { set } = this;
     const { self } = this.#setup;
-    // P8: its own vote waits too, outside the step, so that other shards' elections do not.
+    // P8: this broker's own vote also waits for the grant, outside the step to not block others.
     if (this.#isNamedLeader && this.#hasPeers && this.#grants?.blocks(this.shard, self)) {
       return void this.#grants.waitOut(this.shard, self).then(() => this.#reconcile());
     }
@@ -547,7 +549,7 @@ export class Replica {
   }
 }
 
-/** Answers for a log beside the main one. A group log that does not exist yet is empty. */
+/** Answers a request for a secondary log under the main log's ballot. A missing log is empty. */
 async function answerUnderMainBallot(
   logs: ShardLogs,
   sender: Leadership,
@@ -569,7 +571,7 @@ async function answerUnderMainBallot(
     : refusal("fenced_epoch", "another leader was accepted");
 }
 
-/** Keeps retention from records that a `Quorum` shard has not committed. */
+/** Prevents retention from removing records that a `Quorum` shard has not committed. */
 async function holdRetention(logs: ShardLogs, set: ReplicaSet, self: string): Promise<void> {
   const { isQuorum, leader, followers } = set;
   for (const [name, { log: { generations, base } }] of logs.all) {

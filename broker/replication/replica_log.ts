@@ -22,7 +22,7 @@ import { readWholeBatches } from "./whole_batches.ts";
 /** Maximum payload bytes in the response to a fetch, unless one record is larger. */
 const FETCH_BYTES = 4 * 1024 * 1024;
 
-/** How far the batches of one leader have been compared. */
+/** The offset up to which this log is known to match the leader of `generation`. */
 interface Compared {
   readonly generation: number;
   readonly end: number;
@@ -144,7 +144,8 @@ export class ReplicaLog {
     if (verdict.kind === "gap") {
       return refusal("log_gap", `resend from offset ${verdict.expected}`, verdict.expected);
     }
-    // A generation that started in an empty log has no start record by which it would differ.
+    // A generation begun on an empty log has no start record, so detect a conflict from the
+    // history.
     const [oldest] = batch.epochs;
     const isReplaced = first === 0 && held.base === 0 && held.newest > 0 && oldest?.start === 0 &&
       oldest.generation > held.newest && held.verified === 0 && held.commit === 0;
@@ -159,7 +160,7 @@ export class ReplicaLog {
       await log.truncate(differs);
     }
     if (end > log.tail) await this.#append(batch);
-    // Records that it wrote as leader may not be fsynced yet.
+    // Fsync even if nothing is new: records that this replica wrote as leader may be unsynced.
     else await log.commit({ next: end });
     if (!this.#accepts(from)) return this.#fenced();
     const compared = Math.max(end, held.verified);
@@ -212,7 +213,7 @@ export class ReplicaLog {
     const { commit, verified, newest } = this.#held(generation, []);
     // Records below the leader's base cannot be compared, so they must be known to match.
     const isKnown = newest === generation || Math.max(commit, verified, log.base) >= base;
-    // It has compacted further than its leader, and the rewritten records are committed.
+    // This log is compacted beyond the leader's base, and its rewritten records are committed.
     if (this.#isCompacted && base < log.base && log.base <= Math.max(commit, verified)) {
       return { kind: "stored", durable: log.tail };
     }

@@ -26,7 +26,7 @@ Deno.test("a response confirms nothing beyond its batch", async () => {
 });
 
 Deno.test("a former leader's writes are never attributed to its successor", async () => {
-  // However many of its writes wait for a new segment when the next leader's record comes.
+  // Try every count of writes that are waiting for a segment roll when the new leader's arrives.
   for (let waiting = 0; waiting < 12; waiting++) {
     const disk = new SimulatedDisk();
     const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });

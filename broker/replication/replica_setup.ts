@@ -15,7 +15,7 @@ export function labelOf({ kind, tenant, namespace, name, shard }: ReplicatedShar
   return `${kind} ${tenant}/${namespace}/${name}/${shard}`;
 }
 
-/** The leadership has ended. `isWritten`: the records may still be committed. */
+/** Thrown when a leadership has ended. `isWritten`: the records may still be committed. */
 export class NotLeadingError extends Error {
   override readonly name = "NotLeadingError";
 
@@ -56,9 +56,11 @@ export interface ShardServer {
   serve(shard: ReplicatedShard, leader: ShardLeader): void;
   /** Stops serving a shard; resolves when the requests already accepted are answered. */
   leave(shard: ReplicatedShard): Promise<void>;
-  /** Makes a stream's writers and workers wait for its next leader, until the result is called. */
+  /**
+   * Delays a stream's writers and workers during a handover. Returns a function that releases them.
+   */
   hold(shard: ReplicatedShard): () => void;
-  /** Stops appends to one log until the result is called. */
+  /** Pauses appends to one log. Returns a function that resumes them. */
   pause(shard: ReplicatedShard, log: ShardLogName): () => void;
   /** Brings a follower's cache index up to date, so that a failover reads little. */
   follow(shard: ReplicatedShard, values: SegmentLog, counters: SegmentLog): void;
@@ -81,7 +83,7 @@ export interface ReplicaSetup {
   /** Sends a leader's requests about one log to other brokers. */
   readonly askAbout: (shard: ShardKey, leader: Leadership, log: ShardLogName) => AskReplica;
   readonly later: Later;
-  /** Without them this broker neither grants nor uses read leases. */
+  /** Clocks for read leases. Without them this broker neither grants nor uses any. */
   readonly clocks?: Clocks;
   /** Whether it requests read leases for the caches that it leads. It grants them either way. */
   readonly usesReadLeases?: boolean;

@@ -7,7 +7,7 @@ export class Semaphore {
   #running = 0;
   readonly #waiting: (() => void)[] = [];
 
-  /** `most`: 1 or more. */
+  /** `permits`: maximum concurrent calls; 1 or more. */
   constructor(permits: number) {
     this.#permits = permits;
   }

@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import { assignedShard } from "./assigned_shard.ts";
 import { assignmentOf, SHARD, TestDrivers } from "./testing/driver_fixture.ts";
 
-/** How much of one record is committed when only `told` knows that `joining` is a learner. */
+/** The committed offset after one write, when only `told` knows that `joining` is a learner. */
 async function keptWhenOnly(told: "a" | "b", joining = "c"): Promise<number> {
   const brokers = new TestDrivers();
   const started = { a: await brokers.start("a"), b: await brokers.start("b") };

@@ -60,8 +60,8 @@ export class ShardLogs {
   }
 
   /**
-   * Why the logs have to be closed; `null`: they are healthy. Without `hasPeers` no other replica
-   * could replace an unreadable record, so the rest stays in use.
+   * The fault that requires closing the logs; `null` if they are healthy. Without `hasPeers`, a
+   * read error is not a fault: no other replica could repair it, so the log stays in use.
    */
   fault(hasPeers: boolean): LogFault | null {
     for (const [name, { log, divergence }] of this.#open) {
@@ -79,8 +79,8 @@ export class ShardLogs {
   }
 
   /**
-   * Opens every log that exists. `reportedTail`: how far the control plane knows the main log to
-   * have been. @throws {StorageError}
+   * Opens every log that exists. `reportedTail`: the main log's end offset as last reported to the
+   * control plane. @throws {StorageError}
    */
   async openAll(reportedTail: number, hasPeers: boolean): Promise<void> {
     for (const name of LOGS_OF[this.#shard.kind]) {
@@ -126,7 +126,9 @@ export class ShardLogs {
     }
   }
 
-  /** The replica holds everything that is committed. @throws {StorageError} */
+  /**
+   * Marks the replica as holding every committed record, so that it votes. @throws {StorageError}
+   */
   async verify(): Promise<void> {
     if (!this.isUnverified) return;
     for (const [name, { log }] of this.#open) {

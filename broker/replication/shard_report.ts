@@ -49,7 +49,7 @@ export function reportOf(
     const reason = haltOf(follower);
     if (reason && halts.get(node)?.reason !== "diverged") halts.set(node, { node, reason });
   }
-  // A learner's progress is shown, but it is not admitted before it is verified.
+  // Omit an unverified learner once it has caught up, so that it is not promoted unverified.
   const isAwaited = (isUnverified: boolean | undefined, held: number): boolean =>
     isUnverified === true && held >= shippers[0]!.inherited;
   // The control plane changes the set by these offsets, so a follower is listed only if it has the
@@ -87,7 +87,7 @@ function haltOf(follower: FollowerState): HaltedReplica["reason"] | null {
   return isFailing && isVoter ? "needs_bootstrap" : null;
 }
 
-/** The report of a broker whose replica cannot lead: another one has to. */
+/** The report of an assigned leader whose replica cannot lead, so that another is chosen. */
 export function reportOfLost(
   { shard, set: { generation, leader } }: AssignedShard,
   reason: HaltedReplica["reason"] = "needs_bootstrap",

@@ -38,7 +38,7 @@ export interface LedCache {
 
 /** One shard of a durable cache. */
 export interface CacheOnLogs {
-  /** The target of requests; `null`: another broker serves the shard. */
+  /** Handles requests for the shard; `null` if another broker serves it. */
   readonly served: ServedCache | null;
   /** Bytes of its current values and open counters while it is served; absent: unknown. */
   readonly storedBytes?: number;
@@ -46,13 +46,13 @@ export interface CacheOnLogs {
   counters(): Promise<ServedCounters>;
   /** Removes up to `max` expired counters, if it is served and its counters are open. */
   sweepCounters?(nowMs: number, max: number): void;
-  /** Serves it without replication. @throws {StorageError} */
+  /** Starts serving the shard without replication. @throws {StorageError} */
   take(): Promise<void>;
-  /** Loads it, and serves it if this broker still leads by then. @throws {StorageError} */
+  /** Loads the shard and serves it, unless leadership was lost meanwhile. @throws {StorageError} */
   lead(led: LedCache): Promise<void>;
-  /** Applies the committed records of its leader. */
+  /** Makes the shard a follower, which applies the records that its leader has committed. */
   follow(cache: SegmentLog, counters: SegmentLog): void;
-  /** Stops writes to one of its logs until the result is called. */
+  /** Pauses writes to one of the shard's logs. Returns a function that resumes them. */
   pause(log: "cache" | "counters"): () => void;
   /** Ends watches and compactions; with `isLeft` the logs are closed as well. */
   leave(isLeft: boolean): Promise<void>;
@@ -76,7 +76,7 @@ export class Cache {
 
 /** The caches that one broker serves. */
 export class CacheRegistry {
-  /** The memory of all of them. */
+  /** The memory that all in-memory caches share. */
   readonly memory: CacheMemory;
   readonly #caches = new Map<string, Cache>();
   /** The position of the next sweep: cache and shard, in order of registration. */

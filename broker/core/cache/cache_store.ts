@@ -6,7 +6,7 @@ import { HeldValues, KeyTable, MAX_SLAB_VALUE_BYTES } from "@felix/storage";
 import type { CacheCondition, KeyRange } from "@felix/storage";
 import { CacheLimitError, invariant } from "../core_error.ts";
 
-/** What an entry is charged besides its key and value: its row, slots and unused capacity. */
+/** Bytes charged per entry beyond its key and value: its row, hash slots and unused capacity. */
 export const ENTRY_OVERHEAD_BYTES = 160;
 
 /** The columns of an entry. `EXPIRY`: milliseconds since the Unix epoch; 0 = never. */
@@ -102,7 +102,7 @@ export class CacheStore {
     this.#setExpiry(row, expiresAtMs);
   }
 
-  /** The value; `null` if missing or expired. The view holds until this store's next change. */
+  /** Returns a view, valid until the store next changes; `null` if missing or expired. */
   get(key: string, wallMs: number): Uint8Array | null {
     const row = this.#findLive(key, wallMs);
     if (row === -1) return null;
@@ -138,7 +138,7 @@ export class CacheStore {
         this.#sweepRow = 0;
         break;
       }
-      // After a removal, another entry has this row.
+      // A removal moves another entry into this row, so the row is checked again.
       if (this.#isExpired(this.#sweepRow, wallMs)) {
         this.#expire(this.#sweepRow);
         removed++;
@@ -204,6 +204,6 @@ export class CacheStore {
 }
 
 function costOf(key: string, value: Uint8Array): number {
-  // A string may take two bytes per unit.
+  // A string may take two bytes per UTF-16 code unit.
   return ENTRY_OVERHEAD_BYTES + 2 * key.length + value.length;
 }

@@ -35,7 +35,7 @@ Deno.test("empty keys and values are legal; a TTL of 0 expires at once", () => {
   assertEquals(store.get("k", 1), null);
 });
 
-Deno.test("an entry that can never fit is refused by name and leaves the key as it was", () => {
+Deno.test("an entry that can never fit gets a typed error and leaves the key unchanged", () => {
   const memory = new CacheMemory(ENTRY_OVERHEAD_BYTES + 2 + 10);
   const store = new CacheStore(memory);
   store.put("k", new Uint8Array(10), null, T0);
@@ -101,7 +101,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   fc.record({ kind: fc.constant("wait" as const), ms: fc.integer({ min: 1, max: 30 }) }),
 );
 
-/** Entries in order of use, the least recent first; expired ones are there until met. */
+/** A reference LRU list, oldest first. Expired entries stay until they are accessed. */
 class Model {
   entries: { store: number; key: string; value: Uint8Array; expiresAtMs: number }[] = [];
   readonly budgetBytes: number;
@@ -126,7 +126,7 @@ class Model {
   }
 }
 
-Deno.test("B11: two stores of one memory behave as a bounded map in order of use", () => {
+Deno.test("B11: two stores that share a memory budget behave as one LRU map", () => {
   fc.assert(fc.property(fc.array(step, { maxLength: 120, size: "max" }), (steps) => {
     const memory = new CacheMemory(1000);
     const stores = [new CacheStore(memory), new CacheStore(memory)];

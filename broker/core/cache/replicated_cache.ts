@@ -1,6 +1,6 @@
 // A replicated cache shard and its counters, as requests use them (spec/replication.md §8.3, §9.6).
-// Rules: a write is answered when it is committed or has timed out; a read is answered only after
-// the leadership has been confirmed, by a lease or a round, and that follows the read.
+// Rules: a write is answered when it is committed or has timed out; a read is answered only once a
+// lease or a quorum round has confirmed leadership after the value was read.
 
 import { StorageError } from "@felix/storage";
 import type { CacheCondition, CacheLog, CounterLog, CounterState } from "@felix/storage";

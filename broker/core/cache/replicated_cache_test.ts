@@ -6,7 +6,7 @@ import { ReplicatedCache } from "./replicated_cache.ts";
 
 const FOUND = { value: new Uint8Array(1), version: 1 };
 
-/** A cache whose one value is in memory or on disk, and what it asked of its leader. */
+/** A cache with one value, in memory or on disk, that records its calls to the quorum. */
 function newCache(isInMemory: boolean) {
   const state = { isLeased: true, calls: [] as string[] };
   const log = {
@@ -22,7 +22,7 @@ function newCache(isInMemory: boolean) {
   return { cache, state };
 }
 
-Deno.test("a read from memory under a lease needs no timer and no round", async () => {
+Deno.test("a read from memory under a lease needs no timer and no quorum round", async () => {
   const { cache, state } = newCache(true);
   assertEquals([await cache.get("key", 0), state.calls], [FOUND, []]);
 });

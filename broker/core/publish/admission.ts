@@ -61,12 +61,12 @@ export class Admission {
     return true;
   }
 
-  /** Gives back what `enter` charged. */
+  /** Releases the bytes that `enter` charged. */
   leave(publish: QueuedPublish): void {
     this.release(publish.job.budget, publish.bytes);
   }
 
-  /** Gives back what `charge` charged. */
+  /** Releases the bytes that `charge` charged. */
   release(budget: ConnectionBudget, bytes: number): void {
     budget.used -= Math.min(bytes, budget.limitBytes);
     this.usedBytes -= Math.min(bytes, this.#limitBytes);

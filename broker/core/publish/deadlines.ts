@@ -7,7 +7,7 @@ import type { QueuedPublish } from "./queued_publish.ts";
 /** Entries of settled publishes are swept once the list has doubled, plus this many. */
 const SLACK = 64;
 
-/** Acked publishes that outlived the turn that brought them. */
+/** Deadlines of acked publishes that were not settled in the event-loop turn of their arrival. */
 export class Deadlines {
   #timed: QueuedPublish[] = [];
   #sweepAt = SLACK;

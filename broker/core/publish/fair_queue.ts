@@ -8,7 +8,7 @@ import { Ring } from "../ring.ts";
 /** Cost units that a tenant earns per turn. */
 export const QUANTUM = 65_536;
 
-/** Something to run. */
+/** An item in the queue. */
 export interface QueuedJob {
   /** Its cost; 1 or more. */
   readonly cost: number;
@@ -16,7 +16,7 @@ export interface QueuedJob {
 
 /** The states of a lane. */
 const IDLE = 0; // no jobs
-const READY = 1; // has jobs and stands in its tenant's list
+const READY = 1; // has jobs and is in its tenant's ready list
 const BUSY = 2; // an executor is running its jobs
 const PARKED = 3; // has jobs, but they cannot run until `unpark`
 
@@ -39,7 +39,7 @@ export class TenantQueue<Job extends QueuedJob> {
   queued = 0;
   /** Credit in cost units; negative after taking more than was earned. */
   deficit = 0;
-  /** It has had its quantum in this turn. */
+  /** Whether the tenant has received its quantum in the current turn. */
   granted = false;
   /** Jobs that wait for a slot outside the queue; maintained by `Admission`. */
   waiting = 0;
@@ -58,7 +58,7 @@ export class FairQueue<Job extends QueuedJob> {
   /** Tenants with a ready lane, the one whose turn it is first. */
   readonly #rotation = new Ring<TenantQueue<Job>>();
 
-  /** `share`: slots that a tenant can count on; `executors` times that is the capacity. */
+  /** `share`: slots guaranteed to each tenant. The capacity is `executors` times that. */
   constructor(options: { readonly share: number; readonly executors: number }) {
     invariant(options.share >= 1 && options.executors >= 1, "B9: a queue has a slot or more");
     this.#share = options.share;
@@ -81,7 +81,7 @@ export class FairQueue<Job extends QueuedJob> {
     return tenant.queued < this.#share || this.queued + this.#share < this.#capacity;
   }
 
-  /** Queues a job that `admits` has let in. */
+  /** Queues a job. The caller must have checked `admits`. */
   push(lane: Lane<Job>, job: Job): void {
     lane.jobs.push(job);
     lane.tenant.queued++;
@@ -123,7 +123,7 @@ export class FairQueue<Job extends QueuedJob> {
     return this.#shift(lane);
   }
 
-  /** Gives a busy lane back. */
+  /** Releases a busy lane. */
   complete(lane: Lane<Job>): void {
     invariant(lane.state === BUSY, "B8: a lane is given back by its holder");
     lane.state = IDLE;

@@ -20,7 +20,7 @@ function runNext(queue: FairQueue<TestJob>): { lane: Lane<TestJob>; job: TestJob
   return { lane, job };
 }
 
-Deno.test("a tenant can count on its share and may borrow all but the last share", () => {
+Deno.test("a tenant is guaranteed its share and may borrow all but the last share", () => {
   const queue = new FairQueue<TestJob>({ share: 3, executors: 3 });
   const [noisy, quiet] = [queue.lane("noisy"), queue.lane("quiet")];
   let admitted = 0;
@@ -34,7 +34,7 @@ Deno.test("a tenant can count on its share and may borrow all but the last share
   assertEquals(queue.queued, 9);
 });
 
-Deno.test("B8: a held lane is not next, and only its holder can take more or give it back", () => {
+Deno.test("B8: a busy lane is skipped, and only its holder can take more or release it", () => {
   const queue = new FairQueue<TestJob>({ share: 8, executors: 2 });
   const lane = queue.lane("a");
   for (let id = 0; id < 3; id++) queue.push(lane, { id, cost: 1 });
@@ -122,7 +122,7 @@ Deno.test("two backlogged tenants: bytes differ by at most Q + 2 x the largest j
           }
         }
       };
-      // The lead of the first tenant over time: an interval's difference is its rise or fall.
+      // Track the first tenant's lead in bytes: its range bounds the unfairness of any interval.
       let [lead, lowest, highest] = [0, 0, 0];
       for (let round = 0; round < 1500; round++) {
         refill();

@@ -117,7 +117,7 @@ class Run {
     }
   }
 
-  /** The batches of which the log holds every record, in order of their first: `id/sequence`. */
+  /** The batches that are complete in the log, in log order, keyed by `id/sequence`. */
   async held(): Promise<Map<string, number[]>> {
     const { log } = this.world;
     const records: LogRecord[] = [];

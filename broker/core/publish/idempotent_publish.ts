@@ -13,9 +13,9 @@ import type { StreamShard } from "../stream/stream_shard.ts";
 
 /** The producer and sequence number of a batch. */
 export interface ProducerStamp {
-  /** u64. */
+  /** The producer's id, a u64. */
   readonly producerId: bigint;
-  /** Number of the batch, per producer and shard from 0; u64. */
+  /** The batch's u64 sequence number, counted from 0 per producer and shard. */
   readonly sequence: bigint;
   /** Set for a Kafka producer, whose `sequence` counts records: see `admitRecords`. */
   readonly kafka?: { readonly mayResume: boolean };

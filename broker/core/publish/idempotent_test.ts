@@ -89,7 +89,7 @@ both("ST27: [plain, idempotent, plain] are separate appends, in order", async (w
   assertEquals(await everything(shard), ["0:a", "1:b", "2:c", "3:d", "4:e", "5:f", "6:g"]);
 });
 
-Deno.test("ID7: a restart keeps what is known of a producer", async () => {
+Deno.test("ID7: a producer's sequence numbers survive a restart", async () => {
   const first = await durable();
   for (let at = 0; at < 3; at++) await first.send(7, at, `r${at}`);
   const { shard, send } = await restarted(first.disk);
@@ -100,7 +100,7 @@ Deno.test("ID7: a restart keeps what is known of a producer", async () => {
   assertEquals(shard.tail, 4);
 });
 
-Deno.test("ID7: across many segments, from the saved state and without it", async () => {
+Deno.test("ID7: producers are recovered across segments, with or without a snapshot", async () => {
   const first = await durable(new SimulatedDisk(), 300);
   for (let at = 0; at < 40; at++) await first.send(1 + at % 3, Math.floor(at / 3), `r${at}`);
   assert(first.log!.segments > 5);
@@ -161,7 +161,7 @@ Deno.test("ID10: a partial batch followed by other records is not a duplicate", 
   assertEquals(await everything(shard), ["0:half", "1:between", "2:half", "3:whole"]);
 });
 
-Deno.test("a failed append leaves the number free", async () => {
+Deno.test("a failed append does not consume its sequence number", async () => {
   const { disk, shard, send } = await durable();
   assertEquals(await send(7, 0, "a"), "at 0");
   disk.capacityBytes = 0;

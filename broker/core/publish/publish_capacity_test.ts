@@ -107,7 +107,7 @@ Deno.test("no publish overtakes one that waits for the same budget", () => {
   assertEquals(results([waits, behind]), ["overloaded", "overloaded"]);
 });
 
-Deno.test("no publish overtakes a large one that waits for bytes of the process", () => {
+Deno.test("no publish overtakes a large one that waits for the process byte budget", () => {
   const { pipeline, budget } = newPipeline({ inflightBytes: 100 });
   const registry = new StreamRegistry();
   const [held, free] = ["held", "free"].map((name) => streamIn(registry, name).shards[0]!);
@@ -133,7 +133,7 @@ Deno.test("no publish overtakes one that waits for a slot of its tenant", () => 
   assertEquals(results([first!, waits!, late!]), ["written 1", "written 2", "written 3"]);
 });
 
-Deno.test("a publish that gives up unblocks later ones", () => {
+Deno.test("a publish that stops waiting for admission unblocks later ones", () => {
   const { pipeline, budget } = newPipeline({ connectionInflightBytes: 100 });
   const registry = new StreamRegistry();
   const [held, free] = [

@@ -1,5 +1,5 @@
-// Conditional appends (spec/semantics.md §5). Rule: the condition is checked in the turn of the
-// append, so that no other write comes between.
+// Conditional appends (spec/semantics.md §5). Rule: the condition is checked in the same event-loop
+// turn as the append, so that no other write can intervene.
 
 import { decodeCommitEvent } from "@felix/storage";
 import { answerWhenCommitted } from "./sequence_check.ts";

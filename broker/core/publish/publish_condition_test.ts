@@ -51,7 +51,7 @@ Deno.test("a refusal waits until the records that caused it are committed", asyn
   assertEquals([await first, await second], [written(0), refused(1)]);
 });
 
-Deno.test("a generation start takes an offset like any record", async () => {
+Deno.test("a generation-start record takes an offset like any record", async () => {
   const { log, shard, publish, publishAt } = await durableWorld();
   await publish("a");
   shard.log!.pause();

@@ -1,16 +1,16 @@
-// What the publish pipeline counts (spec/operations.md §9.1): plain numbers, bumped in place.
-// Labels are bounded: past a number of tenants the rest share one row.
+// What the publish pipeline counts (spec/operations.md §9.1): plain numbers, incremented in place.
+// Tenants beyond a limit share one label, which bounds cardinality.
 
-/** Publishes that one append can hold. */
+/** Maximum number of publishes in one append. */
 export const MAX_APPEND_JOBS = 64;
-/** Row of the tenants past the bound. */
+/** The label shared by tenants beyond the limit. */
 export const OVERFLOW_TENANT = "_overflow";
 
 /** Publishes of one tenant that found no capacity. */
 export interface QueueFullRow {
-  /** Acked: answered `overloaded`. */
+  /** Acked publishes that were answered with `overloaded`. */
   refused: number;
-  /** Unacked: shed. */
+  /** Unacked publishes that were dropped. */
   dropped: number;
 }
 
@@ -32,7 +32,7 @@ export class PublishCounters {
   backpressureCancelled = 0;
   /** Appends or callbacks that threw; the lane continued. */
   workerRestarts = 0;
-  /** Appends by the number of publishes in them (index 1 to 64); named as its metric is. */
+  /** Histogram of appends by number of publishes (index 1 to 64), named after its metric. */
   readonly claimJobs: Float64Array = new Float64Array(MAX_APPEND_JOBS + 1);
   /** `felix_tenant_publish_queue_full_total` by tenant. */
   readonly tenantQueueFull: Map<string, QueueFullRow> = new Map();

@@ -1,5 +1,5 @@
-// What the publish pipeline is given and what it answers: a job per publish, exactly one outcome
-// per job (B10), and the byte budget that the jobs of one connection share.
+// The inputs and outputs of the publish pipeline: one job per publish, exactly one outcome per job
+// (B10), and the byte budget that the jobs of one connection share.
 
 import type { OffsetRefusal, SequenceRefusal, TrimRefusal } from "./sequence_check.ts";
 import type { PublishCondition } from "./publish_condition.ts";
@@ -23,14 +23,14 @@ export type PublishOutcome =
   | { readonly kind: "refused"; readonly code: "not_served" }
   /** Nothing was appended: too few replicas respond, or the shard is moving. */
   | { readonly kind: "refused"; readonly code: "stalled" | "moving" }
-  /** Nothing was appended: a producer's batch whose number does not fit. */
+  /** Nothing was appended: an idempotent producer's sequence number was rejected. */
   | SequenceRefusal
   /** Nothing was appended: the expected offset did not match, or the trim is not allowed. */
   | OffsetRefusal
   | TrimRefusal
   /** An unacked publish was dropped; nothing was appended. */
   | { readonly kind: "shed" }
-  /** It may be appended, or may yet be: the answer did not come in time. */
+  /** No result arrived in time. The records may have been appended, or may be later. */
   | {
     readonly kind: "unknown";
     readonly code: "unacknowledged" | "leadership_lost" | "quorum_timeout";
@@ -51,9 +51,9 @@ export interface PublishJob {
   /** The shard's tenant. */
   readonly tenant: string;
   readonly shard: StreamShard;
-  /** Read until the job is settled or `ownPending` returned; may be a view of a read buffer. */
+  /** May be a view of a read buffer; must stay valid until `settle` or `ownPending`. */
   readonly batch: RecordBatch;
-  /** Budget of the connection that it came on. */
+  /** The budget of the connection that sent the publish. */
   readonly budget: ConnectionBudget;
   /** The condition of the batch, which must not be empty then; `null`: none. */
   readonly condition?: PublishCondition | null;
@@ -84,7 +84,7 @@ export class ConnectionBudget {
 export interface PipelineSettings {
   /** Lanes that may be held at once; with `queueDepth` the capacity of the queue. */
   readonly executors: number;
-  /** Slots that each tenant can count on. */
+  /** Queue slots guaranteed to each tenant. */
   readonly queueDepth: number;
   /** Bytes queued or being processed in the whole process. */
   readonly inflightBytes: number;

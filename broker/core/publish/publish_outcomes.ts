@@ -23,9 +23,9 @@ const STALLED: PublishOutcome = Object.freeze({ kind: "refused", code: "stalled"
 export const MOVING: PublishOutcome = Object.freeze({ kind: "refused", code: "moving" });
 /** An unacked publish was dropped. */
 export const SHED: PublishOutcome = Object.freeze({ kind: "shed" });
-/** It may be appended, or may yet be. */
+/** The outcome is unknown: the records may have been appended, or may be later. */
 export const UNKNOWN: PublishOutcome = Object.freeze({ kind: "unknown", code: "unacknowledged" });
-/** The append threw before it took a sequence. */
+/** The append threw before any offset was assigned. */
 export const APPEND_FAILED: PublishOutcome = Object.freeze({
   kind: "failed",
   code: "internal",

@@ -23,15 +23,15 @@ import { ShardLanes } from "./shard_lanes.ts";
 import type { StreamShard } from "../stream/stream_shard.ts";
 import { StorageError } from "@felix/storage";
 
-/** Maximum bytes that an append takes after its first publish. */
+/** Maximum bytes that further publishes may add to an append's first publish. */
 const MAX_EXTRA_APPEND_BYTES: number = 1024 * 1024;
 
-/** What `submit` did: `waiting` = read no more of that stream until `onAdmitted` or `settle`. */
+/** Result of `submit`. On `waiting`, pause the client's stream until `onAdmitted` or `settle`. */
 export type Submitted = "queued" | "waiting" | "settled";
 
 /** The publishes of one broker process, from submission to outcome. */
 export class PublishPipeline {
-  /** Called, outside `pump`, when there is something to pump though nothing was submitted. */
+  /** Called, never from within `pump`, when queued work becomes runnable and needs a `pump`. */
   onRunnable: (() => void) | null = null;
   /** Called once per append that a log refused or may have lost. */
   onStorageFailure: ((shard: StreamShard, failure: StorageError) => void) | null = null;
@@ -55,7 +55,7 @@ export class PublishPipeline {
   #pumping = false;
   #fault: { readonly error: unknown } | null = null;
 
-  /** `counters` are bumped in place. */
+  /** `counters` are incremented in place. */
   constructor(settings: PipelineSettings, counters: PublishCounters) {
     const { inflightBytes, connectionInflightBytes } = settings;
     invariant(
@@ -158,7 +158,7 @@ export class PublishPipeline {
     this.#recent = [];
   }
 
-  /** When `expire` is due at the earliest, in the time of `submit`; `null` = nothing is due. */
+  /** Earliest time at which `expire` may have work, on the clock of `submit`; `null` if none. */
   nextDeadline(): number | null {
     return this.#deadlines.nextMs();
   }
@@ -263,7 +263,7 @@ export class PublishPipeline {
   }
 
   /**
-   * An append of a durable shard: the lane is held until its offsets are taken, not for its flush.
+   * Appends to a durable shard. The lane is held until offsets are assigned, not until the fsync.
    */
   #stage(lane: Lane<QueuedPublish>, shard: StreamShard, taken: QueuedPublish[]): void {
     this.#counters.claimJobs[taken.length]!++;
@@ -274,7 +274,7 @@ export class PublishPipeline {
       this.#finish(taken, first, true, failure === null ? null : this.#lost(shard, failure));
       if (this.admission.freed) this.#askForPump();
     });
-    // The log and the envelope have copies: what the client sent is not needed any more.
+    // The log and the envelope hold their own copies, so release the client's buffers.
     for (const publish of taken) publish.releaseBody();
     this.#release(lane, held);
   }
@@ -303,7 +303,7 @@ export class PublishPipeline {
     this.#release(lane, held);
   }
 
-  /** Gives a lane back, at once or when `held` resolves. */
+  /** Releases a lane, immediately or when `held` resolves. */
   #release(lane: Lane<QueuedPublish>, held: Promise<void> | null): void {
     if (held === null) return this.#queue.complete(lane);
     held.then(() => {
@@ -318,9 +318,7 @@ export class PublishPipeline {
     return refused(failure);
   }
 
-  /**
-   * Answers the publishes of an append that begins at `first`; `failure` is what they get instead.
-   */
+  /** Settles the publishes of an append at offset `first`, with `failure` if it is not `null`. */
   #finish(
     taken: readonly QueuedPublish[],
     first: number,

@@ -73,7 +73,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   },
 );
 
-/** A publish that knows where it came from, and whose records carry its number. */
+/** A publish with its originating client stream. Its records carry its number. */
 interface Sent {
   readonly job: TestPublish;
   readonly number: number;
@@ -96,7 +96,7 @@ class World {
   readonly witnesses: Subscriber[];
   readonly records: string[][] = Array.from({ length: SHARDS }, () => []);
   readonly sent: Sent[] = [];
-  /** The publish that each client stream must see admitted or settled before it sends on. */
+  /** Per client stream, the publish that must be admitted or settled before it sends more. */
   readonly waiting = new Map<string, TestPublish>();
   readonly readBuffer: Uint8Array = new Uint8Array(4096);
   readUpTo = 0;
@@ -147,7 +147,7 @@ class World {
     if (submitted === "waiting") this.waiting.set(source, job);
   }
 
-  /** The end of a read: everything runs, what stays is owned, the buffer is used again. */
+  /** Simulates the end of a socket read: pump, copy pending bodies, reuse the buffer. */
   turn(): void {
     this.pipeline.pump();
     this.pipeline.ownPending();
@@ -214,7 +214,7 @@ function checkOutcomes(world: World): void {
   });
 }
 
-Deno.test("B9, B10: one true outcome per job, budgets return to 0, offsets in lane order", () => {
+Deno.test("B9, B10: one correct outcome per job, budgets return to 0, offsets in order", () => {
   const steps = fc.array(step, { maxLength: 150, size: "max" });
   const wait = fc.constantFrom(0, 1000, 2000);
   fc.assert(

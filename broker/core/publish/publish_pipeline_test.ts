@@ -131,7 +131,7 @@ Deno.test("publishes to a stream that is removed are refused, parked or not", ()
   assertEquals([pipeline.queuedJobs, budget.used], [0, 0]);
 });
 
-Deno.test("a shard that took over a removed one's handle has a lane of its own", () => {
+Deno.test("a shard that reuses a removed shard's handle gets a new lane", () => {
   const { pipeline, budget } = newPipeline();
   const registry = new StreamRegistry();
   const old = streamIn(registry, "old").shards[0]!;
@@ -183,7 +183,7 @@ Deno.test("records that were appended before a failure are not reported as unwri
   assertEquals(drain(subscriber), ["0:x"]);
 });
 
-Deno.test("a callback that throws spoils no other publish; without onFault pump throws it", () => {
+Deno.test("a throwing callback affects no other publish; without onFault, pump throws", () => {
   const { pipeline, counters, budget } = newPipeline();
   const shard = newShard();
   const jobs = [1, 2, 3].map(() => new TestPublish(shard, batchOf("x"), budget));

@@ -44,7 +44,7 @@ export class QueuedPublish implements RecordBatch, QueuedJob {
   waited = false;
   /** `body` is the pipeline's own copy. */
   owned = false;
-  /** When an acked job is answered without an outcome; `Infinity` = never. */
+  /** When an acked job times out; `Infinity` = never. */
   deadlineMs: number;
 
   /** A job bound for `lane`. */
@@ -93,7 +93,7 @@ export class QueuedPublish implements RecordBatch, QueuedJob {
     if (this.job.shard.log?.isTimed) this.deadlineMs = Infinity;
   }
 
-  /** Leaves the pipeline and releases the body. */
+  /** Marks the publish as done and releases its body. */
   finish(): void {
     this.state = DONE;
     this.body = NO_BYTES;

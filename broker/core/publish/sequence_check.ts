@@ -6,7 +6,7 @@ import type { ShardLog } from "../stream/shard_log.ts";
 
 /** Why a batch of an idempotent producer was not appended. */
 export type SequenceRefusal =
-  /** Batches between are missing; `expected` is the next. */
+  /** Earlier batches are missing; `expected` is the next sequence number. */
   | {
     readonly kind: "sequence_refused";
     readonly reason: "sequence_gap";
@@ -25,14 +25,14 @@ export type SequenceRefusal =
     readonly reason: "sequence_expired" | "unknown_producer";
   };
 
-/** A batch was not appended because its shard ends elsewhere. */
+/** A batch was not appended because the shard's tail is not at the expected offset. */
 export interface OffsetRefusal {
   readonly kind: "offset_refused";
-  /** Where the shard ends. */
+  /** The shard's actual tail offset. */
   readonly tail: number;
 }
 
-/** A trim was not appended: it would hide nothing more, or would remove the state of commits. */
+/** A trim was not appended: it would hide no more records, or would drop atomic-commit state. */
 export interface TrimRefusal {
   readonly kind: "trim_refused";
   readonly reason: "hides_nothing" | "has_commits";
@@ -46,7 +46,7 @@ export type BatchVerdict =
   | OffsetRefusal
   | TrimRefusal;
 
-/** Called once, with what became of a batch or why the log did not take it or may have lost it. */
+/** Called once with the batch's verdict, or with the failure of its append or commit. */
 export type BatchDone = (verdict: BatchVerdict | CommitFailure) => void;
 
 /**

@@ -1,7 +1,7 @@
 // Delays publishes while a `block` subscriber lags (spec/semantics.md §4.2), since a long queue
 // would add latency for every subscriber of the shard. Rules: only publishes that would not be shed
-// wait, and acked ones for at most half of their timeout; after one has waited in vain, none waits
-// until a subscriber makes progress.
+// wait, and acked ones for at most half of their timeout; once such a wait has timed out, no
+// publish waits until a subscriber makes progress.
 
 import type { FairQueue, Lane } from "./fair_queue.ts";
 import type { PipelineSettings } from "./publish_job.ts";
@@ -9,7 +9,7 @@ import type { QueuedPublish } from "./queued_publish.ts";
 
 /** Lanes whose next publish waits for readers. */
 export class SubscriberBackpressure {
-  /** The pipeline's latest time. */
+  /** The latest time that the pipeline was given. */
   nowMs = 0;
   readonly #queue: FairQueue<QueuedPublish>;
   readonly #ingressWait: boolean;

@@ -26,7 +26,7 @@ test("acks are answered before their fsync", 4, async (world) => {
 });
 
 test(
-  "a killed broker has lost no ack, a power cut those since the last flush",
+  "killing the broker loses no ack; a power loss undoes only unflushed acks",
   6,
   async (world) => {
     await work(world, 2);

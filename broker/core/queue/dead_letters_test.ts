@@ -40,7 +40,7 @@ test("QU26, QU28 a redriven record has all its attempts again", 3, async (world)
 });
 
 test(
-  "QU27, QU32 an unfinished redriven record is owed after a restart",
+  "QU27, QU32 an unfinished redriven record is redelivered after a restart",
   1,
   async (world) => {
     await setAside(world, 0);

@@ -1,6 +1,6 @@
 // Consumer groups over long random histories, restarts and power losses included, against a naive
-// model (spec/semantics.md §12 QU69), and what must hold whatever the model says: one holder for a
-// record at a time, nothing lost, nothing left in flight.
+// model (spec/semantics.md §12 QU69), and invariants that hold independently of the model: one
+// holder for a record at a time, nothing lost, nothing left in flight.
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -73,7 +73,7 @@ class Pair {
       case "crash":
         if (world.mayConvert) model.restart();
         else model.restartLegacy();
-        // The write of a lapse is not awaited.
+        // Nothing awaits the journal write of an expired claim, so let it settle.
         await settled();
         this.#heldUntil.clear();
         return await world[step.kind]();
@@ -100,7 +100,7 @@ class Pair {
     }
   }
 
-  /** Everything is worked through in the end, and nothing stays in flight. */
+  /** Consumes every remaining record and checks that nothing stays in flight. */
   async drain(): Promise<void> {
     const { world } = this;
     for (let round = 0; round < 200; round++) {

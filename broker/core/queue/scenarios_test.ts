@@ -73,7 +73,7 @@ test("QU7, QU8 nacked records are delivered before new ones", 2, async (world) =
   assertEquals(await world.poll(3), "0#2 1#3 2#1");
 });
 
-test("QU9, QU10 the first settle of a record counts", 2, async (world) => {
+test("QU9, QU10 the first ack or nack of a record counts", 2, async (world) => {
   await world.poll(2);
   const group = world.group();
   assertEquals(await resultOf(() => group.ack(0)), "ok");
@@ -84,7 +84,7 @@ test("QU9, QU10 the first settle of a record counts", 2, async (world) => {
   assertEquals(group.describe().committed, 2);
 });
 
-test("QU11, QU12, QU13 a late settle does not take a record from its holder", 2, async (world) => {
+test("QU11, QU12, QU13 a late nack does not take a record from its holder", 2, async (world) => {
   await world.poll(2);
   await world.time.pass(31_000);
   assertEquals(await world.poll(2), "0#2 1#2");
@@ -256,7 +256,7 @@ test("QU46 a poll hands out 1000 records at most", 2100, async (world) => {
   assertEquals(counts, [1000, 1000, 100, 0]);
 });
 
-test("QU50 groups know nothing of each other", 2, async (world) => {
+test("QU50 groups are independent of each other", 2, async (world) => {
   assertEquals(await world.poll(2), "0#1 1#1");
   assertEquals(await world.poll(2, { group: "others" }), "0#1 1#1");
   await world.group().ack(0);

@@ -21,17 +21,17 @@ import { RecordPages } from "./shared/record_pages.ts";
 import { Watchers } from "./shared/watchers.ts";
 import { JobChanges } from "./shared/job_changes.ts";
 
-/** A group that was not asked for anything for this long is dropped. */
+/** A group without a request for this long is evicted from memory. */
 const IDLE_MS = 10 * 60_000;
 /** Interval between sweeps for idle groups. */
 const SWEEP_MS = 60_000;
-/** Groups beyond which the idle ones that were used least recently go at once. */
+/** Maximum groups in memory; beyond it, the least recently used idle ones are evicted. */
 const MAX_GROUPS = 4096;
 /** Groups that one eviction examines, at most. */
 const MAX_EVICTION_CHECKS = 16;
-/** Dead jobs of a group that expire in one second. */
+/** Maximum dead jobs of a group that are expired per second. */
 const MAX_EXPIRED = 1024;
-/** Queues of a shard that are measured; it has at most this many groups with settings. */
+/** Maximum queues per shard that get metrics; equal to the limit on groups with settings. */
 const MAX_MEASURED = 256;
 
 /** One queue on one shard, for metrics. */
@@ -60,7 +60,7 @@ export class ShardGroups {
   readonly #slots = new Map<string, Slot>();
   #newest: Slot | null = null;
   #sweptMs: number;
-  /** Dead letters from before version 4 have no time; their retention counts from this one. */
+  /** Retention of dead letters without a timestamp (before version 4) counts from this time. */
   readonly #openedWallMs: number;
   /** The oldest waiting job and its Unix time, by queue; paused queues have none. */
   #oldest = new Map<string, { readonly offset: number; readonly timeMs: number }>();
@@ -83,8 +83,8 @@ export class ShardGroups {
   }
 
   /**
-   * Serves the groups in `journal` on `shard`, whose log is `log`. @throws {StorageError} what was
-   * lost of the log could not be taken out of the journal
+   * Serves the groups in `journal` on `shard`, whose log is `log`. @throws {StorageError} state
+   * past the end of the log could not be removed from the journal
    */
   static async open(
     shard: StreamShard,
@@ -198,13 +198,13 @@ export class ShardGroups {
 
   /** Deletes a group with its settings; resolves to whether it existed. */
   async delete(name: string): Promise<boolean> {
-    // The group first: without its limits, it could hand out jobs that it should not.
+    // Delete the group before its settings, or it could briefly deliver jobs without its limits.
     const existed = await this.group(name).delete();
     return await this.jobs.forget(name) || existed;
   }
 
   /**
-   * Where records that were handed out came from; `null` where retention has removed one since.
+   * The publisher and time of each delivered record; `null` if retention has removed it since.
    * @throws {StorageError}
    */
   async originsOf(records: readonly GroupRecord[]): Promise<(RecordOrigin | null)[]> {
@@ -326,7 +326,8 @@ async function clamp(
     if (position !== null && finished.runs(tail).length > 0) {
       report(`group ${name} had acknowledged records past the end of the log at ${tail}`);
       finished.delete(tail, Infinity);
-      // The last page first: a later one may describe a run that starts below the tail.
+      // Rewrite the last valid page before deleting later ones, whose runs may start below the
+      // tail.
       const last = pageOf(tail - 1);
       if (last >= 0) await journal.setPage(name, position.epoch, last, finished);
       const pages = past(group.pages, last + 1);
@@ -349,6 +350,6 @@ async function clamp(
       }),
     );
   }
-  // A cursor that came back after a power loss or failover would skip records that are new by then.
+  // Make the repair durable: a stale cursor restored by a crash would skip newly appended records.
   if (isWrong) await journal.secure();
 }

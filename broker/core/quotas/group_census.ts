@@ -9,7 +9,7 @@ export const GROUP_LINGER_MS = 60_000;
 
 interface Entry {
   readonly tenant: string;
-  /** `null`: it was found in storage, which does not record creators. */
+  /** The creating principal; `null` if the group was found in storage, which records none. */
   readonly creator: string | null;
   usedMs: number;
 }
@@ -29,7 +29,7 @@ export class GroupCensus {
     return entry !== undefined;
   }
 
-  /** Counts a group, unless it is counted. */
+  /** Starts counting a group, unless it is counted already. */
   add(id: string, tenant: string, creator: string | null, nowMs: number): void {
     if (this.#entries.has(id)) return;
     const entry = { tenant, creator, usedMs: nowMs };

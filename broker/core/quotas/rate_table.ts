@@ -16,7 +16,7 @@ export interface RateExcess {
   readonly waitMs: number;
 }
 
-/** The tokens missing from full buckets at `atMs`, as the time needed to refill them. */
+/** The deficit of each bucket at `atMs`, expressed as the time needed to refill it. */
 interface Buckets {
   messagesMs: number;
   bytesMs: number;

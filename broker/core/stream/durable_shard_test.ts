@@ -83,7 +83,7 @@ Deno.test("a trailing trim record is not delivered, also after a restart", async
   }
 });
 
-Deno.test("appends that wait for a roll keep their order [ST32]", async () => {
+Deno.test("appends that wait for a segment roll keep their order [ST32]", async () => {
   const { log, shard, publish } = await world(new SimulatedDisk(), 200);
   const subscriber = subscribed(shard);
   const texts = Array.from({ length: 60 }, (_, at) => `record ${at}`);
@@ -145,7 +145,7 @@ Deno.test("ST16: what overflows while a backlog is read is filled from the log",
   const subscriber = subscribed(shard, "earliest", { capacityEnvelopes: 2 });
   const seen: string[] = [];
   let returns = 0;
-  // It reads one delivery at a time, and whenever it is live more is published than it can hold.
+  // Read one delivery at a time, and overflow the queue each time the subscriber becomes live.
   for (let pass = 0; subscriber.historyFrom !== null || subscriber.queuedEnvelopes > 0; pass++) {
     assert(pass < 200);
     const live = subscriber.historyFrom === null;
@@ -263,7 +263,7 @@ Deno.test("readers see only the events of a cluster's commit records [ST18]", as
   assertEquals(error?.code, "corruption");
 });
 
-Deno.test("a publish held by a stuck move is refused and never written", async () => {
+Deno.test("a publish that waits for a stuck shard move is refused and never written", async () => {
   const { shard, pipeline, publish, publishAt } = await world();
   shard.log!.pause();
   shard.log!.moveHoldMs = 300;

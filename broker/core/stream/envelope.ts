@@ -9,8 +9,8 @@ import type { RecordBatch } from "./record_batch.ts";
 import type { Slab } from "../slab.ts";
 
 /**
- * Free bytes in front of an envelope's body: an event frame's header is written there in place. As
- * many as the log leaves in front of a body that it reads, so that history needs no copy.
+ * Free bytes in front of an envelope's body, where an event frame's header is written in place. Log
+ * reads leave the same headroom, so history needs no copy.
  */
 export const HEADROOM_BYTES: number = BODY_HEADROOM_BYTES;
 
@@ -27,21 +27,21 @@ export type FrameEncoder = (envelope: Envelope, shape: FrameShape) => Uint8Array
 export interface EncodeStats {
   /** Frames encoded. */
   encodes: number;
-  /** Frames that were wanted again and shared (`felix_sub_shared_batch_handles_total`). */
+  /** Times that an encoded frame was reused (`felix_sub_shared_batch_handles_total`). */
   shares: number;
 }
 
-/** The records that one subscriber is to get of one envelope: those from `from` to its end. */
+/** The part of an envelope that one subscriber receives: the records from index `from` on. */
 export interface Delivery {
-  /** The envelope they lie in. */
+  /** The envelope that holds the records. */
   readonly envelope: Envelope;
   /** Index of the first record in the envelope; 0 = the envelope as a whole. */
   readonly from: number;
-  /** Where in `envelope.storage` that record's length begins. */
+  /** Position in `envelope.storage` of the first record's length prefix. */
   readonly bodyStart: number;
-  /** Sequence of that record. */
+  /** Offset of the first record. */
   readonly base: number;
-  /** Records from there on. */
+  /** Number of records delivered. */
   readonly count: number;
   /** Bytes of those records without their lengths. */
   readonly payloadBytes: number;
@@ -85,7 +85,7 @@ export class Envelope implements Delivery {
     return HEADROOM_BYTES;
   }
 
-  /** `count` of its records, from the one at `bodyStart` on, whose offset is `base`. */
+  /** Copies `count` records into a new envelope, starting at byte `bodyStart` and offset `base`. */
   part(bodyStart: number, base: number, count: number): Envelope {
     const end = skipRecords(this.storage, bodyStart, count);
     const storage = this.storage.slice(bodyStart - HEADROOM_BYTES, end);
@@ -95,10 +95,7 @@ export class Envelope implements Delivery {
     return new Envelope(base, count, payloadBytes, storage, stats, micros, blocks, publisher);
   }
 
-  /**
-   * Its frame with keys and headers, shared by callers with the first caller's `flags`; else
-   * `null`.
-   */
+  /** The cached frame with keys and headers; `null` if it was encoded with different `flags`. */
   extendedFrame(
     flags: number,
     encoder: (envelope: Envelope, flags: number) => Uint8Array,
@@ -151,8 +148,8 @@ export class EnvelopeTail implements Delivery {
 }
 
 /**
- * Copies the first `length` of `batches` into one envelope. They are of one publisher, all or none
- * have blocks, and they are not empty together.
+ * Copies the first `length` batches into one envelope. They must have one publisher and at least
+ * one record, and either all or none must have keys and headers.
  */
 export function envelopeOf(
   batches: readonly RecordBatch[],

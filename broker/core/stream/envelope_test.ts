@@ -25,7 +25,7 @@ Deno.test("each shape is encoded at most once and then shared", () => {
   assertEquals(encodeStats, { encodes: 2, shares: 3 });
 });
 
-Deno.test("B2: an envelope is headroom and the bodies of its append, copied", () => {
+Deno.test("B2: an envelope holds headroom and a copy of its append's bodies", () => {
   const first = batchOf("a", "bc");
   const envelope = newShard().append([first, batchOf("def")]);
   first.body.fill(0);
@@ -36,7 +36,7 @@ Deno.test("B2: an envelope is headroom and the bodies of its append, copied", ()
   assertEquals([envelope.from, envelope.bodyStart], [0, HEADROOM_BYTES]);
 });
 
-Deno.test("a tail has the records from its index on", () => {
+Deno.test("an envelope tail holds the records from its index on", () => {
   const shard = newShard();
   shard.append([batchOf("x")]);
   const tail = new EnvelopeTail(shard.append([batchOf("a", "bc", "def")]), 1);

@@ -11,7 +11,7 @@ import type { LogRecord } from "@felix/storage";
 import { NO_BLOCK } from "./record_batch.ts";
 
 /**
- * The event of a record, which lies in the log `label`; `null`: it is for no reader.
+ * The event in a record of the log named `label`; `null` if readers must skip the record.
  * @throws {StorageError} `corruption`
  */
 export function eventOf({ kind, payload, offset }: LogRecord, label: string): Uint8Array | null {

@@ -90,8 +90,8 @@ async function read(
 }
 
 /**
- * The oldest offset of a durable shard whose record was appended at `micros` or later; `null`: none
- * was. Near enough where the clock was set back. @throws {StorageError}
+ * The first offset of a durable shard that was appended at or after `micros`; `null` if none.
+ * Approximate if the clock was set back. @throws {StorageError}
  */
 export async function offsetForTime(shard: StreamShard, micros: number): Promise<number | null> {
   const { log, tail } = shard;

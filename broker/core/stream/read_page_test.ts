@@ -22,7 +22,7 @@ async function read({ shard }: DurableWorld, request: Partial<PageRequest> = {})
   return [...texts, result.next].join(" ");
 }
 
-/** A shard whose clock stands where the test puts it, with a leadership that began at offset 3. */
+/** A shard with a test-controlled clock and a generation-start record at offset 3. */
 async function filled() {
   const clock = { micros: 10 };
   const world = await durableWorld(new SimulatedDisk(), 1 << 20, () => clock.micros);

@@ -6,7 +6,7 @@ import type { Delivery, Envelope } from "./envelope.ts";
 import { recordsAt } from "./record_batch.ts";
 import { Ring } from "../ring.ts";
 
-/** How much is held. */
+/** Limits on the envelopes held in memory. */
 export interface RecentBounds {
   /** Maximum records; 1 or more. */
   readonly ringRecords: number;
@@ -57,7 +57,7 @@ export class RecentEnvelopes {
     }
   }
 
-  /** The records around `offset`, which is not older than the oldest; `null`: it holds none. */
+  /** The records of the envelope with `offset`, which must be at least `oldest`; `null` if none. */
   at(offset: number): RecentRecords | null {
     let low = 0;
     for (let high = this.#ring.length - 1; low < high;) {
@@ -74,7 +74,7 @@ export class RecentEnvelopes {
     return { first, payloads, blocks, timestampMicros, publisher };
   }
 
-  /** Gives `take` everything from offset `first` on, up to the envelope that holds `end`. */
+  /** Passes `take` the records from offset `first`, for each envelope that starts below `end`. */
   replay(first: number, end: number, take: (delivery: Delivery) => void): void {
     for (let at = 0; at < this.#ring.length; at++) {
       const envelope = this.#ring.at(at)!;

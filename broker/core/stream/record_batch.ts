@@ -17,7 +17,7 @@ export interface RecordBatch {
   readonly count: number;
   /** Sum of the records' own bytes: `body.length - 4 * count`. */
   readonly payloadBytes: number;
-  /** Key and headers of each record, laid out as `body` and never changed; `null`: none has any. */
+  /** Each record's key and headers, in the layout of `body`; immutable. `null` if none has any. */
   readonly blocks?: Uint8Array | null;
   /** Their publisher; `null`: not recorded. */
   readonly publisher?: string | null;
@@ -35,7 +35,7 @@ export function recordBatchOf(payloads: readonly Uint8Array[]): RecordBatch {
   return { body, count, payloadBytes: body.length - RECORD_PREFIX_BYTES * count };
 }
 
-/** The blocks of `count` records, from the one at place `from` on; a view. */
+/** A view of the metadata blocks of `count` records, starting at index `from`. */
 export function blocksFrom(
   blocks: Uint8Array | null,
   from: number,
@@ -46,7 +46,7 @@ export function blocksFrom(
   return blocks.subarray(start, skipRecords(blocks, start, count));
 }
 
-/** Where the record `skip` places after the one at `at` begins. */
+/** Skips `skip` records starting at byte `at`, and returns the byte position after them. */
 export function skipRecords(bytes: Uint8Array, at: number, skip: number): number {
   for (let left = skip; left > 0; left--) {
     const length = ((bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) |

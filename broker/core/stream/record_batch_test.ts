@@ -10,7 +10,7 @@ Deno.test("the layout is a big-endian u32 length and the bytes, back to back", (
   assertEquals([batch.count, batch.payloadBytes], [3, 3]);
 });
 
-Deno.test("every record of a batch is found again, from any of them on", () => {
+Deno.test("a batch's records can be read back starting at any of them", () => {
   const payloads = fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 20 });
   fc.assert(fc.property(payloads, fc.nat(20), (records, from) => {
     const { body, count } = recordBatchOf(records);

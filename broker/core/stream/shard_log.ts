@@ -34,21 +34,19 @@ const HISTORY_SHAPE: BodyShape = {
 /** The shape of history for readers that also want append times. */
 const TIMED_SHAPE: BodyShape = { ...HISTORY_SHAPE, isTimed: true };
 
-/** The outcome of an append. */
+/** Called with the outcome of an append: `null` on success. */
 export type AppendDone = (failure: CommitFailure | null) => void;
 
 interface Append {
   readonly content: Envelope | Trim;
-  /**
-   * `null`: it has been called with a timeout; readers still get the append if it commits later.
-   */
+  /** `null` once it has reported a timeout. Readers still get the append if it commits later. */
   done: AppendDone | null;
   committed: boolean;
 }
 
 /** History of a shard. */
 export interface HistoryPage {
-  /** In order; a break in offsets lies between two, never inside one. */
+  /** The records in order. Offsets are contiguous within an envelope, but may jump between two. */
   readonly envelopes: readonly Envelope[];
   /** The offset to continue from. */
   readonly next: number;
@@ -62,7 +60,7 @@ export interface ShardLogOwner {
   publish(envelope: Envelope): void;
   /** Advances readers to `next`, past a record that holds no event. */
   pass(next: number): void;
-  /** Appending has become possible again. */
+  /** Called when appending becomes possible again. */
   onCapacity(): void;
 }
 
@@ -76,7 +74,7 @@ export class ShardLog {
   readonly #encodeStats: EncodeStats;
   /** Staged appends that are not published yet, oldest first. */
   readonly #appends = new Ring<Append>();
-  /** Calls of `pause` that still await their `proceed`. */
+  /** Number of `pause` calls that have not been ended by `proceed`. */
   #pauses = 0;
   /** Whether an append is waiting for a new segment. */
   #isRolling = false;
@@ -142,7 +140,7 @@ export class ShardLog {
     return isShared(this.#committer);
   }
 
-  /** Whether another broker may come to lead the shard, so that `confirm` has to ask. */
+  /** Whether the shard is replicated, so that `confirm` needs a round to the followers. */
   get isShared(): boolean {
     return isShared(this.#committer);
   }
@@ -150,13 +148,13 @@ export class ShardLog {
   /**
    * Resolves once no other broker can have led the shard at the time of the call; `null`: the shard
    * is not replicated.
-   * @throws {CommitUnknownError} another may have
+   * @throws {CommitUnknownError} another broker may have led the shard
    */
   confirm(work?: Promise<unknown>): Promise<void> | null {
     return isShared(this.#committer) ? this.#committer.confirm(work) : null;
   }
 
-  /** Like `confirm`, without a round if `isProof` finds that `work` committed a new record. */
+  /** Like `confirm`, but skips the round if `isProof` finds that `work` committed a new record. */
   confirmUnless<Result>(
     work: Promise<Result>,
     isProof: (result: Result) => boolean,
@@ -175,10 +173,7 @@ export class ShardLog {
     return this.#log.bytesFrom(this.base);
   }
 
-  /**
-   * The headers of the trim that set `base`, for a reader that asks for less; `null`: there is
-   * none.
-   */
+  /** Headers of the trim that set `base`, sent to readers of trimmed offsets; `null` if none. */
   get trimHeaders(): Uint8Array | null {
     const trim = this.#trim;
     return trim !== null && trim.before >= this.#log.base ? trim.headers : null;
@@ -220,8 +215,8 @@ export class ShardLog {
   }
 
   /**
-   * The end for readers that have seen everything below `tail`: the end of the log if all of it is
-   * committed and no events follow `tail`, otherwise `tail`.
+   * The end offset to report to a reader at `tail`: the end of the log if everything is committed
+   * and only records without events follow, otherwise `tail`.
    */
   endAfter(tail: number): number {
     const isSettled = this.#appends.length === 0 && !this.#isRolling &&
@@ -322,8 +317,8 @@ export class ShardLog {
   }
 
   /**
-   * Reads history from `from` on, at most to `until`; `TrimmedError` when it is gone. Its envelopes
-   * have their times when it `isTimed`.
+   * Reads history in [from, until), with append times if `isTimed`. Throws `TrimmedError` if
+   * retention has removed it.
    */
   async read(
     from: number,
@@ -362,7 +357,7 @@ export class ShardLog {
       );
   }
 
-  /** Waits for what has just been written: an envelope, or else a trim. */
+  /** Queues a staged envelope, or a trim if it is `null`, and waits for its commit. */
   #commit(staged: StagedAppend, envelope: Envelope | null, done: AppendDone): void {
     if (envelope !== null) envelope.timestampMicros = this.#log.newestMicros;
     const append: Append = { content: envelope ?? this.landmarks.trim!, done, committed: false };
@@ -397,7 +392,7 @@ export class ShardLog {
     // Appends that were committed before the failure are still published, in order.
     while (unsure.length > 0 && unsure[0]!.committed) this.#appends.push(unsure.shift()!);
     for (const append of unsure) {
-      // Its own commit may still time out.
+      // Clear `done` first, so that this append's own timeout cannot call it again.
       const { done } = append;
       append.done = null;
       done?.(failure);

@@ -1,18 +1,18 @@
-// Builds the stored records of an append, with what it has besides payloads: the marks of an
-// idempotent batch, the changes of a commit, keys, headers and the publisher.
+// Builds the stored records of an append, including their metadata: the markers of an idempotent
+// batch, the changes of a commit, keys, headers and the publisher.
 
 import { encodeExtensions, RecordKind } from "@felix/storage";
 import type { BatchTag, NewRecord, RecordColumns } from "@felix/storage";
 import type { Envelope } from "./envelope.ts";
 import { NO_BLOCK, recordsAt } from "./record_batch.ts";
 
-/** A part of a batch on its way into the log: all of it but the first `held` records. */
+/** The part of an idempotent batch to append: all but the first `held` records, already stored. */
 export interface BatchPart {
   readonly tag: BatchTag;
   readonly held: number;
 }
 
-/** The records of a part of a batch, marked as such. */
+/** Wraps the payloads of a batch part as records, with batch-start and continuation markers. */
 export function markedRecords(
   payloads: readonly Uint8Array[],
   { tag, held }: BatchPart,
@@ -22,7 +22,7 @@ export function markedRecords(
   );
 }
 
-/** How the events of an append are stored: as a part of a batch, or one in its commit record. */
+/** How an append is stored: as part of an idempotent batch, or as one atomic commit record. */
 export type StoredForm = BatchPart | { readonly commit: Uint8Array };
 
 /** The marks and extensions of an envelope's records; `undefined` if they are plain. */
@@ -45,6 +45,6 @@ function extensionsOf({ count, blocks, publisher }: Envelope): RecordColumns["ex
   if (blocks === null && publisher === null) return null;
   const each = blocks === null ? new Array(count).fill(NO_BLOCK) : recordsAt(blocks, 0, count);
   const extensions = encodeExtensions(publisher, each);
-  // Without any, the records also fit a segment of an older version.
+  // Records without extensions can also be written to a segment of an older format version.
   return extensions.some((extension) => extension !== null) ? extensions : null;
 }

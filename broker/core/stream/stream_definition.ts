@@ -1,4 +1,4 @@
-// The definition of a stream, apart from the registry so that shards can import it.
+// The definition of a stream. It is separate from the registry to avoid an import cycle.
 
 /** The definition of a stream (spec/semantics.md §1). */
 export interface StreamDefinition {

@@ -104,7 +104,7 @@ export class StreamRegistry {
     return removed;
   }
 
-  /** Another broker serves a shard from now on. What is queued for it is refused. */
+  /** Stops serving a shard that moves to another broker. Its queued publishes are refused. */
   leave(shard: StreamShard): void {
     shard.served = false;
     shard.drop();

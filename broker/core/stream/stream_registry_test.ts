@@ -77,7 +77,7 @@ Deno.test("removal notifies listeners once; subscribers keep their queued events
   assertEquals(shard.ringBytes, 0);
 });
 
-Deno.test("a released shard refuses late publishes, and is reset on its return", () => {
+Deno.test("a shard that moved away refuses late publishes, and is reset on return", () => {
   const registry = new StreamRegistry();
   const stream = streamIn(registry, "events", { shards: 2 });
   const [left, stays] = stream.shards as [StreamShard, StreamShard];

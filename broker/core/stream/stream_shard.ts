@@ -27,7 +27,7 @@ export type SubscribeResult =
   | {
     readonly kind: "subscribed";
     readonly subscriber: Subscriber;
-    /** Sequence of the first record it gets. */
+    /** Offset of the first record that the subscriber will receive. */
     readonly start: number;
     /** The offset after the newest event at registration: records from here on are live. */
     readonly live: number;
@@ -36,7 +36,7 @@ export type SubscribeResult =
     /** The start is before the oldest record (`too_old`) or after the tail (`in_future`). */
     readonly kind: "too_old" | "in_future";
     readonly requested: number;
-    /** The oldest sequence held, or the tail. */
+    /** The oldest available offset for `too_old`, or the tail for `in_future`. */
     readonly available: number;
   };
 
@@ -75,14 +75,14 @@ export class StreamShard implements SubscribedShard {
   readonly #slab = new Slab();
   readonly #recent: RecentEnvelopes;
   #subscribers: Subscriber[] = [];
-  /** `tail` without the records at its end that no reader gets, and so must not wait for. */
+  /** `tail` minus any trailing records without events, which readers must not wait for. */
   #eventsEnd = 0;
   #nextSubscriberId = 0;
-  /** `block` subscribers that are full. */
+  /** Number of `block` subscribers whose queues are full. */
   #full = 0;
-  /** `block` subscribers that are behind, full ones included. */
+  /** Number of `block` subscribers that lag, including the full ones. */
   #behind = 0;
-  /** Whether a publish has waited in vain for those subscribers, and none has read since. */
+  /** Whether a publish timed out waiting for lagging subscribers, and none has read since. */
   #stalled = false;
   #fanningOut = false;
   #leftWhileFanningOut = false;
@@ -97,7 +97,7 @@ export class StreamShard implements SubscribedShard {
     readonly generation: number,
     options: ShardOptions,
     log: SegmentLog | null = null,
-    /** The log itself, unless the shard is replicated. */
+    /** Decides when appends are committed: the log itself, unless the shard is replicated. */
     committer: Committer | null = log,
   ) {
     this.#options = options;
@@ -126,7 +126,7 @@ export class StreamShard implements SubscribedShard {
     return this.log?.base ?? this.oldest;
   }
 
-  /** Oldest sequence in the ring; the tail if the ring is empty. */
+  /** Oldest offset in the ring; the tail if the ring is empty. */
   get oldest(): number {
     return this.#recent.oldest(this.tail);
   }
@@ -141,7 +141,7 @@ export class StreamShard implements SubscribedShard {
     return this.#eventsEnd;
   }
 
-  /** Subscriptions now. */
+  /** The current number of live subscribers. */
   get subscribers(): number {
     return this.#subscribers.length;
   }
@@ -171,7 +171,7 @@ export class StreamShard implements SubscribedShard {
     return this.#full === 0 && (this.log === null || this.log.hasCapacity);
   }
 
-  /** Consecutive records with `offset` among them, while memory holds it; `null`: read the log. */
+  /** The in-memory records of the append that holds `offset`; `null` if the log must be read. */
   recent(offset: number): RecentRecords | null {
     return offset < this.oldest || offset >= this.tail ? null : this.#recent.at(offset);
   }
@@ -184,8 +184,8 @@ export class StreamShard implements SubscribedShard {
   }
 
   /**
-   * Appends the first `length` of `batches` together, in order, and hands the envelope to every
-   * subscriber. Their bodies are copied once; not empty together. Only while `mayAppend()`.
+   * Appends the first `length` batches as one envelope, copying them once, and offers it to every
+   * subscriber. Requires `mayAppend()` and at least one record.
    */
   append(batches: readonly RecordBatch[], length: number = batches.length): Envelope {
     const envelope = this.#envelopeOf(batches, length, this.tail);
@@ -220,7 +220,9 @@ export class StreamShard implements SubscribedShard {
     if (this.onFetchable !== null) this.onFetchable();
   }
 
-  /** Advances the tail past a committed trim, whose floor must not lie beyond the tail. */
+  /**
+   * Advances the tail past a committed trim record, so that the new base is not beyond the tail.
+   */
   #pass(next: number): void {
     this.tail = next;
     this.onPublished?.();
@@ -249,11 +251,11 @@ export class StreamShard implements SubscribedShard {
   }
 
   /**
-   * Gives a subscriber that is still in history its next page from the log, or lets it join the
-   * live ones once the ring holds what it needs next: it joins in the turn in which its backlog is
-   * complete, so no record is missing or there twice. One call at a time.
+   * Loads the next page of history for a subscriber that is catching up. Once the ring holds its
+   * next record, it gets that backlog and becomes live in the same event-loop turn, so no record is
+   * missed or duplicated. One call at a time.
    *
-   * @throws {StorageError} `trimmed` when retention removed what it was to get next
+   * @throws {StorageError} `trimmed` if retention removed the subscriber's next record
    */
   async replay(subscriber: Subscriber): Promise<void> {
     const from = subscriber.historyFrom;
@@ -298,8 +300,8 @@ export class StreamShard implements SubscribedShard {
   }
 
   /**
-   * Puts a live subscriber back into history, from offset `from` on, during a fan-out; `false` when
-   * there is no log to read that from. For `Subscriber`.
+   * Called by a live `Subscriber` during a fan-out to catch up from the log at offset `from`.
+   * Returns `false` if the stream has no log.
    */
   returnToHistory(subscriber: Subscriber, from: number): boolean {
     if (this.log === null) return false;
@@ -314,7 +316,7 @@ export class StreamShard implements SubscribedShard {
     this.#behind++;
   }
 
-  /** A lagging subscriber has made progress; for `Subscriber`. */
+  /** Called by a lagging `Subscriber` when it makes progress. */
   subscriberReads(): void {
     this.#stalled = false;
   }
@@ -324,14 +326,14 @@ export class StreamShard implements SubscribedShard {
     this.#stalled = true;
   }
 
-  /** A lagging subscriber has caught up or closed; for `Subscriber`. */
+  /** Called by a lagging `Subscriber` when it has caught up or closed. */
   subscriberCaughtUp(): void {
     this.#behind--;
     invariant(this.#behind >= 0, "B6: a subscriber holds its shard up once");
     if (this.#behind === 0 && this.mayAppend()) this.#notifyCapacity();
   }
 
-  /** A `block` subscriber became full; for `Subscriber`. */
+  /** Called by a `Subscriber` with the `block` policy when its queue becomes full. */
   subscriberFull(): void {
     this.#full++;
   }
@@ -346,7 +348,7 @@ export class StreamShard implements SubscribedShard {
   }
 
   #notifyCapacity(): void {
-    // A subscriber may leave during a fan-out, when nothing can be appended.
+    // Defer the callback during a fan-out, when nothing may be appended.
     if (!this.#fanningOut) this.onJobCapacity?.();
     else void Promise.resolve().then(this.onJobCapacity);
     this.onCapacity?.();
@@ -365,7 +367,7 @@ export class StreamShard implements SubscribedShard {
   }
 
   #forget(subscriber: Subscriber): void {
-    // One that is still in history is not listed.
+    // A subscriber that is still reading history is not in the list.
     if (subscriber.slot < 0) return;
     const last = this.#subscribers.pop()!;
     if (last !== subscriber) {

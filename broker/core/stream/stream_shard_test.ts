@@ -1,5 +1,5 @@
-// The ring and the seam between backlog and live: every subscriber sees exactly the records from
-// its start, each once and in order, unless one was dropped and counted (B1, B5).
+// The ring and the switch from backlog to live: every subscriber sees exactly the records from its
+// start, each once and in order, unless one was dropped and counted (B1, B5).
 
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import fc from "fast-check";
@@ -8,7 +8,7 @@ import { CoreError } from "../core_error.ts";
 import type { SubscribeStart } from "./stream_shard.ts";
 import type { Subscriber } from "./subscriber.ts";
 
-Deno.test("an append takes the next sequences; batches of one append are one envelope", () => {
+Deno.test("an append takes the next offsets, and its batches form one envelope", () => {
   const shard = newShard();
   const subscriber = subscribed(shard);
   shard.append([batchOf("a"), batchOf("b", "c"), batchOf("d")], 2);
@@ -34,7 +34,7 @@ Deno.test("the ring holds exactly the newest records", () => {
   assertEquals(drain(subscribed(shard, "earliest")), ["4:b", "5:b", "6:c", "7:c", "8:c"]);
 });
 
-Deno.test("the ring keeps at most its bytes, and nothing of a batch that is larger", () => {
+Deno.test("the ring stays within its byte limit and drops a batch that exceeds it", () => {
   const shard = newShard({ ringBytes: 1000 });
   for (let at = 0; at < 10; at++) shard.append([blankBatch(300)]);
   assertEquals([shard.oldest, shard.ringBytes], [7, 3 * (24 + 4 + 300)]);
@@ -64,7 +64,7 @@ Deno.test("subscribe: too old before the ring, in the future after the tail", ()
   assertEquals([at.start, at.live, at.subscriber.queuedEnvelopes], [10, 10, 0]);
 });
 
-Deno.test("B5: a backlog beyond the queue's bounds is not dropped and drops nothing live", () => {
+Deno.test("B5: a backlog over the queue's bounds causes no drops, old or live", () => {
   const shard = newShard();
   for (let at = 0; at < 20; at++) shard.append([batchOf(`${at}`)]);
   const policies = ["drop_new", "block"] as const;

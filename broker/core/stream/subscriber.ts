@@ -8,7 +8,7 @@ import { bodyBytes } from "./record_batch.ts";
 import { Ring } from "../ring.ts";
 import type { RegisteredStream } from "./stream_definition.ts";
 
-/** What happens to an envelope that meets a full queue (spec/semantics.md §4.2). */
+/** What happens to an envelope when the subscriber's queue is full (spec/semantics.md §4.2). */
 export type QueuePolicy = "drop_new" | "drop_old" | "block";
 
 /** Default byte budget of a subscriber's queue. */
@@ -18,8 +18,8 @@ export const DEFAULT_SUBSCRIBER_BYTES: number = 16 * 1024 * 1024;
 const BEHIND_BYTES = 512 * 1024;
 
 /**
- * The next page of history is read when less than both is queued. A page stays in memory until its
- * last record has gone: without the second bound, pages of tiny records would pile up.
+ * The next page of history is read when the queue is below both limits. A page stays in memory
+ * until its last record is sent, so without the record limit, pages of tiny records would pile up.
  */
 const HISTORY_AHEAD_BYTES = 512 * 1024;
 const HISTORY_AHEAD_RECORDS = 8192;
@@ -34,18 +34,18 @@ const MAX_RETURNS = 8;
 export interface SubscriberOptions {
   /** The overflow policy. */
   readonly policy: QueuePolicy;
-  /** Live envelopes it may hold; 1 or more. */
+  /** Maximum live envelopes in the queue; 1 or more. */
   readonly capacityEnvelopes: number;
   /**
    * Bytes of live records it may hold, including length prefixes, so that empty records are not
    * free. An empty queue accepts an envelope of any size.
    */
   readonly budgetBytes?: number;
-  /** After the first drop it takes nothing more: the subscription ends there and is resumed. */
+  /** Accept no records after the first drop, so that the client can resume from that offset. */
   readonly endsAtDrop?: boolean;
-  /** First offset that it does not want; absent: it wants all. The last envelope may pass it. */
+  /** Exclusive end offset; absent for no end. The last envelope may extend beyond it. */
   readonly end?: number;
-  /** Every envelope has its time, those from history included; needs a log. */
+  /** Whether envelopes from history carry their append times too. Needs a durable stream. */
   readonly isTimed?: boolean;
 }
 
@@ -53,7 +53,7 @@ export interface SubscriberOptions {
 export interface DeliveryCounters {
   /** Records dropped for slow subscribers. */
   dropped: number;
-  /** Those of them that `drop_old` discarded. */
+  /** Dropped records whose subscriber had the `drop_old` policy. */
   dropOldEmulated: number;
   /** Envelopes put into queues, backlog included. */
   enqueued: number;
@@ -63,26 +63,26 @@ export interface DeliveryCounters {
   queueLength: number;
 }
 
-/** The options of a subscription. */
+/** The shard, as its subscribers use it. */
 export interface SubscribedShard {
   readonly stream: RegisteredStream;
   readonly index: number;
   readonly tail: number;
-  /** Gives it its next page of history. */
+  /** Loads the subscriber's next page of history. */
   replay(subscriber: Subscriber): Promise<void>;
-  /** Ends it. */
+  /** Ends the subscription. */
   unsubscribe(subscriber: Subscriber): void;
-  /** Puts it back into history, from offset `from` on; `false`: there is none. */
+  /** Makes the subscriber catch up from the log at `from`; `false` if there is no log. */
   returnToHistory(subscriber: Subscriber, from: number): boolean;
-  /** Its `block` queue has become long. */
+  /** Reports that a `block` subscriber has started to lag. */
   subscriberBehind(): void;
-  /** Something was taken from it. */
+  /** Reports that a lagging subscriber has made progress. */
   subscriberReads(): void;
-  /** That queue is short again, or gone. */
+  /** Reports that a lagging subscriber has caught up or closed. */
   subscriberCaughtUp(): void;
-  /** Its `block` queue is full. */
+  /** Reports that a `block` subscriber's queue is full. */
   subscriberFull(): void;
-  /** Its `block` queue has capacity again, or was closed. */
+  /** Reports that a full `block` subscriber has capacity again, or was closed. */
   subscriberHasCapacity(): void;
 }
 
@@ -98,7 +98,7 @@ export class Subscriber {
   dropped = 0;
   /** Records that were queued when the subscription closed. */
   discarded = 0;
-  /** Sequence of the first dropped record; -1 = none was. */
+  /** Offset of the first dropped record; -1 if none was dropped. */
   firstDroppedAt = -1;
   /** Records queued now. */
   queuedRecords = 0;
@@ -106,9 +106,9 @@ export class Subscriber {
   queuedBytes = 0;
   /** `false` once closed: it is offered nothing more. */
   open = true;
-  /** Offset of the first record that it has yet to get from history; `null` = it is live. */
+  /** The next offset to read from history; `null` once the subscriber is live. */
   historyFrom: number | null = null;
-  /** It has been given everything below its end, and nothing more comes. */
+  /** Whether every record below `end` has been queued, so that no more will come. */
   isComplete = false;
   /** Whether it is ending: queued records can still be taken, but none are added. */
   isSealed = false;
@@ -117,13 +117,13 @@ export class Subscriber {
 
   /** The overflow policy. */
   readonly policy: QueuePolicy;
-  /** Live envelopes it may hold. */
+  /** Maximum live envelopes in the queue. */
   readonly capacityEnvelopes: number;
-  /** Bytes of live records it may hold. */
+  /** Maximum bytes of live records in the queue. */
   readonly budgetBytes: number;
-  /** First offset that it does not want. */
+  /** Exclusive end offset of the subscription. */
   readonly end: number;
-  /** Whether its history has times. */
+  /** Whether envelopes from history carry their append times. */
   readonly isTimed: boolean;
   readonly #endsAtDrop: boolean;
   readonly #queue = new Ring<Delivery>();
@@ -167,7 +167,7 @@ export class Subscriber {
       this.queuedRecords < HISTORY_AHEAD_RECORDS;
   }
 
-  /** Puts history in front of live events; for the shard, while nothing live is queued. */
+  /** Queues a delivery from history. The shard calls it only while no live event is queued. */
   addBacklog(delivery: Delivery): void {
     invariant(
       this.#queue.length === this.#backlogEnvelopes,
@@ -179,7 +179,7 @@ export class Subscriber {
     this.#backlogBytes += bodyBytes(delivery);
   }
 
-  /** Takes a live envelope in, or drops it as the policy says; a closed one ignores it. */
+  /** Queues a live envelope, or drops it according to the policy. Ignored once closed. */
   offer(envelope: Envelope): void {
     if (!this.open || this.isSealed) return;
     this.offered += envelope.count;
@@ -198,9 +198,8 @@ export class Subscriber {
   }
 
   /**
-   * Takes the oldest deliveries: as many as hold at most `maxEvents` records and `maxBytes` payload
-   * bytes together, without a gap between them, and one in any case if something is queued; `[]`
-   * if nothing is.
+   * Dequeues the oldest contiguous deliveries, up to `maxEvents` records and `maxBytes` of payload
+   * in total. Returns at least one unless the queue is empty.
    */
   take(maxEvents: number, maxBytes: number): Delivery[] {
     const taken: Delivery[] = [];
@@ -245,7 +244,9 @@ export class Subscriber {
     if (this.#behind) this.#reportRecovery();
   }
 
-  /** All that is queued is history now; `envelope` and what follows is read from the log again. */
+  /**
+   * Reclassifies the whole queue as backlog; `envelope` and later ones will be read from the log.
+   */
   #return(envelope: Envelope): void {
     this.#returns++;
     this.offered -= envelope.count;
@@ -306,7 +307,9 @@ export class Subscriber {
     this.shard.subscriberFull();
   }
 
-  /** Notifies the shard when that has ended. The shard may then refill the queue at once. */
+  /**
+   * Notifies the shard when the queue stops being full or lagging. The shard may refill it at once.
+   */
   #reportRecovery(): void {
     if (!this.#hasCapacity()) return;
     if (!this.#isLong) {

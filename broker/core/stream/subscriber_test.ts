@@ -1,4 +1,4 @@
-// Subscriber queues: bounds, policies, and an account that never loses a record (B3 to B6).
+// Subscriber queues: bounds, policies, and counters that account for every record (B3 to B6).
 
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import fc from "fast-check";
@@ -56,7 +56,7 @@ Deno.test("B3: an envelope over the byte budget is dropped, but not by an empty 
   assertEquals(subscriber.firstDroppedAt, 1);
 });
 
-Deno.test("B3: empty records count with their lengths", () => {
+Deno.test("B3: empty records count towards the byte budget by their length prefixes", () => {
   const shard = newShard();
   const subscriber = subscribed(shard, "latest", { budgetBytes: 16 });
   shard.append([batchOf("", "")]);

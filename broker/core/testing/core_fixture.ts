@@ -49,7 +49,7 @@ export function newShard(
   return streamIn(new StreamRegistry(options)).shards[0]!;
 }
 
-/** Subscribes and fails unless that is let in. */
+/** Subscribes, and throws if the subscription is refused. */
 export function subscribed(
   shard: StreamShard,
   start: SubscribeStart = "latest",
@@ -149,7 +149,7 @@ export function newPipeline(settings: Partial<PipelineSettings> = {}): {
   return { pipeline, counters, budget: pipeline.createBudget() };
 }
 
-/** Makes `shard` refuse appends until the answered subscriber is read or unsubscribed. */
+/** Makes `shard` refuse appends until the returned subscriber is read or unsubscribed. */
 export function blockShard(shard: StreamShard): Subscriber {
   const subscriber = subscribed(shard, "latest", { policy: "block", capacityEnvelopes: 1 });
   shard.append([batchOf("blocker")]);

@@ -16,7 +16,7 @@ export interface DurableWorld {
   readonly log: SegmentLog;
   readonly shard: StreamShard;
   readonly pipeline: PublishPipeline;
-  /** Publishes one batch; the outcome comes when it does. */
+  /** Publishes one batch and resolves with its outcome. */
   publish(...texts: string[]): Promise<PublishOutcome>;
   /** Publishes one batch at this offset, or not at all. */
   publishAt(expected: number, ...texts: string[]): Promise<PublishOutcome>;

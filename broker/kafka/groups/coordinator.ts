@@ -13,7 +13,7 @@ import { type Group, GroupShard, RETENTION_MS } from "./group_shard.ts";
 /** How often groups and offsets are checked for expiry, and the least age at which they expire. */
 const EXPIRY_MS = 60_000;
 
-/** A group's place among all tenants. */
+/** The tenant and namespace of a group. */
 interface Scope {
   readonly tenant: string;
   readonly namespace: string;
@@ -51,7 +51,9 @@ export class Coordinator {
     return shard.isClosed ? ErrorCode.COORDINATOR_NOT_AVAILABLE : shard;
   }
 
-  /** Removes the offsets of a deleted topic here, since a standalone broker has no incarnations. */
+  /**
+   * Removes a deleted topic's offsets. A standalone broker has no incarnations to invalidate them.
+   */
   async forgetTopic({ tenant, namespace }: Scope, topic: string): Promise<void> {
     for (let index = 0; index < KAFKA_GROUPS.shards; index++) {
       const shard = await this.shard(tenant, index);
@@ -67,7 +69,9 @@ export class Coordinator {
     }
   }
 
-  /** Loads the shards that have arrived, so that their sessions run, and drops those that left. */
+  /**
+   * Loads newly led shards, so that member sessions can time out, and drops those no longer led.
+   */
   sweep(isClockTrusted: boolean): void {
     const { catalog, nowMs } = this.#broker;
     for (const [key, { tenant }] of this.#shards) this.#open(tenant, parseInt(key));
@@ -145,7 +149,7 @@ export class Coordinator {
     if (isIdle && nowMs - group.activeMs > (offsets.size === 0 ? EXPIRY_MS : RETENTION_MS)) {
       return void shard.delete(group);
     }
-    // A broker that runs on its saved catalog may not know the topic that exists now.
+    // Do not expire offsets on a stale catalog, which may lack a topic that exists.
     if (this.#broker.cluster?.isStale) return;
     for (const [topic, partitions] of offsets) {
       const stream = streamOf(this.#broker, { tenant: shard.tenant, namespace }, topic);

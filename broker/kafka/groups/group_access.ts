@@ -56,7 +56,7 @@ export async function shardFor(
     await coordinator.shard(caller.tenant, shardOfGroup(caller, group).shard);
 }
 
-/** The group, which is created if there is room and the quota allows; otherwise `null`. */
+/** Returns the group, creating it if size limit and quota allow; otherwise `null`. */
 export function ensureGroup(
   { kafka, caller }: Call,
   shard: GroupShard,

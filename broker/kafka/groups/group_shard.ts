@@ -12,9 +12,11 @@ import type { BrokerContext } from "../../server/context.ts";
 
 /** An empty group and its offsets are removed after this time without a commit. */
 export const RETENTION_MS = 7 * 24 * 3_600_000;
-/** Above this, a shard takes no new group, member or partition; at twice this, no change at all. */
+/**
+ * Above this size a shard refuses new groups, members and partitions; above twice it, any write.
+ */
 const MAX_BYTES = 16 * 1024 * 1024;
-/** Estimates of the memory besides names and contents. */
+/** Estimated memory overhead of a group and of an offset, excluding names and contents. */
 const GROUP_BYTES = 1024;
 const OFFSET_BYTES = 200;
 
@@ -25,7 +27,7 @@ const LIMITS: Omit<GroupLimits, "initialRebalanceDelayMs"> = {
   maxSessionTimeoutMs: 1_800_000,
 };
 
-/** A group's key, or with topic and partition an offset's, is this array as JSON. */
+/** A cache key is this array as JSON. Topic and partition are set only in the key of an offset. */
 type Key = readonly [namespace: string, group: string, topic?: string, partition?: number];
 
 /** One group: its members, and its offsets by topic and partition. */
@@ -33,7 +35,7 @@ export class Group {
   readonly offsets: Map<string, Map<number, CommittedOffset>> = new Map();
   /** Unix time of its last commit, or of when it became empty. */
   activeMs = 0;
-  /** The rest is for `GroupShard`. */
+  /** The group's state machine. Only `GroupShard` sets this and the following fields. */
   machine!: ConsumerGroup;
   machineBytes = 0;
   timer: ReturnType<typeof setTimeout> | undefined;
@@ -95,7 +97,9 @@ export class GroupShard {
     return group;
   }
 
-  /** Call it after every request to a group's machine. */
+  /**
+   * Updates the group's size and timer. Call it after every request to the group's state machine.
+   */
   changed(group: Group): void {
     if (this.isClosed || this.find(group.namespace, group.name) !== group) return;
     const { sizeBytes, nextDeadlineMs } = group.machine;
@@ -104,7 +108,7 @@ export class GroupShard {
     if (nextDeadlineMs >= group.timerDueMs) return;
     clearTimeout(group.timer);
     const nowMs = this.#broker.nowMs();
-    // A timer cannot hold the longest rebalance timeout.
+    // Cap the delay: the longest rebalance timeout would overflow `setTimeout`.
     group.timerDueMs = Math.min(nextDeadlineMs, nowMs + LIMITS.maxSessionTimeoutMs);
     group.timer = setTimeout(() => {
       group.timerDueMs = Infinity;
@@ -143,7 +147,9 @@ export class GroupShard {
     return this.#settle(this.cache.getInOrder("", this.#broker.wallMs()));
   }
 
-  /** Answers the waiting members, who then look for the coordinator again. */
+  /**
+   * Answers waiting members with `NOT_COORDINATOR`, so that they look for the coordinator again.
+   */
   close(): void {
     this.isClosed = true;
     for (const { machine, timer } of this.#groups.values()) {
@@ -155,7 +161,7 @@ export class GroupShard {
   async #load(): Promise<void> {
     const { cache } = this;
     const log = cache instanceof ReplicatedCache ? cache.log : cache;
-    // Writes whose outcome was unknown may have been committed since.
+    // Wait for pending writes first: those whose outcome was unknown may have been committed.
     await cache.getInOrder("", this.#broker.wallMs());
     const entries = [...log.entries()];
     const values = await log.valuesAt(entries);
@@ -186,7 +192,9 @@ export class GroupShard {
     group.activeMs = Math.max(group.activeMs, next?.committedAtMs ?? 0);
   }
 
-  /** An empty group's entry expires, which also records since when it is empty. */
+  /**
+   * Stores a snapshot. An empty group's entry has a TTL, which also records when it became empty.
+   */
   async #store(
     group: Group,
     snapshot: GroupSnapshot,

@@ -7,7 +7,7 @@ import { shardOfGroup } from "./coordinator.ts";
 import { ensureGroup, groupRefusal, shardFor } from "./group_access.ts";
 
 const GROUP_KEY = 0;
-/** The first version that asks for several keys. */
+/** The first FindCoordinator version that can ask for several keys. */
 const BATCH_VERSION = 4;
 const NO_BROKER = { nodeId: -1, host: "", port: -1 };
 

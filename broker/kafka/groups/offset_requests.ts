@@ -13,7 +13,7 @@ type Wanted = Request<"OffsetFetch">["topics"];
 
 /** Kafka's `offset.metadata.max.bytes`. */
 const MAX_METADATA_LENGTH = 4096;
-/** The first version that asks for several groups. */
+/** The first OffsetFetch version that can ask for several groups. */
 const BATCH_VERSION = 8;
 
 /** Stores each partition's offset. */
@@ -98,7 +98,7 @@ async function offsetsOf(name: string, wanted: Wanted, call: Call) {
   const topics = typeof shard === "number" ? [] : readOffsets(shard, name, wanted, call);
   const errorCode = typeof shard === "number" ? shard : await shard.confirm();
   if (errorCode === ErrorCode.NONE) return { errorCode, topics };
-  // Version 1 has no error code of its own.
+  // Version 1 has no top-level error code, so report the error on each partition.
   const failed = call.version > 1 ? [] : wanted!.map(({ name, partitionIndexes }) => {
     return {
       name,

@@ -61,7 +61,7 @@ export class CommitTracker implements QuorumCommitter {
   readonly #failed: CommitFailures;
   readonly #reads: ConfirmedReads;
   #isStalled = false;
-  /** The last confirmation: requests that wait for the same round and write share its timer. */
+  /** The latest confirmation. Requests that wait for the same round and write share its timer. */
   #last: { round: Promise<void>; work: unknown; done: Promise<void> } | null = null;
 
   /** A write that no majority holds after `timeoutMs` is answered with an unknown outcome. */
@@ -117,7 +117,7 @@ export class CommitTracker implements QuorumCommitter {
       cancel = this.#later(this.#timeoutMs - stallMs, () => {
         this.#failed.timed_out++;
         const verdict = work.then(() => {});
-        // Callers may ignore it.
+        // Callers may ignore the late verdict, so prevent an unhandled rejection.
         verdict.catch(() => {});
         reject(new CommitUnknownError("quorum_timeout", verdict));
       });

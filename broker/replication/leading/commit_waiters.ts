@@ -1,5 +1,5 @@
 // Writes that wait for the high watermark (spec/replication.md §8.3). Rule: every waiter is either
-// resolved, by a watermark of any generation of one unbroken leadership, or rejected when that
+// resolved, by a watermark from any generation of the same leadership, or rejected when that
 // leadership ends.
 
 interface Waiter {

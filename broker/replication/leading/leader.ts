@@ -1,6 +1,7 @@
 // One unbroken leadership of a shard, over all of its logs (spec/replication.md §8, §9.3). It spans
 // the generations in which only the replica set changes. Rules: a shard is served only once a
-// majority holds what the election found; every waiting write is notified when the leadership ends.
+// majority holds every record that the election found; every waiting write is notified when the
+// leadership ends.
 
 import type { SegmentLog } from "@felix/storage";
 import { invariant } from "../../core/mod.ts";
@@ -34,7 +35,7 @@ export interface StartedLog {
 export interface LeadState {
   readonly generation: number;
   readonly isDraining: boolean;
-  /** One past the last record that is as durable here as the fsync mode promises. */
+  /** One past the last local record that is durable under the fsync mode. */
   readonly kept: number;
   /** High watermark: one past the last record that a majority holds; 0: none. */
   readonly mark: number;
@@ -46,7 +47,7 @@ export interface LapsedLease {
   readonly nowMs: number;
   /** Maximum time without a response from a majority. */
   readonly maxSilenceMs: number;
-  /** `Leader` shards stop at once. */
+  /** Whether shards of `Leader` consistency stop serving as soon as the lease lapses. */
   readonly isStrict: boolean;
   /** When a broker last answered any request. */
   readonly heardMs: (node: string) => number;
@@ -77,7 +78,7 @@ export class Leader implements ShardLeader {
   readonly #events: LeaderEvents;
   readonly #logs = new Map<ShardLogName, LedLog>();
   readonly #rounds = new LeadershipRounds(() => this.#askMajority());
-  /** `null`: every read needs a round. */
+  /** `null` if every read needs a leadership round. */
   readonly #readLease: ReadLease | null;
   /** Followers with a probe in flight. */
   readonly #probed = new Set<string>();
@@ -91,7 +92,7 @@ export class Leader implements ShardLeader {
   #endSleep: (() => void) | null = null;
   #isOpeningDeferred = false;
 
-  /** Replicates nothing before `begin`. */
+  /** Creates the leader, which replicates nothing until `begin` is called. */
   constructor(setup: ReplicaSetup, shard: ReplicatedShard, set: ReplicaSet, events: LeaderEvents) {
     this.#setup = setup;
     this.#shard = shard;
@@ -159,8 +160,8 @@ export class Leader implements ShardLeader {
   }
 
   /**
-   * Prevents the shard from starting to serve until the result is called. Only existing writers can
-   * be paused, so none may appear while a generation start is being appended.
+   * Keeps the shard from starting to serve until the returned function is called. New writers would
+   * escape the pause that protects the append of a generation start.
    */
   deferOpening(): () => void {
     this.#isOpeningDeferred = true;
@@ -180,7 +181,7 @@ export class Leader implements ShardLeader {
     return this.#logs.has(name);
   }
 
-  /** The shard was raised to `Quorum` within the generation. */
+  /** Applies a change of the shard's consistency to `Quorum` within the current generation. */
   raise(set: ReplicaSet): void {
     this.#set = set;
   }
@@ -202,8 +203,9 @@ export class Leader implements ShardLeader {
 
   async open(name: ShardLogName): Promise<SegmentLog> {
     const { copy, waiters } = await this.#started(name);
-    // Once a majority has its first record, every later leader starts a generation in this log too,
-    // which outranks what a deposed leader still holds. An election in a pair reads both logs.
+    // Wait until a majority has the log's first record. Every later leader then starts a generation
+    // in this log too, superseding a deposed leader's entries. With two voters, elections read
+    // both.
     if (votingFollowers(this.#set).length > 1) await waiters.wait(1);
     return copy.log;
   }
@@ -220,7 +222,7 @@ export class Leader implements ShardLeader {
 
   async commit(name: ShardLogName, next: number): Promise<void> {
     const { copy, shipper, waiters } = this.#logs.get(name) ?? await this.#started(name);
-    // Followers fsync while this broker does.
+    // Ship before the local commit, so that followers fsync in parallel with this broker.
     shipper.wake();
     await copy.log.commit({ next }, false);
     if (this.#phase === "ended") throw new NotLeadingError(true);
@@ -253,8 +255,8 @@ export class Leader implements ShardLeader {
   }
 
   /**
-   * Suspends the shard while neither the control plane nor a majority vouches for this leader.
-   * `null`: the lease is valid.
+   * Suspends the shard while neither the control plane nor a majority confirms this leader.
+   * `lapsed` is `null` while the broker's lease is valid.
    */
   checkLease(lapsed: LapsedLease | null): void {
     if (lapsed === null) this.#doubt = null;
@@ -277,7 +279,9 @@ export class Leader implements ShardLeader {
     this.#probeUnverified();
   }
 
-  /** An unverified follower is not admitted and does not vote, so it does not wait for its turn. */
+  /**
+   * Probes caught-up unverified followers without waiting for their turn, as they cannot vote yet.
+   */
   #probeUnverified(): void {
     const { shipper } = this.#logs.get(this.#shard.kind)!;
     for (const { node, isUnverified } of shipper.followers) {
@@ -310,7 +314,7 @@ export class Leader implements ShardLeader {
     }
     const isSilent = nowMs - doubt.confirmedMs > maxSilenceMs;
     if (!this.isQuorum) return isStrict || isSilent;
-    // Safety does not depend on this, so rounds that are merely slow stop nothing.
+    // Quorum commits are safe regardless, so suspend only if a majority is silent, not merely slow.
     const voters = votingFollowers(this.#set);
     const heard = voters.filter((node) => nowMs - heardMs(node) <= maxSilenceMs);
     return isSilent && heard.length + 1 < majorityOf(voters.length + 1);
@@ -384,7 +388,9 @@ export class Leader implements ShardLeader {
     return askAbout(this.#shard, { node: self, generation: this.#set.generation }, name);
   }
 
-  /** Asks until a majority answers. A successor has to fence the main log, so that one suffices. */
+  /**
+   * Repeats a round until a majority confirms. The main log suffices: any successor must fence it.
+   */
   async #askMajority(): Promise<void> {
     const { kind } = this.#shard;
     for (let isConfirmed = false; this.#phase !== "ended";) {
@@ -394,7 +400,7 @@ export class Leader implements ShardLeader {
       const needed = { promises: majorityOf(voters.length + 1), logs: 0 };
       const own = { node: this.#setup.self, ...this.#logs.get(kind)!.copy.end };
       let ask = this.#askAbout(kind);
-      // The survivor of a pair may continue without an election, which no grant would delay.
+      // No read lease with one follower: it may take over without an election, ignoring its grant.
       if (voters.length > 1) ask = this.#readLease?.requesting(ask, needed.promises - 1) ?? ask;
       const answer = await fenceMajority(own, voters, needed, ask);
       isConfirmed = typeof answer !== "string";

@@ -73,7 +73,7 @@ Deno.test("a leader learns from its followers that it is deposed, and not before
   await assertRejects(() => waiting, NotLeadingError);
 });
 
-Deno.test("a leader waits for a majority as soon as its shard asks for one", async () => {
+Deno.test("writes wait for a majority as soon as the shard is raised to Quorum", async () => {
   const { brokers, a, log } = await open({ isQuorum: false });
   brokers.cutOff = ["a"];
   await a.write(RECORD);

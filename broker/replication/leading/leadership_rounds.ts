@@ -1,5 +1,5 @@
-// Whether a majority still obeys a leader (spec/replication.md §9.2). Rule: only a round that began
-// after a question answers it; all who ask meanwhile share the next one.
+// Confirms that a majority still follows this leader (spec/replication.md §9.2). Rule: a request is
+// answered only by a round that began after it; requests made during a round share the next one.
 
 /** The rounds of one replica: at most one runs, and one waits. */
 export class LeadershipRounds<Outcome> {

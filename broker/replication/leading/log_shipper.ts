@@ -32,7 +32,7 @@ export interface FollowerName {
 
 export interface ShipperSetup {
   readonly copy: ReplicaLog;
-  /** Where its generation begins in the log. */
+  /** The offset at which the leader's generation begins. */
   readonly start: number;
   readonly followers: readonly FollowerName[];
   readonly ask: AskReplica;
@@ -49,24 +49,26 @@ export interface ShipperSetup {
   readonly isUrgent?: boolean;
   /** Called after each response or failure: a follower's position may have changed. */
   readonly onAnswer: () => void;
-  /** `isFull` of a follower has changed. */
+  /** Called when a follower's `isFull` changes. */
   readonly onFull?: () => void;
-  /** A follower has accepted a newer leader. */
+  /** Called when a follower has accepted a newer leader. */
   readonly onFenced: () => void;
 }
 
 interface Follower extends FollowerName {
   cursor: Cursor;
   isShipping: boolean;
-  /** It stored the last batch. A shard is not drained for a move to a follower that refuses. */
+  /**
+   * Whether the follower stored the last batch. A move to an unreached follower does not finish.
+   */
   isReached: boolean;
   /** Its last answer was a storage error. */
   isFailing: boolean;
   /** It refused the last records because its disk is full; they are retried until it has space. */
   isFull: boolean;
-  /** It may lack records that it once confirmed; a learner does until a probe says otherwise. */
+  /** Whether it may have lost records that it confirmed. True for a learner until it is probed. */
   isUnverified: boolean;
-  /** The base offset that it has been sent. */
+  /** The latest base offset that the leader has sent to this follower. */
   base: number;
   /** Releases its rebuild slot; `null`: it is not being rebuilt. */
   endRebuild: (() => void) | null;
@@ -86,7 +88,7 @@ interface Reading {
   readonly batch: ReplicationBatch | Promise<ReplicationBatch>;
 }
 
-/** How far a follower is. */
+/** A follower's replication progress. */
 export type FollowerState =
   & Pick<Follower, "node" | "isVoter" | "cursor" | "isReached">
   & Partial<Pick<Follower, "endRebuild" | "isQueued" | "isFailing" | "isFull" | "isUnverified">>;
@@ -99,7 +101,7 @@ export class LogShipper {
   readonly #followers: readonly Follower[];
   readonly #recent: RecentRecords;
   #mark = 0;
-  /** Where the log ended at the last two ticks, the earlier first. */
+  /** The log's tail at each of the last two ticks, the earlier first. */
   #tails: readonly [number, number];
   #ended = false;
   /** The last batch that was read, which followers at the same offset share. */
@@ -107,7 +109,7 @@ export class LogShipper {
   /** The base after the last compaction, and the end of the records that it rewrote. */
   #trimmed = { base: 0, until: 0 };
 
-  /** Nothing is sent before the first `wake`. */
+  /** Creates the shipper, which sends nothing until the first `wake`. */
   constructor(setup: ShipperSetup) {
     this.#setup = setup;
     this.inherited = setup.copy.log.tail;
@@ -136,7 +138,7 @@ export class LogShipper {
     return this.#mark;
   }
 
-  /** One past the last record that is as durable here as the fsync mode promises. */
+  /** One past the last local record that is durable under the fsync mode. */
   get kept(): number {
     const { log } = this.#setup.copy;
     return log.isSynced ? log.durable : log.tail;
@@ -147,7 +149,7 @@ export class LogShipper {
     return this.#mark >= this.#setup.copy.log.tail;
   }
 
-  /** Where the log ended one to two seconds ago: a follower that holds this much keeps up. */
+  /** The log's tail one to two seconds ago. A follower that has reached it is keeping up. */
   get recentTail(): number {
     return this.#tails[0];
   }
@@ -161,23 +163,23 @@ export class LogShipper {
   holds(node: string, offset: number): boolean {
     const cursor = this.#followers.find((each) => each.node === node)?.cursor;
     const { base, tail } = this.#setup.copy.log;
-    // Where retention or compaction has left no record, none can be confirmed.
+    // An empty log has no record to confirm, so compare the follower's position instead.
     return cursor?.halted === null && (base === tail ? cursor.next : cursor.confirmed) >= offset;
   }
 
-  /** How far each follower is. */
+  /** The replication progress of each follower. */
   get followers(): readonly FollowerState[] {
     return this.#followers;
   }
 
-  /** Whether a follower holds all that is written here. */
+  /** Whether a follower holds every record of the leader's log. */
   isInSync(node: string): boolean {
     return this.holds(node, this.#setup.copy.log.tail);
   }
 
   /**
    * Asks a follower where its log ends, and resumes shipping if it lacks records or the commit
-   * offset. `caught_up`: it is unverified, and holds everything that was committed at the call.
+   * offset. Returns `caught_up` if it is unverified but holds every committed record.
    */
   async probe(node: string): Promise<"caught_up" | null> {
     if (this.#ended) return null;
@@ -204,13 +206,13 @@ export class LogShipper {
       } else if (end !== null && end.end < log.tail) {
         follower.cursor = { next: end.end, confirmed: 0, halted: null };
       } else if (end !== null && end.commit < commit && log.base < log.tail) {
-        // The commit offset travels with records, and the follower's retention waits for it.
+        // Resend the last record: only records carry the commit offset, which its retention needs.
         follower.cursor = { ...cursor, next: log.tail - 1 };
       }
       this.wake();
     }
     onAnswer();
-    // Its last record has to be this leader's: a restored log may be long and still differ.
+    // Require a last record of this generation: a restored log may be long and still differ.
     const isCurrent = needed <= log.base || end?.lastGeneration === log.generations.accepted;
     return end?.isUnverified && isCurrent && end.end >= needed ? "caught_up" : null;
   }
@@ -242,7 +244,7 @@ export class LogShipper {
     this.#dropShipped();
   };
 
-  /** Keeps in memory only what a follower that keeps up has yet to store. */
+  /** Drops the in-memory records that every follower reading from memory has stored. */
   #dropShipped(): void {
     const { first } = this.#recent;
     let needed = Infinity;
@@ -269,7 +271,7 @@ export class LogShipper {
       if (!continues || this.#throttle(follower, request)) break;
     }
     follower.isShipping = false;
-    // An idle shard holds no records in memory.
+    // Release the shared batch, so that an idle shard holds no records in memory.
     if (this.#followers.every(({ isShipping }) => !isShipping)) this.#read = null;
   }
 
@@ -334,7 +336,7 @@ export class LogShipper {
 
   #batchAt(from: number, until: number, isWhole: boolean): Reading["batch"] {
     const { copy } = this.#setup;
-    // A failed log withholds what it has not synced.
+    // Bypass memory if the log has failed, since its reads withhold records that are not fsynced.
     const records = copy.log.failure === null ? this.#recent.read(from, BATCH_BYTES) : null;
     return records === null
       ? copy.read(from, BATCH_BYTES, { until, isWhole })

@@ -58,7 +58,7 @@ Deno.test("halted replicas are rebuilt, up to the concurrency limit [SH4]", asyn
   const none = await leadDiverged({ ...DEFAULT_REPLICATION_LIMITS, maxRebuilds: 0 });
   assertEquals([none.anew.size, none.rests], [0, [50, 50]]);
   const one = await leadDiverged({ ...DEFAULT_REPLICATION_LIMITS, rebuildBytesPerSecond: 500 });
-  // The other waits for a slot; a replica that is in sync is not throttled.
+  // The second rebuild waits for a slot; a replica that is in sync is not throttled.
   assertEquals([one.anew.size, one.rests], [1, [50]]);
   const both = await leadDiverged({ ...DEFAULT_REPLICATION_LIMITS, maxRebuilds: 2 });
   assertEquals([both.anew.size, both.lead.isInSync("a"), both.pace.rebuilding], [2, true, 0]);

@@ -4,9 +4,9 @@
 
 import type { AskReplica, Clocks } from "../environment.ts";
 
-/** How long a follower keeps a grant, from the arrival of the request. Part of the protocol. */
+/** How long a follower honours a grant after the request arrives. Part of the protocol. */
 export const GRANT_MS = 500;
-/** How long the leader relies on it: safe while every clock runs within 10 % of real time. */
+/** How long the leader relies on a grant: safe while every clock is within 10 % of real time. */
 export const LEASE_MS = 400;
 /** Age from which a read renews the lease. */
 export const RENEW_MS = 150;
@@ -32,7 +32,7 @@ export class ReadLease {
     this.#runRound = runRound;
   }
 
-  /** Whether it covers a read that has just been made. If not, the next round requests it. */
+  /** Whether the lease covers a read that was just made. If not, the next round requests one. */
   covers(): boolean {
     if (this.#isReleased) return false;
     const { nowMs, wallMs } = this.#clocks;
@@ -46,7 +46,10 @@ export class ReadLease {
     return true;
   }
 
-  /** Makes a round that starts now request the lease, if a read wants it, from `needed` voters. */
+  /**
+   * Wraps `ask` so that this round also requests the lease from `needed` voters, if a read wants
+   * it.
+   */
   requesting(ask: AskReplica, needed: number): AskReplica {
     if (!this.#isWanted || this.#isReleased) return ask;
     this.#isWanted = false;
@@ -71,7 +74,7 @@ export class ReadLease {
     this.#sentMs = -Infinity;
   }
 
-  /** Gives the lease up permanently; returns whether followers may still be keeping a grant. */
+  /** Gives the lease up permanently; returns whether followers may still be honouring a grant. */
   release(): boolean {
     if (this.#isReleased) return false;
     this.#isReleased = true;

@@ -7,10 +7,10 @@ import { MAX_RECORDS } from "../whole_batches.ts";
 
 const MAX_LOG_BYTES = 16 * 1024 * 1024;
 const MAX_BROKER_BYTES = 64 * 1024 * 1024;
-/** Allowance for the objects of one append. */
+/** Bytes charged per append for the overhead of its objects. */
 const APPEND_BYTES = 512;
 
-/** The total of all logs of a broker. */
+/** Bytes of recent records held across all logs of a broker. */
 export interface RecentTotal {
   bytes: number;
 }

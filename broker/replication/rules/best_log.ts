@@ -12,20 +12,21 @@ export interface LogEnd {
   readonly end: number;
   /** One past the last record that it knows to be committed. */
   readonly commit: number;
-  /** It may lack records that it once confirmed: it can win an election, but decides none. */
+  /**
+   * Whether it may have lost confirmed records. Its log can be chosen, but counts for no quorum.
+   */
   readonly isUnverified?: boolean;
 }
 
-/** The log that is furthest, of those that can be compared. */
+/** The most advanced log, ignoring those whose history is damaged. */
 export function furthest<Log extends LogEnd>(logs: readonly Log[]): Log | undefined {
   const known = logs.filter(({ lastGeneration }) => lastGeneration !== null);
   return known.find((log) => !known.some((other) => isAhead(other, log)));
 }
 
 /**
- * Whether the furthest log may lack committed records. The evidence is a log without a generation
- * that reaches further: one that was just reset, or a damaged one without which there is no
- * majority.
+ * Whether the most advanced log may lack committed records. That is so if a reset log knows of a
+ * higher commit offset, or if a longer damaged log is needed to make up the majority.
  */
 export function isShort(logs: readonly LogEnd[], majority: number): boolean {
   const reached = furthest(logs)?.end ?? 0;

@@ -12,7 +12,7 @@ export interface HeldLog {
   readonly commit: number;
   /** The generation that wrote the newest record; 0 when there is none. */
   readonly newest: number;
-  /** Everything below is the leader's too, by its batches or by the history of both logs. */
+  /** Records below this offset are known to match the leader's, by comparison or by history. */
   readonly verified: number;
 }
 

@@ -31,9 +31,8 @@ export function checkSender(
   { node, generation }: Leadership,
   kind: LogRequest["kind"],
 ): ReplicationRefusal | null {
-  // Leader and follower learn of a changed set at different times, and writes must not wait for
-  // that. A learner is excluded: another generation might count it for records that it has lost or
-  // is about to drop.
+  // A voter accepts its leader at any generation, so that writes continue while a changed set
+  // propagates. A learner does not: another generation might count it as a voter.
   const isVoter = set?.followers.includes(self) && !set.learners.includes(self);
   if (isVoter && set?.leader === node) return null;
   if (set === null || generation > set.generation) {

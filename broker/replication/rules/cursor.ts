@@ -14,30 +14,30 @@ export type Halt =
 
 /** A follower as its leader sees it. */
 export interface Cursor {
-  /** What to send next. */
+  /** The next offset to send. */
   readonly next: number;
   /** The offset below which it has confirmed the leader's log. */
   readonly confirmed: number;
   readonly halted: Halt | null;
 }
 
-/** The cursor of a generation that began at `start`: one record before it is compared too. */
+/** The cursor for a generation that begins at `start`. It also compares the preceding record. */
 export function freshCursor(start: number): Cursor {
   return { next: Math.max(0, start - 1), confirmed: 0, halted: null };
 }
 
-/** After the follower stored everything below `durable` of a batch that ended at `end`. */
+/** The cursor after the follower stored the records below `durable` of a batch ending at `end`. */
 export function afterStored(cursor: Cursor, durable: number, end: number): Cursor {
   const held = Math.min(durable, end);
   return { ...cursor, next: held, confirmed: held };
 }
 
-/** After the follower reset its empty log to the leader's base, or found that it covers it. */
+/** The cursor after a follower reset its empty log to the leader's base, or already covered it. */
 export function afterBootstrap(cursor: Cursor, durable: number): Cursor {
   return { ...cursor, next: durable };
 }
 
-/** After a refusal. Returns the same cursor if the request should simply be retried. */
+/** The cursor after a refusal; the same object if the request should simply be retried. */
 export function afterRefusal(
   cursor: Cursor,
   asked: LogRequest["kind"],

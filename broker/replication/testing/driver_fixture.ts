@@ -37,7 +37,7 @@ export interface TestDriver {
   /** Its leadership of the shard, if it has one. */
   readonly leader: Leader | null;
   readonly report: ShardReport | null;
-  /** Tells this broker alone of an assignment; `null`: the shard has none. */
+  /** Gives only this broker an assignment; `null` removes the shard's assignment. */
   assign(assigned: AssignedShard | null): Promise<void>;
   /** Appends to a log as its leader; resolves when that may be acknowledged. */
   write(records: readonly NewRecord[], log?: ShardLogName): Promise<StagedAppend>;
@@ -47,7 +47,7 @@ export interface TestDriver {
 export class TestDrivers {
   /** Whether a majority acknowledges, from the next assignment on. */
   isQuorum = true;
-  /** Brokers that hear no other broker, and that none hears. */
+  /** Brokers that are partitioned from all others, in both directions. */
   cutOff: readonly string[] = [];
   /** Answers in place of `node`, unless the result is `undefined`; `null`: the request is lost. */
   intercept?: (node: string, log: string, request: LogRequest) => LogAnswer | null | undefined;
@@ -141,14 +141,14 @@ export class TestDrivers {
   }
 }
 
-/** An assignment of `a`, followed by `b` and `c`, but for what is given. */
+/** An assignment with leader `a` and followers `b` and `c`, overridden by `changes`. */
 export function assignmentOf(changes: Partial<AssignedCopies>): AssignedCopies {
   const stores = { a: "disk of a", b: "disk of b", c: "disk of c" };
   const set = { generation: 1, leader: "a", replicas: ["b", "c"], state: "active" };
   return { ...set, stores, ...changes };
 }
 
-/** Lets everything happen that needs no time. */
+/** Runs pending microtasks, without advancing simulated time. */
 async function settled(): Promise<void> {
   for (let turn = 0; turn < 2000; turn++) await null;
 }

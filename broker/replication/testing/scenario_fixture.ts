@@ -1,6 +1,5 @@
-// A few replicas of one log in memory, driven by lines of text. A log is written as who wrote what:
-// `1.abc 2.!d` holds `a`, `b`, `c` of generation 1, then the start record and `d` of generation 2.
-// Used by tests only.
+// A few replicas of one log in memory, driven by lines of text. Log notation: `1.abc 2.!d` holds
+// `a`, `b`, `c` of generation 1, then the start record and `d` of generation 2. Used by tests only.
 
 import { LogStore, RecordKind, SimulatedDisk } from "@felix/storage";
 import type { NewRecord, SegmentLog } from "@felix/storage";

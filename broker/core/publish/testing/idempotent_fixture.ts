@@ -21,7 +21,7 @@ export interface World {
   queue(producer: [id: number, sequence: number] | null, ...texts: string[]): Promise<string>;
   /** Runs what is queued. */
   run(): void;
-  /** Publishes one batch of a producer; what came of it, as `text`. */
+  /** Publishes one batch of a producer and returns the outcome, formatted by `text`. */
   send(id: number, sequence: number, ...texts: string[]): Promise<string>;
 }
 

@@ -6,7 +6,7 @@ import type { ClaimBatch } from "../journal/journal_format.ts";
 
 interface OpenBatch {
   readonly batch: ClaimBatch;
-  /** Its jobs below this offset are overridden. */
+  /** Every job of the batch below this offset has a newer journal entry that overrides it. */
   next: number;
 }
 
@@ -24,7 +24,7 @@ export class ClaimBatches {
     return this.#dirty.size > 0;
   }
 
-  /** `isStored`: the journal has it already. */
+  /** Adds a batch. `isStored`: whether it is already in the journal. */
   add(batch: ClaimBatch, isStored: boolean): void {
     const [first] = batch.runs[0]!;
     this.#open.set(first, { batch, next: first });
@@ -32,8 +32,7 @@ export class ClaimBatches {
   }
 
   /**
-   * The batches to write, or with `null` to delete. `stands`: whether no other entry overrides a
-   * job.
+   * The batches to write, or to delete if `null`. `stands`: whether no later entry overrides a job.
    */
   takeChanges(stands: (offset: number) => boolean): [first: number, batch: ClaimBatch | null][] {
     for (const [first, open] of this.#open) {
@@ -46,7 +45,7 @@ export class ClaimBatches {
     return changed.map((first) => [first, this.#open.get(first)?.batch ?? null]);
   }
 
-  /** The write of a change has failed. */
+  /** Marks a batch as changed again after its journal write has failed. */
   retry(first: number): void {
     this.#dirty.add(first);
   }

@@ -29,9 +29,9 @@ import { WaitingPolls } from "./waiting_polls.ts";
 
 /** Maximum records in one response (spec/semantics.md §8.12). */
 const MAX_RECORDS = 1000;
-/** Within this time a worker starts a prefetched job, or gives it up. */
+/** A worker must start or return a prefetched job within this time. */
 const RESERVE_MS = 250;
-/** Within this time it also reports which, by its first extension or by returning the job. */
+/** Deadline for the worker to report that choice, by extending the claim or returning the job. */
 const REPORTED_MS = 750;
 const REDRIVEN = { state: "redriven", finishes: false, attempts: 0, reason: "" } as const;
 
@@ -41,7 +41,7 @@ export class Group {
   readonly #name: string;
   readonly #on: GroupShard;
   readonly #waiting: WaitingPolls;
-  /** Replaced by a seek or a delete. */
+  /** The group's tracker and unwritten progress, loaded lazily. A seek or delete replaces it. */
   #state: GroupProgress | null = null;
   #scanning: Promise<void> | null = null;
   #operations = 0;
@@ -51,7 +51,7 @@ export class Group {
   #lastToken: number;
   /** When a worker last got a job. */
   #deliveredMs = -Infinity;
-  /** Wakes the cancels that wait for a worker to return a job. */
+  /** By offset: cancel requests that wait for a worker to return the prefetched job. */
   readonly #cancels = new Map<number, PromiseWithResolvers<void>>();
 
   constructor(name: string, on: GroupShard) {
@@ -73,13 +73,15 @@ export class Group {
     return this.#state?.tracker.inFlight ?? 0;
   }
 
-  /** Whether it may be forgotten: the journal can restore it. */
+  /**
+   * Whether the group can be evicted from memory, because the journal can restore all its state.
+   */
   get idle(): boolean {
     if (this.#on.journal.jobs.settings.has(this.#name)) return false;
     return this.inFlight === 0 && this.#operations === 0 && (this.#state?.isCommitted ?? true);
   }
 
-  /** The owner of its steps in the journal. */
+  /** The key prefix under which the journal stores the steps of this group's jobs. */
   get stepOwner(): string {
     return this.#current().stepOwner;
   }
@@ -93,7 +95,7 @@ export class Group {
   async poll(request: PollRequest): Promise<readonly GroupRecord[]> {
     const { nowMs, settings } = this.#on.environment;
     const endMs = nowMs() + Math.min(request.waitMs, settings.maxWaitMs);
-    // As `#operate`, without its closure and promises: this runs for every poll.
+    // Inlines `#operate` to avoid its closure and promises, since this runs for every poll.
     this.#operations++;
     try {
       for (;;) {
@@ -108,9 +110,9 @@ export class Group {
   }
 
   /**
-   * Finishes a record; rejects with a `StorageError`. Acks of one turn get one promise. `attempts`
-   * and `token`, unless 0, name the delivery. A result needs `ShardJobs.enable`; a string in its
-   * place says why there is none. @throws {GroupRefused}
+   * Finishes a record; rejects with a `StorageError`. Acks in one event-loop turn share a promise.
+   * `attempts` and `token`, unless 0, identify the delivery. Storing a result requires
+   * `ShardJobs.enable`; a string `result` explains why the job has none. @throws {GroupRefused}
    */
   ack(offset: number, attempts = 0, result?: Uint8Array | string, token = 0): Promise<void> {
     const state = this.#current();
@@ -143,7 +145,10 @@ export class Group {
     });
   }
 
-  /** Cancels those of `offsets` that are open and, without `force`, unclaimed; returns them. */
+  /**
+   * Cancels the unfinished jobs at `offsets`, claimed ones only with `force`. Returns their
+   * offsets.
+   */
   cancelAll(offsets: readonly number[], force = false): Promise<number[]> {
     return this.#operate(async () => {
       const [state, { jobs }] = [this.#current(), this];
@@ -169,20 +174,22 @@ export class Group {
     return wasRetrying;
   }
 
-  /** Resolves when no worker will start a job that was delivered before the call. */
+  /** Resolves once every job prefetched before this call has been started or given up. */
   reservesEnded(): Promise<void> {
     const { nowMs, after } = this.#on.environment;
     const leftMs = this.#deliveredMs + RESERVE_MS - nowMs();
     return leftMs > 0 ? new Promise((resolve) => after(leftMs, resolve)) : Promise.resolve();
   }
 
-  /** Applies changed settings; resolves when existing claims are as durable as those require. */
+  /**
+   * Applies changed settings. Resolves once existing claims are journaled, if the settings need it.
+   */
   reconfigured(): Promise<void> {
     const state = this.#current();
     if (this.policy.isDurable) {
       const nowMs = this.#on.environment.nowMs();
       for (const [offset, { untilMs }] of state.tracker.held) {
-        // The poll that is still delivering a claim journals it.
+        // Skip claims that are still being delivered: their poll journals them.
         if (untilMs !== Infinity) state.claimed(offset, untilMs - nowMs);
       }
     }
@@ -190,7 +197,7 @@ export class Group {
     return state.commit();
   }
 
-  /** Its jobs by state, as of now. */
+  /** A view of the group's jobs by state, after expiring lapsed claims. */
   get jobs(): GroupJobs {
     const state = this.#current();
     this.#expire(this.#on.environment.nowMs());
@@ -199,8 +206,8 @@ export class Group {
   }
 
   /**
-   * Gives a record back, at once or after `delayMs`; with `attempts`, which is not 0, only that
-   * delivery. After its last one it becomes a dead letter. Resolves when committed, or
+   * Returns a record for redelivery after `delayMs`, or dead-letters it if that was its last
+   * attempt. A non-zero `attempts` must match the current delivery. Resolves when committed, or
    * rejects with a `StorageError`. @throws {GroupRefused}
    */
   nack(offset: number, attempts: number, delayMs: number, report: Report = {}): Promise<void> {
@@ -211,7 +218,7 @@ export class Group {
     const delay = report.isExact ? delayMs : Math.min(delayMs, settings.maxVisibilityMs);
     const claim = tracker.held.get(offset);
     const released = tracker.release(offset, attempts, delay, nowMs(), report.token);
-    // A client that repeats a nack takes this refusal to mean that the first one is committed.
+    // Commit before refusing: a client that retries a nack reads `stale` as success of the first.
     if (released === "stale") {
       return state.commitWithLetter(offset).then(() => Promise.reject(stale(offset, attempts)));
     }
@@ -228,7 +235,7 @@ export class Group {
   /** Gives a delivery back without counting it as an attempt. @throws {GroupRefused} */
   refund(offset: number, attempts: number, token = 0): Promise<void> | null {
     const state = this.#current();
-    // A worker whose claims keep lapsing must not undo that.
+    // Expire claims first, so that a worker cannot refund a claim that has already lapsed.
     if (token !== 0) this.#expire(this.#on.environment.nowMs());
     if (!state.tracker.refund(offset, attempts, token)) throw stale(offset, attempts);
     const cancel = this.#cancels.get(offset);
@@ -245,7 +252,7 @@ export class Group {
    */
   checkClaim({ offset, attempts, token }: WorkerClaim): string {
     const { tracker, stepOwner, epochs: { epoch } } = this.#current();
-    // The steps of an epoch that the journal does not have would be deleted.
+    // Require the epoch to be journaled; otherwise the sweeper would delete the job's steps.
     const isStored = this.#on.journal.groups.get(this.#name)?.position?.epoch === epoch;
     if (!isStored || !tracker.isHeldBy(offset, attempts, token)) throw stale(offset, attempts);
     return stepOwner;
@@ -255,12 +262,12 @@ export class Group {
   async park({ offset, attempts, token }: WorkerClaim, parking: Parking): Promise<void> {
     const state = this.#current();
     const isHeld = state.tracker.isHeldBy(offset, attempts, token);
-    // The memory of a parked job is charged with its steps.
+    // A parked job's memory is accounted for with its steps, so it must have some.
     const hasSteps = this.#on.journal.jobs.steps.sizesOf(state.stepOwner, offset) !== undefined;
     if (isHeld && parking.wakes !== undefined && !hasSteps) throw invalid("the job has no steps");
     if (isHeld) state.tracker.park(offset, attempts, parking, this.#on.environment.nowMs());
     this.#waiting.changed();
-    // A client that repeats the request takes a refusal to mean that the first one is committed.
+    // Commit before refusing: a client that retries reads `stale` as success of its first request.
     await state.commit();
     if (!isHeld) throw stale(offset, attempts);
   }
@@ -279,7 +286,7 @@ export class Group {
     return this.#current().commit();
   }
 
-  /** How long the claims of a poll hold that asks for `wantedMs`; 0 asks for the default. */
+  /** The visibility timeout granted to a poll that requests `wantedMs`; 0 selects the default. */
   visibilityFor(wantedMs: number): number {
     const { visibilityMs, maxVisibilityMs } = this.#on.environment.settings;
     return Math.min(wantedMs || visibilityMs, maxVisibilityMs);
@@ -354,7 +361,7 @@ export class Group {
     const isFinished = (): boolean => !this.#isOpen(this.#current().tracker, offset);
     if (!isFinished()) throw invalid(`offset ${offset} has not been delivered yet`);
     await this.#operate(async () => {
-      // Deletes the record's old attempts, if a crash left them.
+      // Commit first, to delete a stale attempt count that a crash may have left in the journal.
       await this.#current().commit();
       this.#checkDead(offset);
       await this.#current().setLetter(offset, REDRIVEN);
@@ -366,8 +373,8 @@ export class Group {
   }
 
   /**
-   * Moves the group, in either direction: every claim is void, dead letters stay. `ifNew`: only a
-   * group that has no position and was handed nothing. @throws {GroupRefused}
+   * Moves the cursor in either direction, voiding all claims but retaining dead letters. With
+   * `ifNew`, a group that has a position or has had a delivery is not moved. @throws {GroupRefused}
    */
   async seek(start: GroupStart, ifNew: boolean): Promise<{ offset: number; moved: boolean }> {
     const { shard: { base, tail }, journal } = this.#on;
@@ -381,7 +388,7 @@ export class Group {
       throw invalid(`offset ${offset} is outside the log, which holds ${base} to ${tail}`);
     }
     const epochs = journal.nextEpochs(this.#state?.epochs ?? journal.epochsOf(this.#name));
-    // Jobs that are skipped, or whose outcomes the new epoch hides, must not pass for completed.
+    // Report earlier jobs as expired: without a visible outcome they would appear completed.
     if (this.policy.isConfigured && journal.hasRecords) journal.jobs.expireBelow(offset);
     await this.#beginAt({ ...epochs, cursor: offset }, async () => {
       await journal.moveCursor(this.#name, { ...epochs, cursor: offset });
@@ -423,7 +430,7 @@ export class Group {
     return existed || used;
   }
 
-  /** Records were appended. */
+  /** Wakes a waiting poll after records were appended. */
   appended(): void {
     this.#waiting.changed();
   }
@@ -443,7 +450,7 @@ export class Group {
   }
 
   async #discard(offset: number): Promise<void> {
-    // So far the dead letter may be the only evidence that its record is finished.
+    // Commit progress first: until then only the dead letter may show that the record is finished.
     await this.#current().commit();
     this.#checkDead(offset);
     await this.#removeLetter(offset);
@@ -470,7 +477,9 @@ export class Group {
     return this.#finish(state, offset, true);
   }
 
-  /** If a worker holds a job in reserve, waits until it has started it or `refund` cancels it. */
+  /**
+   * If a worker has prefetched the job, waits until it starts the job or returns it by `refund`.
+   */
   async #untilReturned(offset: number): Promise<void> {
     const held = this.#current().tracker.held.get(offset);
     if (!held?.isPrefetched) return;
@@ -483,7 +492,9 @@ export class Group {
     this.#cancels.delete(offset);
   }
 
-  /** A job that died because its worker seemed lost is completed when that worker reports. */
+  /**
+   * Handles a late ack: a job dead-lettered because its worker seemed lost is completed after all.
+   */
   async #ackLate(
     state: GroupProgress,
     offset: number,
@@ -516,13 +527,13 @@ export class Group {
     hasResult: boolean,
   ): boolean {
     if (this.#on.journal.hasRecords) return isOpen;
-    // A finished job keeps its first outcome. An open one has one if a crash tore the append.
+    // A finished job keeps its first outcome. An open job can have one after a torn append.
     if (!isOpen) return hasResult && !state.hasOldOutcome(offset);
     const mayLookExpired = offset < this.#on.journal.jobs.expiredBelow && this.policy.isConfigured;
     return hasResult || mayLookExpired || state.hasOldOutcome(offset);
   }
 
-  /** A late settle must not free a key or a slot that a newer delivery occupies. */
+  /** Refuses a late ack or nack, which would free the key or slot of a newer delivery. */
   #checkHolder(tracker: GroupTracker, offset: number, attempts: number, token: number): void {
     if (attempts === 0 || (token === 0 && !this.policy.isDurable)) return;
     if (tracker.isClaimedByOther(offset, attempts, token)) throw stale(offset, attempts);
@@ -607,7 +618,7 @@ export class Group {
       const state = this.#current();
       const { tracker } = state;
       tracker.allowAttempts(request.maxAttempts ?? 0);
-      // More claims would let results pile up in memory.
+      // Retry failed outcome writes before claiming more, so that results do not pile up in memory.
       if (state.hasFailedOutcomes) await state.commit();
       const { base } = shard;
       if (base > this.#trimmedTo || tracker.reachesBelow(base)) await this.#trim(state);
@@ -623,7 +634,7 @@ export class Group {
         nowMs: nowMs(),
         tail: shard.tail,
         max: Math.min(request.maxRecords, MAX_RECORDS, policy.allowance()),
-        // A claim that lapsed before it is handed out would count as a delivery.
+        // The timeout starts at delivery; a claim that lapsed earlier would waste an attempt.
         visibilityMs: Infinity,
         holder: request.holder,
         reclaim: request.reclaim,
@@ -637,18 +648,18 @@ export class Group {
         const committed = state.commit();
         const records = await this.#read(state, claimed);
         if (spent !== null) spent.count -= claimed.claims.length - records.length;
-        // A redelivery reports earlier attempts, which must not be forgotten afterwards.
+        // A redelivery reveals the attempt count, so commit that first: it must never go back.
         if (records.some(({ attempts }) => attempts > 1)) await committed;
         if (records.length === 0) {
-          // There may be jobs after generation starts and trims, or beyond the scan.
+          // Jobs may follow skipped generation-start and trim records, or lie beyond the scan.
           const mayFindMore = tracker.lanes !== null && request.maxRecords > 0 && this.#hasWork();
           if (claimed.claims.length > 0 || mayFindMore) continue;
           return records;
         }
         const stored = this.#storeClaims(state, records, visibilityMs, worker);
-        // A newer leader may be delivering the same records.
+        // Confirm leadership first: a newer leader may be delivering the same records.
         if (isShared) await shard.log!.confirm(stored);
-        // The settings may have changed meanwhile.
+        // Check again if nothing was stored: the settings may have made claims durable meanwhile.
         await (stored ?? this.#storeClaims(state, records, visibilityMs, worker));
         const startMs = nowMs();
         for (const { offset, attempts } of records) {
@@ -720,11 +731,11 @@ export class Group {
     void state?.commit();
     const spent = state?.tracker.takeSpent() ?? [];
     if (spent.length === 0) return;
-    // If the write fails, the records are owed again; the next poll retries and reports the error.
+    // If the write fails, the records are requeued; the next poll retries and reports the error.
     this.#operate(() => this.#writeDeadLetters(state!, spent)).catch(() => this.#waiting.changed());
   }
 
-  /** Writes buried records down as dead letters, then finishes them. */
+  /** Writes the dead letters of records in the `buried` state, then finishes those records. */
   async #writeDeadLetters(
     state: GroupProgress,
     offsets: readonly number[],

@@ -76,13 +76,13 @@ export class GroupJobs {
     return counts;
   }
 
-  /** The lowest waiting offset. Parked jobs before it cost nothing. */
+  /** The lowest offset of a waiting job. Parked jobs below it are skipped without a scan. */
   get firstWaiting(): number | undefined {
     return this.#unfinished(this.#progress.tracker.firstUnparked).members(0)
       .find((offset) => this.stateOf(offset) === "waiting");
   }
 
-  /** Offsets from `from` on, among which are all jobs in `state`. Iterate without awaiting. */
+  /** A superset of the offsets of jobs in `state`, starting at `from`. Iterate without awaiting. */
   candidates(state: JobState, from: number, isDescending = false): IteratorObject<number> {
     if (state === "completed" || state === "cancelled" || state === "expired") {
       return this.#finished(state).members(from, isDescending);
@@ -116,7 +116,7 @@ export class GroupJobs {
       const { attempts, reason, sinceMs } = journal.deadLetters(this.#name).get(offset)!;
       return { state, attempts, reason, ...sinceMs !== undefined && { finishedMs: sinceMs } };
     }
-    // The tracker has returned a parked job's attempt, which continues when the job runs again.
+    // Parking refunded the attempt, but it resumes with the job, so it is still reported.
     const isParked = state === "parked";
     const attempts = tracker.attemptsOf(offset) - (held?.isPrefetched ? 1 : 0) + (isParked ? 1 : 0);
     if (state === "retrying" || isParked) {
@@ -126,7 +126,7 @@ export class GroupJobs {
     return { state, attempts, ...isRunning && { startedMs: this.#progress.wallOf(held) } };
   }
 
-  /** The status of a job that finished before version 4, or whose outcome is gone. */
+  /** The status of a job that finished before journal version 4, or whose outcome has expired. */
   async #oldOutcomeOf(offset: number): Promise<JobStatus> {
     const { journal, shard } = this.#on;
     const key = outcomeKey(this.#name, this.#progress.epochs.epoch, offset);
@@ -165,7 +165,7 @@ export class GroupJobs {
     return open;
   }
 
-  /** Offsets among which are the finished jobs in `state`. */
+  /** A superset of the offsets of finished jobs in `state`. */
   #finished(state: "completed" | "cancelled" | "expired"): OffsetSet {
     const { shard: { base, tail }, journal: { jobs } } = this.#on;
     const { tracker, owner } = this.#progress;

@@ -9,9 +9,9 @@ import { SEPARATOR } from "../journal/journal_format.ts";
 import { KeyRate } from "./key_rate.ts";
 
 const DEFAULTS: QueueSettings = {};
-/** A limit per key that is never reached, but makes lanes follow keys. */
+/** A per-key limit that is never reached. It only makes the lanes group jobs by key. */
 const NO_KEY_LIMIT = Number.MAX_SAFE_INTEGER;
-/** Stored deliveries outlast their window by more than the clocks of two leaders may differ. */
+/** Extra lifetime of journaled deliveries, to cover clock skew between successive leaders. */
 const CLOCK_MARGIN_MS = 10_000;
 
 /** The policy of one group on one shard. */
@@ -20,7 +20,7 @@ export class GroupPolicy {
   readonly #on: GroupShard;
   #rate: RateWindow | null = null;
   #keyRate: KeyRate | null = null;
-  /** Makes the keys of the entries of `#keyRate` unique within a millisecond. */
+  /** A counter that keeps journal keys of per-key rate entries unique within a millisecond. */
   #entries = 0;
   /** The inputs of the last `applyTo`. */
   #applied:
@@ -50,7 +50,7 @@ export class GroupPolicy {
     return this.#isRanked || hasLimits(this.settings) || this.#applied?.needsKeys === true;
   }
 
-  /** When the rate allows a delivery again, if it is used up; otherwise `Infinity`. */
+  /** When an exhausted rate limit next allows a delivery; `Infinity` if none is exhausted. */
   get opensMs(): number {
     return Math.min(this.#rate?.opensMs ?? Infinity, this.#keyRate?.opensMs ?? Infinity);
   }
@@ -94,7 +94,10 @@ export class GroupPolicy {
     return count === 0 ? null : this.#rate?.spend(count, this.#on.environment.nowMs()) ?? null;
   }
 
-  /** Journals what was spent, so that a failover grants no new burst. @throws {StorageError} */
+  /**
+   * Journals the used rate allowance, so that a failover grants no new burst. @throws
+   * {StorageError}
+   */
   storeRate(): Promise<unknown> | null {
     const [rate, keyRate] = [this.#rate, this.#keyRate];
     if (rate === null && keyRate === null) return null;

@@ -1,6 +1,6 @@
-// Restores the tracker of one group from the journal, and writes its changes back. Rules: all that
-// is settled in one turn goes into one append; a failed write is repeated with the next one; a job
-// is never stored as finished without its outcome; after a seek or a delete has replaced it, it
+// Restores the tracker of one group from the journal, and writes its changes back. Rules: all
+// changes of one event-loop turn share one append; a failed write is retried with the next write; a
+// job is never stored as finished without its outcome; after a seek or a delete has replaced it, it
 // writes nothing.
 
 import { EventKind, type JobEvent, NO_DATA, ownerKey } from "../journal/history_format.ts";
@@ -25,18 +25,18 @@ export const WORKER_LOST = "the claim expired: its worker crashed, hung or lost 
 export class GroupProgress implements TrackerObserver {
   readonly tracker: GroupTracker;
   readonly epochs: Epochs;
-  /** Names its job history. */
+  /** The key under which the journal stores this group's job history. */
   readonly owner: string;
-  /** Names its steps. */
+  /** The key under which the journal stores the steps of this group's jobs. */
   readonly stepOwner: string;
   readonly #name: string;
   readonly #on: GroupShard;
   /**
-   * Unlike the tracker's set it retains redriven offsets, so a rewritten page never loses an
-   * offset.
+   * Finished offsets. Unlike the tracker's set it includes redriven ones, so that rewriting a
+   * journal page never drops an offset.
    */
   readonly #finished: OffsetSet;
-  /** Offsets that have a retry in the journal, or on its way there. */
+  /** Retry entries by offset that are in the journal or about to be written. */
   readonly #retried = new Map<number, Retry>();
   /** Changes not submitted yet. A legacy journal leaves them here until it is converted. */
   #dirtyFinished = new OffsetSet();
@@ -44,7 +44,7 @@ export class GroupProgress implements TrackerObserver {
   readonly #batches = new ClaimBatches();
   /** Outcomes and errors that are not committed yet, oldest first. */
   readonly #events: JobEvent[] = [];
-  /** Of those, the first so many are being written. */
+  /** How many of the oldest `#events` are currently being written. */
   #submitted = 0;
   /** Settles with the write of outcomes that is in flight, which later writes must not overtake. */
   #writingOutcomes: Promise<void> | null = null;
@@ -56,9 +56,9 @@ export class GroupProgress implements TrackerObserver {
   /** The cursor that was last submitted. */
   #cursor: number;
   #hasPosition: boolean;
-  /** The write at the end of this turn. */
+  /** The batched write that is scheduled for the end of this event-loop turn. */
   #gathering: PromiseWithResolvers<void> | null = null;
-  /** Covers all writes in flight. */
+  /** Settles when all writes in flight have settled. */
   #writing: Promise<void> | null = null;
   #isReplaced = false;
   /** The last result of `wallOf`. */
@@ -90,7 +90,7 @@ export class GroupProgress implements TrackerObserver {
     this.#restoreBatches(stored);
   }
 
-  /** Whether the journal has all that it can store of this group. */
+  /** Whether no write is in flight and no storable change is waiting for one. */
   get isCommitted(): boolean {
     return this.#writing === null && !this.#isDirty;
   }
@@ -111,7 +111,7 @@ export class GroupProgress implements TrackerObserver {
     return hasEntries && this.#on.journal.isUnified;
   }
 
-  /** Whether the job at `offset` has an outcome of version 3, committed or not. */
+  /** Whether the job has an outcome in the format of journal version 3, committed or not. */
   hasOldOutcome(offset: number): boolean {
     if (this.#events.some((event) => event.offset === offset)) return true;
     const { outcomes } = this.#on.journal.jobs;
@@ -119,8 +119,8 @@ export class GroupProgress implements TrackerObserver {
   }
 
   /**
-   * Stores an event with the next commit, ahead of the job's finish or retry. `claim`: the delivery
-   * that ends with it. Before version 4 only outcomes can be stored.
+   * Queues a history event for the next commit, ahead of the job's finish or retry entry. `claim`:
+   * the delivery that the event ends. Journals before version 4 store only outcomes.
    */
   record(kind: number, offset: number, attempts: number, claim?: HeldView, data = NO_DATA): void {
     const endedMs = Math.floor(this.#on.environment.wallMs());
@@ -135,7 +135,7 @@ export class GroupProgress implements TrackerObserver {
     this.#on.steps.ended(this.stepOwner, offset);
   }
 
-  /** Stores that a job is completed: with its result, or with why it has none. */
+  /** Records a job's completion with its result, or with a string that explains its absence. */
   completed(
     offset: number,
     attempts: number,
@@ -149,13 +149,13 @@ export class GroupProgress implements TrackerObserver {
     this.record(EventKind.withoutResult, offset, attempts, claim, data);
   }
 
-  /** Stores why an attempt failed, if the journal has the format. */
+  /** Records why an attempt failed, if the journal's version supports error records. */
   failed(offset: number, attempts: number, claim: HeldView | undefined, text: string): void {
     if (!this.#on.journal.hasRecords) return;
     this.record(EventKind.failed, offset, attempts, claim, encoder.encode(text));
   }
 
-  /** The Unix time of a delivery. Claims of one poll get the same. */
+  /** Converts a claim's start to Unix time. Cached, so that the claims of one poll agree. */
   wallOf({ sinceMs }: Pick<HeldView, "sinceMs">): number {
     if (sinceMs !== this.#converted.sinceMs) {
       const { wallMs, nowMs } = this.#on.environment;
@@ -186,7 +186,7 @@ export class GroupProgress implements TrackerObserver {
     this.#on.changes.add(this.#name, state, offset);
   }
 
-  /** Journals the claim on `offset`, unless it has ended or the journal has it as it is. */
+  /** Journals the claim on `offset`, unless it has ended or is already journaled unchanged. */
   claimed(offset: number, claimMs: number): void {
     const [held, stored] = [this.tracker.held.get(offset), this.#retried.get(offset)];
     if (held?.state !== "claimed") return;
@@ -197,7 +197,7 @@ export class GroupProgress implements TrackerObserver {
     this.#setRetry(offset, held.attempts, 0, Math.max(1, Math.ceil(claimMs)));
   }
 
-  /** Journals the claims of one poll of a worker, ascending. Needs version 4. */
+  /** Journals the claims of one worker poll, given in ascending order. Needs journal version 4. */
   claimedByWorker(claims: readonly Claim[], token: number, claimMs: number): void {
     const { tracker } = this;
     const limit = tracker.ownLimit(claims[0]!.offset);
@@ -253,7 +253,7 @@ export class GroupProgress implements TrackerObserver {
     for (const offset of this.#retried.keys()) {
       if (offset < base && tracker.stateOf(offset) === "finished") this.finished(offset, false);
     }
-    // A spared job holds the cursor back, so pages have to say what was removed after it.
+    // A job that retention spared pins the cursor, so journal the removed ranges after it.
     for (const [from, to] of tracker.finishedRuns(tracker.committed, base)) {
       if (from >= to || this.#finished.gapFrom(from) >= to) continue;
       this.#finished.add(from, to);
@@ -271,7 +271,7 @@ export class GroupProgress implements TrackerObserver {
     return promise;
   }
 
-  /** Writes a dead letter of this group, after the events so far. @throws {StorageError} */
+  /** Writes a dead letter of this group, ordered after all queued events. @throws {StorageError} */
   setLetter(offset: number, letter: Omit<Letter, "epoch">): Promise<unknown> {
     const { journal, environment } = this.#on;
     const time = journal.hasRecords && { sinceMs: Math.floor(environment.wallMs()) };
@@ -298,7 +298,7 @@ export class GroupProgress implements TrackerObserver {
     return written === undefined ? this.commit() : written.then(() => this.commit());
   }
 
-  /** Submits what requests are waiting for, and nothing afterwards. */
+  /** Flushes the write that requests are waiting for; this object writes nothing afterwards. */
   replace(): void {
     this.#flush();
     this.#isReplaced = true;
@@ -321,7 +321,7 @@ export class GroupProgress implements TrackerObserver {
         this.tracker.restoreClaim(offset, { attempts, token, started, wasLost, ...times });
       } else if (detail?.wasLost) this.tracker.lose(offset, attempts, detail.token);
       else {
-        // The clock that set the due time may have been wrong.
+        // Cap the delay, because the clock that set the due time may have been wrong.
         const maxMs = detail?.delayMs ?? settings.maxVisibilityMs;
         const delayMs = Math.min(Math.max(retry.dueMs - wall, 0), maxMs);
         // The count of wake-ups is not stored, so the first one ends the wait.
@@ -426,7 +426,7 @@ export class GroupProgress implements TrackerObserver {
     );
     this.#dirtyFinished = new OffsetSet();
     this.#dirtyRetries.clear();
-    // The page in which a run ends describes all of the run.
+    // Only the journal page in which a run ends is written; it describes the whole run.
     const pages = new Set(runs.map(([from]) => pageOf(finished.gapFrom(from) - 1)));
     try {
       await Promise.all([

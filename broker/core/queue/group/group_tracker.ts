@@ -28,9 +28,9 @@ interface Held {
   readonly token: number;
   /** Whether the claim counts as an attempt. A worker's does once its handler has started. */
   started: boolean;
-  /** The worker had no free handler for it, and has not reported a start. */
+  /** Whether the worker had no free handler at delivery and has not yet reported a start. */
   isPrefetched: boolean;
-  /** Its last worker was lost. */
+  /** Whether the worker of the previous delivery stopped responding. */
   readonly wasLost: boolean;
   /** Wake-ups received (if claimed) or still awaited (if parked; 0: wake-ups are ignored). */
   wakes: number;
@@ -39,7 +39,9 @@ interface Held {
 /** How a job waits after its worker has ended the claim without using an attempt. */
 export interface Parking {
   readonly delayMs: number;
-  /** Wake-ups that end the delay; 0: none does. Absent: it is an ordinary back-off. */
+  /**
+   * Wake-ups needed to end the delay early; 0 ignores wake-ups. Absent for an ordinary back-off.
+   */
   readonly wakes?: number | undefined;
   /** No other job of its key is delivered meanwhile. */
   readonly blocksKey?: boolean | undefined;
@@ -53,7 +55,7 @@ export const ANY_TOKEN = -1;
 
 const ALL_WAKES = 2 ** 30;
 
-/** Members whose last reclaim is remembered. */
+/** Maximum number of named members for which the last reclaiming connection is remembered. */
 const MAX_RECLAIMS = 1024;
 /** The interval between scans for expired claims grows by 1 ms per this many held records. */
 const HELD_PER_MS = 1000;
@@ -85,7 +87,7 @@ export interface TrackerRules {
 
 /** The state of one group on one shard. */
 export class GroupTracker {
-  /** Everything below is finished. */
+  /** The cursor: every offset below it is finished. */
   committed: number;
   #maxAttempts: number;
   readonly #maxInFlight: number;
@@ -103,13 +105,13 @@ export class GroupTracker {
   readonly #owed = new OffsetSet();
   /** Delivery counts of the records in `#owed`; absent if zero. */
   readonly #attempts = new Map<number, number>();
-  /** Finished and not below the cursor. */
+  /** Finished offsets at or above the cursor. */
   readonly #finished = new OffsetSet();
-  /** By offset: how many directly below were settled without a delivery. */
+  /** By offset: how many offsets directly below it were skipped because they hold no event. */
   readonly #skippedBefore = new Map<number, number>();
   /** By member: the newest connection that reclaimed. */
   readonly #reclaims = new Map<string, number>();
-  /** Records in `#held` that are reserved. */
+  /** Number of records in `#held` that are reserved for a reclaiming connection. */
   #reserved = 0;
   /** Delayed records in `#held`, which do not count against the in-flight limit. */
   #delayed = 0;
@@ -134,8 +136,8 @@ export class GroupTracker {
   #nextSpentMs = Infinity;
 
   /**
-   * `inheritedBelow`: settles of lower offsets are accepted, since a predecessor may have delivered
-   * them. `owed`: finished records that an operator redrove.
+   * `inheritedBelow`: acks and nacks of lower offsets are accepted, since a previous leader may
+   * have delivered them. `owed`: finished records that an operator redrove.
    */
   constructor(options: {
     readonly committed: number;
@@ -167,7 +169,7 @@ export class GroupTracker {
     return this.#held.size - this.#lost.size;
   }
 
-  /** Records to be handed out again. */
+  /** Number of records that await redelivery. */
   get owed(): number {
     return this.#owed.size + this.#lost.size;
   }
@@ -189,7 +191,7 @@ export class GroupTracker {
     return oldest;
   }
 
-  /** Whether a group that began at the start of the log has been handed anything. */
+  /** Whether the group has delivered a record or moved beyond offset 0. */
   get used(): boolean {
     return this.#highWater > 0;
   }
@@ -234,7 +236,7 @@ export class GroupTracker {
     const lanes = this.#lanes = rules.perKey === null ? null : new Lanes(rules.perKey);
     if (lanes !== null) [lanes.blocking, lanes.keyRate] = [this.#blocking, rules.keyRate ?? null];
     for (const offset of this.#held.keys()) lanes?.held(offset);
-    // The scan finds what is owed from the cursor and the start of the log on.
+    // The log scan finds redeliveries from here on; those below are placed directly.
     this.#placedBelow = Math.max(this.committed, this.#trimmedTo);
     for (const [from, to] of this.#owed.runs(0, this.#placedBelow)) {
       for (let offset = from; offset < to; offset++) lanes?.owed(offset);
@@ -292,11 +294,11 @@ export class GroupTracker {
     return runs.map(([start, end]) => [Math.max(start, from), Math.min(end, to)]);
   }
 
-  /** Honours a claim that a predecessor journaled. */
+  /** Restores a claim that a previous leader journaled. */
   restoreClaim(offset: number, claim: Omit<HeldView, "state" | "isPrefetched" | "wakes">): void {
     this.#drop(offset);
     const holder = { connection: -1, member: null };
-    // The predecessor may have counted wake-ups, so the job's next wait for children ends at once.
+    // Wake-up counts are not journaled, so assume all arrived: the job's next wait ends at once.
     this.#hold(offset, { ...unheld("claimed", 0), ...claim, holder, wakes: ALL_WAKES });
   }
 
@@ -333,7 +335,7 @@ export class GroupTracker {
     let nextSpent = Infinity;
     for (const [offset, held] of this.#held) {
       const { attempts, untilMs, state, started, token } = held;
-      // A restored delay may exceed the limit until a poll raises that again.
+      // Only claims expire as last attempts: a restored delay may be over a limit that polls raise.
       const isLast = state === "claimed" && attempts >= this.#limitOf(offset);
       if (untilMs > nowMs) {
         next = Math.min(next, untilMs);
@@ -351,7 +353,7 @@ export class GroupTracker {
       else this.#owe(offset, used);
       if (state === "claimed") this.#observer?.returned(offset, used, 0);
     }
-    // With many records in flight, one scan handles several lapses.
+    // Space out scans when many records are in flight, so that each handles several lapses.
     this.#nextLapseMs = Math.max(next, nowMs + Math.floor(this.#held.size / HELD_PER_MS));
     this.#nextSpentMs = Math.max(nextSpent, this.#nextLapseMs);
   }
@@ -441,7 +443,9 @@ export class GroupTracker {
     }
   }
 
-  /** Undoes a record's latest delivery, unless a worker lost it; `false` if another is named. */
+  /**
+   * Undoes a record's latest delivery unless its worker was lost. `false` if it is not the latest.
+   */
   refund(offset: number, attempts: number, token = 0): boolean {
     const held = this.#held.get(offset);
     const isLatest = held === undefined
@@ -449,12 +453,12 @@ export class GroupTracker {
       : isClaim(held, attempts, token);
     if (attempts === 0 || !isLatest) return false;
     this.#undo(offset, attempts);
-    // The lapse was journaled as a failed delivery.
+    // The lapse was journaled as a used attempt, so journal the corrected count.
     if (held === undefined) this.#observer?.returned(offset, attempts - 1, 0);
     return true;
   }
 
-  /** Whether a record is claimed by another delivery than the one that is named. */
+  /** Whether the record is claimed by a delivery other than (`attempts`, `token`). */
   isClaimedByOther(offset: number, attempts: number, token: number): boolean {
     const held = this.#held.get(offset);
     return held?.state === "claimed" && !isClaim(held, attempts, token);
@@ -478,7 +482,7 @@ export class GroupTracker {
   park(offset: number, attempts: number, parking: Parking, nowMs: number): void {
     const { state, wakes: received } = this.#held.get(offset)!;
     const { wakes } = parking;
-    // A lost job's count of wake-ups is gone.
+    // A lost job's wake-up count was discarded, so treat it as woken.
     const isWoken = !!wakes && (state === "lost" || received >= wakes);
     const delayMs = isWoken ? 0 : parking.delayMs;
     this.schedule(offset, attempts - 1, delayMs, nowMs, {
@@ -507,7 +511,7 @@ export class GroupTracker {
     return true;
   }
 
-  /** The state of an offset that a client names; `tail`: the end of the log. */
+  /** Classifies an offset from a client's request; `tail`: the end of the log. */
   whereIs(offset: number, tail: number): "finished" | "open" | "not_handed_out" | "outside" {
     if (offset >= tail) return "outside";
     if (this.#held.has(offset) || this.#owed.has(offset)) return "open";
@@ -516,12 +520,12 @@ export class GroupTracker {
     return known ? "open" : "not_handed_out";
   }
 
-  /** Offsets directly below one that were settled without a delivery. */
+  /** How many offsets directly below `offset` were skipped because they hold no event. */
   skippedBefore(offset: number): number {
     return this.#skippedBefore.get(offset) ?? 0;
   }
 
-  /** Whether `trim` would find anything. */
+  /** Whether `trim(base)` would have any record to finish. */
   reachesBelow(base: number): boolean {
     return this.#trimmedTo < base && Math.min(this.committed, this.#owed.first ?? base) < base;
   }
@@ -556,7 +560,7 @@ export class GroupTracker {
     for (const offset of spared) {
       const state = offset < base ? this.stateOf(offset) : "finished";
       if (state !== "finished") removed.delete(offset);
-      // No scan will come to it.
+      // Log scans start at `base`, so a spared waiting record must be queued explicitly.
       const isPlaced = this.#owed.has(offset) && offset < this.#placedBelow;
       if (state === "waiting" && !isPlaced) this.#owe(offset, this.attemptsOf(offset));
     }
@@ -670,7 +674,7 @@ export class GroupTracker {
     if (offset < this.#trimmedTo) this.#trimmedTo = 0;
   }
 
-  /** Whether a predecessor may have made this delivery, and the record has had none since. */
+  /** Whether a previous leader may have made this delivery, and none has followed it. */
   #isInherited(offset: number, attempts: number): boolean {
     const state = this.#held.get(offset)?.state;
     return offset < this.#inheritedBelow && state !== "claimed" && state !== "parked" &&
@@ -785,13 +789,16 @@ function unheld(state: Held["state"], attempts: number): Held {
   };
 }
 
-/** Whether a record is claimed by the delivery that is named. Token 0 names none. */
+/** Whether `held` is the claim with these `attempts` and `token`. Token 0 matches any token. */
 function isClaim(held: Held, attempts: number, token: number): boolean {
   return held.state === "claimed" && held.attempts === attempts &&
     (token === 0 || held.token === token || held.token === ANY_TOKEN);
 }
 
-/** Whether a delivery holds a record now. A worker's does until another may have got the record. */
+/**
+ * Whether this delivery still holds the record. A worker's claim holds until it is expired by a
+ * scan.
+ */
 function isCurrentClaim(
   held: Held | undefined,
   attempts: number,

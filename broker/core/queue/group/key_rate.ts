@@ -1,23 +1,23 @@
 // Limits the deliveries per key with an exact sliding window (spec/jobs.md §4). Pure: time is an
-// argument. Keys are the ids of their lanes.
+// argument. A key is represented by its lane id.
 
 import { FieldReader, FieldWriter } from "../journal/fields.ts";
 import { Ring } from "../../ring.ts";
 
-/** Deliveries within one window; at this many, the group waits until the oldest have left it. */
+/** Maximum deliveries tracked per window. At this bound, the group waits for old ones to expire. */
 const MAX_DELIVERIES = 500_000;
-/** For a window up to this length, a new leader assumes that no time has passed. */
+/** For windows up to this length, a new leader ignores its clock and assumes no time has passed. */
 const UNTRUSTED_MS = 60_000;
 const TIME_BYTES = 6;
 const KEY_BYTES = 8;
 
 /** The deliveries of one group within the last `perMs`. */
 export class KeyRate {
-  /** Oldest first; the two rings have the same length. */
+  /** Time and key of each delivery, oldest first, in two rings of equal length. */
   readonly #times = new Ring<number>();
   readonly #keys = new Ring<number>();
   readonly #counts = new Map<number, number>();
-  /** Keys that have reached `max`. */
+  /** Number of keys that have reached `max`. */
   #spent = 0;
   #nowMs = 0;
   /** Deliveries that `takeEntry` has not returned yet. */
@@ -30,7 +30,10 @@ export class KeyRate {
     return MAX_DELIVERIES - this.#keys.length;
   }
 
-  /** A time before which no limited key is allowed again; `Infinity`: none is limited. */
+  /**
+   * The earliest time at which a throttled key may be allowed again; `Infinity` if none is
+   * throttled.
+   */
   get opensMs(): number {
     return this.#spent > 0 || this.allowance <= 0 ? this.#times.front! + this.perMs : Infinity;
   }

@@ -1,7 +1,7 @@
 // The workers that have polled a group, so that their next poll fails once it is deleted. Otherwise
 // the group would restart at the oldest record, and they would handle everything twice. Pure.
 
-/** Beyond these, the workers that polled first are forgotten. */
+/** Maximum workers tracked; beyond it, the oldest are forgotten. */
 const MAX_WORKERS = 16_384;
 
 /** The workers of one group, by their ids. */
@@ -19,7 +19,7 @@ export class KnownWorkers {
     return true;
   }
 
-  /** The group is deleted. */
+  /** Marks every known worker as belonging to a deleted group. */
   removeAll(): void {
     for (const id of this.#isRemoved.keys()) this.#isRemoved.set(id, true);
   }

@@ -1,6 +1,6 @@
-// Finds the prioritized jobs of a group beyond the part of the log that fits into its lanes
-// (spec/jobs.md §4). Pure. Rules: each priority has its own cursor and quota, so no backlog hides a
-// higher priority; a job enters its lane only after all earlier waiting jobs of its key.
+// Finds high-priority jobs beyond the part of the log that fits into a group's lanes (spec/jobs.md
+// §4). Pure. Rules: each priority has its own cursor and quota, so no backlog hides a higher
+// priority; a job enters its lane only after all earlier waiting jobs of its key.
 
 /** Bits of the Bloom filter: 4 MiB, and 0.5 % false positives at two million keys. */
 const FILTER_BITS = 2 ** 25;
@@ -14,7 +14,7 @@ export interface LaneJob {
 }
 
 interface Entry extends LaneJob {
-  /** `blocked`: it may have an earlier job that is not in the lane. `taken`: it uses no quota. */
+  /** `blocked`: an earlier job of its key may not be in the lane yet. `taken`: uses no quota. */
   state: "blocked" | "placed" | "taken";
 }
 
@@ -22,7 +22,7 @@ interface Level {
   /** Jobs of this priority below this offset have been admitted. */
   cursor: number;
   used: number;
-  /** From a full quota until half of it is free, so that the log is read in batches. */
+  /** Set when the quota fills and cleared when half is free, so that the log is read in batches. */
   isPaused: boolean;
 }
 
@@ -49,11 +49,11 @@ export class Lookahead {
   readonly #quota: number;
   /** Index 0 is priority 1. */
   readonly #levels: Level[];
-  /** By offset, until the job is finished or the scan reaches it. */
+  /** Jobs found ahead, by offset, until they finish or the main scan reaches them. */
   readonly #entries = new Map<number, Entry>();
   /** Blocked jobs whose predecessor is not known. */
   readonly #unchecked = new Set<Entry>();
-  /** The other blocked jobs, by the offset of their predecessor. */
+  /** Blocked jobs whose predecessor is known, by the offset of that predecessor. */
   readonly #successors = new Map<number, Entry>();
   /** Bloom filter of the lanes with a job below `#front` that was not placed when it was read. */
   #filter: Uint8Array | null = null;
@@ -85,7 +85,7 @@ export class Lookahead {
 
   /** Takes all waiting jobs from the offset `from`, which `cursor` returned, up to `to`. */
   read(from: number, to: number, jobs: readonly LaneJob[]): void {
-    // A priority that resumed during the read may be further back.
+    // Skip priorities that resumed during the read: their cursor may be below `from`.
     const scanned = this.#lanes.scanned();
     const reading = this.#levels.map(({ cursor }) => Math.max(cursor, scanned) >= from);
     for (const job of jobs) {
@@ -105,7 +105,7 @@ export class Lookahead {
   /** Starts a check of the jobs that are unchecked now. One at a time. */
   check(isWaiting: (offset: number) => boolean): OrderCheck {
     const batch = new Set(this.#unchecked);
-    /** By lane: the latest job so far that was not placed. */
+    /** By lane: the offset of the latest visited job that is not placed. */
     const latest = new Map<number, number | null>();
     let end = 0;
     for (const { lane, offset } of batch) {
@@ -134,7 +134,7 @@ export class Lookahead {
     return (this.#entries.get(offset)?.state ?? "blocked") !== "blocked";
   }
 
-  /** The scan has reached a job, which is in its lane now. */
+  /** Reports that the main scan has reached a job and placed it in its lane. */
   scanned(offset: number): void {
     if (this.#entries.size === 0) return;
     this.#forget(offset);
@@ -152,7 +152,7 @@ export class Lookahead {
     if (entry?.state === "placed") this.#release(entry);
   }
 
-  /** A job is finished. Its successor may still have an earlier predecessor. */
+  /** Forgets a finished job. Its successor is rechecked, as it may have an earlier predecessor. */
   finished(offset: number): void {
     if (this.#entries.size === 0) return;
     this.#forget(offset);

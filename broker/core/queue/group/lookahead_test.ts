@@ -70,7 +70,7 @@ function model(limits: LaneLimits) {
 
 const JOB = fc.tuple(fc.option(fc.nat(9)), fc.constantFrom(0, 0, 3, 7));
 
-Deno.test("the highest priority that key order allows runs next, behind any backlog", async () => {
+Deno.test("the highest priority that key order allows runs next, despite any backlog", async () => {
   const steps = fc.array(fc.option(JOB, { freq: 3 }), { size: "large" });
   await fc.assert(fc.asyncProperty(steps, fc.boolean(), async (steps, isBoundByLanes) => {
     const [waiting, lanes] = isBoundByLanes ? [1000, 2] : [2, 1000];

@@ -1,19 +1,20 @@
-// Jobs whose worker stopped responding (spec/jobs.md §4). One of them may have killed it, so they
-// are delivered one at a time. Pure. Rules: the next one waits until the others have ended or have
-// run for a while; that is long only around a last attempt, so that no job dies beside the culprit.
+// Jobs whose worker stopped responding (spec/jobs.md §4). One of them may have crashed the worker,
+// so they are redelivered one at a time. Pure. Rule: each waits until the earlier ones have ended
+// or run for a gap. The gap is long only around a last attempt, so that a crashing job does not use
+// up the last attempt of another.
 
 /** The gap after a job that has used no attempt, and its growth with each attempt. */
 const FIRST_GAP_MS = 50;
 const GAP_FACTOR = 5;
 /** The gap before and after a last attempt. */
 const LAST_GAP_MS = 60_000;
-/** Many lost jobs share these times, so that all of them return within a bounded time. */
+/** Caps on the sum of all gaps, so that even many lost jobs are redelivered in bounded time. */
 const SHARED_MS = { usual: 60_000, last: 600_000 };
-/** How long the next one waits for a delivered one's handler to start. */
+/** How long to wait for the handler of a redelivered job to start. */
 const START_MS = 1000;
 
 interface Delivery {
-  /** Attempts that it had used before. */
+  /** Attempts that the job had used before this delivery. */
   readonly attempts: number;
   readonly isLast: boolean;
   /** When its handler started, or is expected to have. */
@@ -24,7 +25,7 @@ interface Delivery {
 export class LostJobs {
   readonly #isLast: (offset: number) => boolean;
   readonly #offsets = new Set<number>();
-  /** Delivered ones, until they end or no gap can apply to them any more. */
+  /** Redelivered jobs, tracked until they end or the longest gap has passed. */
   readonly #delivered = new Map<number, Delivery>();
   #nowMs = 0;
 

@@ -1,6 +1,7 @@
 // Chooses the next job of a group that has priorities or a limit per key (spec/jobs.md §4). A lane
 // holds the waiting offsets of one key, or the keyless ones of one priority. Pure, and derived from
-// the log. Rules: a lane gives its lowest offset; ready lanes of the highest priority take turns.
+// the log. Rules: a lane delivers its lowest offset first; ready lanes of the highest priority take
+// turns.
 
 import { Ring } from "../../ring.ts";
 import { type LaneJob, Lookahead } from "./lookahead.ts";
@@ -26,7 +27,7 @@ interface Lane {
   readonly waiting: number[];
   /** Jobs that are claimed or in their back-off. */
   held: number;
-  /** Of those, the ones that block the key. */
+  /** Number of held jobs that block the key. */
   blocked: number;
   isReady: boolean;
 }
@@ -39,9 +40,9 @@ interface HeldJob {
 
 /** The lanes of one group. */
 export class Lanes {
-  /** Offsets below have been placed. */
+  /** The scan position: every unfinished job below it is in its lane. */
   scanned = 0;
-  /** Held or owed offsets whose lane is not known. Nothing is taken until they are placed. */
+  /** Held or requeued offsets whose lane is unknown. Nothing is delivered until they are placed. */
   readonly unplaced = new Set<number>();
   /** Prioritized jobs from `scanned` on. */
   readonly ahead: Lookahead;
@@ -59,7 +60,7 @@ export class Lanes {
   readonly #ready = Array.from({ length: PRIORITIES }, () => new Ring<Lane>());
   #waiting = 0;
 
-  /** `perKey`: held jobs of one key; with `Infinity`, keys are ignored. */
+  /** `perKey`: maximum held jobs per key; with `Infinity`, keys are ignored. */
   constructor(readonly perKey: number, limits = LIMITS) {
     this.#limits = limits;
     const enqueue = ({ offset, lane, priority }: LaneJob): void =>
@@ -124,7 +125,7 @@ export class Lanes {
     return undefined;
   }
 
-  /** The tracker holds a job, whether or not it came from `take`. */
+  /** Reports that the tracker holds a job, whether or not `take` returned it. */
   held(offset: number): void {
     const held = this.#held.get(offset);
     if (held === undefined) this.unplaced.add(offset);
@@ -135,13 +136,13 @@ export class Lanes {
     }
   }
 
-  /** The rate of a key allows a delivery again. */
+  /** Reports that a key's rate limit allows deliveries again. */
   reopened(id: number): void {
     const lane = this.#lanes.get(id);
     if (lane !== undefined) this.#update(lane);
   }
 
-  /** A job is to be delivered again. */
+  /** Returns a job to its lane for redelivery. */
   owed(offset: number): void {
     const held = this.#held.get(offset);
     if (held === undefined) return void this.unplaced.add(offset);
@@ -197,7 +198,7 @@ export class Lanes {
   }
 }
 
-/** 52 bits. Keys that collide share a limit, which is stricter than asked and never wrong. */
+/** A 52-bit hash. Colliding keys share a limit, which is stricter than configured but safe. */
 function hashOf(key: Uint8Array): number {
   let [low, high] = [0x811c9dc5, key.length];
   for (const byte of key) {

@@ -1,17 +1,17 @@
-// The records behind dead letters, with their causes, as many as fit one answer.
+// Reads the records of dead letters with their causes, as many as fit in one response.
 
 import type { DeadLetterCause } from "../journal/journal_format.ts";
 import type { GroupShard } from "../shared/group_types.ts";
 import { readClaims } from "../shared/read_claims.ts";
 import type { ClaimedRecord } from "../shared/read_claims.ts";
 
-/** Most records of one answer; each may lie in another part of the log. */
+/** Maximum records per response; each may need its own disk read. */
 const MAX_RECORDS = 256;
 
 /** A dead letter with its record. */
 export type DeadLetter = ClaimedRecord & DeadLetterCause;
 
-/** The first of `offsets`, ascending, that the log still holds. @throws {StorageError} */
+/** Reads a page of the dead letters at `offsets` that are still stored. @throws {StorageError} */
 export async function readDeadLetters(
   { journal, pages, shard }: GroupShard,
   group: string,

@@ -11,10 +11,13 @@ import { blockAt, type RecordPage } from "../shared/record_pages.ts";
 
 /** Disk reads per call without priorities, so that a new leader delivers while it scans. */
 const MAX_READS = 256;
-/** Deliveries wait for the order check of this many jobs. That of fewer runs in the background. */
+/**
+ * Deliveries wait for an order check of at least this many jobs; smaller ones run in the
+ * background.
+ */
 const BULK_CHECK = 1000;
 
-/** Places the next part of what is not placed yet. One call at a time. @throws {StorageError} */
+/** Scans more of the log into the lanes. One call at a time. @throws {StorageError} */
 export async function scanLanes(
   on: GroupShard,
   tracker: GroupTracker,
@@ -46,7 +49,7 @@ export async function scanLanes(
     }
     if (lanes.hasPriorities()) await lookAhead(on, tracker, lanes, tail);
   } catch (error) {
-    // Retention was faster; the next call starts at the new base.
+    // Retention removed the records first; the next call starts at the new base.
     if (!(error instanceof TrimmedError)) throw error;
   }
 }
@@ -82,7 +85,7 @@ async function checkOrder(on: GroupShard, tracker: GroupTracker, lanes: Lanes): 
   check.finish();
 }
 
-/** Reads one page. `use` is called in the turn in which its jobs were found waiting. */
+/** Reads one page and passes its waiting jobs to `use` before their state can change. */
 async function readWaiting(
   { shard, pages }: GroupShard,
   tracker: GroupTracker,

@@ -1,18 +1,18 @@
 // The long polls of one group. Rules: waiting costs nothing until there is work; then only the
-// oldest poll is woken, and it wakes the next if it leaves any.
+// oldest poll is woken, and it wakes the next if work remains.
 
 import type { GroupEnvironment } from "../shared/group_environment.ts";
 
-/** A back-off may be longer than a timer can wait. */
+/** Cap on one timer, because a back-off may exceed the longest delay that timers support. */
 const MAX_TIMER_MS = 86_400_000;
 
-/** What polls wait for. */
+/** The group's state, as waiting polls need to see it. */
 export interface Awaited {
   /** Whether a poll might get something now. */
   hasWork(): boolean;
   /** No claim or back-off lapses before this time. */
   nextLapseMs(): number;
-  /** No last delivery lapses before this time. Such a lapse is handled even if no poll waits. */
+  /** No final attempt expires before this time. Its expiry is handled even if no poll waits. */
   nextSpentMs(): number;
   /** Expires what has lapsed by `nowMs`. */
   expire(nowMs: number): void;
@@ -36,7 +36,7 @@ export class WaitingPolls {
     return this.#wakes.size;
   }
 
-  /** Resolves to whether there may be something; `false`: the time is up or `hurry` has fired. */
+  /** Waits for work. Resolves to `false` if the wait timed out or `hurry` fired. */
   async wait(waitMs: number, hurry: AbortSignal): Promise<boolean> {
     if (hurry.aborted) return false;
     if (this.#awaited.hasWork()) return true;
@@ -59,7 +59,7 @@ export class WaitingPolls {
     return false;
   }
 
-  /** Something was appended, returned, settled or handed out. */
+  /** Call after an append, nack, ack or delivery; wakes the oldest poll if there is work. */
   changed(): void {
     if (this.#wakes.size > 0 && this.#awaited.hasWork()) {
       const first = this.#wakes.values().next().value!;
@@ -86,9 +86,7 @@ export class WaitingPolls {
     this.#lapse = null;
   }
 
-  /**
-   * Arms one timer: for the next lapse while a poll waits, otherwise for the next last delivery.
-   */
+  /** Arms one timer: for the next lapse if a poll waits, otherwise for the next final attempt's. */
   #armLapse(): void {
     const isAwaited = this.#wakes.size > 0;
     const atMs = isAwaited ? this.#awaited.nextLapseMs() : this.#awaited.nextSpentMs();

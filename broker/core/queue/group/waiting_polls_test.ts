@@ -52,7 +52,7 @@ test("QU39 an append wakes a waiting poll", 1, async (world) => {
   assertEquals(poll.result, "1#1");
 });
 
-test("QU40, QU41 a return and a lapse wake a waiting poll", 2, async (world) => {
+test("QU40, QU41 a nack and an expired claim each wake a waiting poll", 2, async (world) => {
   await world.poll(2, { visibilityMs: 2000 });
   const [first, second] = [new Poll(world, 1), new Poll(world, 1)];
   await settled();
@@ -65,7 +65,7 @@ test("QU40, QU41 a return and a lapse wake a waiting poll", 2, async (world) => 
   assertEquals(second.result, "0#2");
 });
 
-test("a delayed return wakes a waiting poll when its time has come", 1, async (world) => {
+test("a delayed nack wakes a waiting poll when the delay ends", 1, async (world) => {
   await world.poll(1);
   const poll = new Poll(world);
   await settled();
@@ -76,7 +76,7 @@ test("a delayed return wakes a waiting poll when its time has come", 1, async (w
   assertEquals(poll.result, "0#2");
 });
 
-test("QU42 a client that went away is handed nothing", 0, async (world) => {
+test("QU42 no record is delivered to a client that has disconnected", 0, async (world) => {
   const poll = new Poll(world);
   await world.time.pass(1000);
   poll.cancel();
@@ -131,7 +131,7 @@ test("a seek, a redrive and a delete wake waiting polls", 2, async (world) => {
   assertEquals(polls[2]!.result, "0#1");
 });
 
-test("groups that are closed answer their polls with nothing", 0, async (world) => {
+test("closing the groups answers their waiting polls with no records", 0, async (world) => {
   const poll = new Poll(world);
   await settled();
   await world.restart();

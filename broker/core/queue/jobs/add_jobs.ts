@@ -23,7 +23,9 @@ export interface NewJob extends JobBody {
   readonly dedupeMs: number;
   /** Unix time; `null`: at once. Needs an id. */
   readonly dueMs: number | null;
-  /** Adds the job although its id is taken, in place of a delayed one. Needs a due time. */
+  /**
+   * Adds the job even if its id is taken, replacing a delayed job with that id. Needs a due time.
+   */
   readonly replace: boolean;
 }
 
@@ -36,14 +38,14 @@ export interface AddRequest {
 
 /** The outcome of adding one job. */
 export interface AddedJob {
-  /** `null`: it is not in the stream. */
+  /** The job's offset; `null` if it is not in the stream, as for a delayed job. */
   readonly offset: number | null;
   readonly isDuplicate: boolean;
   /** For a job without an offset, distinguishes it from other jobs with the same id. */
   readonly request?: number;
 }
 
-/** Producers may use more of the budget, so that plain jobs are accepted when timers are not. */
+/** Share of the job memory open to producers: above that of timers, so plain jobs still get in. */
 const PRODUCER_SHARE = 0.9;
 const encoder = new TextEncoder();
 
@@ -60,7 +62,7 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
   const identity = encoder.encode(`${producer} ${sequence}`);
   const request = crc32(identity, 0, identity.length);
 
-  /** The offsets of this request's jobs without an id, as far as they are in the stream. */
+  /** Offsets of this request's id-less jobs that an earlier try has already appended. */
   const plainOffsets = (): number[] => {
     const entry = entries.get(producerKey);
     if (entry?.type !== "producer" || entry.sequence < sequence) return [];
@@ -117,7 +119,7 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
       return false;
     });
 
-    // Delayed jobs go to the journal, which does not refuse them itself.
+    // Delayed jobs go to the journal, which is exempt from the free-space check, so check here.
     if (timers.size > 0) {
       on.log.checkSpace(jobs.reduce((sum, { payload }) => sum + payload.length, 0));
     }

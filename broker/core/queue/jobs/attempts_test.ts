@@ -48,7 +48,7 @@ Deno.test("only the job that kills its worker dies, and the others use no attemp
   assertEquals([reason, errors!.map(({ text }) => text)], [WORKER_LOST, [WORKER_LOST]]);
 });
 
-Deno.test("no job dies beside one that kills its worker, however long they run", async () => {
+Deno.test("a job that crashes its worker makes no other die, however long it runs", async () => {
   for (const [attempts, killsAfterMs] of [[1, 0], [2, 3000], [3, 3000], [5, 20_000]] as const) {
     const world = await worldWith(8, attempts);
     const killer = 3;
@@ -61,7 +61,7 @@ Deno.test("no job dies beside one that kills its worker, however long they run",
       }
       const hasEnded = ({ endMs }: { endMs: number }) => endMs <= world.time.nowMs;
       const isKilled = running.some((job) => job.offset === killer && hasEnded(job));
-      // A worker that dies at once has reported no start, except that of a lost job.
+      // A worker killed immediately has reported no start, except for a redelivered lost job.
       for (const job of isKilled && second === 0 ? [] : running) {
         if (job.offset === killer || !hasEnded(job)) {
           await start(world, job.offset, job.attempts, job.token);
@@ -94,7 +94,7 @@ Deno.test("a slow lost job delays the next one briefly, and new jobs not at all"
   assertEquals((await second).got, "1#1");
 });
 
-Deno.test("a lost job keeps its place in its key", async () => {
+Deno.test("a job whose worker was lost keeps its order within its key", async () => {
   const world = await GroupWorld.open();
   await world.groups.configure("workers", { key_concurrency: 1 });
   await add(world, keyed("0", "a"), keyed("1", "b"), keyed("2", "b"));
@@ -120,7 +120,7 @@ Deno.test("a job stays with its worker through a crash of the broker", async () 
   assertEquals(world.journal.groups.get("workers")!.claims.size, 0);
 });
 
-Deno.test("a worker's outcome counts until another worker has the job", async () => {
+Deno.test("a worker's late outcome is accepted until another worker has the job", async () => {
   const world = await worldWith(3);
   const { token } = await claim(world, 3);
   await world.time.pass(CLAIM_MS);
@@ -141,7 +141,7 @@ Deno.test("a worker's outcome counts until another worker has the job", async ()
   assertEquals(group.jobs.counts(), { waiting: 0, active: 1, retrying: 1, parked: 0, dead: 0 });
 });
 
-Deno.test("a job that died with its claim is completed when its worker reports", async () => {
+Deno.test("a job dead from an expired claim is completed when its worker reports", async () => {
   const world = await worldWith(1, 1);
   const { token } = await claim(world, 1);
   await start(world, 0, 1, token);
@@ -154,7 +154,7 @@ Deno.test("a job that died with its claim is completed when its worker reports",
   assertEquals([state, result], ["completed", Uint8Array.of(7)]);
 });
 
-Deno.test("a job in reserve is waiting, can be cancelled, and is awaited by a pause", async () => {
+Deno.test("a prefetched job counts as waiting, can be cancelled, and delays a pause", async () => {
   const world = await worldWith(3);
   const { token } = await claim(world, 3, { free: 1 });
   const group = world.group();
@@ -171,7 +171,7 @@ Deno.test("a job in reserve is waiting, can be cancelled, and is awaited by a pa
   assertEquals([await cancels, isPaused], [[false, true, false], true]);
 });
 
-Deno.test("a back-off of days is not shortened, even by a crash, and can be ended", async () => {
+Deno.test("a back-off of days survives a crash in full, and promote ends it", async () => {
   const world = await worldWith(1);
   const { token } = await claim(world, 1);
   await world.group().nack(0, 1, 30 * DAY_MS, { token, isExact: true });

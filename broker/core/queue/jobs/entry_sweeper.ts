@@ -1,6 +1,6 @@
-// Deletes ids, producers and outcomes that are no longer needed, a part each second. Rule: an entry
-// outlives every retry of its request, measured on the monotonic clock; an id is archived before
-// its entry is deleted.
+// Deletes ids, producers and outcomes that are no longer needed, incrementally, once a second.
+// Rule: an entry outlives every retry of its request, measured on the monotonic clock; an id is
+// archived before its entry is deleted.
 
 import type { GroupShard } from "../shared/group_types.ts";
 import { type Entry, outcomeKey, PREFIX, resultTtlMsOf } from "../journal/job_format.ts";
@@ -9,9 +9,9 @@ import { allEnded } from "./key_locks.ts";
 
 /** An entry is deleted when two passes this far apart have found it unneeded and unchanged. */
 export const PASS_MS = 60_000;
-/** Outcomes of version 3 per shard, beyond which those closest to their expiry go first. */
+/** Maximum version 3 outcomes per shard; beyond it, those closest to expiry are removed first. */
 export const MAX_OUTCOMES = 100_000;
-/** Entries that one step looks at, and deletes in one turn. */
+/** Entries examined per step, and per event-loop turn. */
 const STEP_ENTRIES = 32_768;
 const TURN_ENTRIES = 1024;
 
@@ -31,7 +31,7 @@ export class EntrySweeper {
     this.#ledger = ledger;
   }
 
-  /** One call at a time. @throws {StorageError} */
+  /** Runs one sweep step. One call at a time. @throws {StorageError} */
   async step(): Promise<void> {
     const { journal: { cache, jobs: { entries, outcomes, settings } }, environment } = this.#on;
     const isTrusted = environment.isClockTrusted?.() ?? true;

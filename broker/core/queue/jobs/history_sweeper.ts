@@ -1,6 +1,6 @@
 // Keeps the job history of a shard small: merges the parts of a page, and removes what has expired.
 // Rules: a job's errors stay while it is unfinished, dead or has an outcome; a merged part replaces
-// the last of its inputs before the others are deleted, so every prefix of the journal has it all.
+// the last of its inputs before the others are deleted, so no crash point loses an event.
 
 import type { GroupShard } from "../shared/group_types.ts";
 import { PAGE_OFFSETS } from "../journal/journal_format.ts";
@@ -10,7 +10,7 @@ import { resultTtlMsOf } from "../journal/job_format.ts";
 import { MAX_ERRORS, PART_BYTES } from "../journal/job_history.ts";
 import { allEnded } from "./key_locks.ts";
 
-/** Pages that one step looks at, bytes that it reads, and parts that it deletes unread. */
+/** Limits of one step: pages examined, bytes read, and parts deleted without being read. */
 const STEP = { pages: 16_384, bytes: 16 * 1024 * 1024, deletes: 8192 };
 /** A page that still gets events is merged once it has this many small parts. */
 const CROWDED_PARTS = 64;
@@ -34,7 +34,7 @@ export class HistorySweeper {
     this.#checkpoint = checkpoint;
   }
 
-  /** One call at a time. @throws {StorageError} */
+  /** Runs one sweep step. One call at a time. @throws {StorageError} */
   async step(): Promise<void> {
     const pass = this.#pass ??= this.#pages();
     const doomed: Part[] = [];
@@ -53,7 +53,9 @@ export class HistorySweeper {
     await allEnded(doomed.map(({ key }) => this.#on.journal.write(key, null)));
   }
 
-  /** Removes events from `tail` on, whose offsets will be used again. @throws {StorageError} */
+  /**
+   * Removes events at offsets from `tail` on, since those will be reused. @throws {StorageError}
+   */
   async clamp(tail: number): Promise<boolean> {
     let wasAhead = false;
     for (const { owner, index } of this.#pages()) {
@@ -112,7 +114,7 @@ export class HistorySweeper {
     );
   }
 
-  /** Replaces consecutive parts by one, without what has expired or lies from `tail` on. */
+  /** Merges consecutive parts into one, dropping expired events and those at or after `tail`. */
   async #rewrite(owner: string, run: readonly Part[], tail: number): Promise<void> {
     const { journal, history } = this.#on;
     const all = (await history.read(run)).flat();
@@ -132,7 +134,7 @@ export class HistorySweeper {
     const { key, from } = run.at(-1)!;
     if (!isUnchanged) {
       if (events.length < all.length) await this.#expiring(run);
-      // Committed first: a failed append must not be followed by a successful delete.
+      // Commit the merged part before deleting its inputs, in case the append fails.
       await journal.write(key, events.length === 0 ? null : encodePart(events));
       await allEnded(run.slice(0, -1).map((part) => journal.write(part.key, null)));
     }
@@ -165,7 +167,7 @@ export class HistorySweeper {
     return environment.wallMs() - resultTtlMsOf(journal.jobs.settings.get(group));
   }
 
-  /** Before outcomes go, makes sure that their jobs will not pass for completed without one. */
+  /** Advances `expiredBelow` before outcomes are deleted, so their jobs do not appear completed. */
   async #expiring(parts: readonly Part[]): Promise<void> {
     const { jobs } = this.#on.journal;
     for (const { kinds, to } of parts) if (kinds & OUTCOMES) jobs.expireBelow(to);

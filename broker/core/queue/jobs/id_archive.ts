@@ -1,5 +1,5 @@
-// Ids that are no longer taken, so that their jobs can still be found by them (spec/jobs.md §3).
-// They are stored in blocks; memory holds a Bloom filter of each, two bytes for an id.
+// Archives released job ids, so that finished jobs can still be found by id (spec/jobs.md §3). They
+// are stored in blocks; memory holds a Bloom filter of each, two bytes for an id.
 
 import { keyHash } from "@felix/storage";
 import type { GroupJournal } from "../journal/group_journal.ts";
@@ -15,13 +15,13 @@ import { PREFIX } from "../journal/job_format.ts";
 const BLOCK_IDS = 1024;
 /** A block with fewer ids is rewritten with the next ones, so that blocks stay few. */
 const SMALL_BLOCK_IDS = 64;
-/** While the journal takes no writes, ids beyond these are forgotten. */
+/** Maximum unwritten ids; further ones are dropped while journal writes fail. */
 const MAX_PENDING = 64 * BLOCK_IDS;
 
 /** The archive of one shard. */
 export class IdArchive {
   readonly #journal: GroupJournal;
-  /** Not committed yet, oldest first. */
+  /** Ids that are not committed yet, oldest first. */
   readonly #pending: ArchivedId[] = [];
   /** The ids of the block that was written last, if it is small. */
   #small: readonly ArchivedId[] = [];
@@ -33,7 +33,7 @@ export class IdArchive {
     this.#journal = journal;
   }
 
-  /** Adds an id with the next `flush`, if the journal has the format for it. */
+  /** Queues an id for the next `flush`, if the journal's version supports the archive. */
   add(id: ArchivedId): void {
     if (this.#journal.hasRecords && this.#pending.length < MAX_PENDING) this.#pending.push(id);
   }
@@ -93,7 +93,7 @@ export class IdArchive {
   async #read(key: string, block: IdBlock): Promise<readonly ArchivedId[]> {
     if (this.#cached?.block === block) return this.#cached.ids;
     const value = (await this.#journal.cache.valuesOf([key])).get(key);
-    // It may have expired while another block was read.
+    // The block may have expired while another block was being read.
     const ids = value === undefined ? [] : decodeBlock(value);
     this.#cached = { block, ids };
     return ids;

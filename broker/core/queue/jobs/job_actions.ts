@@ -72,7 +72,10 @@ export class JobActions {
     return typeof place === "number" && await group.promote(place);
   }
 
-  /** The ids of those of `offsets` that have one. Read first: retention may follow a cancel. */
+  /**
+   * The ids of the jobs at `offsets`. Call before cancelling: retention may then remove the
+   * records.
+   */
   async #idsOf(offsets: readonly number[]): Promise<Map<string, number>> {
     const { journal, pages, shard } = this.#on;
     const ids = new Map<string, number>();

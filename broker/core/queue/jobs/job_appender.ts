@@ -1,5 +1,6 @@
 // Appends stamped records to a shard. Unlike a publish, an append here has no timeout: its caller
-// holds ids until the outcome is known. If that can never be known, nothing more is appended.
+// keeps the job ids locked until the outcome is known. If the outcome stays unknown, all further
+// appends fail.
 
 import { StorageError } from "@felix/storage";
 import { type CommitFailure, CommitUnknownError } from "../../committer.ts";
@@ -28,7 +29,7 @@ export class JobAppender {
   readonly #shard: StreamShard;
   readonly #committed: (job: StampedJob, offset: number) => void;
   readonly #queued = new Ring<Append>();
-  /** Oldest first. A `Set` would keep removed ones alive until a full collection. */
+  /** Staged appends, oldest first. A `Set` would retain removed ones until a full GC. */
   readonly #staged: Append[] = [];
   #failure: CommitFailure | null = null;
 

@@ -13,9 +13,9 @@ import { nextTickOf } from "./next_tick.ts";
 
 /** Bounds of one round. Finding a schedule's next tick takes a fraction of a millisecond. */
 const ROUND = { timers: 1024, schedules: 64, bytes: 4 * 1024 * 1024 };
-/** The wall clock may be set, so no wait is longer. It is also the pause after a failure. */
+/** Longest timer, because the wall clock may be stepped. Also the pause after a failure. */
 const MAX_WAIT_MS = 1000;
-/** With `missed: "none"`, a later tick is skipped. */
+/** With `missed: "none"`, a tick that is later than this is skipped. */
 const GRACE_MS = 60_000;
 /** With `missed: "all"`, the maximum number of consecutive missed ticks to catch up on. */
 const MAX_MISSED = 1000;
@@ -30,7 +30,7 @@ export class JobClock {
   readonly #on: GroupShard;
   readonly #ledger: JobLedger;
   readonly #onFailure: (error: unknown) => void;
-  /** No schedule is due before. */
+  /** No schedule is due before this time. */
   #nextTickMs = 0;
   /** Number of missed ticks caught up on so far, by schedule. */
   readonly #missed = new Map<string, number>();
@@ -45,12 +45,12 @@ export class JobClock {
     this.#onFailure = onFailure;
   }
 
-  /** The earliest due time of what has not fired. */
+  /** The earliest due time of any timer or schedule that has not fired. */
   get nextMs(): number {
     return Math.min(this.#firingMs, this.#on.journal.jobs.timers.nextMs, this.#nextTickMs);
   }
 
-  /** Whether a round was full since the last call. */
+  /** Whether a round has fired its maximum number of timers since the last call. */
   takeBurst(): boolean {
     const hadBurst = this.#hadBurst;
     this.#hadBurst = false;
@@ -83,7 +83,7 @@ export class JobClock {
     if (isClockTrusted?.() === false) return this.wake(MAX_WAIT_MS);
     let pauseMs = 0;
     try {
-      // A timer between the rounds of a backlog would take as long as a round.
+      // Loop through a backlog: a timer between rounds would take as long as the round itself.
       for (let fired = Infinity; fired >= ROUND.timers && this.#ledger.appender.failure === null;) {
         const [nowMs, before] = [wallMs(), timers.size];
         this.#firingMs = Math.min(timers.nextMs, this.#nextTickMs);

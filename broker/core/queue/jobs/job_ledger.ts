@@ -1,7 +1,7 @@
-// The timers, ids, producers and schedules of one shard (spec/jobs.md §2). Rules: the stream
-// decides and the journal follows, so a committed stamp takes effect in memory at once and reaches
-// the journal with the next checkpoint; a key is changed only under its lock; applying a stamp
-// again changes nothing.
+// The timers, ids, producers and schedules of one shard (spec/jobs.md §2). Rules: the stream is the
+// source of truth, so a committed stamp (a record's job metadata) takes effect in memory at once
+// and reaches the journal with the next checkpoint; a key is changed only under its lock; applying
+// a stamp is idempotent.
 
 import { type CacheEntry, keyHash, StorageError } from "@felix/storage";
 import { blockOf } from "../../stream/event_of.ts";
@@ -29,14 +29,14 @@ import { allEnded, KeyLocks } from "./key_locks.ts";
 import type { StoredJobs } from "../journal/stored_jobs.ts";
 import type { TimerSlot } from "../journal/timer_heap.ts";
 
-/** What an entry is charged for its key, itself and its place in the journal's index. */
+/** Bytes charged per entry, covering its key, the object and its slot in the journal's index. */
 const ENTRY_BYTES = 350;
 /** Entries that a checkpoint writes in one turn. */
 const WRITES_PER_TURN = 1024;
-/** By `StampKind`. */
+/** Journal key prefixes, indexed by `StampKind`. */
 const STAMP_PREFIXES = [PREFIX.producer, PREFIX.id, PREFIX.schedule];
 
-/** The memory that an entry is charged; without one, a timer. */
+/** The bytes charged for `entry`, or for a timer if it is omitted. */
 export function chargeOf(entry?: Entry): number {
   return ENTRY_BYTES + (entry?.type === "schedule" ? bodyBytes(entry.body) : 0);
 }
@@ -63,7 +63,7 @@ export class JobLedger {
     this.archive = new IdArchive(on.journal);
     this.#applied = Math.min(this.#stored.checkpoint?.applied ?? Infinity, on.shard.tail);
     this.appender = new JobAppender(on.shard, ({ key, stamp }, offset) => {
-      // The key is locked, so it has a timer only if that is what fired.
+      // The key is locked, so it has a timer only if this record is that timer firing.
       this.#apply(key, stamp, offset, stamp.kind === StampKind.id && stamp.link > 0);
     });
   }
@@ -93,7 +93,7 @@ export class JobLedger {
       from = next;
     }
     if (checkpoint.applied <= log.tail) return;
-    // The stream was cut or restored: its offsets will be used again.
+    // The stream was truncated or restored, so drop entries for offsets that will be reused.
     const lost = [...entries].filter(([, entry]) => endOf(entry) > log.tail);
     await allEnded(lost.map(([key]) => this.put(key, null)));
     await this.writeCheckpoint();
@@ -112,7 +112,7 @@ export class JobLedger {
   }
 
   /**
-   * Checks that the shard may grow by `bytes`, to `share` of what other shards leave of the budget.
+   * Checks that `bytes` more keep the shard within `share` of the budget left by other shards.
    * @throws {GroupRefused}
    */
   admit(bytes: number, share = 0.75): void {
@@ -124,7 +124,7 @@ export class JobLedger {
     throw new GroupRefused("limit_exceeded", "fatal", message);
   }
 
-  /** Counts memory of the shard against the budget; negative: returns it. */
+  /** Charges `bytes` of the shard's memory to the budget; a negative value releases them. */
   charge(bytes: number): void {
     if (this.#isClosed) return;
     this.#bytes += bytes;
@@ -165,13 +165,13 @@ export class JobLedger {
     this.#written(key, entry, hadTimer);
   }
 
-  /** Journals what stamps have changed, and then how far that goes. One call at a time. */
+  /** Journals the entries that stamps changed, then the offset they cover. One call at a time. */
   async checkpoint(): Promise<void> {
     const applied = this.appender.reportedBelow;
     if (this.#flushing.size === 0) this.#flushing = this.#dirty;
     else for (const [key, entry] of this.#dirty) this.#flushing.set(key, entry);
     this.#dirty = new Map();
-    // An id overwrites its timer. If the record could still be lost, so could the job.
+    // Make the stream durable first: an id entry overwrites the timer, the job's only other copy.
     if (applied > this.#applied || this.#flushing.size > 0) await this.#on.secureStream();
     while (this.#flushing.size > 0) {
       const keys = this.#flushing.keys().take(WRITES_PER_TURN).toArray();
@@ -210,7 +210,9 @@ export class JobLedger {
     this.#isClosed = true;
   }
 
-  /** Until an id's previous job is archived, only its entry in the journal can restore it. */
+  /**
+   * Commits archived ids. Must precede overwriting an id's entry, its previous job's only record.
+   */
   #flushArchive(): Promise<void> {
     return this.archive.flush(this.#on.environment.wallMs());
   }
@@ -231,7 +233,8 @@ export class JobLedger {
   #replay(key: string, stamp: Stamp, offset: number): void {
     if (stamp.priority > 0) this.#stored.hasPriorities = true;
     const timer = stamp.kind === StampKind.id ? this.#timerAt(key) : undefined;
-    // A timer other than the one that fired is newer than the stamp.
+    // If the key's timer is not the one that fired, it is newer than the stamp and takes
+    // precedence.
     if (timer !== undefined && timer.version !== stamp.link - 1) return;
     this.#apply(key, stamp, offset, timer !== undefined);
   }
@@ -254,7 +257,7 @@ export class JobLedger {
     const before = this.#stored.entries.get(key);
     if (hadTimer || before !== undefined) this.charge(-chargeOf(before));
     if (entry !== null) this.charge(chargeOf(entry));
-    // The handle of the id's previous job must still find it.
+    // Archive a reused id, so that a handle to its previous job still finds that job.
     if (before !== undefined && "request" in before && isReused(before, entry)) {
       this.archive.add({ ...before, id: key.slice(PREFIX.id.length) });
     }
@@ -270,7 +273,7 @@ function isReused(before: IdEntry, entry: Entry | null): boolean {
   return entry !== null && "request" in entry && entry.request !== before.request;
 }
 
-/** The entry reflects no record from this offset on. */
+/** The offset after the last stream record that the entry reflects. */
 function endOf(entry: Entry): number {
   if (entry.type === "schedule") return 0;
   if (entry.type === "producer") return entry.runs.at(-1)![1];

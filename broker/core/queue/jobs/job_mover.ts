@@ -27,7 +27,7 @@ export class JobMover {
   }
 
   /**
-   * Moves needed jobs below `until`, while all copies together have less than `maxBytes`.
+   * Moves still-needed jobs below `until`, until all moved jobs together reach `maxBytes`.
    * @throws {StorageError}
    */
   async move(until: number, maxBytes: number): Promise<void> {
@@ -69,7 +69,7 @@ export class JobMover {
     await allEnded(doomed.map((offset) => journal.write(PREFIX.moved + offset, null)));
   }
 
-  /** The longest prefix of the needed offsets that is sparse enough. */
+  /** The longest prefix of the needed offsets whose move frees `MIN_GAIN` records per job. */
   #worthMoving(until: number): number[] {
     const { journal, shard: { base, tail } } = this.#on;
     const end = Math.min(until, tail);

@@ -1,4 +1,4 @@
-// Dead and stuck jobs hold back no retention, and lose nothing by that (spec/jobs.md §4).
+// Dead and stuck jobs do not block retention, and are not lost to it (spec/jobs.md §4).
 
 import { assert, assertEquals } from "@std/assert";
 import { GroupWorld } from "../testing/group_fixture.ts";
@@ -68,7 +68,7 @@ Deno.test("a moved job that is due for a retry joins its lane after a crash", as
   assertEquals(await world.poll(1), "0=due#2");
 });
 
-Deno.test("a backlog is not copied, nor more than the size limit", async () => {
+Deno.test("a backlog is never moved, and moved jobs stay within the size limit", async () => {
   const world = await GroupWorld.open();
   await addNumbered(world, 10);
   await retain(world);

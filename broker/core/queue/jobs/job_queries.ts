@@ -18,7 +18,7 @@ import { stampIn, StampKind, withoutStamp } from "../journal/job_stamp.ts";
 import { compareTimers, type TimerSlot } from "../journal/timer_heap.ts";
 import type { ChangePage, JobChange } from "../shared/job_changes.ts";
 
-/** A job; what is absent does not apply or is no longer stored. */
+/** A job's status and data. A field is absent if it does not apply or is no longer stored. */
 export interface JobView extends JobStatus {
   readonly id?: string;
   /** A newer job has reused the id. */
@@ -42,7 +42,7 @@ export type JobPlace = number | "delayed" | "cancelled" | null;
 /** Part of a list. */
 export interface ListPage<Item> {
   readonly items: readonly Item[];
-  /** Where the list continues; `null`: it has ended. */
+  /** The cursor of the next page; `null` if this is the last. */
   readonly next: string | null;
 }
 
@@ -53,7 +53,7 @@ export const PAGE = { items: 100, bytes: 1024 * 1024 } as const;
 const MAX_LOOKS = 1024;
 const FINAL = ["dead", "finished"];
 
-/** Where a job is; one that is not in the stream has a request instead of an offset. */
+/** A job's location. A job that is not in the stream is identified by id and request. */
 type Found = { readonly place: number } | {
   readonly place: "delayed" | "cancelled";
   readonly id: string;
@@ -83,7 +83,7 @@ export class JobQueries {
       if (found === null || !("id" in found)) return found && this.#inStream(group, found.place);
       const { place: state, id, request } = found;
       if (state === "cancelled") return { state, id, request };
-      // Otherwise it has fired or was cancelled since.
+      // Without a timer, the job has fired or was cancelled since the lookup, so look again.
       if (this.#ledger.hasTimer(PREFIX.id + id)) return (await this.#delayed([PREFIX.id + id]))[0]!;
     }
   }
@@ -114,7 +114,7 @@ export class JobQueries {
       }
       const { place: state, id, request } = found;
       if (!mayWait || state === "cancelled") return { state, request };
-      // It may have fired while it was read.
+      // The timer may have fired during the lookup.
       if (!this.#ledger.hasTimer(PREFIX.id + id)) continue;
       mayWait = await watchers.wait(PREFIX.id + id, endMs - nowMs(), hurry);
     }
@@ -207,7 +207,7 @@ export class JobQueries {
     return { place: "cancelled", id, request: entry.request };
   }
 
-  /** The request that added a timer. One read at a time, since each brings a whole job. */
+  /** The request that added a timer. Reads are serialized, since each loads a whole job. */
   #requestOf(key: string): Promise<number | undefined> {
     const read = this.#reading.then(async () =>
       this.#ledger.hasTimer(key) ? (await this.#delayed([key]))[0]!.request : undefined

@@ -12,9 +12,9 @@ import { allEnded } from "./key_locks.ts";
 
 /** Memory charged for a job with steps, which may be parked, and for each of its slots. */
 const CHARGE = { job: 800, slot: 50 };
-/** Finished jobs of a shard whose steps can still be read. */
+/** Maximum finished jobs per shard whose steps stay readable. */
 const MAX_FINISHED = 1000;
-/** Jobs that one sweep checks for a missed end, and whose steps it deletes in one turn. */
+/** Per sweep: jobs checked for an unnoticed end, and jobs whose steps are deleted per turn. */
 const SWEEP = { checks: 64, deletes: 1024 };
 
 /** The stored entries of one job. */
@@ -73,7 +73,7 @@ export class JobSteps {
       checkLimit(first - 1 + steps.length, STEP_LIMITS.steps, "steps");
       checkLimit(storedBytes + bytes, STEP_LIMITS.stepBytes, "bytes of steps");
       checkLimit(progress?.length ?? 0, STEP_LIMITS.progressBytes, "bytes of progress");
-      // A job that has begun may finish, which frees memory.
+      // Only a job's first save needs admission: letting started jobs finish frees memory.
       if (sizes.length === 0) this.#ledger.admit(CHARGE.job);
       log.checkSpace(bytes);
       await allEnded([
@@ -108,7 +108,7 @@ export class JobSteps {
     return sizes.reduce((sum, size) => sum + size, 0);
   }
 
-  /** Changes with each write of a job's progress; 0: it has none. */
+  /** A number that changes with each write of a job's progress; 0 if it has none. */
   progressVersion(owner: string, offset: number): number {
     const { cache, jobs } = this.#on.journal;
     if (!jobs.steps.sizesOf(owner, offset)?.[PROGRESS_SLOT]) return 0;
@@ -129,7 +129,7 @@ export class JobSteps {
   async sweep(): Promise<void> {
     const { journal: { groups, jobs: { steps, settings } }, environment: { nowMs } } = this.#on;
     if (steps.jobCount === 0) return this.#ended.clear();
-    // Retention and failed writes end jobs without a notification.
+    // Check a few jobs each time: retention and failed writes end jobs without calling `ended`.
     for (let checks = 0; checks < SWEEP.checks; checks++) {
       const job = (this.#pass ??= this.#all()).next().value;
       if (job === undefined) this.#pass = null;
@@ -159,7 +159,7 @@ export class JobSteps {
     }
   }
 
-  /** Whether the committed state has the job as finished and not dead, or its epoch as ended. */
+  /** Whether the job is committed as finished and not dead, or a seek or delete ended its epoch. */
   #isOver({ owner, offset }: StepJob): boolean {
     const { group, epoch } = parseStepOwner(owner);
     const stored = this.#on.journal.groups.get(group);

@@ -25,7 +25,7 @@ async function stepsOf(world: GroupWorld, offset = 0): Promise<number[]> {
   return steps.map((step) => step[0]!);
 }
 
-Deno.test("steps survive a power loss, and only the latest claim stores one", async () => {
+Deno.test("steps survive a power loss, and only the latest claim may store one", async () => {
   const { world, first } = await claimed();
   await Promise.all([save(world, first, 1), save(world, first, 2)]);
   await world.time.pass(1);
@@ -54,7 +54,7 @@ Deno.test("a parked job returns after its last wake-up, with the same attempt", 
   assertEquals((await claim(world, 1)).got, "0#1", "both arrived while it was running");
 });
 
-Deno.test("wake-ups that a failover has forgotten delay no parent", async () => {
+Deno.test("wake-ups lost in a failover do not delay the parent job", async () => {
   const { world, first } = await claimed();
   await save(world, first);
   await world.group().wake(0, 1);
@@ -135,7 +135,7 @@ Deno.test("a child's outcome outlasts its TTL until the parent releases it", asy
   assertEquals(await states(), ["expired", "expired", "expired"]);
 });
 
-Deno.test("a reader that has missed changes gets a gap", async () => {
+Deno.test("a reader that has missed state changes is told of the gap", async () => {
   const world = await GroupWorld.open();
   const read = (after?: string) =>
     world.groups.queries.changes("workers", world.group(), after, 0, new AbortController().signal);
@@ -153,7 +153,7 @@ Deno.test("a reader that has missed changes gets a gap", async () => {
   assertEquals((await read(before)).hasGap, true);
 });
 
-Deno.test("a schedule skips ticks while its job is unfinished, and counts on", async () => {
+Deno.test("a schedule skips ticks while its last job is unfinished, then continues", async () => {
   const world = await GroupWorld.open();
   const rule = { every_ms: 1000, skip_overlap: true, count: 2 };
   const put = () => world.groups.jobs.putSchedule("s", rule, job("tick"), "workers");

@@ -5,7 +5,9 @@
 export class KeyLocks {
   /** Resolves when the last operation that queued for the key has ended. */
   readonly #last = new Map<string, Promise<void>>();
-  /** The only operation. Its keys, often a thousand, go into `#last` only if another one asks. */
+  /**
+   * Fast path for a lone operation: its keys, often a thousand, enter `#last` only on contention.
+   */
   #alone: { readonly keys: readonly string[]; readonly promise: Promise<void> } | null = null;
 
   /** Whether an operation holds the key or waits for it. */

@@ -14,9 +14,9 @@ const time = fc.integer({ min: 0, max: NEVER_MS });
 const name = fc.string({ unit: "grapheme", minLength: 1 });
 const [priority, attempts, request] = [fc.nat(7), fc.nat(0xffff), fc.nat(0xffff_ffff)];
 
-Deno.test("a stamp is read back, and leaves the key and headers as they were", () => {
+Deno.test("a job stamp round-trips and leaves the key and headers unchanged", () => {
   const stamp = { kind: fc.nat(2), name, priority, attempts, request, timeMs: time, link: time };
-  // No block; a header; a key and two headers.
+  // Three metadata blocks: empty, one header, and a key with two headers.
   const blocks = [
     "",
     "00000000010001610000000131",

@@ -10,7 +10,7 @@ import { stampIn } from "../journal/job_stamp.ts";
 const STEP_RECORDS = 4096;
 const SHAPE = { maxRecords: 1024, maxBytes: 1024 * 1024 };
 
-/** The checkpoint that is assumed for a journal that cannot be read to its end. */
+/** The checkpoint assumed for a partly unreadable journal. It makes retention remove nothing. */
 const KEEP_ALL: Checkpoint = { applied: 0, floor: 0, expired: 0, priorities: false };
 
 /** The floor in a journal's newest checkpoint; `null`: it has none. @throws {StorageError} */
@@ -20,7 +20,7 @@ export async function floorIn(journal: SegmentLog): Promise<number | null> {
 
 /** A journal's newest checkpoint from offset `start` on, or `null`. @throws {StorageError} */
 export async function checkpointIn(journal: SegmentLog, start = 0): Promise<Checkpoint | null> {
-  // If compaction moves the checkpoint meanwhile, a read below this base fails.
+  // Fix the range first: if compaction moves the checkpoint meanwhile, the read fails visibly.
   const [base, readable] = [Math.max(journal.base, start), journal.readable];
   for (let until = readable; until > base; until -= STEP_RECORDS) {
     let newest: Uint8Array | null = null;

@@ -20,16 +20,16 @@ import { JobSteps, type StepEntries } from "./job_steps.ts";
 import { nextTickOf } from "./next_tick.ts";
 import { CHILD_ID_PREFIX } from "../journal/stored_steps.ts";
 
-/** Time between checkpoints. It bounds what a new leader reads of the stream. */
+/** Interval between checkpoints. It bounds how much of the stream a new leader must replay. */
 const UPKEEP_MS = 1000;
-/** A burst of timers goes first, since journaling them takes as long as firing them. */
+/** Maximum checkpoints postponed for a burst of timers; journaling costs as much as firing. */
 const MAX_SKIPPED_UPKEEPS = 3;
-/** Bytes of requests that may wait for their commit, and what each job counts beyond its body. */
+/** Limit on the bytes of uncommitted requests, and the overhead charged per job. */
 const MAX_PENDING_BYTES = 64 * 1024 * 1024;
 const JOB_BYTES = 512;
 const MAX_SCHEDULES = 10_000;
 const MAX_CONFIGURED_GROUPS = 256;
-/** Timers that one `cancelTimers` takes, and their bytes, which it reads. */
+/** Limits of one `cancelTimers` call: timers cancelled and bytes read. */
 const CANCELLED = { timers: 1024, bytes: 4 * 1024 * 1024 };
 
 /** The jobs of one shard; made by `ShardGroups`. */
@@ -67,12 +67,12 @@ export class ShardJobs {
     return this.#isStarted && (journal.jobs.recordedFrom !== Infinity || !journal.mayRecord);
   }
 
-  /** Whether the journal has version 4, or gets it with `enable`. */
+  /** Whether the journal has version 4, or `enable` would upgrade it to that. */
   get mayRecord(): boolean {
     return this.#on.journal.mayRecord;
   }
 
-  /** Forgets what lies past the end of the stream, then recovers the ledger. */
+  /** Removes job state for offsets past the end of the stream, then recovers the ledger. */
   async recover(): Promise<void> {
     const { journal, log: { tail } } = this.#on;
     const { moved, idBlocks } = journal.jobs;
@@ -99,13 +99,15 @@ export class ShardJobs {
     this.#planUpkeep();
   }
 
-  /** Prepares the journal. Retention then waits for `group`, unless some group has decided that. */
+  /**
+   * Prepares the journal for jobs, and sets `keep` for `group` unless any group has that setting.
+   */
   async enable(group: string | null = null): Promise<void> {
     const { journal } = this.#on;
     if (!this.isEnabled) {
       await journal.enableJobs();
       await this.ledger.writeCheckpoint();
-      // A stamp in a stream whose journal has no checkpoint would never be applied.
+      // Make the checkpoint durable first: without one, recovery would never replay job stamps.
       await journal.secure();
       this.start();
     }
@@ -167,9 +169,9 @@ export class ShardJobs {
     });
   }
 
-  /** Ends the de-duplication of ids, each of which names the job at the given offset. */
+  /** Frees job ids for reuse. An id is freed only if it still names the job at its given offset. */
   releaseIds(ids: ReadonlyMap<string, number>): Promise<void> {
-    // A parent has yet to read that its child was cancelled.
+    // Child ids stay taken, because the parent must still be able to read the cancellation.
     return this.#takeUntil(0, new Map([...ids].filter(([id]) => !id.startsWith(CHILD_ID_PREFIX))));
   }
 
@@ -186,7 +188,7 @@ export class ShardJobs {
     return this.#bounded(bytes, () => this.steps.save(group, claim, entries));
   }
 
-  /** Changes how long ids are taken; an offset other than `null` has to be the id's. */
+  /** Sets when ids become free. An id with a non-null offset changes only if it names that job. */
   async #takeUntil(takenUntilMs: number, ids: ReadonlyMap<string, number | null>): Promise<void> {
     if (ids.size === 0) return;
     const { journal: { jobs: { entries } }, secureStream } = this.#on;
@@ -211,7 +213,7 @@ export class ShardJobs {
     return this.#change([key], JOB_BYTES + bodyBytes(body), async () => {
       const before = schedules.get(key);
       const lastMs = before?.lastMs ?? 0;
-      // An application puts its schedules at every start, which must not skip a missed tick.
+      // Applications put schedules at every start, so an unchanged rule keeps its pending tick.
       const isSame = JSON.stringify(before?.rule) === JSON.stringify(rule);
       const afterMs = Math.max(wallMs(), lastMs);
       const nextMs = isSame ? before!.nextMs : nextTickOf(jobs, rule, afterMs, 0);
@@ -246,14 +248,14 @@ export class ShardJobs {
   }
 
   /**
-   * Changes the settings that `change` names; 0 restores a default. `areDefaults`: only those that
-   * are not set. @throws {GroupRefused}
+   * Merges `change` into a group's settings; 0 restores a default. With `areDefaults`, existing
+   * settings win. @throws {GroupRefused}
    */
   configure(group: string, change: QueueSettings, areDefaults = false): Promise<void> {
     const { journal, journal: { jobs: { settings: all } } } = this.#on;
     return this.#change([PREFIX.settings], JOB_BYTES, async () => {
       if (!all.has(group)) checkCount(all.size, MAX_CONFIGURED_GROUPS, "groups with settings");
-      // Without `keep`, a retention would remove unfinished jobs.
+      // `retention_ms` implies `keep`; otherwise retention would remove unfinished jobs.
       const implied = change.retention_ms ? { keep: true } : {};
       const merged = Object.entries(
         areDefaults
@@ -340,7 +342,8 @@ export class ShardJobs {
   ): Promise<Result> {
     return this.#bounded(bytes, () =>
       this.ledger.locks.run(keys, async () => {
-        // The job may have fired, and only the next leader can tell.
+        // After an append with an unknown outcome, only the next leader knows whether a job has
+        // fired.
         if (this.ledger.appender.failure !== null) throw this.ledger.appender.failure;
         const result = await write();
         if (this.#on.log.isSynced) await this.#on.journal.syncLikeStream();
@@ -369,7 +372,7 @@ export class ShardJobs {
   }
 
   async #upkeep(): Promise<void> {
-    // A handover waits for the logs to stop growing.
+    // Write nothing during a shard move, because the handover waits for the logs to stop growing.
     if (this.#on.shard.log!.moveHoldMs !== null) return;
     if (this.#clock.takeBurst() && this.#skippedUpkeeps++ < MAX_SKIPPED_UPKEEPS) return;
     this.#skippedUpkeeps = 0;

@@ -25,7 +25,7 @@ async function streamOf({ log }: GroupWorld): Promise<string[]> {
   return texts;
 }
 
-Deno.test("every job enters the stream once, wherever the power is lost", async () => {
+Deno.test("every job enters the stream exactly once, whenever power is lost", async () => {
   const options = { compactionFloorBytes: 256, log: { segmentBytes: 512 } };
   const world = await GroupWorld.open(0, options);
   const dueMs = world.wallMs + 1500;
@@ -107,7 +107,7 @@ Deno.test("missed ticks are caught up on per the schedule's policy", async () =>
   }
 });
 
-Deno.test("a timer that is late because the disk is full fires once there is room", async () => {
+Deno.test("a timer delayed by a full disk fires once space is free", async () => {
   const world = await GroupWorld.open();
   await add(world, job("timer", { id: "t", dueMs: world.wallMs + 100 }));
   world.disk.capacityBytes = 0;
@@ -136,7 +136,7 @@ Deno.test("a burst of timers postpones the checkpoint by at most four seconds", 
   assertEquals(applied, [0, 0, 0, 4096]);
 });
 
-Deno.test("an outcome that a full disk refused is stored with its job's finish", async () => {
+Deno.test("an outcome that a full disk refused is written with the job's finish", async () => {
   const world = await GroupWorld.open();
   await add(world, job("acked"), job("cancelled"), job("next"));
   await world.poll(1);
@@ -171,7 +171,7 @@ Deno.test("an id is taken until its job has finished and its window has passed",
   assertEquals([await isTaken("slow"), await isTaken("fast")], [false, false]);
 });
 
-Deno.test("ids and results are forgotten in the end, and their memory is returned", async () => {
+Deno.test("ids and results expire eventually, and their memory is released", async () => {
   const world = await GroupWorld.open();
   await world.groups.configure("workers", { keep: true, result_ttl_ms: 10_000 });
   await add(world, job("a", { id: "a" }), job("b"));
@@ -235,7 +235,7 @@ Deno.test("a key stays blocked through a back-off, a restart and a stale ack", a
   assertEquals(await world.poll(2), "1#1");
 });
 
-Deno.test("a restart grants no new burst, and a waiting poll is woken by the rate", async () => {
+Deno.test("a restart grants no new rate burst, and a poll wakes when the rate allows", async () => {
   const world = await GroupWorld.open(5);
   await world.groups.configure("workers", { rate_max: 2, rate_per_ms: 1000 });
   assertEquals(await world.poll(5), "0#1 1#1");

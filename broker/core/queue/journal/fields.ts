@@ -5,7 +5,7 @@ import { transientBytes } from "../../slab.ts";
 
 const encoder = new TextEncoder();
 
-/** Writes into a buffer that the caller has sized, and does not keep. */
+/** Writes fields into a short-lived buffer of `maxBytes`, which the caller must not retain. */
 export class FieldWriter {
   readonly #buffer: Uint8Array;
   #at = 0;
@@ -42,7 +42,7 @@ export class FieldWriter {
     return this;
   }
 
-  /** Reserves four bytes for the length of what follows, until `close` gets the result. */
+  /** Reserves a four-byte length prefix. Pass the result to `close` to fill it in. */
   open(): number {
     return this.#at += 4;
   }

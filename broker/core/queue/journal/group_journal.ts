@@ -42,11 +42,11 @@ export interface JournalStorage {
   readonly hasDeadLetterLog: boolean;
   /** Opens or creates a log, which the caller closes. @throws {StorageError} */
   open(name: JournalLogName): Promise<{ log: SegmentLog; committer?: LogCommitter }>;
-  /** Called when a log has been read, with the function that holds back writes to it. */
+  /** Called once a log has been replayed, with a function that pauses writes to it. */
   opened?(name: JournalLogName, pause: () => () => void): void;
   /** Whether every broker that may get this journal reads the unified format. */
   mayConvert(): boolean;
-  /** Whether every such broker reads version 4; default: they do. */
+  /** Whether every broker that may get this journal reads version 4. Default: true. */
   mayRecord?(): boolean;
 }
 
@@ -66,7 +66,7 @@ interface QueuedWrite {
   reject(error: unknown): void;
 }
 
-/** Reasons stay in memory. */
+/** Dead-letter reasons are truncated to this length, because they are held in memory. */
 const MAX_REASON_LENGTH = 256;
 const NONE: ReadonlyMap<number, Letter> = new Map();
 
@@ -80,7 +80,7 @@ export class GroupJournal {
   readonly #legacyWrites = new Set<Promise<unknown>>();
   #isUnified = false;
   #isClosed = false;
-  /** Writes that wait for the conversion; `null`: none is running. */
+  /** Writes that wait for the format conversion; `null` if no conversion is running. */
   #queued: QueuedWrite[] | null = null;
   /** Versions of obsolete keys. They are deleted with the next write, whose fsync they share. */
   readonly #obsolete = new Map<string, number>();
@@ -122,12 +122,12 @@ export class GroupJournal {
     return this.#isUnified ||= this.#storage.mayConvert();
   }
 
-  /** Whether it has version 4, and so a history of every job. */
+  /** Whether the journal has version 4, which stores a history for every job. */
   get hasRecords(): boolean {
     return this.#state.version >= Version.records;
   }
 
-  /** Whether `enableJobs` would give it version 4, or has. */
+  /** Whether the journal has version 4, or `enableJobs` would upgrade it to that. */
   get mayRecord(): boolean {
     return this.hasRecords || (this.#storage.mayRecord?.() ?? true);
   }
@@ -192,7 +192,7 @@ export class GroupJournal {
     return false;
   }
 
-  /** Raises the version to 4, or to 3 while the fleet lacks that. @throws {StorageError} */
+  /** Upgrades the journal to version 4, or to 3 until all brokers read 4. @throws {StorageError} */
   async enableJobs(): Promise<void> {
     this.#isUnified = true;
     const version = this.mayRecord ? Version.records : Version.jobs;
@@ -204,7 +204,7 @@ export class GroupJournal {
     return this.#append(key, value, ttlMs);
   }
 
-  /** Everything below is finished; `null`: the cursor never moved. */
+  /** The group's cursor, below which every record is finished; `null` if it never moved. */
   cursor(group: string): number | null {
     return this.groups.get(group)?.position?.cursor ?? null;
   }
@@ -217,7 +217,7 @@ export class GroupJournal {
   /** The epochs of a group, or new ones if it does not exist. */
   epochsOf(group: string): Epochs {
     const stored = this.groups.get(group);
-    // Legacy dead letters need no position.
+    // In the legacy format, a group can exist with dead letters but no position.
     const isLegacy = stored !== undefined && this.#state.version < Version.unified;
     return stored?.position ?? (isLegacy ? LEGACY_EPOCHS : this.nextEpochs(null));
   }
@@ -257,7 +257,7 @@ export class GroupJournal {
 
   /** Writes or deletes a dead letter. @throws {StorageError} */
   setLetter(group: string, offset: number, given: Letter | null): Promise<unknown> {
-    // Taken apart, since a slice would keep all of a long reason in memory.
+    // Copy the characters: a V8 string slice would retain the whole of a long reason in memory.
     const reason = [...given?.reason.slice(0, MAX_REASON_LENGTH).toWellFormed() ?? ""].join("");
     const letter = given && { ...given, reason };
     if (this.isUnified) {
@@ -290,7 +290,7 @@ export class GroupJournal {
     for (const { cache } of await this.#logs()) await cache.projection.writes.secure();
   }
 
-  /** Makes up for `FELIX_GROUP_ACK_FSYNC=periodic`, which is meant for acks only. */
+  /** Fsyncs and replicates now under `FELIX_GROUP_ACK_FSYNC=periodic`, which only acks may use. */
   async syncLikeStream(): Promise<void> {
     if (!this.#main.log.isSynced) await this.secure();
   }
@@ -302,7 +302,9 @@ export class GroupJournal {
     for (const { cache } of logs) await cache.close();
   }
 
-  /** Dead letters first: a cursor may have passed them. */
+  /**
+   * The open logs, dead letters first, so that a cursor is never durable before a letter it passed.
+   */
   async #logs(): Promise<OpenLog[]> {
     const legacy = await this.#legacy?.catch(() => null);
     return legacy ? [legacy, this.#main] : [this.#main];
@@ -313,7 +315,7 @@ export class GroupJournal {
     replay: Replay,
   ): Promise<OpenLog> {
     const { log, committer } = await this.#storage.open(name);
-    // The state holds every value already.
+    // Do not cache values: `#state` already holds them decoded.
     const environment = {
       ...this.#storage.environment,
       packed: { allocate: transientBytes },
@@ -375,7 +377,7 @@ export class GroupJournal {
   #deleteObsolete(): Promise<unknown> {
     const obsolete = [...this.#obsolete];
     this.#obsolete.clear();
-    // By version: a later epoch may be writing the same key.
+    // Delete only the obsolete version: a later epoch may be writing the same key.
     return Promise.all(
       obsolete.map(([key, version]) =>
         this.#main.cache.deleteIf(key, version, 0).catch((error) => {
@@ -386,7 +388,7 @@ export class GroupJournal {
     );
   }
 
-  /** Copies the dead letters. Their log is frozen from the first marker on, so this can repeat. */
+  /** Converts a legacy journal by copying its dead letters. Safe to repeat after a crash. */
   async #convert(): Promise<void> {
     await Promise.allSettled([...this.#legacyWrites, this.#main.cache.projection.writes.settled()]);
     const legacy = await this.#legacy;

@@ -63,7 +63,7 @@ async function everyPrefix(
   }
 }
 
-test("a delayed job keeps its due time and attempts, and repeats no other", 5001, async (world) => {
+test("a delayed retry keeps its due time and attempts; no other repeats", 5001, async (world) => {
   await world.poll(1);
   await world.group().nack(0, 1, 600_000);
   for (let from = 1; from < 5001; from += 500) await ack(world, from, from + 500);
@@ -108,7 +108,7 @@ test("acks above a gap survive eviction", 3, async (world) => {
 });
 
 test(
-  "the settles of one turn share an fsync, and a repeated ack waits for it",
+  "acks and nacks of one turn share an fsync, and a repeated ack waits for it",
   9,
   async (world) => {
     await world.poll(9);
@@ -126,7 +126,7 @@ test(
   },
 );
 
-test("an ack in the turn of a seek does not outlive the seek", 3, async (world) => {
+test("an ack sent together with a seek does not survive the seek", 3, async (world) => {
   await Promise.all([ack(world, 1, 3), world.group().seek("earliest", false)]);
   await world.crash();
   assertEquals(await world.poll(3), "0#1 1#1 2#1");
@@ -223,7 +223,7 @@ Deno.test("a journal conversion survives a crash after any record", () =>
     assertEquals([await observe(world), world.openedLogs], ["4#1 | ", ["group_cursors"]]);
   }));
 
-Deno.test("an open journal converts with what was in memory or in flight", async () => {
+Deno.test("converting an open journal preserves in-memory and in-flight state", async () => {
   const world = await busyWorld({ mayConvert: false });
   assertEquals(world.journalLog.tail, 0, "nothing that a released broker cannot read");
   const inFlight = world.group().deadLetter(1, "late");

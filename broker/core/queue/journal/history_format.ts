@@ -39,7 +39,7 @@ export interface Part {
   pinnedBy: readonly number[] | null;
 }
 
-/** An event's `data` if it has none. */
+/** The empty `data` of an event that has no result or error text. */
 export const NO_DATA: Uint8Array = new Uint8Array(0);
 
 const HEADER_BYTES = 15;

@@ -10,7 +10,7 @@ const NONE: readonly Part[] = [];
 export class HistoryIndex {
   /** By `ownerKey` and page, in the order of their sequence numbers. */
   readonly owners: Map<string, Map<number, Part[]>> = new Map();
-  /** No part, committed or submitted, has a higher number. */
+  /** The highest sequence number of any part, committed or in flight. */
   lastSequence = 0;
 
   /** The key of a new part. */

@@ -10,7 +10,7 @@ export type ArchivedId = Omit<IdEntry, "takenUntilMs"> & { readonly id: string }
 /** The in-memory summary of a block. */
 export interface IdBlock {
   readonly writtenMs: number;
-  /** It names no offset from here on. */
+  /** One past the highest offset that the block refers to. */
   readonly end: number;
   readonly filter: Uint8Array;
 }

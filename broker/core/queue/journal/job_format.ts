@@ -22,7 +22,7 @@ export const CHECKPOINT_KEY = `${SEPARATOR}checkpoint`;
 /** The latest time that a field holds; as a due time it means never. */
 export const NEVER_MS = 2 ** 48 - 1;
 
-/** What a job's record is made from. */
+/** The fields from which a job's stream record is built. */
 export interface JobBody {
   readonly payload: Uint8Array;
   /** Key and headers. */
@@ -53,7 +53,7 @@ export interface IdEntry {
   readonly takenUntilMs: number;
 }
 
-/** The newest request of a producer that had jobs without an id. */
+/** A producer's newest request that contained jobs without an id. */
 export interface ProducerEntry {
   readonly type: "producer";
   readonly sequence: number;
@@ -67,7 +67,7 @@ export interface TickRule {
   readonly time_zone?: string;
   readonly every_ms?: number;
   readonly missed?: "one" | "none" | "all";
-  /** These four need version 4. */
+  /** This field and the next three need journal version 4. */
   readonly start_ms?: number;
   readonly end_ms?: number;
   readonly count?: number;
@@ -85,7 +85,7 @@ export interface Schedule {
   readonly fired?: { readonly count: number; readonly offset: number };
 }
 
-/** An entry that stamps change. Entries are replaced, never modified. */
+/** A journal entry that is derived from job stamps. Entries are replaced, never modified. */
 export type Entry = IdEntry | ProducerEntry | Schedule;
 
 /** The settings of a group, as stored and as on the wire; absent: the default. */
@@ -109,20 +109,20 @@ export interface QueueSettings {
 
 /** A record of the stream that was copied into the journal. */
 export interface MovedJob {
-  /** `null`: the record holds nothing for a group. */
+  /** `null` if the record holds no event, such as a generation start. */
   readonly payload: Uint8Array | null;
   readonly block: Uint8Array;
   readonly publisher: string | null;
   readonly timestampMicros: number;
 }
 
-/** How far the journal has followed the stream. */
+/** How much of the stream the journal reflects, and what retention may remove. */
 export interface Checkpoint {
-  /** The journal holds the effects of all stamps below. */
+  /** The journal holds the effects of all job stamps below this offset. */
   readonly applied: number;
-  /** Retention removes nothing from here on. */
+  /** Retention removes no record at or after this offset. */
   readonly floor: number;
-  /** Outcomes below may have expired. */
+  /** Outcomes of jobs below this offset may have expired. */
   readonly expired: number;
   /** Whether any job has had a priority. */
   readonly priorities: boolean;
@@ -157,7 +157,7 @@ export function resultTtlMsOf(settings: QueueSettings | undefined): number {
   return settings?.result_ttl_ms ?? settings?.retention_ms ?? DEFAULT_RESULT_TTL_MS;
 }
 
-/** The age at which finished jobs go: the longest that any group with `keep` asks for. */
+/** Age at which finished jobs are removed: the longest retention of any group with `keep`. */
 export function retentionMsOf(groups: Iterable<QueueSettings>): number {
   const asked = [...groups].filter(({ keep, retention_ms }) => keep || retention_ms !== undefined);
   if (asked.length === 0) return Infinity;
@@ -178,7 +178,7 @@ export function encodeMoved({ payload, block, publisher, timestampMicros }: Move
   return writeBody(out, body);
 }
 
-/** The job consists of views of `value`. */
+/** Decodes a moved job. Its fields are views of `value`. */
 export function decodeMoved(value: Uint8Array): MovedJob {
   const fields = new FieldReader(value, 1);
   const timestampMicros = 1000 * fields.uint(6) + fields.uint(2);
@@ -197,7 +197,7 @@ export function encodeOutcome(outcome: Outcome): Uint8Array {
   return new FieldWriter(1 + outcome.length).uint(1, 0).bytes(outcome).written;
 }
 
-/** A result is a view of `value`. */
+/** Decodes an outcome. A result is a view of `value`. */
 export function decodeOutcome(value: Uint8Array): Outcome {
   return value[0] === 1 ? "cancelled" : value.subarray(1);
 }
@@ -227,7 +227,7 @@ export function dueIn(value: Uint8Array): number | null {
   return isTimer ? new FieldReader(value, 1).uint(6) : null;
 }
 
-/** The body consists of views of `value`. */
+/** Decodes a delayed job. The fields of its body are views of `value`. */
 export function decodeTimer(value: Uint8Array): Timer {
   const fields = new FieldReader(value, 1);
   const [dueMs, request, dedupeMs] = [fields.uint(6), fields.uint(4), fields.uint(6)];
@@ -248,7 +248,7 @@ export function encodeEntry(entry: Entry): Uint8Array {
   return out.uint(4, entry.request).uint(6, entry.takenUntilMs).written;
 }
 
-/** Keeps no view of `value`. @throws {SyntaxError} */
+/** Decodes an entry, retaining no view of `value`. @throws {SyntaxError} */
 export function decodeEntry(key: string, value: Uint8Array): Entry {
   if (key.startsWith(PREFIX.producer)) {
     return { ...decodeJson<ProducerEntry>(value), type: "producer" };

@@ -10,10 +10,10 @@ import type { JobEvent, Part } from "./history_format.ts";
 export const PART_BYTES = 256 * 1024;
 /** Maximum number of failed attempts retained per job. */
 export const MAX_ERRORS = 5;
-/** Decoded parts that are cached, for the pages of a list. */
+/** Number of decoded parts to cache, which speeds up listing jobs. */
 const CACHED_PARTS = 4;
 
-/** A part of fewer events and bytes is written again with the next ones: that spares a merge. */
+/** A part below both limits is rewritten with the next events, which avoids a later merge. */
 const OPEN = { events: 16, bytes: 256 };
 
 /** The newest part of a group, while it is small. */
@@ -25,9 +25,9 @@ interface OpenPart {
 
 /** What is stored about one job. */
 export interface JobRecord {
-  /** How it last finished. */
+  /** The event that last finished the job. */
   readonly outcome: JobEvent | undefined;
-  /** Oldest first. */
+  /** The job's failed attempts, oldest first. */
   readonly failures: readonly JobEvent[];
 }
 
@@ -37,7 +37,7 @@ export class JobHistory {
   readonly #cached = new Map<Part, readonly JobEvent[]>();
   /** Reads in flight, which the jobs of one request share. */
   readonly #reading = new Map<Part, Promise<readonly JobEvent[]>>();
-  /** By owner; its last write is committed. */
+  /** By owner, the small part that may be extended. Its last write is committed. */
   readonly #open = new Map<string, OpenPart>();
   /** Keys of the small parts that are being written. */
   readonly #writing = new Set<string>();
@@ -71,7 +71,7 @@ export class JobHistory {
     return writes.length === 1 ? writes[0]! : Promise.all(writes);
   }
 
-  /** Makes sure that `append` leaves a part alone; false if it is writing it now. */
+  /** Stops `append` from extending a part. Returns false if a write of that part is in flight. */
   seal(owner: string, { key }: Part): boolean {
     if (this.#open.get(owner)?.key === key) this.#open.delete(owner);
     return !this.#writing.has(key);
@@ -97,7 +97,7 @@ export class JobHistory {
     };
   }
 
-  /** The events of each of `parts`, which were looked up in this turn. @throws {StorageError} */
+  /** Reads the events of `parts`. No `await` may follow their lookup. @throws {StorageError} */
   read(parts: readonly Part[]): Promise<(readonly JobEvent[])[]> {
     const missing = parts.filter((part) => !this.#cached.has(part) && !this.#reading.has(part));
     let read: Promise<Map<string, Uint8Array>> | undefined;
@@ -128,7 +128,7 @@ export class JobHistory {
     const written = this.#journal.write(part.key, encodePart(part.events));
     written.then(() => {
       this.#writing.delete(part.key);
-      // Newer events belong in a part with a higher number than any other.
+      // Only the highest-numbered part may be extended, since part order is event order.
       const isNewest = sequence === this.#journal.jobs.history.lastSequence;
       if (isNewest && isSmall(part.events)) this.#open.set(owner, part);
     }, () => this.#writing.delete(part.key));

@@ -15,7 +15,7 @@ const statusOf = (world: GroupWorld, offset: number) => world.group().jobs.statu
 const partsIn = ({ journal }: GroupWorld) =>
   [...journal.jobs.history.owners.values()].flatMap((pages) => [...pages.values()].flat());
 
-/** A second at a time, since a step of the sweeper takes more turns than `pass` waits for. */
+/** Advances a second at a time, because a sweep step outlasts the microtasks that `pass` awaits. */
 async function sweep(world: GroupWorld, seconds: number) {
   for (let second = 0; second < seconds; second++) await world.time.pass(1000);
 }
@@ -73,7 +73,7 @@ Deno.test("a delayed job keeps the time at which it was added", async () => {
   }
 });
 
-Deno.test("memory grows by the page, not by the job, and is returned after the TTL", async () => {
+Deno.test("history memory grows per page, not per job, and is freed after the TTL", async () => {
   const world = await GroupWorld.open();
   await world.groups.configure("workers", { result_ttl_ms: 60_000, keep: true });
   for (let page = 0; page < 3; page++) await addNumbered(world, 1000, { attempts: 1 });
@@ -166,7 +166,7 @@ Deno.test("a deleted group's history is swept, and a new group has none", async 
   assertEquals(partsIn(world), []);
 });
 
-Deno.test("a journal keeps version 3 until the fleet reads 4, and then loses nothing", async () => {
+Deno.test("a journal stays at version 3 until all brokers read 4, then upgrades", async () => {
   const world = await GroupWorld.open(0, { mayRecord: false });
   const version = async () =>
     (await world.journal.cache.valuesOf([VERSION_KEY])).get(VERSION_KEY)![0];

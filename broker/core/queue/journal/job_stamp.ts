@@ -1,5 +1,6 @@
-// The stamp: the first header of a job's record, which tells a new leader what the record decided
-// (spec/jobs.md §2). Clients cannot forge it, because `felix.` header names are reserved.
+// The stamp: the first header of a job's record, from which a new leader recovers the job's id,
+// producer or schedule (spec/jobs.md §2). Clients cannot forge it, because `felix.` header names
+// are reserved.
 
 import { NO_BLOCK } from "../../stream/record_batch.ts";
 import { FieldReader, FieldWriter } from "./fields.ts";
@@ -14,17 +15,17 @@ export interface Stamp {
   readonly priority: number;
   /** The job's own delivery limit; 0: none. */
   readonly attempts: number;
-  /** Producer: the request's sequence. Id: the hash of the request. */
+  /** For a producer stamp, the request's sequence number; for an id stamp, the request's hash. */
   readonly request: number;
-  /** Unix time. Id: until when it is taken. Schedule: the tick. */
+  /** Unix time: for an id stamp, when the id becomes free; for a schedule stamp, the tick. */
   readonly timeMs: number;
-  /** Id: one more than the journal version of its timer, or 0. Schedule: the next tick. */
+  /** For an id stamp, its timer's journal version plus one, or 0; for a schedule, the next tick. */
   readonly link: number;
   /** Unix time at which a delayed job was added. Needs version 4 of the journal. */
   readonly addedMs?: number | undefined;
 }
 
-/** The header's name, after its length. */
+/** The stamp header's name, prefixed with its length. */
 const NAME = new TextEncoder().encode("\0\x0efelix.deno.job");
 /** Bytes of the header's value before the name. */
 const FIXED_BYTES = 20;
@@ -102,7 +103,7 @@ export function withoutStamp(block: Uint8Array): Uint8Array {
   return out.bytes(block.subarray(0, at)).uint(4, headers).bytes(rest).written;
 }
 
-/** Where the number of headers is. */
+/** The position of the header count in a block. */
 function countAt(block: Uint8Array): number {
   return block[0] === 1 ? 5 + new FieldReader(block, 1).uint(4) : 1;
 }

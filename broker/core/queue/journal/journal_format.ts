@@ -1,5 +1,5 @@
-// Keys and values of a shard's group journal (spec/storage.md §13.3). Pure. Rule: what this version
-// does not know is refused, never ignored.
+// Keys and values of a shard's group journal (spec/storage.md §13.3). Pure. Rule: unknown keys and
+// values are refused, never ignored.
 
 import { getU64, setU64 } from "@felix/storage";
 import { transientBytes } from "../../slab.ts";
@@ -24,7 +24,7 @@ export interface Epochs {
 
 /** The root entry of a group. */
 export interface Position extends Epochs {
-  /** Everything below is finished; `null`: the cursor never moved. */
+  /** Every record below this offset is finished; `null` if the cursor never moved. */
   readonly cursor: number | null;
 }
 
@@ -44,7 +44,7 @@ export interface Retry {
   readonly dueMs: number;
   /** The job's own delivery limit. Needs version 3. */
   readonly limit?: number;
-  /** The delivery stands, and a new leader honours it for this long. Needs version 3. */
+  /** Set if the record is claimed; a new leader honours the claim this long. Needs version 3. */
   readonly claimMs?: number;
   /** Needs version 4. */
   readonly detail?: RetryDetail;
@@ -52,7 +52,7 @@ export interface Retry {
 
 /** What a retry holds from version 4 on. */
 export interface RetryDetail {
-  /** Of the claim, or of the one that was lost; 0: it is no worker's. */
+  /** Token of the current or lost claim; 0 if the consumer is not a worker. */
   readonly token: number;
   /** Unix time of the claim's delivery. */
   readonly sinceMs: number;
@@ -62,7 +62,7 @@ export interface RetryDetail {
   readonly started: boolean;
   /** The job's worker was lost, and no handler has reported on it since. */
   readonly wasLost: boolean;
-  /** The delay is no back-off: the job waits for children or the end of a sleep. */
+  /** The delay is not a back-off: the job waits for its children or sleeps. */
   readonly isParked: boolean;
   /** No other job of its key is delivered during the delay. */
   readonly blocksKey: boolean;
@@ -75,7 +75,7 @@ export interface ClaimBatch {
   readonly claimMs: number;
   /** Unix time of the delivery. */
   readonly sinceMs: number;
-  /** The own delivery limit of these jobs; 0: none. */
+  /** The per-job delivery limit that these jobs share; 0 if they have none. */
   readonly limit: number;
   /** Their offsets, ascending; at least one. */
   readonly runs: readonly (readonly [from: number, to: number])[];
@@ -83,9 +83,9 @@ export interface ClaimBatch {
 
 /** Why a record became a dead letter. */
 export interface DeadLetterCause {
-  /** Deliveries until then; 0 = not known. */
+  /** Number of deliveries before it was dead-lettered; 0 if unknown. */
   readonly attempts: number;
-  /** Empty = not known. */
+  /** The error text; empty if unknown. */
   readonly reason: string;
 }
 
@@ -130,12 +130,12 @@ export function pageOf(offset: number): number {
   return Math.floor(offset / PAGE_OFFSETS);
 }
 
-/** A cursor without epochs keeps the eight bytes that every release reads. */
+/** Encodes a position. A cursor without epochs uses the eight-byte form that all releases read. */
 export function encodePosition({ cursor, created, epoch }: Position): Uint8Array {
   return pack(epoch === 0 && cursor !== null ? [cursor] : [epoch, created, (cursor ?? -1) + 1]);
 }
 
-/** `null`: malformed. */
+/** Decodes a position; `null` if it is malformed. */
 export function decodePosition(value: Uint8Array): Position | null {
   if (value.length === 8) return { ...LEGACY_EPOCHS, cursor: field(value, 0) };
   if (value.length !== 24) return null;
@@ -155,7 +155,7 @@ export function encodePage(epoch: number, index: number, finished: OffsetSet): U
   return pack([epoch, Math.min(runs[0]?.[0] ?? first, first)], bitmap);
 }
 
-/** `null`: malformed. */
+/** Decodes a page; `null` if it is malformed. */
 export function decodePage(value: Uint8Array): Page | null {
   if (value.length !== 16 + PAGE_OFFSETS / 8) return null;
   return { epoch: field(value, 0), from: field(value, 1), bitmap: value.slice(16) };
@@ -184,7 +184,7 @@ export function encodeRetry(retry: Retry): Uint8Array {
   return pack([epoch, attempts, dueMs, limit, claimMs, token, sinceMs, delayMs, flags]);
 }
 
-/** `null`: malformed. */
+/** Decodes a retry; `null` if it is malformed. */
 export function decodeRetry(value: Uint8Array): Retry | null {
   if (![24, 40, 72].includes(value.length)) return null;
   const [epoch, attempts, dueMs] = [field(value, 0), field(value, 1), field(value, 2)];
@@ -218,7 +218,7 @@ export function encodeClaims(batch: ClaimBatch): Uint8Array {
   return pack([epoch, token, claimMs, sinceMs, limit, ...runs.flat()]);
 }
 
-/** `null`: malformed. */
+/** Decodes a batch of claims; `null` if it is malformed. */
 export function decodeClaims(value: Uint8Array): ClaimBatch | null {
   const length = (value.length - 40) / 16;
   if (!Number.isInteger(length) || length < 1) return null;
@@ -240,7 +240,7 @@ export function encodeLetter(letter: Letter): Uint8Array {
   return pack([epoch, attempts, ...rest], encoder.encode(reason));
 }
 
-/** `null`: malformed. */
+/** Decodes a dead letter; `null` if it is malformed. */
 export function decodeLetter(value: Uint8Array): Letter | null {
   if (value.length < 24) return null;
   const flags = field(value, 2);

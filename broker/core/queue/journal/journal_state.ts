@@ -48,7 +48,7 @@ export class StoredGroup {
 /** All groups of one shard. */
 export class JournalState {
   version: number = Version.legacy;
-  /** No entry, valid or obsolete, has a later epoch. */
+  /** The highest epoch of any entry, valid or obsolete. */
   lastEpoch = 0;
   readonly groups = new Map<string, StoredGroup>();
   /** `null` during replay, when an entry may precede the position that makes it valid. */

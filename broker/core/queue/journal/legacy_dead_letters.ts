@@ -11,10 +11,10 @@ const REDRIVEN = new TextEncoder().encode("redriven");
 /** Reads and writes that log. */
 export class LegacyDeadLetters {
   readonly #states = new Map<string, Letter["state"]>();
-  /** `attempts:reason` by key of dead letter. Stored as keys: old brokers refuse new values. */
+  /** `attempts:reason` by dead letter. Stored in keys, because old brokers refuse new values. */
   readonly #causes = new Map<string, string>();
 
-  /** Takes in a record of the log called `label`. @throws {StorageError} `corruption` */
+  /** Applies a record of the log named `label`. @throws {StorageError} `corruption` */
   replay(label: string, key: string, value: Uint8Array | null): void {
     const at = key.lastIndexOf(SEPARATOR);
     const digits = key.slice(at + 1);

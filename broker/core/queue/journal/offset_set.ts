@@ -3,7 +3,7 @@
 
 /** Offsets, in order. */
 export class OffsetSet {
-  /** Where runs begin and, one past their last member, end, in turn; strictly ascending. */
+  /** Alternating starts and exclusive ends of the ranges, strictly ascending. */
   #bounds: number[] = [];
 
   /** Whether there is no member. */
@@ -11,7 +11,7 @@ export class OffsetSet {
     return this.#bounds.length === 0;
   }
 
-  /** Members. Costs a step for each run. */
+  /** The number of members. Takes time linear in the number of ranges. */
   get size(): number {
     return this.sizeBelow(Infinity);
   }
@@ -47,12 +47,12 @@ export class OffsetSet {
     return size;
   }
 
-  /** Takes in every offset from `from` to before `to`. */
+  /** Adds the offsets in [from, to). */
   add(from: number, to: number = from + 1): void {
     this.#assign(from, to, 0);
   }
 
-  /** Takes out every offset from `from` to before `to`. */
+  /** Removes the offsets in [from, to). */
   delete(from: number, to: number = from + 1): void {
     this.#assign(from, to, 1);
   }
@@ -62,7 +62,7 @@ export class OffsetSet {
     if ((this.first ?? offset) < offset) this.delete(0, offset);
   }
 
-  /** The whole runs that have a member from `from` to before `to`, ascending. */
+  /** The ranges that overlap [from, to), unclipped and ascending. */
   runs(from = 0, to = Infinity): [from: number, to: number][] {
     const bounds = this.#bounds;
     const runs: [number, number][] = [];

@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { OffsetSet } from "./offset_set.ts";
 
-Deno.test("an offset set is the set of its members", () => {
+Deno.test("an offset set behaves like a plain set under random operations", () => {
   const offset = fc.nat(40);
   const step = fc.tuple(fc.boolean(), offset, fc.integer({ min: 1, max: 12 }));
   fc.assert(fc.property(fc.array(step, { maxLength: 60 }), (steps) => {

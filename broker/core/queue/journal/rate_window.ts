@@ -8,14 +8,14 @@ export interface StoredRate {
   readonly buckets: readonly (readonly [ageMs: number, count: number])[];
 }
 
-/** Deliveries between two monotonic times. Lower `count` to take some back. */
+/** Deliveries between two monotonic times. Decrease `count` to refund deliveries. */
 export interface RateBucket {
   readonly firstMs: number;
   lastMs: number;
   count: number;
 }
 
-/** Buckets per window; the limit is underused by at most one part in so many. */
+/** Buckets per window. Bucketing wastes at most 1/`BUCKETS` of the allowed rate. */
 const BUCKETS = 32;
 /** A new leader waits out a window up to this long rather than trust another broker's clock. */
 const SHORT_MS = 60_000;
@@ -64,7 +64,7 @@ export class RateWindow {
     };
   }
 
-  /** Fills an empty window. */
+  /** Loads a journaled window into this one, which must be empty. */
   restore({ at, buckets }: StoredRate, nowMs: number, wallMs: number): void {
     const elapsedMs = this.#perMs <= SHORT_MS ? 0 : Math.max(0, wallMs - at);
     for (const [ageMs, count] of buckets) this.spend(count, nowMs - elapsedMs - ageMs);

@@ -18,7 +18,7 @@ export class StoredJobs {
   /** `null` until the shard is first used for jobs. */
   checkpoint: Checkpoint | null = null;
   hasPriorities = false;
-  /** Outcomes of lower offsets may have expired. */
+  /** Outcomes of jobs below this offset may have expired. */
   expiredBelow = 0;
   /** By group. */
   readonly settings = new Map<string, QueueSettings>();
@@ -26,7 +26,7 @@ export class StoredJobs {
   /** Keys of the outcomes that were stored before version 4. */
   readonly outcomes = new Set<string>();
   readonly history: HistoryIndex = new HistoryIndex();
-  /** By number. */
+  /** Blocks of archived ids, by block number. */
   readonly idBlocks = new Map<number, IdBlock>();
   lastIdBlock = 0;
   /** Bytes of the jobs that were copied from the stream, by offset. */
@@ -36,7 +36,7 @@ export class StoredJobs {
   readonly deliveries = new Map<string, Uint8Array>();
   /** Offsets of the children in `entries`, whose outcomes do not expire. */
   readonly children = new Set<number>();
-  /** Filled by the replay. Afterwards `JobLedger` maintains these three, ahead of the journal. */
+  /** Filled by the replay; afterwards `JobLedger` updates these three before the journal has it. */
   readonly timers: TimerHeap = new TimerHeap();
   readonly entries = new Map<string, Entry>();
   readonly schedules = new Map<string, Schedule>();
@@ -92,7 +92,7 @@ export class StoredJobs {
     return true;
   }
 
-  /** Sets or deletes an entry; schedules are also listed by themselves. */
+  /** Sets or deletes an entry, and updates the indexes of schedules and children. */
   setEntry(key: string, entry: Entry | null): void {
     if (key.startsWith(CHILD_KEY)) {
       const before = this.entries.get(key);

@@ -12,7 +12,7 @@ export const STEP_LIMITS = { steps: 1000, stepBytes: 4 * 1024 * 1024, progressBy
 export const CHILD_ID_PREFIX = "felix.child.";
 const SHARED = { slots: 16, arrays: 256 };
 
-/** Names the steps of a group within one epoch, so that a seek or a delete voids them. */
+/** The key prefix of a group's steps. It includes the epoch, so a seek or delete voids them. */
 export function stepOwner(group: string, epoch: number): string {
   return PREFIX.step + group + SEPARATOR + epoch;
 }

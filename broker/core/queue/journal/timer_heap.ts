@@ -1,5 +1,5 @@
 // Timers by due time, then in the order they were added: a binary heap in parallel arrays, so that
-// a timer costs 24 bytes here. Replaced and cancelled timers stay until they are met or pruned.
+// a timer costs 24 bytes here. Replaced and cancelled timers stay until they are popped or pruned.
 
 /** Where a timer is in the journal, and when it is due. */
 export interface TimerSlot {

@@ -18,17 +18,17 @@ export interface Claim {
 /** A request for claims. */
 export interface ClaimRequest {
   readonly nowMs: number;
-  /** End of what may be handed out. */
+  /** Only records below this offset may be delivered. */
   readonly tail: number;
   /** Maximum records. */
   readonly max: number;
   readonly visibilityMs: number;
   readonly holder: Holder;
-  /** Whether the holder takes back what its name holds on older connections. */
+  /** Whether to take over the claims that the same named member holds on older connections. */
   readonly reclaim: boolean;
-  /** Names the claims of a worker, which reports when their handlers start. */
+  /** Identifies the claims of a worker, a consumer that reports when its handlers start. */
   readonly token?: number | undefined;
-  /** Claims beyond this many are held in reserve. */
+  /** The worker's free handlers; claims beyond this number are prefetched. */
   readonly free?: number | undefined;
 }
 

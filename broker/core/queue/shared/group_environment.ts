@@ -5,7 +5,7 @@ import type { JobEnvironment } from "./job_environment.ts";
 
 /** Bounds of consumer groups (spec/semantics.md §8.12). */
 export interface GroupSettings {
-  /** Milliseconds that a claim holds unless the poll says otherwise. */
+  /** Default visibility timeout of a claim, in milliseconds. */
   readonly visibilityMs: number;
   /** Maximum milliseconds of a claim, and of the delay of a nack. */
   readonly maxVisibilityMs: number;
@@ -23,7 +23,7 @@ export interface GroupCounters {
   capped: number;
   /** Records handed out. */
   claims: number;
-  /** Of those, records that had been handed out before. */
+  /** Deliveries of records that had been delivered before. */
   redeliveries: number;
   /** Records that became dead letters. */
   deadLetters: number;
@@ -36,7 +36,7 @@ export interface GroupEnvironment {
   readonly settings: GroupSettings;
   readonly counters: GroupCounters;
   readonly jobs: JobEnvironment;
-  /** Monotonic milliseconds: a step of the wall clock moves no claim. */
+  /** Monotonic milliseconds, so that a step of the wall clock affects no claim. */
   readonly nowMs: () => number;
   /** Milliseconds since the Unix epoch, for the due times in the journal. */
   readonly wallMs: () => number;

@@ -27,7 +27,7 @@ export function stale(offset: number, attempts: number): GroupRefused {
   return new GroupRefused("stale_claim", "fatal", message);
 }
 
-/** The record was not handed out since the group's state was rebuilt; it will be. */
+/** The record has not been delivered since the group's state was rebuilt; a retry can succeed. */
 export function notHandedOut(offset: number): GroupRefused {
   const message = `offset ${offset} has not been delivered yet`;
   return new GroupRefused("stale_claim", "retry", message);

@@ -20,13 +20,13 @@ export interface PollRequest {
   /** Milliseconds that a claim holds; 0 = the broker's default. */
   readonly visibilityMs: number;
   readonly holder: Holder;
-  /** Whether the holder takes back what its name holds on older connections. */
+  /** Whether to take over the claims that the same named member holds on older connections. */
   readonly reclaim: boolean;
   /** Raises the group's delivery limit. */
   readonly maxAttempts?: number | undefined;
   /** Set if the consumer reports when its handlers start. */
   readonly worker?: WorkerPoll | undefined;
-  /** Fires when the poll should stop waiting, at the latest with `gone`. */
+  /** Fires when the poll should stop waiting; always fires if `gone` does. */
   readonly hurry: AbortSignal;
   /** Fires when the consumer has disconnected. */
   readonly gone: AbortSignal;
@@ -34,13 +34,13 @@ export interface PollRequest {
 
 /** The additional members of a worker's poll (spec/jobs.md §4). */
 export interface WorkerPoll {
-  /** Random; the same in all polls of one worker. */
+  /** A random id that is the same in all polls of one worker. */
   readonly id: number;
   /** From `Group.nextToken`; it names the claims of this poll. */
   readonly token: number;
-  /** Records for which it has a free handler; it holds further ones in reserve. */
+  /** The worker's free handlers; records beyond this number are prefetched. */
   readonly free: number;
-  /** Whether its claims are journaled, as far as the journal has the format. */
+  /** Whether to journal the worker's claims, if the journal's version supports it. */
   readonly isDurable: boolean;
 }
 
@@ -57,9 +57,9 @@ export interface Report {
   readonly token?: number | undefined;
   /** The delay must not be shortened to the broker's maximum. */
   readonly isExact?: boolean | undefined;
-  /** One line, for the dead letter. */
+  /** A one-line error, stored in the dead letter. */
   readonly reason?: string | undefined;
-  /** With stack and causes, for the job's history. */
+  /** The error with its stack and causes, stored in the job's history. */
   readonly detail?: string | undefined;
 }
 
@@ -73,17 +73,17 @@ export interface FailedAttempt {
 
 /** A record that a group hands out. */
 export interface GroupRecord extends ClaimedRecord {
-  /** Offsets directly below that hold nothing for this group. */
+  /** How many offsets directly below this record were skipped because they hold no event. */
   readonly skippedBefore: number;
-  /** Its last worker was lost, so this one reports the start before it calls the handler. */
+  /** The previous worker was lost, so this one must report the start before calling the handler. */
   readonly wasLost: boolean;
 }
 
 /** A group's position and counts. */
 export interface GroupView {
-  /** Everything below is finished; `null`: nothing is, and it was never moved. */
+  /** The cursor, below which every record is finished; `null` if it never moved. */
   readonly committed: number | null;
-  /** End of the records that there are. */
+  /** The offset after the last record that the group can receive. */
   readonly tail: number;
   /** Finished records above `committed`. */
   readonly finishedAhead: number;
@@ -114,7 +114,7 @@ export type JobState =
 export interface JobStatus {
   readonly state: JobState;
   readonly attempts?: number;
-  /** Unix time. */
+  /** Unix time at which a delayed, retrying or parked job is due. */
   readonly dueMs?: number;
   readonly result?: Uint8Array;
   /** Why a completed job has no result. */
@@ -123,7 +123,7 @@ export interface JobStatus {
   /** Unix times: of its latest delivery, and of its end. */
   readonly startedMs?: number;
   readonly finishedMs?: number;
-  /** The most recent ones, oldest first. */
+  /** The most recent failed attempts, oldest first. */
   readonly errors?: readonly FailedAttempt[];
 }
 

@@ -4,7 +4,7 @@
 import type { GroupEnvironment } from "./group_environment.ts";
 import type { Watchers } from "./watchers.ts";
 
-/** Changes that a reader may fall behind by. */
+/** Size of the ring of changes; a reader that falls further behind gets a gap. */
 const CAPACITY = 65_536;
 /** Recording stops when no client has read for this long. */
 const IDLE_MS = 90_000;
@@ -34,7 +34,7 @@ export interface JobChange {
 export interface ChangePage {
   readonly changes: readonly JobChange[];
   readonly next: string;
-  /** Changes between the given cursor and these were missed. */
+  /** Whether changes between the given cursor and this page were lost. */
   readonly hasGap: boolean;
 }
 

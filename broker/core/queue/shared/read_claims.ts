@@ -17,7 +17,7 @@ export interface ClaimedRecord extends Claim {
 /** The result of `readClaims`. */
 export interface ReadClaims {
   readonly records: readonly ClaimedRecord[];
-  /** Offsets that hold nothing for a group: generation starts. */
+  /** Offsets that hold no event, such as generation starts. */
   readonly empty: readonly number[];
   /** Claims that did not fit in the response. */
   readonly left: readonly Claim[];

@@ -1,6 +1,6 @@
-// The records of one shard for its groups. Rules: what was published lately comes from memory;
-// older records are read a page at a time, and a page serves the polls that follow; a job that
-// retention has passed comes from its copy in the journal.
+// Reads the records of one shard for its groups. Rules: recently published records come from
+// memory; older records are read a page at a time, and a page serves the polls that follow; a job
+// that retention has passed comes from its copy in the journal.
 
 import { StorageError, TrimmedError } from "@felix/storage";
 import type { LogRecord, SegmentLog } from "@felix/storage";
@@ -12,7 +12,7 @@ import { NO_BLOCK } from "../../stream/record_batch.ts";
 import type { StreamShard } from "../../stream/stream_shard.ts";
 import type { GroupJournal } from "../journal/group_journal.ts";
 
-/** Payload bytes that one read brings, or one record. */
+/** Payload bytes per read; a single record may exceed it. */
 const PAGE_BYTES = 64 * 1024;
 /** Pages that are cached, for groups at different positions. */
 const MAX_PAGES = 4;
@@ -21,12 +21,12 @@ const NEAR_RECORDS = 1024;
 /** A larger page is not cached. */
 const MAX_CACHED_BYTES = 512 * 1024;
 
-/** Consecutive records: of one append, or as the log has them. */
+/** Consecutive records, either from a recent append or read from the log. */
 export type RecordPage =
   & (Omit<RecentRecords, "payloads"> | { readonly stored: readonly LogRecord[] })
   & {
     readonly first: number;
-    /** Not to be changed; `null`: the offset holds nothing for a group. */
+    /** Read-only payloads; `null` where the offset holds no event. */
     readonly payloads: readonly (Uint8Array | null)[];
   };
 
@@ -36,12 +36,12 @@ export function blockAt(page: RecordPage, offset: number): Uint8Array {
   return "stored" in page ? blockOf(page.stored[at]!) : page.blocks?.[at] ?? NO_BLOCK;
 }
 
-/** Finds records by their offsets. */
+/** A page cache that finds records by offset. */
 export class RecordPages {
   readonly #shard: StreamShard;
   readonly #log: SegmentLog;
   readonly #journal: GroupJournal;
-  /** The one that was used last comes first. */
+  /** Cached pages, most recently used first. */
   #pages: RecordPage[] = [];
   /** The read that began last, while it runs. */
   #reading: { readonly first: number; readonly page: Promise<RecordPage> } | null = null;
@@ -58,7 +58,7 @@ export class RecordPages {
     return offset >= this.#shard.base || this.#journal.jobs.moved.has(offset);
   }
 
-  /** A page that holds `offset`, which readers may see. @throws {StorageError} */
+  /** A page that holds the committed record at `offset`. @throws {StorageError} */
   at(offset: number): RecordPage | Promise<RecordPage> {
     const known = this.#pages.findIndex((page) => holds(page, offset));
     if (known === 0) return this.#pages[0]!;
@@ -68,17 +68,17 @@ export class RecordPages {
     return recent === null ? this.#readOnce(offset) : this.#keep(recent);
   }
 
-  /** Where the record at `offset`, which readers may see, came from. @throws {StorageError} */
+  /** The publisher and time of the committed record at `offset`. @throws {StorageError} */
   async originOf(offset: number): Promise<RecordOrigin> {
     const page = await this.at(offset);
     return "stored" in page ? originOf(page.stored[offset - page.first]!) : page;
   }
 
-  /** Polls of one turn come to the end of a page together: one read serves them all. */
+  /** Coalesces reads, since concurrent polls tend to reach the end of a page together. */
   async #readOnce(first: number): Promise<RecordPage> {
     const running = this.#reading;
     if (running !== null && running.first <= first && first < running.first + NEAR_RECORDS) {
-      // Its failure may be about records that are not asked for here.
+      // Ignore that read's failure, which may concern other records, and retry.
       const page = await running.page.catch(() => null);
       return page !== null && holds(page, first) ? page : await this.at(first);
     }

@@ -1,9 +1,9 @@
-// What polls cost the log.
+// How many log reads polls cause.
 
 import { assertEquals } from "@std/assert";
 import { GroupWorld } from "../testing/group_fixture.ts";
 
-Deno.test("polls of one turn read their records from the log once", async () => {
+Deno.test("concurrent polls share one read of the log", async () => {
   const world = await GroupWorld.open(100, { log: { maxRecordsPerRead: 40 } });
   await world.restart();
   const starts: number[] = [];

@@ -73,13 +73,13 @@ export async function settled(): Promise<void> {
 /** Options of the simulated shard. */
 export interface GroupWorldOptions extends Partial<GroupSettings> {
   readonly log?: Partial<LogSettings>;
-  /** When acks are flushed, if not like all else. */
+  /** The fsync mode for acks, if it differs from the log's. */
   readonly ackFsync?: "periodic";
   /** Keeps everything in this directory instead of on the simulated disk. */
   readonly directory?: string;
   /** False: the journal starts in the legacy format. */
   readonly mayConvert?: boolean;
-  /** False: the journal gets no further than version 3. */
+  /** False: the journal is not upgraded beyond version 3. */
   readonly mayRecord?: boolean;
   readonly compactionFloorBytes?: number;
 }
@@ -161,7 +161,7 @@ export class GroupWorld {
     await this.log.append(records);
   }
 
-  /** Polls; what comes back reads `offset#attempts`, with `+n` for what was skipped before. */
+  /** Polls, and formats each record as `offset#attempts`, plus `+n` if n offsets were skipped. */
   async poll(
     max: number,
     options: Partial<PollRequest> & { readonly group?: string } = {},
@@ -189,7 +189,7 @@ export class GroupWorld {
     await this.#open();
   }
 
-  /** Stops like a killed process: what was written stays, without a clean close. */
+  /** Simulates a killed process: written data survives, but nothing is closed cleanly. */
   async kill(): Promise<void> {
     this.groups.close();
     this.disk = this.disk.afterCrash({ names: "kept", data: "kept" });
@@ -263,7 +263,7 @@ const POLL: PollRequest = {
   gone: new AbortController().signal,
 };
 
-/** A poll for one record with nothing special about it. */
+/** A poll for one record with default options. */
 export const PLAIN_POLL: PollRequest = POLL;
 
 /** How `GroupWorld.poll` writes records. */

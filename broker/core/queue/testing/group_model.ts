@@ -24,7 +24,7 @@ export class GroupModel {
   readonly #entries: Entry[] = [];
   /** The state that survives a restart. */
   #cursor: number | null = null;
-  /** Records below may have been handed out before; set by the first request after a start. */
+  /** Offsets below this may have been delivered before the restart; set by the first request. */
   #inherited: number | null = null;
   #handedOut = 0;
 
@@ -37,7 +37,7 @@ export class GroupModel {
     return this.#entries.length;
   }
 
-  /** Everything below is finished, or was before it was put back. */
+  /** The cursor: every record below it is finished, or was before it was redriven. */
   get committed(): number {
     const open = (entry: Entry, offset: number): boolean =>
       offset >= (this.#cursor ?? 0) && entry.state !== "finished";

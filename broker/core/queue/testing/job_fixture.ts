@@ -33,7 +33,7 @@ export function addNumbered(
   return add(world, ...Array.from({ length }, (_, at) => job(`${world.log.tail + at}`, fields)));
 }
 
-/** Polls as the worker of a queue; `got` reads as in `GroupWorld.poll`. */
+/** Polls as a queue worker; `got` has the format of `GroupWorld.poll`. */
 export async function claim(
   world: GroupWorld,
   maxRecords: number,
