@@ -22,6 +22,7 @@ export const SERVER_PAGES: readonly string[] = [
   "operations",
   "performance",
   "quotas",
+  "sizing",
 ].map((name) => `${name}.md`);
 
 /** Writes `readme`, a path in the repository `root`, and the guides into the package `folder`. */
