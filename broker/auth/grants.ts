@@ -1,7 +1,10 @@
-// The server's whole view of a token: the `Grants` interface. An `AuthRefused` carries a reason
-// from a fixed list, and never any part of the token.
+// The `Grants` interface, which is all that the server knows about a token. An `AuthRefused` error
+// carries a reason from a fixed list, and never any part of the token.
 
-/** Why a token was refused. A log field and a metric label; clients learn only `revoked`. */
+/**
+ * Why a token was refused. Used as a log field and a metric label. Of these reasons, only `revoked`
+ * is reported to clients.
+ */
 export type AuthRefusal =
   | "bad_algorithm"
   | "bad_claims"
@@ -69,11 +72,13 @@ export interface Grants {
   readonly subject: string;
   /** `exp` of the token, in seconds since the epoch. */
   readonly expiresAtSeconds: number;
-  /** Ids of the credentials that the token was made from (`cids`); absent: none. */
+  /** Ids of the credentials that the token was issued for (the `cids` claim), if any. */
   readonly credentialIds?: readonly string[] | undefined;
-  /** Whether shards and subscriptions of every tenant may be inspected; absent: they may not. */
+  /**
+   * Whether the token allows inspecting every tenant's shards and subscriptions. Default: false.
+   */
   readonly viewsCluster?: boolean;
-  /** Whether every tenant's logs may be backed up and restored; absent: they may not. */
+  /** Whether the token allows backing up and restoring every tenant's logs. Default: false. */
   readonly managesCluster?: boolean;
   /**
    * Whether `action` is allowed on `object`, as in `allows("stream.publish",
@@ -86,7 +91,7 @@ export interface Grants {
    * allowed (spec/auth.md §9.2).
    */
   allowsGroup(action: "group.consume" | "group.manage", stream: string, group: string): boolean;
-  /** Whether `group.read` itself is granted on a group, by the rule of `allowsGroup`. */
+  /** Whether `group.read` is granted explicitly on a group. Matches as `allowsGroup` does. */
   readsGroup?(stream: string, group: string): boolean;
   /**
    * The keys of `cache` (`t1/ns/sessions`) on which `action` is granted. Each is a key, or a prefix
@@ -94,13 +99,13 @@ export interface Grants {
    */
   keysOf?(action: "cache.read" | "cache.write", cache: string): readonly string[];
   /**
-   * Whether any action is allowed on a stream (`t1/ns/jobs`), one of its groups, or a cache.
-   * Without one, the client must not learn that it exists (spec/auth.md §9.2).
+   * Whether any action is allowed on a stream (`t1/ns/jobs`), one of its groups, or a cache. If
+   * none is, the client must not learn that the resource exists (spec/auth.md §9.2).
    */
   sees(kind: "stream" | "cache", name: string): boolean;
 }
 
-/** Whether a group and its jobs may be inspected, which `group.consume` includes. */
+/** Whether a group and its jobs may be inspected: requires `group.read` or `group.consume`. */
 export function mayReadGroup(grants: Grants, stream: string, group: string): boolean {
   return grants.allowsGroup("group.consume", stream, group) ||
     (grants.readsGroup?.(stream, group) ?? false);

@@ -19,7 +19,7 @@ export interface KeySet {
   readonly keys: readonly VerificationKey[];
   /** How many keys were skipped. */
   readonly malformed: number;
-  /** Equal for equal documents. */
+  /** Identifies the JWKS document: equal documents have equal fingerprints. */
   readonly fingerprint: string;
 }
 
@@ -64,7 +64,7 @@ async function importKey(entry: unknown): Promise<VerificationKey | null> {
     if (!(key instanceof CryptoKey)) return null;
     return { kid: typeof kid === "string" ? kid : null, key };
   } catch {
-    // Not a point of the curve.
+    // The key is not a valid point on the curve.
     return null;
   }
 }

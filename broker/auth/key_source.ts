@@ -18,7 +18,7 @@ export interface AuthClock {
 
 /** A source of keys. */
 export interface KeySource {
-  /** The current keys if they are cached; `null`: call `load`. */
+  /** Returns the tenant's cached keys, or `null` if the caller has to call `load`. */
   current(tenant: string): KeySet | null;
   /** @throws {AuthRefused} `keys_unavailable`, `no_usable_keys`, `unknown_tenant` */
   load(tenant: string): Promise<KeySet>;

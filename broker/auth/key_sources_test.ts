@@ -10,7 +10,7 @@ const key = await labKey("k1");
 const other = await labKey("k2");
 const LONG = { exp: NOW + 1_000_000 };
 
-/** `ok`, or why `verify` refuses. */
+/** Returns `ok`, or the reason why `verify` refused the token. */
 async function outcome(lab: Lab, token: string, tenant = "t1"): Promise<string> {
   try {
     await lab.verifier.verify(tenant, token);
@@ -141,7 +141,7 @@ Deno.test("a 404 from the key server removes the tenant's cached keys", async ()
   assertEquals(await outcome(lab, token), "unknown_tenant");
 });
 
-Deno.test("a key that is not in the cache is asked for once in 30 seconds", async () => {
+Deno.test("an unknown key id triggers at most one refetch every 30 seconds", async () => {
   const lab = createLab();
   lab.server.serve(labKeySet(key));
   await outcome(lab, await labToken(key));
@@ -180,7 +180,7 @@ for (const [name, answer, reason] of ANSWERS) {
   });
 }
 
-Deno.test("a JWKS URL with and without the tenant in it", async () => {
+Deno.test("a JWKS URL works with and without a {tenant} placeholder", async () => {
   const token = await labToken(key, { tid: "a b" });
   const each = createLab({
     source: { kind: "url", url: "https://keys/{tenant}/jwks", staleMaxSeconds: 0 },
@@ -225,7 +225,7 @@ Deno.test("the previous keys stay in use when the key file is broken or missing"
   assertEquals(await outcome(lab, token), "bad_signature");
 });
 
-Deno.test("no key file at the start refuses every token", async () => {
+Deno.test("every token is refused if the key file is missing at startup", async () => {
   const lab = createLab({ source: { kind: "file", path: "/keys.json" } });
   assertEquals(await outcome(lab, await labToken(key)), "keys_unavailable");
   lab.file.text = "{";

@@ -89,7 +89,7 @@ export class TokenGrants implements Grants {
     return this.#allowsGroup(["group.read"], stream, group);
   }
 
-  /** `actions`: an action, then any that implies it. */
+  /** `actions` is the requested action, followed by any broader action that implies it. */
   #allowsGroup(actions: readonly [string, ...string[]], stream: string, group: string): boolean {
     const [action] = actions;
     const groups = groupsOf(stream);
@@ -133,12 +133,12 @@ export class TokenGrants implements Grants {
   }
 }
 
-/** The objects that the grants of one action name. */
+/** The object patterns on which one action is granted. */
 class ObjectPatterns {
   /** Granted keys and prefixes by cache. The cache name is compared exactly, without wildcards. */
   readonly keys = new Map<string, string[]>();
   readonly #exact = new Set<string>();
-  /** Literal pieces between the stars, two or more. */
+  /** Patterns with wildcards, each split at its `*`s into two or more literal pieces. */
   readonly #globs: string[][] = [];
 
   add(pattern: string): void {
@@ -163,9 +163,9 @@ class ObjectPatterns {
 }
 
 /**
- * Whether a pattern, split at each `*`, matches `text`: first piece at the start, last piece at the
- * end, the others leftmost in between. Both are well formed, so comparing UTF-16 units and
- * comparing UTF-8 bytes are the same.
+ * Whether a pattern, split at each `*`, matches `text`: the first piece must match at the start,
+ * the last at the end, and the others at their leftmost positions in between. Pattern and text are
+ * well-formed Unicode, so comparing UTF-16 units is equivalent to comparing UTF-8 bytes.
  */
 export function matchesPieces(pieces: readonly string[], text: string): boolean {
   const first = pieces[0]!;

@@ -23,7 +23,7 @@ function reference(pattern: string, text: string): boolean {
   return false;
 }
 
-Deno.test("a star matches any run, slashes included", () => {
+Deno.test("a star matches any sequence of characters, including slashes", () => {
   const stream = grants("stream.publish:stream:t1/*/events");
   assertEquals(stream.allows("stream.publish", "stream:t1/default/events"), true);
   assertEquals(stream.allows("stream.publish", "stream:t1/a/b/events"), true);
@@ -35,7 +35,7 @@ Deno.test("a star matches any run, slashes included", () => {
   assertEquals(all.allows("cache.write", "cache:t1/ns/c"), false);
 });
 
-Deno.test("nothing else is special, and case counts", () => {
+Deno.test("only the star is a wildcard, and matching is case-sensitive", () => {
   const exact = grants("cache.read:cache:t1/ns/a.c", "cache.read:cache:t1/ns/[x]?");
   assertEquals(exact.allows("cache.read", "cache:t1/ns/abc"), false);
   assertEquals(exact.allows("cache.read", "cache:t1/ns/A.c"), false);
@@ -43,7 +43,7 @@ Deno.test("nothing else is special, and case counts", () => {
   assertEquals(exact.allows("cache.read", "cache:t1/ns/[x]?"), true);
 });
 
-Deno.test("subscribe includes consuming, manage includes managing, and no more", () => {
+Deno.test("stream.subscribe implies only group.consume, stream.manage only group.manage", () => {
   const both = grants("stream.subscribe:stream:t1/a/s", "stream.manage:stream:t1/b/s");
   assertEquals(both.allows("group.consume", "stream:t1/a/s"), true);
   assertEquals(both.allows("group.manage", "stream:t1/a/s"), false);

@@ -42,8 +42,8 @@ export function readHeader(token: string): TokenHeader {
 }
 
 /**
- * The payload of `token`, verified with the key that the header names first and then with every
- * other one; `null` when none of them signed it. `checked` counts signatures.
+ * Verifies the signature of `token` and returns its payload, or `null` if no key signed it. Tries
+ * the key named in the header first, then every other key. Calls `checked` once per attempt.
  */
 export async function verifySignature(
   token: string,
@@ -58,7 +58,7 @@ export async function verifySignature(
       return readTokenPart(payload, malformed);
     } catch (error) {
       if (error instanceof AuthRefused) throw error;
-      // Anything else: not signed with this key.
+      // Any other error means that this key did not sign the token.
     }
   }
   return null;

@@ -16,7 +16,7 @@ import {
 } from "./testing/token_lab.ts";
 import type { LabKey } from "./testing/token_lab.ts";
 
-/** Why `verify` refuses; fails the test if it does not. */
+/** Returns the reason why `verify` refused the token; fails the test if it was accepted. */
 async function refusal(verifying: Promise<unknown>): Promise<AuthRefusal> {
   try {
     await verifying;
@@ -156,7 +156,10 @@ async function swapped(): Promise<string> {
   return `${header}.${encode(labClaims({ perms: ["stream.manage:*"] }))}.${signature}`;
 }
 
-/** 64 bytes leave four bits of the last character unused: other characters spell the same bytes. */
+/**
+ * A token whose signature has a non-canonical base64url encoding. With 64 bytes, four bits of the
+ * last character are unused, so several characters decode to the same bytes.
+ */
 async function respelled(): Promise<string> {
   const token = await labToken(key);
   const alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
@@ -164,7 +167,7 @@ async function respelled(): Promise<string> {
   return token.slice(0, -1) + alphabet[last ^ 1];
 }
 
-Deno.test("an algorithm is refused before any key is fetched", async () => {
+Deno.test("an unsupported algorithm is refused before any key is fetched", async () => {
   const { verifier, server } = createLab();
   await refusal(verifier.verify("t1", await hmacToken()));
   assertEquals(server.asked, []);
@@ -232,7 +235,7 @@ Deno.test("a tenant that the catalog does not have is refused without a fetch", 
   await verifier.verify("t1", await labToken(key));
 });
 
-Deno.test("forty streams cost one signature check", async () => {
+Deno.test("forty verifications of one token cost one signature check", async () => {
   const { verifier, server, metrics } = createLab();
   server.serve(labKeySet(key));
   const token = await labToken(key);
@@ -279,7 +282,7 @@ Deno.test("refetching unchanged keys keeps cached verdicts", async () => {
   assertEquals(metrics.signaturesChecked, 2);
 });
 
-Deno.test("one tenant's token never opens another tenant", async () => {
+Deno.test("one tenant's token is never accepted for another tenant", async () => {
   const { verifier, server } = createLab();
   const keys: Record<string, LabKey> = { t1: key, t2: other };
   server.answer = (url) => new Response(labKeySet(keys[url.includes("/t1/") ? "t1" : "t2"]!));

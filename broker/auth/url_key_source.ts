@@ -39,7 +39,7 @@ export interface UrlKeySourceOptions {
 interface CachedKeys {
   readonly keys: KeySet;
   readonly fetchedMs: number;
-  /** Last attempt to replace them. */
+  /** Monotonic time of the last attempt to refetch the keys. */
   attemptedMs: number;
 }
 

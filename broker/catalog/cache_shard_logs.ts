@@ -1,5 +1,6 @@
 // The value log and the counter log of one cache shard. The leader serves them; a follower keeps
-// their indexes current, so that it can take over at once. Operations on a shard run one at a time.
+// their indexes current, so that it can take over at once. Lifecycle operations on a shard run one
+// at a time.
 
 import { CacheLog, CounterLog } from "@felix/storage";
 import type { CacheEnvironment, LogStore, SegmentLog, ShardKey } from "@felix/storage";
@@ -15,7 +16,7 @@ export interface DurableCachesOptions {
   readonly isCopied: (shard: ShardKey) => boolean;
 }
 
-/** One shard on this broker. */
+/** The logs of one cache shard on this broker. */
 export class CacheShardLogs implements CacheOnLogs {
   served: ServedCache | null = null;
   readonly #options: DurableCachesOptions;
@@ -26,10 +27,10 @@ export class CacheShardLogs implements CacheOnLogs {
   /** Whether `#sums` has been replayed and accepts writes. */
   #areSumsOpen = false;
   #turn: Promise<void> = Promise.resolve();
-  /** The end of the latest pause that began while the shard was not served. */
+  /** Resolves when all pauses that began while the shard was not served have ended. */
   #pauseEnd: Promise<void> | null = null;
 
-  /** Opens nothing yet. */
+  /** Does not open the logs yet. */
   constructor(options: DurableCachesOptions, key: ShardKey) {
     this.#options = options;
     this.#key = key;
@@ -53,7 +54,8 @@ export class CacheShardLogs implements CacheOnLogs {
   lead({ cache, counters, isLed }: LedCache): Promise<void> {
     return this.#inTurn(async () => {
       const [values, sums] = [this.#valuesOn(cache.log), this.#sumsOn(counters.log)];
-      // A generation may start while the logs are read, and writes have to follow its record.
+      // A new generation may start while the logs are replayed. Writes must come after its
+      // generation-start record, so repeat until no pause is pending.
       do {
         const pauseEnd = this.#pauseEnd;
         this.#pauseEnd = null;
@@ -85,7 +87,7 @@ export class CacheShardLogs implements CacheOnLogs {
     if (this.#counters !== null) return this.#counters;
     const opening = this.#openCounters();
     this.#counters = opening;
-    // The next request tries again.
+    // If opening fails, the next request tries again.
     opening.catch(() => this.#counters = null);
     return opening;
   }

@@ -1,4 +1,4 @@
-// The logs of a cache shard while a leadership begins.
+// How the logs of a cache shard behave while this broker becomes its leader.
 
 import { assertEquals } from "@std/assert";
 import { localCommitter, LogStore, SimulatedDisk, Throttle, ValueMemory } from "@felix/storage";
@@ -26,6 +26,6 @@ Deno.test("a cache is not served while a newer generation start is pending", asy
   assertEquals(shard.served, null);
   resume();
   await leading;
-  // This waits until the log's end has been applied, generation start included.
+  // `leave` waits until the whole log has been applied, including the generation-start record.
   await shard.leave(false);
 });

@@ -28,7 +28,7 @@ import { identityOf, LOGS_ON_DISK, shardKeysOf } from "./shard_keys.ts";
 
 export type { CatalogShard };
 
-/** What one broker serves. */
+/** The tenants, streams and caches that one broker serves. */
 export interface Catalog {
   /** Ids of the tenants that exist. */
   readonly tenants: ReadonlySet<string>;
@@ -36,15 +36,15 @@ export interface Catalog {
   readonly caches: CacheRegistry;
   /** Consumer groups of durable streams; `null` without storage. */
   readonly groups: DurableGroups | null;
-  /** The retention and cleanup policy of its streams. */
+  /** Looks up the retention and cleanup policy of a stream. */
   readonly shards: Pick<ServedShards, "policyOf">;
-  /** Backup and restore of its shards; `null` or absent: nothing is stored. */
+  /** Backup and restore of shards; `null` or absent if the broker has no storage. */
   readonly backups?: ShardBackups | null;
 }
 
 /** What applying a catalog file did. */
 export interface CatalogChange {
-  /** Names as `stream t1/default/events`. */
+  /** The added streams and caches, each formatted like `stream t1/default/events`. */
   readonly added: readonly string[];
   readonly removed: readonly string[];
   /** Refused definitions, each with the reason. */
@@ -64,15 +64,17 @@ export interface CatalogOptions {
   readonly groupEnvironment?: Omit<GroupEnvironment, "wallMs" | "jobs">;
   /** Memory for delayed jobs, job ids and schedules, in bytes; default 512 MiB. */
   readonly jobMemoryBytes?: number;
-  /** Whether group journals may be converted to the unified format; absent: they may. */
+  /** Whether group journals may be converted to the unified format. Default: true. */
   readonly mayConvertJournals?: () => boolean;
-  /** Whether journals may get the format that has a record of every job; default: they may. */
+  /** Whether journals may be upgraded to the format with a record per job. Default: true. */
   readonly mayRecordJobs?: () => boolean;
   /** Default retention for each shard of a durable stream. */
   readonly retention?: RetentionPolicy;
   /** Whether this broker serves a shard; absent: it serves them all. */
   readonly serves?: (shard: CatalogShard) => boolean;
-  /** Whether replication opens and closes a shard's logs; default: it does not. */
+  /**
+   * Whether replication, rather than the catalog, opens and closes a shard's logs. Default: false.
+   */
   readonly isCopied?: (shard: CatalogShard) => boolean;
 }
 

@@ -7,7 +7,7 @@ import type { CacheDefinition, StreamDefinition } from "../core/mod.ts";
 export interface ListedStream extends StreamDefinition {
   /** Retention per shard of a durable stream; the broker's default fills in absent limits. */
   readonly retention?: RetentionPolicy;
-  /** Its cleanup policy is `compact`: it keeps every record, whatever its retention. */
+  /** Whether the cleanup policy is `compact`. Such a stream is exempt from retention. */
   readonly isCompact?: boolean;
 }
 
@@ -23,13 +23,15 @@ export interface CatalogFile {
   readonly replaces?: Pick<CatalogFile, "streams" | "caches">;
   /** Deleted since the previous list. Their files are removed too. */
   readonly deleted?: readonly (StreamDefinition | CacheDefinition)[];
-  /** Each tenant of this list and all later ones gets the hidden cache of Kafka groups. */
+  /**
+   * Gives each tenant, in this list and all later ones, the hidden cache that stores Kafka groups.
+   */
   readonly enablesKafka?: true;
   /** The file is blank, as opposed to listing nothing. */
   readonly isBlank?: true;
 }
 
-/** A catalog file that cannot be used; the message is one line and names the place. */
+/** A catalog file is invalid. The message is one line and gives the location of the error. */
 export class CatalogError extends Error {
   override readonly name = "CatalogError";
   /** Stable code of this class. */

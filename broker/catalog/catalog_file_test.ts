@@ -26,7 +26,7 @@ Deno.test("a compact stream and an unlimited bound are exempt from the default r
   ]);
 });
 
-Deno.test("with the Kafka listener, every tenant of every list has the hidden cache", () => {
+Deno.test("with the Kafka listener enabled, every tenant gets the hidden group cache", () => {
   const catalog = freshCatalog();
   const tenants = () => catalog.caches.list().map(({ definition }) => definition.tenant);
   const empty = { streams: [], caches: [] };

@@ -1,4 +1,4 @@
-// Catalog files: what they list, what is refused with its path, and what applying one changes.
+// Catalog files: parsing, errors and the paths they report, and the effects of applying a file.
 
 import { assertEquals, assertStrictEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { LogStore, SimulatedDisk } from "@felix/storage";
@@ -102,7 +102,7 @@ Deno.test("an alias bomb is refused", () => {
   assertThrows(() => parseCatalog(levels.join("\n")), CatalogError);
 });
 
-Deno.test("applying adds what is new, removes what is gone, keeps what stays", async () => {
+Deno.test("applying a catalog adds new entries and removes only unlisted ones", async () => {
   const catalog = freshCatalog();
   const first = await catalog.apply(parseCatalog(YAML));
   assertEquals(first.added, [
@@ -210,7 +210,7 @@ Deno.test("a retention limit that a stream does not set defaults to the broker's
   await store.close();
 });
 
-Deno.test("retention applies from a log's first record, also if placed later", async () => {
+Deno.test("retention applies from the first record, also on a shard assigned later", async () => {
   const here = new Set([0]);
   const disk = new SimulatedDisk();
   const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 0, owner: "test" });

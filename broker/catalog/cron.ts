@@ -1,4 +1,4 @@
-// When a schedule ticks (spec/jobs.md §3).
+// Computes when a job schedule fires (spec/jobs.md §3).
 
 import { Cron, CronPattern } from "croner";
 import { GroupRefused, NEVER_MS, type TickRule } from "../core/mod.ts";
@@ -19,7 +19,7 @@ export function nextTick({ cron, time_zone, every_ms }: TickRule, afterMs: numbe
     }
     return (Math.floor(afterMs / every_ms) + 1) * every_ms;
   }
-  // The library would take a date, too.
+  // Reject `:`, because the cron library would also accept a date as a pattern.
   if (cron!.length > MAX_PATTERN_LENGTH || cron!.includes(":")) refuse("not a cron pattern");
   const timezone = time_zone ?? "UTC";
   if (!isZone(timezone)) refuse("unknown time zone; use an IANA name such as Europe/Berlin");
@@ -31,8 +31,9 @@ export function nextTick({ cron, time_zone, every_ms }: TickRule, afterMs: numbe
 }
 
 /**
- * A pattern for every hour follows elapsed time through a clock change; any other names local
- * times. The library decides that by the spelling, so wildcards and steps are written as lists.
+ * Across a daylight-saving change, a pattern that matches every hour follows elapsed time; any
+ * other pattern denotes local wall-clock times. The library decides this from the pattern's syntax,
+ * so wildcards and steps are expanded to lists.
  */
 function cronOf(pattern: string, timezone: string): Cron {
   // This allows a step after a single value, such as `0/15`.

@@ -13,29 +13,29 @@ function ticks(cron: string, from: string, count: number, time_zone = "Europe/Be
   });
 }
 
-Deno.test("a local time that spring skips fires once, at the end of the gap", () => {
+Deno.test("a local time skipped by daylight saving fires once, at the end of the gap", () => {
   // 02:00 becomes 03:00 at 01:00 UTC.
   const expected = ["03-28T01:30", "03-29T01:00", "03-30T00:30"];
   assertEquals(ticks("30 2 * * *", "2026-03-28T00:00Z", 3), expected);
   assertEquals(ticks("30 2 * * *", "2026-03-29T01:10Z", 1), ["03-30T00:30"]);
 });
 
-Deno.test("a local time that autumn repeats fires once", () => {
+Deno.test("a local time repeated by daylight saving fires once", () => {
   // 03:00 becomes 02:00 at 01:00 UTC.
   const expected = ["10-24T00:30", "10-25T00:30", "10-26T01:30"];
   assertEquals(ticks("30 2 * * *", "2026-10-24T00:00Z", 3), expected);
-  // Asked during the repeated hour, as a new leader may.
+  // Compute the next tick from within the repeated hour, as a new leader might.
   assertEquals(ticks("30 2 * * *", "2026-10-25T01:10Z", 1), ["10-26T01:30"]);
 });
 
-Deno.test("a pattern for every hour follows elapsed time through both changes", () => {
+Deno.test("an hourly pattern follows elapsed time through both daylight-saving changes", () => {
   for (const day of ["03-29", "10-25"]) {
     const expected = ["00:30", "01:00", "01:30", "02:00", "02:30"].map((at) => `${day}T${at}`);
     assertEquals(ticks("*/30 * * * *", `2026-${day}T00:00Z`, 5), expected);
   }
 });
 
-Deno.test("lists, ranges and steps name local times too, unless they cover every hour", () => {
+Deno.test("lists, ranges and steps denote local times, unless they cover every hour", () => {
   const rows: [string, string, string][] = [
     ["30 2,14 * * *", "03-29T01:00 03-29T12:30", "10-25T00:30 10-25T13:30"],
     ["0 2-4 * * *", "03-29T01:00 03-29T02:00", "10-25T00:00 10-25T02:00"],

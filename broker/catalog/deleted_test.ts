@@ -43,7 +43,7 @@ async function fill(catalog: ListedCatalog, store: LogStore): Promise<void> {
   await (await logs![0]!.counters()).add("sum", 5n);
 }
 
-/** Records, values and sums that there are. */
+/** The stream records, cache values and counters that currently exist. */
 async function found(catalog: ListedCatalog, store: LogStore): Promise<unknown[]> {
   const { tail } = await recordsOf(store, catalog.streams.find("t1", "ns", "jobs")!.shards[0]!);
   const { logs } = catalog.caches.find("t1", "ns", "kv")!;

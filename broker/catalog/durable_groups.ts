@@ -1,6 +1,6 @@
 // The consumer groups of durable streams. A shard's journal is created by its first group request.
-// Rule: a journal that exists is reconciled with the stream's log before anything is appended to
-// that log, because a cursor past its end would skip the new records.
+// Invariant: an existing journal is reconciled with the stream's log before anything is appended to
+// that log, because a cursor past the log's end would skip the new records.
 
 import { localCommitter, shardLabel, StorageError } from "@felix/storage";
 import type {
@@ -25,18 +25,18 @@ import { unlimitedQueueCheck } from "./unlimited_queues.ts";
 /** Dependencies of `DurableGroups`. */
 export interface DurableGroupsOptions {
   readonly store: LogStore;
-  /** For the journals. */
+  /** Resources shared by the journals' logs. */
   readonly logs: CacheEnvironment;
   readonly groups: GroupEnvironment;
   /** Whether replication, rather than this class, closes a shard's logs. */
   readonly isCopied: (shard: ShardKey) => boolean;
   /** Whether journals may be converted to the unified format. */
   readonly mayConvert: () => boolean;
-  /** Whether journals may get the format that has a record of every job. */
+  /** Whether journals may be upgraded to the format with a record per job. */
   readonly mayRecord: () => boolean;
 }
 
-/** Requests wait while their shard is handed over. */
+/** Blocks group requests while their shard is handed over to another leader. */
 interface Hold {
   readonly waited: Promise<void>;
   end(): void;
@@ -44,9 +44,11 @@ interface Hold {
 
 /** How the journal of a served shard is replicated. */
 interface Replicated {
-  /** `null`: the shard has had no follower so far. */
+  /** `null` if the shard has never had a follower. */
   leader: JournalLeader | null;
-  /** How to hold back writes to each log that the journal has open. */
+  /**
+   * For each open log of the journal, a function that pauses writes and returns a resume function.
+   */
   pause: Partial<Record<JournalLogName, () => () => void>>;
   /** Resolves when a log may be written again. */
   readonly paused: Record<JournalLogName, Promise<void>>;
@@ -137,11 +139,11 @@ export class DurableGroups {
     const opening = this.existing(shard);
     if (!(opening instanceof Promise)) return;
     log.pause();
-    // A journal that does not open fails group requests, and no publish.
+    // If the journal fails to open, group requests fail but publishes continue.
     void opening.catch(() => {}).then(() => log.proceed());
   }
 
-  /** Holds back writes to a log of a shard's journal until the result is called. */
+  /** Pauses writes to one log of a shard's journal. Returns a function that resumes them. */
   pause(shard: StreamShard, name: JournalLogName): () => void {
     const { pause, paused } = this.#replicationOf(shard);
     if (pause[name] !== undefined) return pause[name]();
@@ -195,7 +197,7 @@ export class DurableGroups {
   }
 
   async #close(shard: StreamShard, opening: ShardGroups | Promise<ShardGroups>): Promise<void> {
-    // Stop writing synchronously: the logs may belong to a follower from the next turn on.
+    // Stop writing synchronously: by the next event-loop turn, this broker may be a follower.
     if (opening instanceof ShardGroups) opening.jobs.close();
     try {
       await (await opening).close();
@@ -263,7 +265,10 @@ export class DurableGroups {
   }
 }
 
-/** Commits through the shard's current leader, which it may get while the journal is open. */
+/**
+ * Commits through the shard's journal leader if there is one, otherwise locally. This is decided
+ * per call, because a shard may become replicated while its journal is open.
+ */
 function committerOf(replicated: Replicated, name: JournalLogName, log: SegmentLog): LogCommitter {
   const own = localCommitter(log);
   const current = (): LogCommitter => replicated.leader?.committer(name) ?? own;

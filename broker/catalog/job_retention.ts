@@ -6,7 +6,10 @@ import type { LogStore, SegmentLog, ShardKey } from "@felix/storage";
 import { checkpointIn, firstJobIn, floorIn } from "../core/mod.ts";
 import type { GroupEnvironment, ShardGroups } from "../core/mod.ts";
 
-/** How long a pass waits for jobs to be copied; one shard without a quorum must not stop it. */
+/**
+ * How long a retention pass waits for live jobs to be copied forward in the log. A shard without a
+ * quorum must not block the pass.
+ */
 const MOVE_WAIT_MS = 5000;
 
 /** Dependencies of `guardJobs`. */
@@ -19,9 +22,9 @@ export interface JobRetentionOptions {
   readonly groupsOf: (shard: ShardKey) => ShardGroups | undefined;
 }
 
-/** Installs the hooks of `store`. */
+/** Installs the retention hooks on `store` that protect unfinished jobs. */
 export function guardJobs({ store, after, isReplicated, groupsOf }: JobRetentionOptions): void {
-  /** By journal, an offset below which it has no checkpoint. */
+  /** For each journal, an offset below which the journal is known to have no checkpoint. */
   const searched = new WeakMap<SegmentLog, number>();
 
   store.policyOf = async (key, log, policy) => {
@@ -51,9 +54,9 @@ export function guardJobs({ store, after, isReplicated, groupsOf }: JobRetention
     const journal = store.find("groups", key);
     if (journal === null && store.has("groups", key)) return 0;
     const floor = journal && await floorIn(journal);
-    // A follower may have received the jobs and not yet their journal.
+    // A follower may have received job records before the journal entries that track them.
     if (floor === null) return hasHeaders && isReplicated(key) ? firstJobIn(log, until) : until;
-    // The floor may depend on job copies and acks that are not fsynced yet.
+    // The retention floor may depend on job copies and acks that are not fsynced yet.
     await journal!.flush();
     return floor;
   };

@@ -9,7 +9,7 @@ import { identityOf } from "./shard_keys.ts";
 export interface RefusedChange {
   readonly name: string;
   readonly error: string;
-  /** The disk was the cause, so the same definition may be accepted later. */
+  /** The cause was a storage error, so the same definition may be accepted later. */
   readonly isTransient?: boolean;
 }
 

@@ -1,5 +1,5 @@
-// Reads a catalog file (YAML). Rule: an unknown key, a missing name, a name twice or a value out of
-// range is refused with its path; a key without a value is as good as none.
+// Parses a catalog file (YAML). An unknown key, a missing or duplicate name, or a value out of
+// range is refused with its path. A key without a value is treated as absent.
 
 import { isHiddenNamespace } from "@felix/service";
 import { parse } from "yaml";

@@ -36,7 +36,7 @@ async function publish(shard: StreamShard, ...texts: string[]): Promise<void> {
 }
 
 for (const when of ["listed", "placed"] as const) {
-  Deno.test(`a cursor past the end skips no job if a producer is back first: ${when}`, async () => {
+  Deno.test(`a cursor past the log's end skips no newly published job: ${when}`, async () => {
     const before = await start();
     await publish(before.shard, "0", "lost", "lost");
     await (await before.group()).seek("latest", false);
@@ -62,7 +62,7 @@ for (const when of ["listed", "placed"] as const) {
 
 Deno.test("the live offset ignores trailing trim and generation-start records", async () => {
   const trim = { kind: RecordKind.trim, payload: encodeTrimBody({ before: 1, headers: null }) };
-  // Trim, generation start, event, segment roll.
+  // Each letter is one step: `t` a trim, `g` a generation start, `e` an event, `r` a segment roll.
   for (
     const steps of ["tt", "ttt", "gg", "tgt", "gtgtg", "trtrgr", "tget", "tte", "t".repeat(70)]
   ) {

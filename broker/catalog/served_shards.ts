@@ -12,11 +12,11 @@ export interface CatalogShard extends ShardKey {
   readonly kind: "stream" | "cache";
 }
 
-/** What a stream keeps. */
+/** The retention and cleanup policy of a stream. */
 export interface StreamPolicy {
   /** Includes the broker's defaults; an absent limit is unlimited. */
   readonly retention: RetentionPolicy;
-  /** Its cleanup policy is `compact`, so it has no limits. */
+  /** Whether the cleanup policy is `compact`, which exempts the stream from retention limits. */
   readonly isCompact: boolean;
 }
 
@@ -58,8 +58,9 @@ export class ServedShards {
   }
 
   /**
-   * Opens the log of a shard that is about to be served. A producer's batch that a crash tore is
-   * removed, because the producer resends all of it; for a replicated shard the election does that.
+   * Opens the log of a shard that is about to be served. A producer batch that a crash left
+   * incomplete is truncated, because the producer resends all of it. For a replicated shard, leader
+   * election does this instead.
    */
   async openLog(key: ShardKey, retention?: RetentionPolicy): Promise<SegmentLog | null> {
     const log = await this.#store?.openLog("streams", key, retention) ?? null;
@@ -113,7 +114,7 @@ export class ServedShards {
     this.#groups?.serve(shard, journal);
   }
 
-  /** Serves a replicated cache shard after reading its logs, if this broker still leads it then. */
+  /** Replays a replicated cache shard's logs, then serves it if this broker is still its leader. */
   async leadCache(key: ShardKey, led: LedCache): Promise<void> {
     const cache = this.#findCache(key);
     const logs = cache?.logs?.[key.shard];
@@ -162,8 +163,8 @@ export class ServedShards {
   }
 
   /**
-   * Makes the writers and workers of a stream's shard wait until the result is called, for up to
-   * `maxMs`: another broker is about to lead it.
+   * Blocks the publishers and workers of a stream shard during a leadership handover, until the
+   * returned function is called or `maxMs` has passed.
    */
   hold(held: ShardKey, maxMs: number): () => void {
     const shard = this.#find(held);

@@ -1,6 +1,6 @@
 // Takes snapshots of the shards that a broker serves, and installs logs from a backup
-// (spec/backup.md §3, §4). Rules: all logs of a shard are cut in one turn, so a snapshot is a state
-// that a crash could have left; a restore never replaces a record.
+// (spec/backup.md §3, §4). Rules: all logs of a shard are snapshotted in one event-loop turn, so
+// the snapshot is a state that a crash could have left; a restore never replaces a record.
 
 import type { IncomingLog, LogKind, LogSnapshot, LogStore, ShardKey } from "@felix/storage";
 import type { RetentionPolicy } from "@felix/storage";
@@ -33,15 +33,15 @@ export class ShardBackups {
   }
 
   /**
-   * Snapshots of a shard's logs, which hold everything that was acknowledged before the call;
-   * `null`: the shard is not served here. @throws {CommitUnknownError} another broker may lead it
+   * Snapshots a shard's logs, including everything acknowledged before the call. Returns `null` if
+   * the shard is not served here. @throws {CommitUnknownError} another broker may be the leader
    */
   async snapshot(shard: CatalogShard): Promise<Map<LogKind, LogSnapshot> | null> {
     const [shards, store] = [this.#shards, this.#store];
     if (!shards.isServed(shard)) return null;
     await this.#confirmLeadership(shard);
     const kinds = LOGS_ON_DISK[shard.kind];
-    // Journals and counters are opened at their first use, which may not have come yet.
+    // Journals and counter logs are opened lazily, so they may exist on disk without being open.
     for (const kind of kinds) {
       if (shards.isServed(shard) && store.has(kind, shard)) await store.openLog(kind, shard);
     }
@@ -78,7 +78,7 @@ export class ShardBackups {
     return true;
   }
 
-  /** Starts to rebuild one log of a shard, whose oldest record is `base`. */
+  /** Starts restoring one log of a shard. `base` is the offset of the log's oldest record. */
   receive(shard: CatalogShard, kind: LogKind, base: number): Promise<IncomingLog> {
     const retention = kind === "streams" ? this.retentionOf(shard) : {};
     return this.#store.receiveLog(kind, shard, base, retention);

@@ -4,7 +4,7 @@
 import type { LogKind, ShardKey } from "@felix/storage";
 import type { CacheDefinition, StreamDefinition } from "../core/mod.ts";
 
-/** The logs that a shard may have. The main one is last, and is removed or installed last. */
+/** The kinds of log that a shard may have. The main log is listed, removed and installed last. */
 export const LOGS_ON_DISK: Readonly<Record<"stream" | "cache", readonly LogKind[]>> = {
   stream: ["groups", "dead-letters", "streams"],
   cache: ["counters", "caches"],

@@ -1,5 +1,5 @@
-// Warns of queues whose finished jobs nothing removes (spec/operations.md §9.3).
-// Rule: one warning per queue, and another only after it was below the threshold again.
+// Warns about queues that have no retention and so accumulate finished jobs (spec/operations.md
+// §9.3). Each queue gets one warning, and another only after it has dropped below the threshold.
 
 import type { StreamDefinition } from "../core/mod.ts";
 
@@ -7,7 +7,10 @@ const WARN_BYTES = 1024 ** 3;
 
 type Names = Pick<StreamDefinition, "tenant" | "namespace" | "stream">;
 
-/** Returns the check, which takes the bytes of finished jobs without a limit by stream. */
+/**
+ * Returns the check. Its argument is, per stream, the bytes of finished jobs that have no
+ * retention.
+ */
 export function unlimitedQueueCheck(
   warn: (what: string) => void,
 ): (bytesByStream: ReadonlyMap<Names, number>) => void {

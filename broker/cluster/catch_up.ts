@@ -1,5 +1,5 @@
-// Holds back a started broker's readiness until its replicas are in sync (spec/operations.md §12),
-// so that a rolling restart does not stop the next broker too early. Rule: the wait always ends.
+// Delays a starting broker's readiness until its replicas are in sync (spec/operations.md §12), so
+// that a rolling restart does not stop the next broker too early. The wait is always bounded.
 
 import type { Logger } from "@felix/service";
 import { type ControlPlane, ControlPlaneError } from "./control_plane/control_plane_client.ts";
@@ -34,7 +34,7 @@ export async function awaitCatchUp(options: CatchUpOptions, signal: AbortSignal)
     } catch (error) {
       if (!(error instanceof ControlPlaneError)) throw error;
       reason = error.message;
-      // A control plane of an earlier release.
+      // Control planes of earlier releases do not have this route.
       if (error.status === 404) break;
     }
   }

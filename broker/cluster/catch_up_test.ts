@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import { awaitCatchUp } from "./catch_up.ts";
 import { ControlPlaneError } from "./control_plane/control_plane_client.ts";
 
-/** The time at which the wait ends, and its log level; the last answer repeats. */
+/** Returns when the wait ended and the level at which that was logged. The last answer repeats. */
 async function outcome(...answers: (number | ControlPlaneError)[]): Promise<[number, string]> {
   let [nowMs, level] = [0, ""];
   const ask = <Answer>(): Promise<Answer> => {

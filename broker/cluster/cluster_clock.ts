@@ -1,20 +1,23 @@
-// The time that a cluster member uses (spec/controlplane.md §7.8): its wall clock while that agrees
-// with the majority of the brokers. Rule: a step of the wall clock is not believed before the
-// majority has confirmed it, so that no timer fires and nothing expires early.
+// The clock of a cluster member (spec/controlplane.md §7.8): its wall clock, as long as that agrees
+// with the majority of the brokers. Rule: a jump of the wall clock is ignored until the majority
+// confirms it, so that no timer fires and nothing expires early.
 
 import type { Logger } from "@felix/service";
 import { elapsedMs, type Instant } from "./lease.ts";
 
-/** A larger step or offset is a wrong clock. */
+/** A clock that jumps or differs from the majority by more than this is considered wrong. */
 const TOLERANCE_MS = 5000;
-/** How long an offset must last: when all clocks are corrected, one of them changes first. */
+/**
+ * How long an offset must persist before the clock is declared wrong. When all clocks are being
+ * corrected, one of them inevitably changes first.
+ */
 const CONFIRM_MS = 2000;
-/** A slower heartbeat measures its own delay rather than the clock. */
+/** Heartbeats slower than this are ignored: they would measure latency rather than clock offset. */
 const MAX_ROUND_TRIP_MS = 1500;
 /** How long a starting broker waits for its first comparison. */
 const FIRST_CHECK_MS = 5000;
 
-/** The time of a broker. */
+/** A broker's source of wall-clock time. */
 export interface BrokerClock {
   /** Milliseconds since the Unix epoch. */
   readonly nowMs: () => number;
@@ -26,7 +29,7 @@ export interface BrokerClock {
 export const SYSTEM_CLOCK: BrokerClock = { nowMs: () => Date.now(), isTrusted: () => true };
 
 /**
- * `doubted`: the wall clock has stepped, or has only just begun to differ from the majority.
+ * `doubted`: the wall clock has jumped, or has only just begun to differ from the majority.
  * `wrong`: the majority has confirmed that it differs.
  */
 export type ClockState = "right" | "doubted" | "wrong";
@@ -39,7 +42,7 @@ export class ClusterClock implements BrokerClock {
   readonly #log: Logger;
   /** The trusted time minus the monotonic time. */
   #baseMs: number;
-  /** The wall clock at the last check, if that found it right; otherwise `NaN`. */
+  /** The wall-clock time of the last check if the clock was correct then; otherwise `NaN`. */
   #checkedMs: number;
   /** Monotonic time since which every comparison has found an offset. */
   #differsSinceMs = Infinity;
@@ -60,7 +63,8 @@ export class ClusterClock implements BrokerClock {
     const wallMs = this.#wallMs();
     if (Math.abs(wallMs - this.#checkedMs) <= TOLERANCE_MS) return wallMs;
     const offsetMs = this.check();
-    // In doubt either clock may be at fault, and the earlier time does no harm.
+    // While the state is `doubted`, either time may be wrong, so use the earlier one, which is
+    // safe.
     const usesWallClock = this.state === "right" || (this.state === "doubted" && offsetMs < 0);
     return usesWallClock ? this.#wallMs() : Math.floor(this.#baseMs + this.#monotonicMs());
   };
@@ -74,7 +78,10 @@ export class ClusterClock implements BrokerClock {
     this.#uncheckedUntilMs = this.#monotonicMs() + FIRST_CHECK_MS;
   }
 
-  /** Looks for a step; call it at least once a second. Returns how far the wall clock is ahead. */
+  /**
+   * Detects a clock jump and returns how many milliseconds the wall clock is ahead of the trusted
+   * time. Call it at least once a second.
+   */
   check(): number {
     const wallMs = this.#wallMs();
     const offsetMs = wallMs - this.#monotonicMs() - this.#baseMs;
@@ -90,8 +97,8 @@ export class ClusterClock implements BrokerClock {
   }
 
   /**
-   * Takes the response to a heartbeat: how far the wall clock was ahead of the majority when it was
-   * `sent`. `null`: no majority agrees. `undefined`: the control plane compares no clocks.
+   * Applies a heartbeat response. `offsetMs` is how far the wall clock was ahead of the majority at
+   * `sent`; `null` if no majority agrees, `undefined` if the control plane does not compare clocks.
    */
   compare(sent: Instant, offsetMs: number | null | undefined): void {
     const now = { wallMs: this.#wallMs(), monotonicMs: this.#monotonicMs() };
@@ -105,7 +112,9 @@ export class ClusterClock implements BrokerClock {
     if (now.monotonicMs - this.#differsSinceMs >= CONFIRM_MS) this.#become("wrong", errorMs);
   }
 
-  /** A wrong clock has to come closer than the tolerance, so that it does not flap. */
+  /**
+   * A clock marked as wrong must come within half the tolerance, so that the state does not flap.
+   */
   #isTolerated(offsetMs: number): boolean {
     return Math.abs(offsetMs) <= (this.state === "wrong" ? TOLERANCE_MS / 2 : TOLERANCE_MS);
   }

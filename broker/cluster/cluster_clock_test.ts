@@ -1,4 +1,4 @@
-// A member's clock follows the majority, and never runs ahead of it after a step.
+// A member's clock follows the majority, and never runs ahead of it after a clock jump.
 
 import { silentLog } from "@felix/service";
 import { assertEquals } from "@std/assert";
@@ -18,7 +18,7 @@ function machine(offsetMs = 0) {
     time.monotonicMs += roundTripMs;
     clock.compare(sent, answer);
   };
-  /** Its state, how far `nowMs` is from the true time, and whether it is trusted. */
+  /** The clock's state, how far `nowMs` is from the true time, and whether it is trusted. */
   const seen = () => {
     const errorMs = clock.nowMs() - START_MS - time.monotonicMs;
     return [clock.state, errorMs, clock.isTrusted()];
@@ -50,7 +50,7 @@ Deno.test("a clock that is wrong from the start is never used for expiry", () =>
   }
 });
 
-Deno.test("a clock step counts if most brokers made it, or none can confirm it", () => {
+Deno.test("a clock step is accepted if most brokers made it, or none can compare", () => {
   for (const answer of [0, undefined]) {
     const { time, beat, seen } = machine();
     time.offsetMs = HOUR_MS;

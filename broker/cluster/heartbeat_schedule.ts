@@ -12,7 +12,10 @@ export interface HeartbeatTimes {
   readonly expiryTimeoutMs: number;
 }
 
-/** Milliseconds until the next heartbeat after `failures` in a row; `chance` is from 0 to 1. */
+/**
+ * Milliseconds until the next heartbeat after `failures` consecutive failures. `chance` is a random
+ * number from 0 to 1, for jitter.
+ */
 export function heartbeatDelayMs(times: HeartbeatTimes, failures: number, chance: number): number {
   const { heartbeatIntervalMs, expiryTimeoutMs } = times;
   const ceilingMs = Math.min(LONGEST_RETRY_MS, usableLeaseMs(expiryTimeoutMs) / 5);
@@ -22,7 +25,7 @@ export function heartbeatDelayMs(times: HeartbeatTimes, failures: number, chance
   return delayMs * (1 + 0.2 * chance);
 }
 
-/** Milliseconds after which a heartbeat is given up. */
+/** Timeout of a heartbeat request, in milliseconds. */
 export function heartbeatTimeoutMs(expiryTimeoutMs: number): number {
   return usableLeaseMs(expiryTimeoutMs) / 4;
 }

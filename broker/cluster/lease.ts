@@ -1,7 +1,7 @@
 // The broker's membership lease (spec/controlplane.md §10). Rules: a lease starts when the accepted
 // heartbeat was sent, not when its response arrived; uncertainty about time only shortens it.
 
-/** A moment on both clocks, in milliseconds. */
+/** A point in time, read from both the monotonic and the wall clock, in milliseconds. */
 export interface Instant {
   /** Never goes back, and may stand still while the host sleeps. */
   readonly monotonicMs: number;
@@ -19,13 +19,13 @@ export function usableLeaseMs(expiryTimeoutMs: number): number {
   return expiryTimeoutMs - expiryTimeoutMs / 4;
 }
 
-/** An answered heartbeat of the current registration. */
+/** The control plane's response to a heartbeat of the current registration. */
 export interface HeartbeatAnswer {
   readonly lifecycle: string;
   readonly expiryTimeoutMs: number;
 }
 
-/** What to do after a response: continue, register again, or stay out permanently. */
+/** What the broker does after a response: continue, register again, or leave permanently. */
 export type Membership = "member" | "register" | "stay_out";
 
 /** The lease of one broker. It starts invalid. */

@@ -7,7 +7,7 @@ import { type Instant, Lease } from "./lease.ts";
 const at = (monotonicMs: number, wallMs = monotonicMs): Instant => ({ monotonicMs, wallMs });
 const LIVE = { lifecycle: "live", expiryTimeoutMs: 15_000 };
 
-Deno.test("lease: it begins when the heartbeat was sent", () => {
+Deno.test("lease: it starts when the heartbeat was sent, not when it was answered", () => {
   const lease = new Lease();
   assert(!lease.isValid(at(0)));
   assertEquals(lease.answer(at(1000), at(4000), LIVE), "member");
@@ -49,7 +49,7 @@ Deno.test("lease: a broker that is no longer live gives it up at once", () => {
   }
 });
 
-Deno.test("heartbeats: they spread, and failures are retried within the lease", () => {
+Deno.test("heartbeats: they are jittered, and failures are retried within the lease", () => {
   const times = { heartbeatIntervalMs: 5000, expiryTimeoutMs: 15_000 };
   assertEquals([0, 1].map((chance) => heartbeatDelayMs(times, 0, chance)), [5000, 6000]);
   assertEquals([1, 9].map((failures) => heartbeatDelayMs(times, failures, 0)), [2250, 2250]);

@@ -1,6 +1,6 @@
-// Frees the disk of logs that this broker no longer needs (spec/replication.md §13.1). Rule: a log
-// is deleted only on positive evidence: its deletion is in the control plane's feed, or other
-// brokers continue it. One that the control plane merely does not know is reported and left alone.
+// Deletes logs that this broker no longer needs (spec/replication.md §13.1). Rule: a log is deleted
+// only on positive evidence: the control plane's feed records its deletion, or other brokers hold
+// its records. A log that is merely unknown to the control plane is reported and left alone.
 
 import type { Logger } from "@felix/service";
 import { StorageError } from "@felix/storage";
@@ -17,7 +17,7 @@ import type { Ask } from "./metadata/follow_feed.ts";
 
 /** Time between two scans of the data directory. */
 const SCAN_MS = 600_000;
-/** Back-off between two checks whether the new members of a shard have all of it. */
+/** Initial backoff between checks that a shard's new replicas hold all its records. */
 const CHECK_MS = 2000;
 const MAX_CHECK_MS = 300_000;
 
@@ -45,12 +45,12 @@ interface Deletion {
   readonly deleted?: Pick<Resource, "shards" | "incarnation">;
 }
 
-/** The collector of one broker. */
+/** Removes one broker's unneeded logs. */
 export class LogCollector {
   readonly #options: LogCollectorOptions;
-  /** Shards that this broker is a member of. */
+  /** Labels of the shards whose replica set includes this broker. */
   readonly #held = new Set<string>();
-  /** Shards that it has left, and may still have logs of. */
+  /** Shards that are no longer assigned to this broker, but whose logs may still be on disk. */
   readonly #left = new Map<string, CatalogShard>();
   #removing: { readonly label: string; readonly done: Promise<unknown> } | null = null;
   #nextScanMs = 0;
@@ -97,7 +97,7 @@ export class LogCollector {
     }
   }
 
-  /** The next `collect` scans the data directory. */
+  /** Makes the next `collect` scan the data directory. */
   rescan(): void {
     this.#nextScanMs = 0;
   }
@@ -106,7 +106,10 @@ export class LogCollector {
     const { store, map, ask, log } = this.#options;
     const unknown = new Set(store.directories());
     const lives = new Set([...unknown].map((path) => Number(/\.(\d+)$/.exec(path)?.[1] ?? 0)));
-    /** The shards of `resource` that are on disk, which are then accounted for. */
+    /**
+     * Returns the shards of `resource` that are on disk, and removes their directories from
+     * `unknown`.
+     */
     const claim = (resource: Resource): CatalogShard[] =>
       (lives.has(resource.incarnation ?? 0) ? shardsOf(resource) : []).filter((shard) =>
         KINDS[shard.kind].filter((kind) => unknown.delete(store.directoryOf(kind, shard))).length >
@@ -166,7 +169,7 @@ export class LogCollector {
   async #isContinued(shard: CatalogShard, listed: Assignment & AssignedCopies): Promise<boolean> {
     const { store, map } = this.#options;
     const kind = `${shard.kind}s` as const;
-    // Earlier releases registered no replica, and did not record that a shard was abandoned.
+    // Earlier releases kept no replica registry and did not record abandoned shards, so assume not.
     if (!store.replicas.has(store.directoryOf(kind, shard))) return false;
     if (map.copies?.inspect(shard)?.failure) return false;
     try {

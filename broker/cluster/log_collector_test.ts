@@ -1,4 +1,4 @@
-// Which logs a broker deletes, sets aside or leaves alone once it has no part in their shard.
+// Which logs a broker deletes, sets aside or leaves alone once it is no longer a replica.
 
 import { assertEquals } from "@std/assert";
 import { silentLog } from "@felix/service";
@@ -36,7 +36,10 @@ async function broker(streams = [QUORUM_STREAM], feed: object[] = []) {
     },
   });
   let nowMs = 0;
-  /** Logs in use and logs set aside, after an assignment that its leader may have reported. */
+  /**
+   * Applies an assignment and returns the logs in use and those set aside. `isReported`: whether
+   * the shard's leader has reported its replicas' offsets.
+   */
   const after = async (assigned: Partial<Assignment> | null, isReported = true) => {
     const copies = isReported ? { copies: [{ node_id: "b", durable_offset: 0 }] } : {};
     map.assignments.restore(assigned ? [{ ...assignmentOf("orders", assigned), ...copies }] : []);
@@ -71,7 +74,7 @@ Deno.test("collector: a log that new replicas may lack is set aside", async () =
   }
 });
 
-Deno.test("collector: a directory that awaits its adoption is left alone", async () => {
+Deno.test("collector: a directory listed under another node id is left alone", async () => {
   const { after } = await broker();
   assertEquals(await after({ ...AT_B, stores: { b: "disk" } }), [2, 0]);
 });

@@ -13,15 +13,15 @@ export interface Registration {
   readonly node_id: string;
   /** `IP:port`. */
   readonly advertise_addr: string;
-  /** Where clients reach it, `host:port`. */
+  /** The `host:port` that clients connect to. */
   readonly client_addr: string;
-  /** Where Kafka clients reach it, `host:port`; absent without a listener. */
+  /** The `host:port` that Kafka clients connect to; absent without a Kafka listener. */
   readonly kafka_addr?: string;
   readonly region: string;
   readonly zone?: string;
-  /** Id of its data directory. */
+  /** Id of the broker's data directory. */
   readonly store_id?: string;
-  /** The fleet features that it supports. */
+  /** The fleet features that the broker supports. */
   readonly features: readonly string[];
 }
 
@@ -35,16 +35,18 @@ export interface MembershipOptions {
   readonly registration: Registration;
   readonly counters: MembershipCounters;
   readonly log: Logger;
-  /** Receives the enabled fleet features, with every response, and when its request was sent. */
+  /**
+   * Called after every response with the enabled fleet features and the time the request was sent.
+   */
   readonly onFeatures?: (features: ReadonlySet<string>, sent: Instant) => void;
   /** Receives the cluster's id, with every registration. */
   readonly onClusterId?: (id: string) => void;
-  /** The machine's state, for a heartbeat that is sent now. */
+  /** Returns the machine's health report, to include in a heartbeat. */
   readonly health?: (sent: Instant) => object;
   /** Receives the `clock_offset_ms` of each heartbeat's response. */
   readonly onClock?: (sent: Instant, offsetMs: number | null | undefined) => void;
   readonly now: () => Instant;
-  /** From 0 to 1. */
+  /** Returns a random number from 0 to 1. */
   readonly random: () => number;
   /** Resolves after `ms`, or at once when `signal` is aborted. */
   readonly sleep: (ms: number, signal: AbortSignal) => Promise<void>;
@@ -52,7 +54,7 @@ export interface MembershipOptions {
 
 /** Fields of the responses to both registrations and heartbeats. */
 interface Terms {
-  /** Only in the response to a registration, and not from earlier releases. */
+  /** Present only in the response to a registration. Earlier releases omit it. */
   readonly cluster_id?: string;
   readonly heartbeat_interval_ms: number;
   readonly expiry_timeout_ms: number;
@@ -72,17 +74,20 @@ interface Registered extends Terms {
 export const FIRST_TERMS: Terms = { heartbeat_interval_ms: 5000, expiry_timeout_ms: 15_000 };
 const REGISTER_TIMEOUT_MS = 5000;
 
-/** One broker's membership. */
+/** Maintains one broker's cluster membership. */
 export class Membership {
   readonly lease = new Lease();
   readonly #options: MembershipOptions;
   #terms = FIRST_TERMS;
-  /** Of the newest registration; `null`: there was none. */
+  /** The incarnation of the latest registration; `null` before the first. */
   #incarnation: number | null = null;
-  /** When the last heartbeat or registration that was accepted was sent. */
+  /** The send time of the last accepted heartbeat or registration. */
   #accepted: Instant;
   #suspects: readonly string[] = [];
-  /** A registration replaces them; a heartbeat only adds (spec/controlplane.md §7.6). */
+  /**
+   * The enabled fleet features. A registration replaces the set; a heartbeat only adds to it
+   * (spec/controlplane.md §7.6).
+   */
   #features: ReadonlySet<string> = new Set();
   #beatNow = new AbortController();
 
@@ -96,14 +101,14 @@ export class Membership {
     return elapsedMs(this.#accepted, this.#options.now());
   }
 
-  /** After how many silent milliseconds the control plane declares a broker down. */
+  /** Milliseconds without a heartbeat after which the control plane declares a broker down. */
   get expiryTimeoutMs(): number {
     return this.#terms.expiry_timeout_ms;
   }
 
   /**
-   * The brokers that this one cannot reach now. Any change is sent at once: a stale suspicion would
-   * depose a broker that has come back.
+   * Sets the brokers that this broker cannot reach. A change is reported at once, because a stale
+   * report could depose a leader that has recovered.
    */
   suspect(nodes: readonly string[]): void {
     const isChanged = new Set(nodes).symmetricDifference(new Set(this.#suspects)).size > 0;
@@ -173,7 +178,8 @@ export class Membership {
         });
         return incarnation;
       } catch (error) {
-        // A member that lags does not know the newest keys, and a token file may yet be replaced.
+        // Retry a 401: a lagging control plane instance may lack the newest keys, and the token
+        // file may still be replaced.
         const mayPass = error instanceof ControlPlaneError &&
           (error.status === null || error.status === 401);
         if (!mayPass) throw error;

@@ -8,7 +8,7 @@ import { Membership } from "./membership.ts";
 
 type Reply = readonly [status: number, body: object] | "away";
 
-/** Plays a control plane by script; time passes only in waits. */
+/** Runs against a control plane that gives scripted replies. Time advances only in `sleep`. */
 function play(script: readonly Reply[], log = silentLog) {
   const asked: string[] = [];
   const stopping = new AbortController();
@@ -90,7 +90,7 @@ Deno.test("membership: a broker that was forgotten or declared dead registers ag
   ]);
 });
 
-Deno.test("membership: a newer process with this id, or a refusal, ends it", async () => {
+Deno.test("membership: a broker stops if refused, or if a newer process has its id", async () => {
   const newer = play([registered(1), [409, { code: "conflict" }], "away"]);
   assertEquals((await assertRejects(newer.run, ControlPlaneError)).status, 409);
   assertEquals(newer.membership.lease.isValid({ monotonicMs: 2000, wallMs: 2000 }), false);
@@ -98,7 +98,7 @@ Deno.test("membership: a newer process with this id, or a refusal, ends it", asy
   assertEquals((await assertRejects(refused.run, ControlPlaneError)).status, 403);
 });
 
-Deno.test("membership: a removed broker stays out; a rejected token does not end it", async () => {
+Deno.test("membership: a removed broker does not rejoin; a rejected token is retried", async () => {
   const out = play([registered(1), beat("left"), "away"]);
   await out.run();
   assertEquals(out.asked.length, 2);
@@ -126,7 +126,7 @@ Deno.test("membership: deregistration names the incarnation", async () => {
   assertEquals(asked.at(-1)!.split(" ")[0], "nodes/b1/deregister?incarnation=7");
 });
 
-Deno.test("membership: a token that is not known yet does not end the broker", async () => {
+Deno.test("membership: a token that the control plane does not know yet is retried", async () => {
   const { asked, run } = play([[401, { code: "unauthorized" }], registered(1), "away"]);
   await run();
   assertEquals(asked.map((line) => line.split(" ")[0]), ["nodes", "nodes", "nodes/b1/heartbeat"]);

@@ -1,5 +1,5 @@
-// What a broker reports of its machine with each heartbeat (spec/controlplane.md §7.8). Rule: a
-// change that placement acts on is sent at once.
+// The machine health that a broker reports with each heartbeat (spec/controlplane.md §7.8). A
+// change that affects placement is sent at once.
 
 import type { ReserveStatus } from "@felix/storage";
 import type { ClusterClock } from "./cluster_clock.ts";
@@ -13,9 +13,9 @@ export interface HealthSources {
   readonly clock: ClusterClock;
   /** `null`: there is no data directory, or its free space is unknown. */
   readonly disk: () => ReserveStatus | null;
-  /** When the first of its certificates expires, since the Unix epoch. */
+  /** When the broker's earliest certificate expires, in milliseconds since the Unix epoch. */
   readonly certificateEndMs: () => number | undefined;
-  /** When the CA of its certificate for other brokers expires, since the Unix epoch. */
+  /** When the CA of the broker's peer certificate expires, in milliseconds since the Unix epoch. */
   readonly caEndMs?: () => number;
 }
 
@@ -38,7 +38,10 @@ export function healthReport(sources: HealthSources, wallMs: number): object {
   };
 }
 
-/** Calls `hurry` whenever a heartbeat should not wait, until `signal` is aborted. */
+/**
+ * Watches the clock and the disk until `signal` is aborted, and calls `hurry` whenever a heartbeat
+ * should be sent immediately.
+ */
 export async function watchHealth(
   { clock, disk }: HealthSources,
   hurry: () => void,

@@ -1,5 +1,5 @@
-// Reports the progress of the replicas of this broker's shards to the control plane
-// (spec/replication.md §17). Rules: nothing waits for a report; one that failed is rebuilt from
+// Reports the replication progress of this broker's shards to the control plane
+// (spec/replication.md §17). Nothing ever waits for a report. A failed report is rebuilt from the
 // current state instead of being resent.
 
 import type { Logger } from "@felix/service";
@@ -9,7 +9,7 @@ import type { AssignmentKey } from "./metadata/assignment.ts";
 import type { ControlPlane } from "./control_plane/control_plane_client.ts";
 import { ControlPlaneError } from "./control_plane/control_plane_client.ts";
 
-/** Shards in one request. */
+/** Maximum number of shards in one request. */
 const MAX_SHARDS = 256;
 /** Pause between two requests, so that a burst of changes is sent together. */
 const PAUSE_MS = 100;
@@ -38,7 +38,7 @@ export interface ReplicaReporterOptions {
   readonly sleep: (ms: number, signal: AbortSignal) => Promise<void>;
 }
 
-/** A shard as the request has it. */
+/** The status of one shard, in the request's format. */
 interface ShardStatus extends AssignmentKey {
   readonly generation: number;
   readonly caught_up: readonly string[];
@@ -57,7 +57,7 @@ interface Sent {
   readonly atMs: number;
 }
 
-/** Reports for one broker. */
+/** Sends one broker's replica status reports. */
 export class ReplicaReporter {
   readonly #options: ReplicaReporterOptions;
   /** The last report that was sent, by shard. */
@@ -69,7 +69,10 @@ export class ReplicaReporter {
     this.#options = options;
   }
 
-  /** An unchanged report is repeated after this, so that one failed request does not age it out. */
+  /**
+   * Interval for resending an unchanged report, short enough that one failed request does not make
+   * the report stale.
+   */
   get #repeatMs(): number {
     return this.#options.expiryTimeoutMs() * 2 / 3;
   }

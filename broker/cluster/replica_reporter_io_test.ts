@@ -1,4 +1,4 @@
-// What a broker reports of its replicas, and when.
+// What a broker reports about its replicas, and when.
 
 import { silentLog } from "@felix/service";
 import { assert, assertEquals } from "@std/assert";
@@ -24,7 +24,7 @@ interface Heard {
   readonly shards: readonly { readonly shard: number; readonly [member: string]: unknown }[];
 }
 
-/** A server that answers `status`, and a reporter of `broker/1`; its time passes only by hand. */
+/** A server that responds with `status`, and a reporter for `broker/1` with a manual clock. */
 function play() {
   const heard: Heard[] = [];
   const state = {

@@ -7,7 +7,7 @@ import { suitesToEnforce } from "./cipher_suites.ts";
 
 /** No source of token verification keys is configured. */
 export class NoKeySource extends ConfigError {
-  /** `settings` are the resolved settings that lack one. */
+  /** `settings` are the resolved settings, which name no key source. */
   constructor(readonly settings: ResolvedSettings) {
     super(
       "missing",
@@ -46,7 +46,7 @@ export function checkCombinations(settings: ResolvedSettings): void {
   }
 }
 
-/** Combinations that work and are probably a mistake: one line each. */
+/** Returns a one-line warning for each combination that works but is probably a mistake. */
 export function combinationWarnings(settings: ResolvedSettings): string[] {
   const warnings: string[] = [];
   const keepAlive = settings.number("FELIX_KEEPALIVE_MS");
@@ -299,7 +299,7 @@ function checkPorts(settings: ResolvedSettings): void {
   }
   const last = bind.port + Math.max(...several.map((name) => settings.number(name))) - 1;
   const internal = settings.address("FELIX_INTERNAL_BIND");
-  // Port 0 is any free one.
+  // Port 0 selects any free port, so it cannot conflict.
   const isGiven = settings.isSet("FELIX_INTERNAL_BIND") && internal.port !== 0;
   if (isGiven && internal.port >= bind.port && internal.port <= last) {
     throw conflict(

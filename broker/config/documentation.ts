@@ -53,7 +53,7 @@ added, missing ones are removed, and a changed shard count, routing or durabilit
 logged.
 `;
 
-/** The whole page. */
+/** Returns the Markdown text of docs/configuration.md. */
 export function configurationPage(): string {
   const sections = SECTIONS.map(([title, settings]) =>
     `## ${title}\n\n| Variable | Key | Value | Default | Meaning |\n|---|---|---|---|---|\n` +

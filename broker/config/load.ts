@@ -43,7 +43,7 @@ export interface LoadedConfig {
   readonly resolved: ResolvedSettings;
   /** The file that was read; `null`: none. */
   readonly configPath: string | null;
-  /** Variables that nothing reads. */
+  /** `FELIX_*` environment variables that match no setting. */
   readonly unknown: readonly UnknownVariable[];
   /** Other warnings for the operator. */
   readonly warnings: readonly string[];
@@ -98,7 +98,7 @@ function withoutEffect(resolved: ResolvedSettings, effect: "accepted" | "absent"
     .map(({ setting }) => setting.name);
 }
 
-/** The native QUIC engine has fixed flow control windows. */
+/** The window settings that are set but ignored, because the native QUIC engine's are fixed. */
 function ignoredByEngine(resolved: ResolvedSettings): string[] {
   if (resolved.textOrNull("FELIX_QUIC_ENGINE") === "quiche") return [];
   if (resolved.textOrNull("FELIX_TCP_LISTENER") !== "off") return [];

@@ -6,7 +6,7 @@ import { load, refusal } from "./testing/config_fixture.ts";
 import { loadConfig } from "./load.ts";
 import { SETTINGS } from "./table.ts";
 
-Deno.test("defaults are those of the specification", () => {
+Deno.test("the defaults match the specification", () => {
   const { settings, warnings, unknown, notApplied, absent } = load();
   assertEquals(settings.quicBind, { hostname: "0.0.0.0", port: 5000 });
   assertEquals(settings.metricsBind, { hostname: "0.0.0.0", port: 8080 });
@@ -94,7 +94,7 @@ log:
   assertEquals(settings.pubConnRecvWindow, 32 * 1024 * 1024, "derived");
 });
 
-Deno.test("aliases in their order; --set takes a variable name as well", () => {
+Deno.test("aliases apply in order, and --set also accepts a variable name", () => {
   const alias = load({ env: { FELIX_SUB_QUEUE_CAPACITY: "5", FELIX_CP_URL: "http://cp" } });
   assertEquals(alias.settings.subscriberQueueCapacity, 5);
   assertEquals(alias.settings.controlplaneUrl, "http://cp");
@@ -118,7 +118,7 @@ Deno.test("the pre-auth frame limit is capped; dev mode binds loopback", () => {
   assertEquals(told.settings.metricsBind, { hostname: "0.0.0.0", port: 9 });
 });
 
-Deno.test("RUST_LOG counts only while FELIX_LOG is unset, and is mapped", () => {
+Deno.test("RUST_LOG is mapped to a log level, and applies only if FELIX_LOG is unset", () => {
   const rust = "warn,felix_broker_service=debug,quinn=trace,felix_wire::frame=info";
   assertEquals(load({ env: { RUST_LOG: rust } }).settings.log, "warn,broker=debug,wire=info");
   assertEquals(load({ env: { RUST_LOG: rust, FELIX_LOG: "error" } }).settings.log, "error");
@@ -162,7 +162,7 @@ Deno.test("settings that are set but have no effect are reported", () => {
   assertStringIncludes(warnings[1]!, "FELIX_CLOCK_FAULT_FILE is set");
 });
 
-Deno.test("keep-alive and a missing catalog warn", () => {
+Deno.test("a long keep-alive interval and a missing catalog each cause a warning", () => {
   const { warnings } = load({
     bare: true,
     env: { FELIX_JWKS_FILE: "/k", FELIX_KEEPALIVE_MS: "3000" },

@@ -81,7 +81,7 @@ function valueText(value: unknown): string {
   return typeof value === "string" ? redactUrl(value) : String(value);
 }
 
-/** Replaces user and password of a URL, or of each in a list. */
+/** Redacts the user and password of a URL, or of each URL in a comma-separated list. */
 export function redactUrl(text: string): string {
   return text.split(",").map(redactOne).join(",");
 }

@@ -1,10 +1,10 @@
-// The settings of quotas, and the limits that follow from them for one client (spec/semantics.md
-// §10). Rule: the most specific value wins: principal override, tenant override, then the default.
+// The quota settings, and the resulting limits for one client (spec/semantics.md §10). The most
+// specific value wins: principal override, tenant override, then the default.
 
 import { bytes, COUNT_OR_ZERO, integer, setting } from "@felix/service";
 import type { Kind, Setting, Values } from "@felix/service";
 
-/** The limits of a tenant, and those of each of its principals. */
+/** Whether a limit applies to a tenant as a whole or to each of its principals. */
 export type QuotaScope = "tenant" | "principal";
 
 const SIZE = bytes(0, Number.MAX_SAFE_INTEGER);
@@ -41,7 +41,7 @@ function limitsOf(scope: QuotaScope) {
   };
 }
 
-/** The setting of every limit. */
+/** The setting that defines each limit. */
 export const LIMITS = {
   tenant: {
     ...limitsOf("tenant"),
@@ -143,7 +143,7 @@ export class QuotaPolicy {
   readonly #defaults: QuotaLimits;
   readonly #overrides: ReadonlyMap<string, readonly Override[]>;
 
-  /** @throws {RangeError} if an override list is malformed, which loading settings rules out */
+  /** @throws {RangeError} if an override list is malformed, which validated settings never are */
   constructor(settings: Values<typeof QUOTA_SETTINGS>["quotas"]) {
     const lists = [
       parseList(settings.publishOverrides, publishItem),
@@ -157,7 +157,7 @@ export class QuotaPolicy {
     this.#overrides = Map.groupBy(overrides, ({ target }) => target);
   }
 
-  /** Whether any client has a limit on `member`, or with no argument any limit. */
+  /** Whether the limit `member` is set for any client. Without `member`, whether any limit is. */
   limitsAnyone(member?: keyof QuotaLimits["tenant"]): boolean {
     return hasLimit(this.#defaults, member) ||
       [...this.#overrides.values()].flat().some((each) => isLimit(each.member, each.value, member));

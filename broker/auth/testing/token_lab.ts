@@ -1,5 +1,5 @@
-// For tests of authentication: keys, tokens of every shape, a clock that tests set, a key server
-// that tests script. Nothing here waits for real time.
+// Fixtures for authentication tests: keys, valid and invalid tokens, a fake clock and a scripted
+// key server. Nothing here waits for real time.
 
 import { silentLog } from "@felix/service";
 import { CompactSign, SignJWT } from "jose";
@@ -28,7 +28,7 @@ export async function labKey(kid: string): Promise<LabKey> {
   return { kid, privateKey: keys.privateKey, jwk };
 }
 
-/** Valid claims; a change to `undefined` removes the claim. */
+/** Valid claims with `changes` applied. Setting a claim to `undefined` removes it. */
 export function labClaims(changes: Record<string, unknown> = {}): JWTPayload {
   const claims: Record<string, unknown> = {
     iss: "felix-auth",
@@ -55,7 +55,7 @@ export function labToken(
     .sign(key.privateKey);
 }
 
-/** A signed text that may be no JSON at all. */
+/** Signs an arbitrary payload, which need not be JSON. */
 export function labSigned(key: LabKey, payload: string): Promise<string> {
   return new CompactSign(new TextEncoder().encode(payload))
     .setProtectedHeader({ alg: "EdDSA", kid: key.kid })
@@ -89,7 +89,7 @@ export class LabKeyServer {
   /** Most requests open at once. */
   mostOpen = 0;
 
-  /** In place of the runtime's `fetch`. */
+  /** A replacement for the runtime's `fetch`. */
   readonly fetch = async (input: RequestInfo | URL): Promise<Response> => {
     const url = String(input);
     this.asked.push(url);
@@ -119,11 +119,11 @@ export interface Lab {
   readonly server: LabKeyServer;
   readonly metrics: AuthMetrics;
   readonly verifier: TokenVerifier;
-  /** The key file: `null` = there is none. */
+  /** The fake key file. `text` is `null` if the file does not exist. */
   readonly file: { text: string | null; version: string };
 }
 
-/** A lab; `options` replaces parts. */
+/** Creates a verifier with fake dependencies; `options` overrides the defaults. */
 export function createLab(options: Partial<TokenVerifierOptions> = {}): Lab {
   const clock = new LabClock();
   const server = new LabKeyServer();

@@ -1,10 +1,10 @@
-// An empty catalog for tests, with small bounds and a clock that stands still. Used by tests only.
+// An empty catalog for tests, with small limits and a frozen clock.
 
 import { type LogStore, Throttle, ValueMemory } from "@felix/storage";
 import { groupCounters } from "../../core/mod.ts";
 import { type CatalogShard, ListedCatalog } from "../catalog.ts";
 
-/** A catalog that keeps what is durable in `store`. */
+/** Creates a catalog that stores its durable streams and caches in `store`. */
 export function freshCatalog(
   store: LogStore | null = null,
   retention = {},

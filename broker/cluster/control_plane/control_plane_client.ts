@@ -11,7 +11,7 @@ const LONGEST_TIMER_MS = 2 ** 31 - 1;
 export class ControlPlaneError extends Error {
   override readonly name = "ControlPlaneError";
 
-  /** `status` of the refusal; `null`: no instance answered. */
+  /** `status` is the HTTP status of the refusal, or `null` if no instance responded. */
   constructor(message: string, readonly status: number | null) {
     super(message);
   }
@@ -22,15 +22,15 @@ export interface ControlPlaneOptions {
   readonly urls: readonly string[];
   /** Returns the broker's current token; `null`: requests carry none. */
   readonly token: ((signal: AbortSignal) => string | Promise<string>) | null;
-  /** Called when the token was answered with 401. */
+  /** Called when a request is rejected with 401. */
   readonly refused?: () => void;
   readonly fetch: typeof fetch;
 }
 
-/** The control plane as one broker sees it. */
+/** A broker's HTTP client for the control plane. */
 export class ControlPlane {
   readonly #options: ControlPlaneOptions;
-  /** The instance that answered last. */
+  /** Index in `urls` of the instance to try first: the last one that responded. */
   #at = 0;
 
   constructor(options: ControlPlaneOptions) {

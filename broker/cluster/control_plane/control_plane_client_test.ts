@@ -7,7 +7,7 @@ import { keyFailover } from "./key_failover.ts";
 
 const URLS = ["http://a/", "http://b"];
 
-/** Responds by host: with a status, or with a network error. */
+/** A fake network in which each host returns an HTTP status or (`null`) a network error. */
 function network(hosts: Record<string, number | null>) {
   const asked: string[] = [];
   const fetch = (input: URL | RequestInfo): Promise<Response> => {
@@ -37,7 +37,7 @@ Deno.test("control plane: a request that one instance fails goes to the next", a
   assertEquals([away.status, asked.slice(4)], [null, ["b/z", "a/z"]]);
 });
 
-Deno.test("keys: from any instance, then for a limited time from the cache", async () => {
+Deno.test("keys: fetched from any instance, else from the cache for a limited time", async () => {
   const hosts: Record<string, number | null> = { a: null, b: 200 };
   let saved: string | null = null;
   let nowMs = 0;
@@ -62,7 +62,7 @@ Deno.test("keys: from any instance, then for a limited time from the cache", asy
   saved = saved!.slice(0, 20);
   hosts["a"] = null;
   nowMs = 0;
-  // A file that was cut off holds nothing.
+  // A truncated cache file yields no keys.
   await assertRejects(ask, TypeError);
 });
 

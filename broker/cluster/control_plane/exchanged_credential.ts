@@ -1,5 +1,6 @@
-// A broker's tokens for the control plane, exchanged for the secret in its credentials file
-// (spec/auth.md §10). Rule: nothing is spent or written, so no downtime or restore locks it out.
+// Obtains a broker's control plane tokens by exchanging the secret in its credentials file
+// (spec/auth.md §10). The secret is reusable and nothing is written, so neither downtime nor a
+// restore can lock the broker out.
 
 import { ConfigError } from "@felix/service";
 import type { Logger } from "@felix/service";
@@ -7,7 +8,7 @@ import { ControlPlaneError } from "./control_plane_client.ts";
 import type { ControlPlane } from "./control_plane_client.ts";
 import type { CredentialCounters } from "./node_credential.ts";
 
-/** What a broker needs of a credentials file. */
+/** The fields of a credentials file that a broker uses. */
 export interface CredentialSecret {
   readonly tenant: string;
   readonly name: string;
@@ -72,7 +73,10 @@ export class ExchangedCredential {
     throw this.#failure ?? new ControlPlaneError("the broker has no token yet", null);
   }
 
-  /** Makes an exchange due: the control plane refused the token, perhaps after a restore. */
+  /**
+   * Forces a new exchange. Call it when the control plane refuses the token, as it may after a
+   * restore.
+   */
   refused(): void {
     this.#dueMs = 0;
   }
@@ -106,7 +110,7 @@ export class ExchangedCredential {
           hint: "`felix credential rotate` or `create --node ID` writes a new file for it",
         });
       }
-      // Callers retry after a 401, which is right here: the file may still be replaced.
+      // Report a refusal as 401, which callers retry: an operator may still replace the file.
       this.#failure = new ControlPlaneError((error as Error).message, isRefused ? 401 : null);
     }
     this.#lastExchangeMs = nowMs();

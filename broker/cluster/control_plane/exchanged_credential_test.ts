@@ -1,11 +1,11 @@
-// When a broker exchanges its secret, and what it presents meanwhile.
+// When a broker exchanges its secret for a token, and which token it uses in the meantime.
 
 import { assertEquals, assertRejects } from "@std/assert";
 import type { Logger } from "@felix/service";
 import { ControlPlaneError } from "./control_plane_client.ts";
 import { ExchangedCredential } from "./exchanged_credential.ts";
 
-Deno.test("a token is renewed early, outlasts an outage, and returns after a month", async () => {
+Deno.test("a token is renewed early, survives an outage, and recovers a month later", async () => {
   const world = { nowMs: 0, isUp: true, issued: 0 };
   const credential = new ExchangedCredential({
     read: () => ({ tenant: "t1", name: "b1", secret: "s" }),

@@ -4,7 +4,7 @@
 
 import type { MetadataCache } from "../metadata/metadata_cache.ts";
 
-/** Timeout for one instance, out of the caller's five seconds. */
+/** Timeout for each instance. The caller allows five seconds in total. */
 const EACH_MS = 1500;
 
 export interface KeyFailoverOptions {
@@ -18,7 +18,7 @@ export interface KeyFailoverOptions {
   readonly wallMs: () => number;
 }
 
-/** A `fetch` for keys that fails over from instance to instance, and then to memory. */
+/** A `fetch` for keys that tries each instance in turn, and then falls back to the cache. */
 export function keyFailover(options: KeyFailoverOptions): typeof fetch {
   const { urls, memory, maxAgeMs, wallMs } = options;
   const bases = urls.map((url) => url.replace(/\/+$/, ""));

@@ -10,11 +10,11 @@ import { ControlPlaneError } from "./control_plane_client.ts";
 
 /** Unverified claims of a token. */
 export interface TokenClaims {
-  /** `null`: it names no tenant. */
+  /** `null` if the token names no tenant. */
   readonly tenant: string | null;
-  /** Wall clock milliseconds; `Infinity`: it does not expire. */
+  /** Expiry time in wall-clock milliseconds; `Infinity` if the token does not expire. */
   readonly expiresMs: number;
-  /** From its issue to its expiry. */
+  /** Milliseconds from the token's issue to its expiry. */
   readonly lifeMs: number;
 }
 
@@ -169,7 +169,7 @@ export class NodeCredential {
     const { felix_token, refresh_token } = this.#unstored;
     await file.write(`${refresh_token}\n`);
     this.#unstored = null;
-    // Uses its lifetime instead of its expiry, so that a wrong clock does not matter.
+    // Use the token's lifetime rather than its expiry time, so that clock skew does not matter.
     this.#take(felix_token, claimsOf(felix_token).lifeMs);
   }
 

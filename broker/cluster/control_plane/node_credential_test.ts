@@ -5,7 +5,7 @@ import { assertEquals, assertStringIncludes } from "@std/assert";
 import { ControlPlane } from "./control_plane_client.ts";
 import { claimsOf, NodeCredential } from "./node_credential.ts";
 
-/** A token of `t 1` that expires at `exp` seconds. */
+/** A token for tenant `t 1` that expires at `exp` seconds. */
 function tokenUntil(exp: number, mark = ""): string {
   const part = (value: object) =>
     new TextEncoder().encode(JSON.stringify(value)).toBase64({ alphabet: "base64url" })
@@ -15,7 +15,9 @@ function tokenUntil(exp: number, mark = ""): string {
 
 type Answer = "ok" | "refused" | "away";
 
-/** A control plane that spends refresh tokens `r0`, `r1` and so on, for 900 s each. */
+/**
+ * A fake control plane that redeems the refresh tokens `r0`, `r1`, … for tokens valid for 900 s.
+ */
 function world(given = tokenUntil(900)) {
   const state = {
     nowMs: 0,
@@ -79,7 +81,7 @@ function world(given = tokenUntil(900)) {
   return { state, asked, lines, counters, credential, runUntil };
 }
 
-Deno.test("credential: it is renewed after two thirds of its life, again and again", async () => {
+Deno.test("credential: each token is renewed after two thirds of its lifetime", async () => {
   const { state, asked, counters, credential, runUntil } = world();
   assertEquals(credential.token(), state.given);
   assertEquals(credential.expiresInSeconds(), 900);

@@ -19,12 +19,12 @@ export interface Assignment extends AssignmentKey {
   readonly state: "assigning" | "active" | "draining";
   /** The destination of a move in progress. */
   readonly successor?: string;
-  /** The successor does not count towards a majority yet. */
+  /** Whether the successor is a learner, which does not count towards a majority yet. */
   readonly successor_is_learner?: boolean;
   readonly joining?: string;
-  /** The joining replica does not count towards a majority yet. */
+  /** Whether the joining replica is a learner, which does not count towards a majority yet. */
   readonly joining_is_learner?: boolean;
-  /** The last generation whose records an operator gave up. */
+  /** The last generation whose records an operator chose to abandon. */
   readonly abandoned_generation?: number;
   /** How a key picks its shard; absent: `modulo`. */
   readonly routing?: "modulo" | "jump_hash";
@@ -37,7 +37,7 @@ export interface AssignmentChange {
   readonly seq: number;
   readonly op: "assigned" | "updated" | "unassigned";
   readonly key: AssignmentKey;
-  /** `null` when the shard has no broker any more. */
+  /** `null` if the shard has been unassigned. */
   readonly assignment: Assignment | null;
 }
 

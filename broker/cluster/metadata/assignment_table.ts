@@ -18,7 +18,7 @@ export class AssignmentTable implements FollowedTable<Assignment, AssignmentChan
     return this.#next;
   }
 
-  /** How many shards have a broker. */
+  /** Number of assigned shards. */
   get size(): number {
     return this.#held.size;
   }

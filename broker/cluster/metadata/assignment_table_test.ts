@@ -53,7 +53,7 @@ Deno.test("assignment table: only a current snapshot removes missing shards", ()
   assertEquals([changedIn(table), [...table.values()]], [["s", "t"], [t]]);
 });
 
-Deno.test("assignment table: cached assignments hold until the first snapshot", () => {
+Deno.test("assignment table: cached assignments are used until the first snapshot", () => {
   const table = new AssignmentTable();
   table.restore([S]);
   assertEquals([table.get(S), table.next], [S, null]);

@@ -1,4 +1,4 @@
-// One kind of thing in the control plane's catalog: tenants, streams, caches or revocations.
+// The kinds of record in the control plane's catalog.
 
 import { checkPage } from "./feed_page.ts";
 import type { FeedChanges, FeedSnapshot, ResyncReason } from "./feed_page.ts";
@@ -22,9 +22,9 @@ export class CatalogTable<Item extends object> implements FollowedTable<Item, Ca
   /** Whether there was a change since this was last set to `false`. */
   changed = false;
   readonly #kind: Kind;
-  /** Records that the control plane deleted, since this was last taken. */
+  /** Records that the control plane has deleted since the last `takeDeleted`. */
   #deleted: Item[] = [];
-  /** Names that changed since this was last taken, each with the record that it had then. */
+  /** Names changed since the last `takeChanged`, each with the record it had before the change. */
   readonly #touched = new Map<string, Item | undefined>();
   #items = new Map<string, Item>();
   #next: number | null = null;
@@ -47,7 +47,7 @@ export class CatalogTable<Item extends object> implements FollowedTable<Item, Ca
     return this.#items.values();
   }
 
-  /** The records that changed since the last call: as they were then, and as they are. */
+  /** The records that changed since the last call, in their previous and current versions. */
   takeChanged(): { before: Item[]; now: Item[] } {
     const before = [...this.#touched.values()].filter((item) => item !== undefined);
     const now = [...this.#touched.keys()].flatMap((name) => this.#items.get(name) ?? []);
@@ -69,8 +69,8 @@ export class CatalogTable<Item extends object> implements FollowedTable<Item, Ca
   }
 
   /**
-   * A record that the snapshot lacks or replaces is no longer served, but does not count as
-   * deleted: the control plane may have lost its state.
+   * Replaces all records. A record that the snapshot omits or replaces is no longer served, but
+   * does not count as deleted, because the control plane may have lost its state.
    */
   applySnapshot({ items, next_seq }: FeedSnapshot<Item>, isReset = false): boolean {
     if (!isReset && next_seq < (this.#next ?? 0)) return false;

@@ -1,4 +1,4 @@
-// Only a deletion in the feed counts as one, because it removes files.
+// A record counts as deleted only if the feed says so, because a deletion removes files.
 
 import { assertEquals } from "@std/assert";
 import { CatalogTable } from "./catalog_table.ts";

@@ -30,7 +30,7 @@ export interface ControlPlaneStream {
   readonly durable: boolean;
   readonly routing?: "modulo" | "jump_hash";
   readonly incarnation?: number;
-  /** The consistency: a write is acknowledged by the leader, or by a majority of the replicas. */
+  /** Whether a write is acknowledged by the leader alone or by a majority of the replicas. */
   readonly consistency?: "Leader" | "Quorum";
   readonly retention: {
     readonly max_age_seconds: number | null;
@@ -47,23 +47,23 @@ export interface ControlPlaneCache {
   readonly cache: string;
   readonly shards: number;
   readonly incarnation?: number;
-  /** The consistency: a write is acknowledged by the leader, or by a majority of the replicas. */
+  /** Whether a write is acknowledged by the leader alone or by a majority of the replicas. */
   readonly consistency?: "Leader" | "Quorum";
 }
 
 /** A broker of the cluster. */
 export interface KnownBroker extends BrokerAddress {
-  /** Whether the control plane receives its heartbeats. */
+  /** Whether the control plane is receiving the broker's heartbeats. */
   readonly isRoutable: boolean;
-  /** Id of its data directory. */
+  /** Id of the broker's data directory. */
   readonly store_id?: string;
-  /** Where other brokers reach it. */
+  /** The address that other brokers connect to. */
   readonly peer_addr?: string;
-  /** Its region; absent if the control plane does not report bridges. */
+  /** The broker's region; absent if the control plane does not report bridges. */
   readonly region?: string;
-  /** The regions that have a bridge to its region. */
+  /** The regions that have a bridge to the broker's region. */
   readonly bridged_from?: readonly string[];
-  /** Its Kafka listener; absent if it has none, or no id yet. */
+  /** The broker's Kafka listener; absent if it has none, or has no Kafka broker id yet. */
   readonly kafka?: { readonly id: number; readonly addr: string; readonly zone: string | null };
 }
 
@@ -75,7 +75,7 @@ export interface ShardLeadership {
   readonly incarnation: number | null;
 }
 
-/** The map as it is saved for a start without the control plane. */
+/** The persisted form of the map, which lets a broker start without the control plane. */
 export interface SavedMap {
   readonly tenants: readonly { readonly tenant_id: string }[];
   readonly streams: readonly ControlPlaneStream[];
@@ -92,22 +92,25 @@ export interface SavedMap {
 
 /** This broker's replicas of replicated shards. */
 export interface LocalReplicas {
-  /** Whether the replication driver manages the shard here, even if it has since left the set. */
+  /**
+   * Whether the replication driver manages the shard here, even if this broker has since left the
+   * replica set.
+   */
   has(shard: NamedShard): boolean;
-  /** Whether the shard that it leads is ready for clients. */
+  /** Whether this broker leads the shard and is ready to serve clients. */
   isServing(shard: NamedShard): boolean;
   /** The status of the local replica; `null`: there is none. */
   inspect(shard: NamedShard): ReplicaStatus | null;
 }
 
-/** The cluster as `self` knows it. */
+/** This broker's view of the cluster. */
 export class ClusterMap implements ClusterView {
   readonly tenants = new CatalogTable<{ readonly tenant_id: string }>("tenant");
   readonly streams = new CatalogTable<ControlPlaneStream>("stream");
   readonly caches = new CatalogTable<ControlPlaneCache>("cache");
   readonly revocations = new CatalogTable<{ readonly id: string }>("revocation");
   readonly assignments = new AssignmentTable();
-  /** `null`: this broker does not replicate. */
+  /** The local replicas; `null` if this broker does not replicate. */
   copies: LocalReplicas | null = null;
   features: ReadonlySet<string> = new Set();
   awaitsFeatures = false;
@@ -153,7 +156,7 @@ export class ClusterMap implements ClusterView {
     return !isDurable || store === this.#storeId;
   }
 
-  /** Treats every broker as reachable, for when the control plane cannot say which are. */
+  /** Marks every broker as reachable. Used while the control plane cannot report liveness. */
   trustAll(): void {
     this.setBrokers([...this.#brokers.values()].map((each) => ({ ...each, isRoutable: true })));
   }
@@ -187,12 +190,12 @@ export class ClusterMap implements ClusterView {
     return { leader, generation, incarnation: listed?.incarnation ?? null };
   }
 
-  /** Where other brokers reach `node`; `null`: there is no such broker. */
+  /** The peer address of broker `node`; `null` if the broker is unknown. */
   peerAddressOf(node: string): string | null {
     return this.#brokers.get(node)?.peer_addr ?? null;
   }
 
-  /** Whether `node` is in this broker's region, or in one that it has a bridge to. */
+  /** Whether `node` is in this broker's region, or in a region that this one has a bridge to. */
   mayForwardTo(node: string): boolean {
     const own = this.#brokers.get(this.self.node_id)?.region;
     const { region = own, bridged_from = [] } = this.#brokers.get(node) ?? {};
@@ -290,7 +293,7 @@ export class ClusterMap implements ClusterView {
     const caches = this.caches.takeChanged();
     for (const before of streams.before) this.#noteRaised("stream", before.stream, before);
     for (const before of caches.before) this.#noteRaised("cache", before.cache, before);
-    // Tenants are names alone, and are listed in full.
+    // Discard the tenant changes: the result always lists all tenants.
     this.tenants.takeChanged();
     return {
       replaces: {
@@ -307,7 +310,10 @@ export class ClusterMap implements ClusterView {
     };
   }
 
-  /** Marks shards that were raised to `Quorum` as changed, although their assignments are not. */
+  /**
+   * Marks shards as changed if their consistency was raised to `Quorum`, which does not change
+   * their assignments.
+   */
   #noteRaised(
     kind: AssignmentKey["kind"],
     name: string,
@@ -323,7 +329,8 @@ export class ClusterMap implements ClusterView {
   }
 
   /**
-   * Queues what the catalog refused for the next change, or for the next round if it is transient.
+   * Requeues the definitions that the catalog refused. They are retried with the next change, or in
+   * the next sync round if a refusal was transient.
    */
   putBack(taken: CatalogFile, refused: readonly RefusedChange[]): void {
     if (refused.some(({ isTransient }) => isTransient)) this.streams.changed = true;
@@ -336,7 +343,7 @@ export class ClusterMap implements ClusterView {
     }
   }
 
-  /** Everything, for `restore`. */
+  /** Returns the whole map in the form that `restore` accepts. */
   save(): SavedMap {
     return {
       tenants: [...this.tenants.values()],

@@ -1,4 +1,4 @@
-// What the cluster map tells the Kafka listener.
+// The broker and replica lists that the cluster map provides to the Kafka listener.
 
 import { assertEquals } from "@std/assert";
 import { ClusterMap } from "./cluster_map.ts";

@@ -6,9 +6,9 @@ import type { FeedChanges, FeedSnapshot, ResyncReason } from "./feed_page.ts";
 /** A table that mirrors a feed. */
 export interface FollowedTable<Item, Change extends { readonly seq: number }> {
   readonly next: number | null;
-  /** `false`: the snapshot is older than what is known. */
+  /** Replaces the table's contents. Returns `false` if the snapshot is older than the table. */
   applySnapshot(snapshot: FeedSnapshot<Item>, isReset: boolean): boolean;
-  /** Why the page was not applied, or whether there is more. */
+  /** Applies a page. Returns why a snapshot is needed instead, or whether more pages may follow. */
   applyChanges(page: FeedChanges<Change>): ResyncReason | { readonly hasMore: boolean };
 }
 
@@ -16,8 +16,8 @@ export interface FollowedTable<Item, Change extends { readonly seq: number }> {
 export type Ask = <Answer>(path: string, waitMs?: number) => Promise<Answer>;
 
 /**
- * Follows the feed `name` to its head, and waits up to `waitMs` if there is no change. Returns the
- * reason if it had to resynchronize from a snapshot.
+ * Applies the feed `name` up to its latest change, waiting up to `waitMs` if there is none. If the
+ * table had to be resynchronized from a snapshot, returns the reason.
  */
 export async function followFeed<Item, Change extends { readonly seq: number }>(
   ask: Ask,

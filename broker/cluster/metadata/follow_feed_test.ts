@@ -1,5 +1,5 @@
-// A feed with random pages, evictions, resets and lagging instances: a follower ends with the
-// feed's state (spec/controlplane.md §17 test 3).
+// Randomized test with varying page sizes, evictions, resets and lagging instances: the consumer
+// ends up with the feed's state (spec/controlplane.md §17 test 3).
 
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -18,7 +18,7 @@ interface Change {
   readonly tenant: Tenant | null;
 }
 
-/** A control plane with one feed, whose answers are cut and whose history is short. */
+/** A fake control plane with one feed, which truncates its pages and retains little history. */
 class Server {
   changes: Change[] = [];
   next = 0;

@@ -1,10 +1,10 @@
-// Caches the cluster map and the keys that verify tokens, for a start while the control plane is
-// down. It is best effort: an unreadable file counts as empty, and after a failed write the data
-// stays in memory.
+// Caches the cluster map and the token verification keys, so that a broker can start while the
+// control plane is down. It is best effort: an unreadable file counts as empty, and after a failed
+// write the data stays in memory.
 
 import type { SavedMap } from "./cluster_map.ts";
 
-/** A response with keys, and its Unix time in milliseconds. */
+/** The body of a JWKS response, and the Unix time in milliseconds at which it was fetched. */
 interface SavedKeys {
   readonly text: string;
   readonly atMs: number;
@@ -20,7 +20,7 @@ interface Contents {
 
 /** The cache's file. Neither method throws. */
 export interface CacheFile {
-  /** `null`: there is nothing yet. */
+  /** Returns the file's text, or `null` if there is no file yet. */
   read(): string | null;
   /** Replaces the file atomically. */
   write(text: string): void;
@@ -28,7 +28,7 @@ export interface CacheFile {
 
 /** The metadata cache of one broker. */
 export class MetadataCache {
-  /** The map that the file held at the start. */
+  /** The map that was in the file at startup. */
   readonly map: SavedMap | null;
   readonly #file: CacheFile | null;
   readonly #keys: Map<string, SavedKeys>;

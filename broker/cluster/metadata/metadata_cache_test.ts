@@ -1,4 +1,4 @@
-// What a restart finds of the keys that verify tokens.
+// Which token verification keys are still cached after a restart.
 
 import { assertEquals } from "@std/assert";
 import { MetadataCache } from "./metadata_cache.ts";

@@ -35,7 +35,7 @@ export interface MetadataSyncOptions {
 const SAVE_MS = 5000;
 /** Pause between two rounds, so that a burst of changes is applied together. */
 const PAUSE_MS = 25;
-/** How long a request may take beyond the time that it is asked to wait. */
+/** Request timeout, on top of the long-poll wait. */
 const TIMEOUT_MS = 5000;
 
 interface NodePage {
@@ -58,7 +58,7 @@ interface NodePage {
   readonly next_cursor?: string;
 }
 
-/** A broker that follows the control plane. */
+/** Keeps a broker's metadata in sync with the control plane. */
 export class MetadataSync {
   readonly #options: MetadataSyncOptions;
   #isUnsaved = false;
@@ -79,7 +79,8 @@ export class MetadataSync {
    */
   async start(signal: AbortSignal): Promise<void> {
     const { map, memory, log, sleep, syncIntervalMs } = this.#options;
-    // A control plane without a leader answers reads, but only a registration brings the features.
+    // Restore the fleet features from the cache. Only a registration returns them, and a control
+    // plane without a leader serves reads but not registrations.
     if (memory.map !== null) map.features = new Set(memory.map.features);
     map.clusterId = memory.map?.clusterId;
     map.revocations.restore(memory.map?.revocations?.map((id) => ({ id })) ?? []);
@@ -94,7 +95,7 @@ export class MetadataSync {
     }
   }
 
-  /** Follows until `signal` is aborted. */
+  /** Keeps synchronizing until `signal` is aborted. */
   async run(signal: AbortSignal): Promise<void> {
     const { sleep, syncIntervalMs } = this.#options;
     while (!signal.aborted) {
@@ -122,7 +123,8 @@ export class MetadataSync {
     try {
       await follow("shard-assignments", map.assignments, waitMs);
       map.setBrokers(await listBrokers(ask));
-      // After the assignments, so that a new stream is never known without its leader.
+      // Read the catalog after the assignments, so that a new stream is never known without its
+      // leader.
       await follow("tenants", map.tenants);
       await follow("streams", map.streams);
       await follow("caches", map.caches);
@@ -153,7 +155,8 @@ export class MetadataSync {
     const { tenants, streams, caches, assignments, revocations } = map;
     revocations.takeDeleted();
     if (revocations.takeChanged().now.length > 0) {
-      // Saved in this round: a restart without the control plane must not accept these tokens.
+      // Save revocations at once: after a restart without the control plane, the broker must still
+      // refuse the revoked tokens.
       this.#isUnsaved = true;
       this.#savedMs = -Infinity;
     }

@@ -49,7 +49,7 @@ function world() {
     answers,
   };
   const changes: object[] = [];
-  /** The stream `name` is `stream` from now on. */
+  /** Publishes a change that sets the stream `name` to `stream`; `null` deletes it. */
   const change = (name: string, stream: object | null) =>
     changes.push({ seq: 2 + changes.length, key: inMemory(name), stream });
   const fetch = (input: URL | RequestInfo): Promise<Response> => {
@@ -108,7 +108,7 @@ function world() {
   return { state, start, change };
 }
 
-Deno.test("member: it learns the catalog, its own shards and the other leaders", async () => {
+Deno.test("member: it learns the catalog, its own shards and who leads the others", async () => {
   const { start, state } = world();
   const { map, placed, applied, listed } = await start();
   assertEquals([applied, placed.length], [[["s"]], 2]);
@@ -235,7 +235,7 @@ Deno.test("member: shards stored in a missing data directory are refused", async
   assertEquals(await refused("disk 2"), [true, 0, "served"], "there is nothing on disk of it");
 });
 
-Deno.test("member: the shards of a stream that is raised to Quorum are placed again", async () => {
+Deno.test("member: shards are placed again when their stream is raised to Quorum", async () => {
   const { start, change } = world();
   const { placed, follow } = await start();
   for (const expected of [[shard(0), shard(1)], []]) {

@@ -5,14 +5,14 @@ import type { ShardReplica, ShardView } from "@felix/wire";
 import type { ReplicaStatus } from "../../replication/mod.ts";
 import type { Assignment } from "./assignment.ts";
 
-/** What a broker knows of a shard that is assigned. */
+/** What a broker knows about an assigned shard. */
 export interface KnownShard {
   readonly self: string;
   readonly assignment: Assignment;
-  /** Whether its records are in the data directory that the broker has. */
+  /** Whether the shard's records are in this broker's data directory. */
   readonly isHeld: boolean;
   readonly isServed: boolean;
-  /** `null`: this broker has no replica of it. */
+  /** The status of this broker's replica; `null` if it has none. */
   readonly copy: ReplicaStatus | null;
   /** The time left of the broker's lease; 0: it has lapsed. */
   readonly leaseMs: number;
@@ -20,7 +20,7 @@ export interface KnownShard {
 
 type Lead = NonNullable<ReplicaStatus["lead"]>;
 
-/** The part of a view that the catalog does not know. */
+/** Builds the fields of a `ShardView` that come from the cluster rather than the catalog. */
 export function shardView(known: KnownShard): Partial<ShardView> {
   const { assignment: { leader, replicas, state, successor }, copy, leaseMs } = known;
   const generation = BigInt(known.assignment.generation);

@@ -1,4 +1,4 @@
-// Why a broker does not serve a shard, for each state that is hard to hold a cluster in.
+// The reason reported for not serving a shard, in states that are hard to reproduce in a cluster.
 
 import { assertEquals } from "@std/assert";
 import type { ReplicaStatus } from "../../replication/mod.ts";

@@ -14,7 +14,7 @@ export const QUORUM_STREAM = {
   retention: { max_age_seconds: null, max_size_bytes: null },
 } as const;
 
-/** A shard of stream `name`, led by `a` at generation 1, but for what is given. */
+/** An assignment of shard 0 of stream `name` to `a` at generation 1, with `changes` applied. */
 export function assignmentOf(name: string, changes: Partial<Assignment> = {}): Assignment {
   return {
     tenant_id: "t1",
