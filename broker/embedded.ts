@@ -1,5 +1,5 @@
-// Defaults for the settings, catalog members and grants that embedding programs written for earlier
-// releases do not provide. Rule: an absent member behaves as in those releases.
+// Supplies defaults for the settings, catalog members and grants that embedding programs written
+// for earlier releases do not provide. An absent member behaves as it did in those releases.
 
 import type { Grants as AllGrants, TokenVerifier as VerifierOfAllGrants } from "./auth/grants.ts";
 import { TokenGrants } from "./auth/permissions.ts";
@@ -59,7 +59,7 @@ export interface BrokerOptions
 
 /** The parts of a broker, with only those settings that differ from the defaults. */
 export interface PartialBrokerOptions extends Omit<BrokerOptions, "settings"> {
-  /** Each has the default of `docs/configuration.md`. */
+  /** Omitted settings take the defaults listed in `docs/configuration.md`. */
   readonly settings?: Partial<BrokerSettings>;
 }
 
@@ -107,7 +107,8 @@ export function allGrants(grants: Grants): AllGrants {
     credentialIds: grants.credentialIds,
     viewsCluster: grants.viewsCluster ?? false,
     managesCluster: grants.managesCluster ?? false,
-    // A program's own grants predate the narrower actions, and might allow what they do not know.
+    // Custom grants may predate the narrower actions and might allow any unknown action, so ask
+    // them about the broader action instead.
     allows: (action, object) =>
       grants.allows(grants instanceof TokenGrants ? action : BROADER[action] ?? action, object),
     allowsGroup: (action, stream, group) =>

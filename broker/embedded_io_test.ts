@@ -1,5 +1,5 @@
 // Defaults for embedding programs: settings are those of an unconfigured process, and group
-// permissions follow from the stream's.
+// permissions are derived from stream permissions.
 
 import { assertEquals } from "@std/assert";
 import { grantsFrom } from "./auth/permissions.ts";
@@ -17,7 +17,7 @@ Deno.test("options that an embedding program omits get the process's defaults", 
   assertEquals(defaultSettings(), { ...settings, jwksFile: null, catalogFile: null });
 });
 
-Deno.test("grants that know no groups allow them to who may use or manage the stream", () => {
+Deno.test("grants without allowsGroup derive group access from stream permissions", () => {
   const grants = allGrants({
     tenant: "t1",
     subject: "somebody",
@@ -30,7 +30,7 @@ Deno.test("grants that know no groups allow them to who may use or manage the st
   assertEquals(grants.sees("stream", "t1/ns/others"), true);
 });
 
-Deno.test("a program's grants are asked only about the actions that they know", () => {
+Deno.test("custom grants are asked only about actions that earlier releases had", () => {
   const who = { tenant: "t1", subject: "s", expiresAtSeconds: 1 };
   const own = allGrants({ ...who, allows: (action) => action !== "stream.publish" });
   const { grants } = grantsFrom({ ...who, permissions: ["stream.read:stream:t1/ns/a"] });
@@ -40,7 +40,7 @@ Deno.test("a program's grants are asked only about the actions that they know", 
   }
 });
 
-Deno.test("grants that know groups decide about them", () => {
+Deno.test("grants that implement allowsGroup decide group access themselves", () => {
   const known = { tenant: "t1", subject: "s", expiresAtSeconds: 1, allows: () => true };
   const grants = allGrants({ ...known, allowsGroup: () => false, sees: () => false });
   assertEquals(grants.allowsGroup("group.consume", "t1/ns/jobs", "g"), false);

@@ -1,6 +1,6 @@
-// The broker process: settings, checks, then `runBroker`. It decides the exit code (0 clean, 1 a
-// runtime failure, 2 settings refused, 70 internal error) and what appears on stderr before there
-// is a log. Needs `--unstable-net`.
+// Entry point of the broker process: loads and checks the settings, then calls `runBroker`. Decides
+// the exit code (0 clean, 1 runtime failure, 2 invalid settings, 70 internal error) and what is
+// written to stderr before the logger exists. Needs `--unstable-net`.
 
 import {
   cleanText,
@@ -58,7 +58,10 @@ async function main(args: readonly string[]): Promise<number> {
   return await runBroker(config.settings, prepared, log);
 }
 
-/** The settings; a broker that cannot start with them alone joins a control plane in its folder. */
+/**
+ * Loads the settings. If they name no key source, joins the local development control plane in the
+ * working directory, if there is one.
+ */
 async function loadOrJoin(args: readonly string[]): Promise<LoadOutcome> {
   const input = { args, env: readEnvironment(), readFile: readFileOrNull };
   try {
@@ -69,7 +72,7 @@ async function loadOrJoin(args: readonly string[]): Promise<LoadOutcome> {
     if (settings.isSet("FELIX_NODE_ID") || settings.isSet("FELIX_CATALOG_FILE")) throw error;
     const member = await (await import("./dev/local_member.ts")).claimLocalMember();
     if (member === null) throw error;
-    // Also keeps the file from being collected, which would release the lock.
+    // The listener also keeps the lock file from being garbage-collected, which would unlock it.
     addEventListener("unload", () => member.lock.close());
     const defaults = Object.entries(member.env).filter(([name]) => !settings.isSet(name));
     stderr(`felix-broker: joining the control plane in .felix as ${member.env["FELIX_NODE_ID"]}\n`);
@@ -77,7 +80,10 @@ async function loadOrJoin(args: readonly string[]): Promise<LoadOutcome> {
   }
 }
 
-/** The TLS library seeds itself on first use, for 50 ms: better on another thread, and now. */
+/**
+ * The TLS library takes 50 ms to seed its random generator on first use. Trigger that early, on
+ * another thread.
+ */
 function seedRandomness(): void {
   crypto.subtle.generateKey({ name: "ECDSA", namedCurve: "P-256" }, false, ["sign"])
     .catch(() => {});

@@ -1,4 +1,4 @@
-// The broker entry as a process: exit codes, what it prints, signals, and what it leaves behind.
+// The broker as a child process: exit codes, output, signal handling and cleanup.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { ensureDevelopmentKey } from "./dev/development_token.ts";
@@ -26,7 +26,7 @@ function writeCatalog(...streams: string[]): void {
 writeCatalog("events");
 Deno.test.afterAll(() => Deno.removeSync(directory, { recursive: true }));
 
-Deno.test("texts need no settings", async () => {
+Deno.test("--help and --version need no settings", async () => {
   const version = await run(MAIN, ["--version"]);
   assertEquals([version.code, version.stdout], [0, "felix-broker 0.3.0\n"]);
   const help = await run(MAIN, ["--help"]);
@@ -34,7 +34,7 @@ Deno.test("texts need no settings", async () => {
   assertStringIncludes(help.stdout, "--print-config");
 });
 
-Deno.test("settings that are refused end with status 2 and one line", async () => {
+Deno.test("invalid settings exit with status 2 and a one-line message", async () => {
   const cases: [string[], Record<string, string>, string][] = [
     [[], {}, "FELIX_CONTROLPLANE_URL must be set for auth"],
     [["--check"], { ...BASE, FELIX_CATALOG_FILE: `${directory}/none` }, "there is no file"],
@@ -65,7 +65,7 @@ Deno.test("--print-config and --check bind nothing and warn on stderr", async ()
   assertStringIncludes(stderr, `warning: ${empty} lists no stream and no cache`);
 });
 
-Deno.test("serves, reloads, drains and leaves nothing behind", async () => {
+Deno.test("the broker serves, reloads, drains and cleans up after itself", async () => {
   const devFile = `${directory}/dev.json`;
   const broker = start(MAIN, [], {
     ...BASE,
@@ -121,7 +121,7 @@ Deno.test("serves, reloads, drains and leaves nothing behind", async () => {
   writeCatalog("events");
 });
 
-Deno.test("an address that is taken ends with status 1 and says which", async () => {
+Deno.test("an address that is in use exits with status 1 and is named in the error", async () => {
   const taken = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   try {
     const address = `127.0.0.1:${taken.addr.port}`;
@@ -151,7 +151,7 @@ Deno.test("a worker whose port is taken ends the broker with status 1", async ()
   }
 });
 
-/** A free UDP port, and a socket on the one after it. */
+/** Returns a free UDP port, and a socket that occupies the next port. */
 function portsInARow(): [number, Deno.DatagramConn] {
   const bind = (port: number) =>
     Deno.listenDatagram({ transport: "udp", hostname: "127.0.0.1", port });

@@ -1,12 +1,12 @@
 /**
- * The Felix broker as a library: everything `deno task broker` is made of, for tests and for
- * programs that embed one.
+ * The Felix broker as a library: all the components of `deno task broker`, for tests and for
+ * programs that embed a broker.
  *
  * @module
  */
 export * from "./auth/grants.ts";
 export * from "./catalog/catalog.ts";
-/** The name that earlier releases have for it. */
+/** Alias kept for compatibility with earlier releases. */
 export { ListedCatalog as FileCatalog } from "./catalog/catalog.ts";
 export * from "./config/settings.ts";
 export * from "./metrics/counters.ts";

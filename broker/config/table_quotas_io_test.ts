@@ -1,4 +1,4 @@
-// Which limits follow from the settings of quotas, and which settings are refused.
+// The limits that result from the quota settings, and which settings are refused.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { load, refusal } from "./testing/config_fixture.ts";

@@ -1,6 +1,6 @@
-// Dials another broker (spec/replication.md §4.4). A broker that uses TCP tries it first, and QUIC
-// for peers without a TCP listener, so a fleet can switch one broker at a time. At most one
-// connection comes out; every other attempt is aborted.
+// Dials another broker (spec/replication.md §4.4). A broker that uses TCP tries it first, and falls
+// back to QUIC for peers without a TCP listener, so a fleet can switch one broker at a time. At
+// most one connection is returned; every other attempt is aborted.
 
 import { TransportError } from "@felix/transport";
 import type { Connection, ConnectOptions, Transport } from "@felix/transport";
@@ -23,8 +23,9 @@ export function dial(
 }
 
 /**
- * Opens a TCP connection to `node` and closes it. `refused` means that its host refused or reset
- * it; the host of a broker that is busy or suspended accepts it, and stays `silent`. Never rejects.
+ * Probes `node` by opening and closing a TCP connection. Returns `refused` if the host refused or
+ * reset it, and `silent` if the host accepted it but the broker is busy or suspended. Never
+ * rejects.
  */
 export async function probeTcp(
   setup: PeerSetup,
@@ -111,7 +112,7 @@ function firstConnected(one: Attempt, other: Attempt): Promise<Connection | null
 class Attempt {
   /** `null` after any error, including a malformed address from the cluster map. */
   readonly done: Promise<Connection | null>;
-  /** The error's message, once it has failed. */
+  /** The error message if the attempt failed; otherwise `null`. */
   failure: string | null = null;
 
   constructor(transport: Transport, options: ConnectOptions) {

@@ -16,11 +16,13 @@ const WRITE_BYTES = 64 * 1024;
 export class FrameStream {
   readonly reader: PeerFrameReader;
   readonly #stream: Promise<ByteStream>;
-  /** The buffer being filled. */
+  /** The buffer that new frames are encoded into. */
   #out: ByteWriter | null = null;
   /** Filled buffers that precede `#out`, waiting to be written. */
   #ready: ByteWriter[] = [];
-  /** A written buffer. A busy stream reuses it; an idle stream's is garbage-collected. */
+  /**
+   * An already written buffer. A busy stream reuses it; on an idle stream it is garbage-collected.
+   */
   #spare: WeakRef<ByteWriter> | null = null;
   #waitingBytes = 0;
   #isWriting = false;

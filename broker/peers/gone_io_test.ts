@@ -8,7 +8,7 @@ import { tcpTransport } from "@felix/transport";
 import { poll } from "../../tests/support/poll.ts";
 import { clusterTest, fence, type TestCluster } from "./testing/peers_fixture.ts";
 
-/** Connects broker-a to broker-b through a relay that stands for the host of broker-b. */
+/** Connects broker-a to broker-b through a relay that simulates broker-b's host. */
 async function relayed(cluster: TestCluster, handshakeTimeoutMs: number) {
   const seen = { gone: [] as string[], dials: 0 };
   const transport: typeof tcpTransport = {
@@ -41,10 +41,10 @@ async function relayed(cluster: TestCluster, handshakeTimeoutMs: number) {
   return { a, seen, host, reset, stop };
 }
 
-clusterTest("gone: a broker whose host refuses it is reported at once", async (cluster) => {
+clusterTest("gone: a broker whose host refuses TCP is reported at once", async (cluster) => {
   const { a, seen, stop } = await relayed(cluster, 600_000);
   await stop();
-  // This request waits for a dial that has fallen back to QUIC, and is failed with the report.
+  // This request waits for a dial that fell back to QUIC, and fails when the peer is reported dead.
   assertEquals(await fence(a, "broker-b"), null);
   await poll(() => seen.gone.length > 0);
   assertEquals([seen.gone, await fence(a, "broker-b")], [["broker-b"], null]);

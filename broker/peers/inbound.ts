@@ -53,7 +53,7 @@ export class Inbound {
   /** The peer's claimed id and the proof expected from it. */
   #introduced: { readonly node: string; readonly proof: Uint8Array } | null = null;
 
-  /** Reads nothing before `serve`. */
+  /** Does not read from the connection until `serve` is called. */
   constructor(setup: InboundSetup, connection: Connection) {
     this.#setup = setup;
     this.#connection = connection;
@@ -134,7 +134,10 @@ export class Inbound {
     return true;
   }
 
-  /** Accepts the name in a hello if the client certificate is for it; otherwise disconnects. */
+  /**
+   * Accepts the broker id in a hello message if the client certificate matches it; otherwise
+   * disconnects.
+   */
   #identify(message: PeerMessage): boolean {
     const isHello = message.kind === Kind.hello || message.kind === Kind.helloCapable;
     if (!isHello) this.#reject("not proven");
@@ -263,7 +266,10 @@ export class Inbound {
   }
 }
 
-/** Whether a certificate in DER is for `node`. As in QUIC, its common name does not count. */
+/**
+ * Whether a DER certificate was issued for `node`. As in QUIC, only subject alternative names
+ * count, not the common name.
+ */
 function isFor(certificate: Uint8Array | null, node: string): boolean {
   if (certificate === null) return false;
   const names = { subject: {}, subjectaltname: new X509Certificate(certificate).subjectAltName };

@@ -1,4 +1,4 @@
-// How a broker responds to frames that its own release would not send, and which peers it rejects.
+// How a broker responds to unexpected or invalid frames, and which peers it rejects.
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { RecordRun } from "@felix/storage";

@@ -21,7 +21,7 @@ Deno.test("every request kind is assigned its stream", () => {
   }
 });
 
-Deno.test("forwards are spread over their streams by shard", () => {
+Deno.test("forwarded requests are spread across streams by shard", () => {
   const lanes = Array.from({ length: 30 }, (_, shard) =>
     laneOf({
       kind: 22,

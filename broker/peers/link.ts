@@ -33,7 +33,10 @@ export class Link {
   /** Resolves to whether both ends authenticated, so that any request may be sent. */
   readonly ready: Promise<boolean>;
   isReady = false;
-  /** Resolves once it has ended: whether it was a TCP connection that ended without a close. */
+  /**
+   * Resolves when the connection ends: `true` if it was a TCP connection that ended without a
+   * close.
+   */
   wasReset: Promise<boolean> = Promise.resolve(false);
   /** Time of the last request. */
   usedMs: number;
@@ -163,7 +166,9 @@ export class Link {
     return proven?.kind === Kind.proven;
   }
 
-  /** Exchanges names and capabilities; whether the peer's name is the one that was dialled. */
+  /**
+   * Exchanges broker ids and capabilities. Returns whether the peer is the broker that was dialled.
+   */
   async #greet(): Promise<boolean> {
     const { node } = this.#setup;
     const hello = await this.#say({ kind: Kind.helloCapable, node, bits: CAPABILITIES });

@@ -5,7 +5,7 @@ import { TransportError } from "@felix/transport";
 import type { Listener, ListenOptions } from "@felix/transport";
 import type { PeerSetup } from "./setup.ts";
 
-/** Free TCP ports that are tried for port 0 until the UDP port with that number is free too. */
+/** For port 0, how many free TCP ports are tried to find one whose UDP port is free too. */
 const PORT_ATTEMPTS = 16;
 
 /** Opens the listeners. @throws {TransportError} `bind_failed`, `bad_certificate` */

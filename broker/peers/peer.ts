@@ -132,12 +132,15 @@ export class Peer {
     const isGone = await probeTcp(this.#setup, this.#node, address, signal) === "refused";
     if (!isGone || this.#link?.isReady) return;
     this.#isGone = true;
-    // An attempt that has fallen back to QUIC would keep its requests until it times out.
+    // Close a dial that fell back to QUIC, or its requests would wait until it times out.
     this.#link?.close("gone");
     this.#setup.tcp!.onGone?.(this.#node);
   }
 
-  /** Replaces a QUIC connection once TCP works again. No request fails because of it. */
+  /**
+   * Periodically probes TCP, and replaces the QUIC connection once TCP works. The switch fails no
+   * request.
+   */
   #retryTcpLater(link: Link, address: string): void {
     const { later, settings } = this.#setup;
     this.#cancelTcpRetry = later(settings.tcpRetryMs, async () => {

@@ -86,7 +86,7 @@ export class Peers {
     return peers;
   }
 
-  /** Where others reach this broker, as `host:port`. */
+  /** The address that other brokers connect to, as `host:port`. */
   get address(): string {
     return this.#listeners[0]!.address;
   }
@@ -143,7 +143,7 @@ export class Peers {
     try {
       present({ cert, key }, ca);
     } catch (error) {
-      // One listener may have accepted what the other refused.
+      // Roll back: one listener may have accepted the certificate that the other refused.
       present(this.#certificate, this.#setup.ca);
       throw error;
     }

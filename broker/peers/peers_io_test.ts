@@ -203,7 +203,7 @@ for (const [setting, cap] of [["maxInbound", "total"], ["maxInboundPerSource", "
   });
 }
 
-clusterTest("the partition file cuts both ways, and heals when it is emptied", async (cluster) => {
+clusterTest("the partition file blocks both directions until it is emptied", async (cluster) => {
   await using folder = await temporaryFolder();
   const file = `${folder.path}/cut`;
   const a = await cluster.start("broker-a", { isCutOff: partitionFile(file) });

@@ -137,7 +137,10 @@ export function readAnswer(message: PeerMessage): LogAnswer | null {
   }
 }
 
-/** Records that need the newer kind are written only once every broker reads it. */
+/**
+ * Chooses the message kind for a batch. Records that need the extended kind are written only after
+ * every broker supports it.
+ */
 function kindFor({ records }: Pick<ReplicateRecords, "records">): ReplicateRecords["kind"] {
   const isExtended = records.version >= EXTENDED_VERSION;
   return isExtended ? Kind.replicateExtendedRecords : Kind.replicateTimedRecords;

@@ -71,7 +71,7 @@ export interface PeerSetup {
   readonly addressOf: (node: string) => string | null;
   /** Address to dial from; absent: any. */
   readonly localHostname?: string;
-  /** Whether a test cut this broker off from another one. */
+  /** Whether a test has simulated a network partition between this broker and `node`. */
   readonly isCutOff: (node: string) => boolean;
   /** The QUIC engine. */
   readonly transport: Transport;

@@ -17,7 +17,7 @@ import { ALPN, CloseCode, type PeerCertificate } from "./setup.ts";
 const STORED = { kind: "stored", durable: 7 } as const;
 const foreign = await createCertificateAuthority("Test CA");
 
-/** Options of a broker that uses TCP, and the peers that it reached over QUIC instead. */
+/** Options for a broker that uses TCP. `fallbacks` collects the peers that it reached over QUIC. */
 function overTcp(connect = tcpTransport.connect): BrokerOptions & { fallbacks: string[] } {
   const fallbacks: string[] = [];
   const onFallback = (node: string) => void fallbacks.push(node);
@@ -44,7 +44,7 @@ function dialTcp(to: TestBroker, clientCertificate?: PeerCertificate): Promise<C
 }
 
 clusterTest(
-  "tcp: the certificate identifies a broker, without UDP or a call back",
+  "tcp: the certificate authenticates a broker without UDP or a dial-back",
   async (cluster) => {
     const withoutUdp = { transport: { ...nativeTransport, connect: blocked } };
     const a = await cluster.start("broker-a", { ...overTcp(), ...withoutUdp });
@@ -101,7 +101,7 @@ clusterTest("tcp: a peer that was still starting is not left on QUIC", async (cl
   await poll(() => b.peers.counters.inbound === 1, { what: "the end of the QUIC connection" });
 });
 
-clusterTest("tcp: a broker returns from QUIC under load, and no request fails", async (cluster) => {
+clusterTest("tcp: a broker switches back from QUIC under load without errors", async (cluster) => {
   let isOpen = false;
   const options = overTcp((options) =>
     isOpen ? tcpTransport.connect(options) : Promise.reject(new TransportError("dial_failed", "no"))
@@ -139,7 +139,7 @@ clusterTest("tcp: a missing, foreign or expired certificate is refused", async (
 });
 
 clusterTest(
-  "tcp: a broker of a foreign CA gets no answer over either transport",
+  "tcp: a broker with an untrusted CA gets no answer over either transport",
   async (cluster) => {
     const certificate = await issueCertificate(foreign, { names: ["broker-a"] });
     const a = await cluster.start("broker-a", { ...overTcp(), ...certificate });

@@ -1,11 +1,11 @@
-// Ticket-based authentication of a dialling broker (spec/replication.md §4.2). The listener returns
-// the ticket with a challenge over a second connection, which verifies the dialler's certificate.
+// Ticket-based authentication of a dialling broker (spec/replication.md §4.2). The listening broker
+// dials back, which verifies the dialler's certificate, and returns the ticket with a challenge.
 // The proof is bound to the listener's id, so that it cannot be relayed to impersonate the dialler.
 
 import { createHmac, timingSafeEqual } from "node:crypto";
 import { CHALLENGE_BYTES, TICKET_BYTES } from "./protocol/mod.ts";
 
-/** The proof for `listener` that a challenge was received. */
+/** Computes the proof that `challenge` was received. It is valid only for the broker `listener`. */
 export function proofOf(challenge: Uint8Array, listener: string): Uint8Array {
   return new Uint8Array(createHmac("sha256", challenge).update(listener, "utf8").digest());
 }

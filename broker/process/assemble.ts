@@ -133,7 +133,7 @@ export function keyFetch(
   return keyFailover({ urls, fetch, memory: null, maxAgeMs: 0, wallMs: () => Date.now() });
 }
 
-/** The CAs that the broker trusts for its cluster, as their files are now. */
+/** The CA certificates that the broker trusts for its cluster, read afresh from their files. */
 function clusterCas({ internal, controlplaneCa, tlsCertExport }: BrokerSettings): string[] {
   return [internal.tls?.ca, controlplaneCa, tlsCertExport]
     .flatMap((path) => (path ? readFileOrNull(path) : null) ?? []);

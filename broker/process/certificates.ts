@@ -1,5 +1,5 @@
-// A broker's certificates: for clients the operator's or a generated one, and for other brokers one
-// issued for its node id.
+// A broker's certificates. Clients see the configured certificate or a generated one; other brokers
+// see one issued for the broker's node id.
 
 import { certificateEndMs, ConfigError, readKeyPair, readPem } from "@felix/service";
 import type { KeyPair } from "@felix/service";
@@ -11,7 +11,9 @@ import { replaceFile } from "./files.ts";
 /** A generated certificate is valid for 90 days and is renewed this long before it expires. */
 const RENEW_BEFORE_MS = 30 * 86_400_000;
 
-/** The operator's pair; `null` when none is configured. @throws {ConfigError} `bad_file` */
+/**
+ * Reads the configured certificate and key; `null` if none is set. @throws {ConfigError} `bad_file`
+ */
 export function readTlsFiles(
   { tlsCert: cert, tlsKey: key }: Pick<BrokerSettings, "tlsCert" | "tlsKey">,
 ): KeyPair | null {

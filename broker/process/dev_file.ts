@@ -44,11 +44,11 @@ export function touchRunning({ devFile }: BrokerSettings): void {
   try {
     if (devFile !== null) replaceFile(devFile, Deno.readTextFileSync(devFile), 0o644);
   } catch {
-    // It is gone: the broker is stopping.
+    // The file is gone, because the broker is stopping.
   }
 }
 
-/** Removes the file if it is this process's. */
+/** Removes the dev file if this process wrote it. */
 export function forgetRunning(settings: BrokerSettings): void {
   if (settings.devFile === null) return;
   try {
@@ -59,7 +59,7 @@ export function forgetRunning(settings: BrokerSettings): void {
   }
 }
 
-/** A host that reaches a listener on this machine. */
+/** The host to dial, on this machine, for a listener that is bound to `bound`. */
 function dialHost(bound: string): string {
   if (bound === "0.0.0.0" || bound === "::") return "127.0.0.1";
   return bound.includes(":") ? `[${bound}]` : bound;

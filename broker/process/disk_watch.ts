@@ -4,7 +4,7 @@
 import type { Logger } from "@felix/service";
 import type { DiskReserve } from "@felix/storage";
 
-/** Returns the function that a timer calls. */
+/** Returns the disk check, for a timer to call periodically. */
 export function watchDisk(reserve: DiskReserve, log: Logger): () => void {
   let wasLow = false;
   return () => {

@@ -1,4 +1,4 @@
-// What a broker process takes from its machine: disk, network, signals and the probe listener.
+// The machine resources that a broker process uses: disk, network, signals and the probe listener.
 // A simulation passes its own host to run the production start-up and shutdown path in memory.
 
 import { listenToProbes, ProcessRequests, readFileOrNull } from "@felix/service";
@@ -22,15 +22,15 @@ export type ProbeListener = Pick<Listener, "address" | "port" | "stop">;
 
 /** The machine that a broker runs on. */
 export interface BrokerHost {
-  /** Holds the data directory. */
+  /** The file system that holds the data directory. */
   readonly disk: Disk;
   /** Engine of the client listeners. */
   readonly clientTransport: Transport;
-  /** Engine of TCP connections with clients and brokers; absent: there are none. */
+  /** Engine of TCP connections with clients and brokers. If absent, TCP is not used. */
   readonly tcpTransport?: Transport;
   /** Engine of the QUIC connections between brokers. */
   readonly peerTransport: Transport;
-  /** Opens the Kafka listener; absent: on a real socket. */
+  /** Opens the Kafka listener. Default: on a real socket. */
   readonly listenToSockets?: typeof listenToSockets;
   /** Reaches the control plane and key servers. */
   readonly fetch: typeof fetch;

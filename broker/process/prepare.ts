@@ -28,7 +28,10 @@ export interface Prepared {
   readonly catalog: CatalogFile | null;
 }
 
-/** `isStart` is set for a real start, as opposed to a check. @throws {ConfigError} `bad_file` */
+/**
+ * Reads and validates the configured files. `isStart` is set for a real start, as opposed to a
+ * check. @throws {ConfigError} `bad_file`
+ */
 export async function prepare(settings: BrokerSettings, isStart = false): Promise<Prepared> {
   const tls = readTlsFiles(settings);
   if (settings.devInfo !== null) parseDevInfo(settings.devInfo);
@@ -46,7 +49,10 @@ export async function prepare(settings: BrokerSettings, isStart = false): Promis
   };
 }
 
-/** A member that cannot keep its token valid would drop out of its cluster some minutes later. */
+/**
+ * Checks that the node token can be renewed. Otherwise the broker would drop out of its cluster a
+ * few minutes after starting.
+ */
 async function checkNodeToken(settings: BrokerSettings, isStart: boolean): Promise<void> {
   const { nodeId, nodeToken, nodeTokenFile, nodeRefreshTokenFile: refreshFile } = settings;
   if (nodeId === null) return;
@@ -118,7 +124,7 @@ export function parseDevInfo(text: string): Record<string, unknown> {
       return value as Record<string, unknown>;
     }
   } catch {
-    // Refused below.
+    // Invalid JSON is reported below.
   }
   throw new ConfigError("bad_value", "FELIX_DEV_INFO: must be a JSON object");
 }

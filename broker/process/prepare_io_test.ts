@@ -1,4 +1,4 @@
-// The files that settings name: read and checked before anything is bound.
+// The files referenced by settings are read and checked before any port is bound.
 
 import { ConfigError } from "@felix/service";
 import { assertEquals, assertNotEquals, assertRejects, assertThrows } from "@std/assert";
@@ -44,7 +44,7 @@ Deno.test("the peer certificate must be issued for the node id", () => {
   assertThrows(() => readPeerFiles("localhost", { ...tls, ca: "/none" }), ConfigError, "_TLS_CA");
 });
 
-Deno.test("every file that settings name is read and checked", async () => {
+Deno.test("every file referenced by a setting is read and checked", async () => {
   const keys = path("keys.json");
   const load = (env: Record<string, string>): BrokerSettings => {
     const outcome = loadConfig({

@@ -15,15 +15,15 @@ const SOURCES: Readonly<Record<Program, string>> = {
 };
 
 /**
- * V8 counts buffers towards the limit at which it collects the whole heap, and derives that limit
- * from the broker's small heap. Without a floor, collections are half of the CPU time under load.
- * Pretenuring mistakes requests that await an fsync for long-lived objects, and from then on they
- * survive until a full collection. The flags have to be set when the process starts. The task
- * `broker` repeats them.
+ * V8 flags for the broker. V8 counts buffers towards the threshold for a full garbage collection,
+ * and derives that threshold from the broker's small heap; without a minimum size, collections take
+ * half of the CPU time under load. Pretenuring is disabled because it mistakes requests that await
+ * an fsync for long-lived objects, which from then on survive until a full collection. The flags
+ * must be set when the process starts. The `broker` task repeats them.
  */
 const BROKER_V8_FLAGS = "--v8-flags=--initial-old-space-size=64,--no-allocation-site-pretenuring";
 
-/** The module of a program. */
+/** The URL of a program's entry module. */
 export function programUrl(program: Program): URL {
   return new URL(isBundle ? `./${program}.js` : SOURCES[program], import.meta.url);
 }

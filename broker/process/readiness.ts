@@ -9,7 +9,7 @@ export interface ProbeState {
   ready: ReadyState;
   /** Number of assigned shards that are refused because of a wrong data directory. */
   readonly refused?: () => number;
-  /** Whether it still waits for its replicas after a start. */
+  /** Whether the broker is still waiting for its replicas to catch up after a start. */
   readonly isCatchingUp?: () => boolean;
 }
 

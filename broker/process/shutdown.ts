@@ -12,7 +12,7 @@ export interface ShutdownOptions {
   readonly state: ProbeState;
   readonly metrics: ProcessMetrics;
   readonly log: Logger;
-  /** Drains, and returns the subsystems that had to be cut off. */
+  /** Drains, and returns the subsystems that did not finish in time. */
   drain(budgetMs: number): Promise<{ readonly forced: readonly string[] }>;
   /** Closes everything immediately; makes a running `drain` return. */
   close(): Promise<void>;
@@ -25,11 +25,11 @@ export interface ShutdownOptions {
 export interface Shutdown {
   /** Resolves when everything but the probes is closed. Never rejects. */
   readonly done: Promise<void>;
-  /** Cuts the waits short. */
+  /** Skips the remaining waits, which forces the shutdown. */
   hurry(): void;
 }
 
-/** Time beyond its budget after which a drain is abandoned. */
+/** How long a drain may overrun its timeout before it is abandoned. */
 const GRACE_MS = 2000;
 
 /** Starts to shut down. `cause` names the signal or event. */
@@ -67,7 +67,7 @@ async function run(cause: string, options: ShutdownOptions, hurried: AbortSignal
   }
 }
 
-/** Drains and returns the subsystems cut off; a drain that fails or hangs counts as cut off. */
+/** Drains and returns the subsystems that did not finish, also if the drain fails or hangs. */
 async function drained(
   options: ShutdownOptions,
   hurried: AbortSignal,
@@ -86,7 +86,7 @@ async function drained(
   over.abort();
   if (forced !== null) return forced;
   await options.close().catch(() => {});
-  // Closing makes the drain return what it had not finished.
+  // Closing makes the drain return its unfinished subsystems.
   const returned = new AbortController();
   const never = options.sleep(GRACE_MS, returned.signal).then(() => ["connections"]);
   return await Promise.race([draining, never]).finally(() => returned.abort());

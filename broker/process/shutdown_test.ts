@@ -15,11 +15,11 @@ interface Stage {
   readonly metrics: ProcessMetrics;
   readonly lines: string[];
   begin(changes?: Partial<ShutdownOptions>): Shutdown;
-  /** Lets every sleep of exactly `ms` end. */
+  /** Ends every pending sleep of exactly `ms` milliseconds. */
   pass(ms: number): void;
 }
 
-/** A shutdown whose sleeps end when the test says so. */
+/** Sets up a shutdown whose sleeps the test ends manually. */
 function stage(): Stage {
   const steps: string[] = [];
   const lines: string[] = [];
@@ -97,7 +97,7 @@ Deno.test("keeps serving for the predrain time; a second request skips it", asyn
   assertEquals(cut.steps.includes("close"), true);
 });
 
-Deno.test("work that is cut off is named and counted", async () => {
+Deno.test("subsystems that miss the drain deadline are logged and counted", async () => {
   const { begin, metrics, lines } = stage();
   await begin({ drain: () => Promise.resolve({ forced: ["connections", "publishes"] }) }).done;
   assertEquals(metrics.drainForced["connections"], 1);
@@ -122,7 +122,7 @@ Deno.test("a hanging drain is abandoned; a failing one is not fatal", async () =
   assertEquals(fails.steps.at(-1), "close");
 });
 
-Deno.test("a second request cuts a running drain [SD5]", async () => {
+Deno.test("a second stop request interrupts a running drain [SD5]", async () => {
   const { begin, steps, metrics } = stage();
   let cut = (): void => {};
   const shutdown = begin({

@@ -54,7 +54,7 @@ function faultyFile(file: DiskFile, faults: StorageFaults): DiskFile {
 /** Reads the fault file and tracks which one-shot faults have fired. */
 class StorageFaults {
   readonly #path: string;
-  /** Generations of the last one-shot faults that fired. */
+  /** The generation values of the one-shot faults that last fired. */
   #failedSync: string | null = null;
   #failedWrite: string | null = null;
 

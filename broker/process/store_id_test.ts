@@ -4,7 +4,7 @@ import { assertEquals, assertMatch, assertNotEquals } from "@std/assert";
 import { CRASH_SHAPES, SimulatedDisk } from "@felix/storage";
 import { storeIdOf } from "./store_id.ts";
 
-Deno.test("a data directory has an id of its own, and keeps it", async () => {
+Deno.test("each data directory has a unique id that never changes", async () => {
   const disk = new SimulatedDisk();
   const id = await storeIdOf(disk, "/data");
   assertMatch(id, /^[0-9a-f]{32}$/);

@@ -4,5 +4,5 @@ import manifest from "../deno.json" with { type: "json" };
 
 /** Version of the broker. */
 export const VERSION: string = manifest.version;
-/** Commit that it was built from; `unknown` when it runs from its sources. */
+/** The commit that the broker was built from; `unknown` when it runs from source. */
 export const COMMIT = "unknown";

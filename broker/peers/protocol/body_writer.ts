@@ -8,7 +8,7 @@ import { ERROR_NAMES, LOG_NAMES } from "./kinds.ts";
 import type { ErrorName, LogName } from "./kinds.ts";
 import { ProtocolError } from "./protocol_error.ts";
 
-/** Reads and writes the body of one or more kinds, excluding the correlation id. */
+/** Reads and writes the body of one or more message kinds, excluding the correlation id. */
 export interface BodyCodec<Message> {
   read(body: BodyReader, kind: number): Message;
   write(out: ByteWriter, message: Message): void;

@@ -1,5 +1,5 @@
-// Capability bits that decide what may be sent to a peer (spec/replication.md §4.1). Rule: a broker
-// never receives a kind that it has not announced.
+// Capability bits that decide what may be sent to a peer (spec/replication.md §4.1). A broker is
+// never sent a message kind for which it has not announced support.
 
 import type { PeerMessage } from "./frames.ts";
 import { Kind } from "./kinds.ts";

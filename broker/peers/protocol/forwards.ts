@@ -38,13 +38,19 @@ export interface ForwardPublish {
   readonly shard: ShardRef;
   readonly ack: AckMode;
   readonly payloads: PayloadRun;
-  /** The client's own token; `null` in the legacy kind, and only there. */
+  /** The client's own token; `null` if and only if the kind is the legacy `forwardPublish`. */
   readonly credential: string | null;
-  /** Key and headers of each record, laid out as the payloads; in the extended kind alone. */
+  /**
+   * The key and headers of each record, encoded like the payloads. Only in
+   * `extendedForwardPublish`.
+   */
   readonly blocks?: readonly Uint8Array[];
 }
 
-/** The offsets of the appended records. `last` is inclusive, and below `first` without a log. */
+/**
+ * The offsets of the appended records. `last` is inclusive; for a stream without a log it is less
+ * than `first`.
+ */
 export interface ForwardPublishOk {
   readonly kind: typeof Kind.forwardPublishOk;
   readonly first: number;
@@ -82,7 +88,7 @@ export interface ForwardCacheOp {
   /** Time to live of a put or of `deno.counter_add_expiring`; 0 for no expiry. */
   readonly ttlMs: bigint;
   readonly value: Uint8Array;
-  /** The client's own token; `null` where there is none. */
+  /** The client's own token; `null` if the request carries none. */
   readonly credential: string | null;
   /** Always `none`, except in the conditional kind. */
   readonly condition: ForwardCondition;

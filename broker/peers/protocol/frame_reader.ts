@@ -10,7 +10,7 @@ import { ProtocolError } from "./protocol_error.ts";
 const SMALL_BYTES = 16 * 1024;
 /** Minimum buffer space for a read. */
 const MIN_READ_BYTES = 2048;
-/** Bytes that may be allocated on the strength of a declared length alone. */
+/** Maximum bytes allocated for a frame based only on its declared length. */
 const TRUSTED_BYTES = 64 * 1024;
 
 /** Reads frames off one stream. */
@@ -27,8 +27,8 @@ export class PeerFrameReader {
   #largest = TRUSTED_BYTES;
 
   /**
-   * Refuses bodies above `maxBodyBytes`. `readsInPlace`: no read transfers its buffer, so the rest
-   * of one can be filled while bodies in it are held.
+   * Refuses bodies above `maxBodyBytes`. Set `readsInPlace` if reads never transfer (detach) their
+   * buffer, so that the rest of a buffer can be filled while returned frames still reference it.
    */
   constructor(maxBodyBytes: number = MAX_BODY_BYTES, readsInPlace = false) {
     this.#readsInPlace = readsInPlace;

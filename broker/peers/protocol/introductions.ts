@@ -34,9 +34,11 @@ export interface HelloCapableOk {
   readonly kind: typeof Kind.helloCapableOk;
   readonly node: string;
   readonly bits: bigint;
-  /** Sent with bit 10, and only then. */
+  /** Present if and only if capability bit 10 is set. */
   readonly storageIdentity?: Uint8Array;
-  /** Sent with bit 11, and only then; `null`: not registered yet. */
+  /**
+   * Present if and only if capability bit 11 is set; `null` if the broker has not registered yet.
+   */
   readonly nodeIncarnation?: bigint | null;
 }
 
@@ -47,7 +49,10 @@ export interface Introduce {
   readonly ticket: Uint8Array;
 }
 
-/** Returns a ticket to its issuer, with a secret to prove on the connection that sent it. */
+/**
+ * Returns a ticket to the broker that issued it, together with a secret. The issuer must prove on
+ * its original connection that it received the secret.
+ */
 export interface Challenge {
   readonly kind: typeof Kind.challenge;
   readonly ticket: Uint8Array;

@@ -1,7 +1,7 @@
 // Constants of the inter-broker protocol (spec/replication.md §2, §3). They never change; a new
 // feature gets a new kind.
 
-/** "FLXI". */
+/** The first four bytes of every frame: "FLXI" in ASCII. */
 export const MAGIC = 0x464c5849;
 /** Framing version; never incremented. */
 export const VERSION = 1;
@@ -78,7 +78,7 @@ export const LOG_NAMES = [
   "counters",
 ] as const;
 
-/** Which log of a shard. */
+/** Identifies one of a shard's logs. */
 export type LogName = typeof LOG_NAMES[number];
 
 /** Error codes; a code's wire number is its index plus one (§3.2). */

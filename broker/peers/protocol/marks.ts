@@ -30,7 +30,10 @@ const KINDS = [
 const NOBODY: Publishers = new Map();
 const NO_MARKS: Marks = { kinds: null, tags: [], publishers: NOBODY };
 
-/** Reads the marks of `count` records. Without any, `kinds` is `null` and `publishers` empty. */
+/**
+ * Reads the marks of `count` records. If no record is marked, `kinds` is `null` and `publishers` is
+ * empty.
+ */
 export function readMarks(body: BodyReader, count: number): Marks {
   const { at, bytes } = body;
   let zeros = 0;

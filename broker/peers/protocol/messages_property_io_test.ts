@@ -11,7 +11,7 @@ import { ERROR_NAMES, LOG_NAMES } from "./kinds.ts";
 import { VECTORS } from "./testing/vectors_fixture.ts";
 import { payloadRunOf } from "./testing/vectors_fixture.ts";
 
-/** Objects as a decoder makes them. */
+/** Generates plain objects, like those that the decoders return. */
 function object<Model extends object>(
   members: { [Name in keyof Model]: fc.Arbitrary<Model[Name]> },
 ): fc.Arbitrary<Model> {

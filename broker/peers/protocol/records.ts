@@ -20,13 +20,16 @@ const MAX_LABELS = 512;
 
 const NOTHING = new Uint8Array(0);
 
-/** The sections that follow a kind's payloads, and its log if the body does not name one. */
+/**
+ * The layout of one message kind: which sections follow its payloads, and which log it is for
+ * (`null` if the body names the log).
+ */
 interface Layout {
   readonly log: LogName | null;
   readonly hasMarks?: true;
   readonly hasLabels?: true;
   readonly hasTimes?: true;
-  /** Has record extensions; only such a kind may carry trims. */
+  /** The message has a section of record extensions. Only such a message may carry trim records. */
   readonly hasExtensions?: true;
 }
 

@@ -16,7 +16,7 @@ const UNCOMMITTED = "ReplicateLabelledRecords, log 1, no commit offset, gens (6,
 const TIMED = "ReplicateTimedRecords, as 32 + times 1 700 000 000 000 000, …001";
 const FENCE = "Incarnated (5) around Fence log 1";
 
-/** The vector `what` with bytes changed, at offsets from the start or the end of the body. */
+/** The test vector `what` with some bytes replaced. Offsets count from the body's start or end. */
 function bent(what: string, changes: Readonly<Record<number, number>> = {}, kind?: number) {
   const frame = vector(what);
   const body = frame.subarray(12);
@@ -64,7 +64,7 @@ const REFUSED: readonly (readonly [string, { kind: number; body: Uint8Array }])[
 ];
 
 for (const [what, frame] of REFUSED) {
-  Deno.test(`${what} refuses the frame`, () => {
+  Deno.test(`a frame is rejected for ${what}`, () => {
     const error = assertThrows(() => decodeFrame(frame), ProtocolError);
     assertEquals(error.code, "malformed", error.message);
   });
@@ -99,7 +99,7 @@ Deno.test("the checksum detects a corrupted payload or mark", () => {
   }
 });
 
-Deno.test("a malformed request gets the error kind that matches it, with its id", () => {
+Deno.test("a malformed request gets the matching error kind and correlation id", () => {
   const fence = bent(FENCE, { [-1]: 0 });
   assertEquals([correlationOf(fence), isKnownKind(40)], [42, true]);
   assertEquals(correlationOf({ kind: 999, body: new Uint8Array(7) }), null);

@@ -31,8 +31,8 @@ export interface ReplicateRebuild {
 }
 
 /**
- * Fences older leaders, and may request or release a read lease. With `inSync` it tells a replica
- * that it has all committed records instead.
+ * Fences older leaders, and may request or release a read lease. The `inSync` kind instead tells a
+ * replica that it holds all committed records.
  */
 export interface Fence {
   readonly kind:

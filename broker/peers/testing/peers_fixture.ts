@@ -29,7 +29,7 @@ export interface TestBroker {
   answer: (...asked: Asked) => Promise<LogAnswer>;
 }
 
-/** Brokers that know each other; disposing of them closes all. */
+/** A set of brokers that know each other's addresses. Disposing of it closes them all. */
 export class TestCluster implements AsyncDisposable {
   readonly addresses = new Map<string, string>();
   readonly #brokers: TestBroker[] = [];
@@ -59,7 +59,7 @@ export class TestCluster implements AsyncDisposable {
       answerForward: (message) =>
         Promise.resolve(forwardError(message, "unavailable", "not served")),
       ...options,
-      // Generous: tests share their machine.
+      // A long timeout, because tests share the machine.
       settings: { handshakeTimeoutMs: 10_000, ...options.settings },
     });
     const broker: TestBroker = {

@@ -68,7 +68,10 @@ export class ClusterLink {
     isClockWrong: () => this.#clock.state === "wrong",
     peers: () => this.#peers,
   };
-  /** Whether readiness still waits for the replicas (`FELIX_READINESS_CATCH_UP_MS`). */
+  /**
+   * Whether readiness is still waiting for the replicas to catch up
+   * (`FELIX_READINESS_CATCH_UP_MS`).
+   */
   isCatchingUp: boolean;
   readonly #settings: BrokerSettings;
   readonly #host: BrokerHost;
@@ -223,7 +226,8 @@ export class ClusterLink {
         return refused;
       },
       place: async (shard) => {
-        // A new cluster enables its features with its first shard; heartbeat responses list them.
+        // A new cluster enables its fleet features when its first shard is created. Send a
+        // heartbeat now, because the response lists them.
         if (this.#firstShardMs === Infinity) {
           this.#firstShardMs = instant().monotonicMs;
           this.#membership?.beatNow();
@@ -280,7 +284,7 @@ export class ClusterLink {
         ...kafkaPort !== null && kafkaPort > 0 &&
           { kafka_addr: kafka.advertiseAddr ?? addr.replace(/:\d+$/, `:${kafkaPort}`) },
         region: regionId,
-        // Records are stored per incarnation of their stream or cache.
+        // `resource_incarnations`: this broker stores records per incarnation of a stream or cache.
         features: [
           "resource_incarnations",
           "jump_hash_routing",

@@ -95,7 +95,7 @@ export class Forwarding implements ForwardLinks {
     const message = forwardMessage(shard, generation, token, request);
     const answer = answerIn(await peers().forward(node, message, incarnation, timeoutMs));
     const isOurs = answer.kind === "not_leader" && answer.leader.node === map.self.node_id;
-    // This broker will soon learn that from the control plane.
+    // A redirect to this broker means that its own map is stale and will soon be updated.
     return isOurs ? { kind: "refused", code: "stale_route", detail: "this broker leads" } : answer;
   }
 

@@ -88,7 +88,7 @@ function conditionIn(
   return kind === Kind.conditionalForwardCacheOp ? "told" : null;
 }
 
-/** The message for the answer to `to`. */
+/** Builds the response message for the forwarded request `to`. */
 export function answerMessage(
   to: ForwardMessage,
   answer: ForwardDone | ForwardRefused,

@@ -75,7 +75,7 @@ Deno.test("forwarding: cache requests behave as they do on the leader", async ()
     await using client = await clientOf(broker);
     const stream = await client.stream();
     const key = { ...KEY, key: broker.node };
-    // Sent concurrently, they still take effect in order.
+    // The requests are sent concurrently, but still take effect in order.
     const heard: string[] = [];
     for (const [request_id, request] of requests.entries()) {
       const text = JSON.stringify({ ...request, ...key, request_id }).replace(/"(-\d+)"/, "$1");
@@ -94,7 +94,7 @@ Deno.test("forwarding: cache requests behave as they do on the leader", async ()
   assertEquals(removed["applied"], true);
 });
 
-Deno.test("forwarding: counter expiry and delete wait for their fleet feature", async () => {
+Deno.test("forwarding: counter expiry and delete require their fleet feature", async () => {
   const { all, brokers: [a, b] } = await LinkedBrokers.start(["a", "b"]);
   await using _ = all;
   await all.tell({ a: "b", b: "b" });
@@ -257,7 +257,7 @@ for (const isRequired of [false, true]) {
   });
 }
 
-Deno.test("forwarding: a request leaves its region only along a bridge", async () => {
+Deno.test("forwarding: a request leaves its region only if a bridge allows it", async () => {
   const { all, brokers: [a] } = await LinkedBrokers.start(["a", "b"]);
   await using _ = all;
   await all.tell({ a: "b", b: "b" });

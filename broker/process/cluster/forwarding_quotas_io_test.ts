@@ -28,7 +28,7 @@ Deno.test("forwarding: only the client's broker charges the rate", async () => {
   assertEquals((await send(direct, ["x"])).offset, 1);
 });
 
-Deno.test("forwarding: the leader enforces the stored bytes", async () => {
+Deno.test("forwarding: the leader enforces the storage quota", async () => {
   const env = { FELIX_TENANT_MAX_STORED_BYTES: "1000" };
   const { all, brokers: [a] } = await LinkedBrokers.start(["a", "b"], { env });
   await using _ = all;

@@ -29,7 +29,10 @@ const PORTS_TRIED = 100;
 const HOLD_MS = 250;
 /** Pings per suspicion window. */
 const LOOKS = 4;
-/** Pings also open the connections whose reset shows that a broker has died. */
+/**
+ * Maximum ping interval. Pings also keep connections open, so that a dead broker is noticed by its
+ * connection reset.
+ */
 const MAX_LOOK_MS = 1000;
 
 /** Options for `PeerLink.open`. */
@@ -50,7 +53,7 @@ export interface PeerLinkOptions {
   readonly log: Logger;
 }
 
-/** The link of one broker to the others. */
+/** One broker's connections to the other brokers. */
 export class PeerLink {
   readonly #options: PeerLinkOptions;
   /** This broker's replicas; `null`: it has no storage. */
@@ -60,9 +63,9 @@ export class PeerLink {
   readonly #reporter: ReplicaReporter | null;
   /** Client requests forwarded to and from other brokers. */
   readonly forwarding: Forwarding;
-  /** `null` before it listens. */
+  /** `null` until the peer listener has started. */
   #peers: Peers | null = null;
-  /** Set while the leaders are watched. */
+  /** Reports a dead broker. Set only while `watchLeaders` runs. */
   #onGone: ((node: string) => void) | null = null;
 
   private constructor(options: PeerLinkOptions) {
@@ -113,7 +116,7 @@ export class PeerLink {
     };
   }
 
-  /** Port at which others reach this broker. */
+  /** The port of the peer listener. */
   get port(): number {
     return Number(/\d+$/.exec(this.#peers!.address));
   }
@@ -148,7 +151,10 @@ export class PeerLink {
     this.#onGone = null;
   }
 
-  /** Periodically stops serving shards that may have a new leader, until `signal` aborts. */
+  /**
+   * Periodically checks the lease and stops serving shards that may have a new leader, until
+   * `signal` aborts.
+   */
   async holdLeads(signal: AbortSignal, lease: () => KnownLease): Promise<void> {
     const { isLeaseStrict } = this.#options.settings.internal;
     while (this.replicas !== null && !signal.aborted) {

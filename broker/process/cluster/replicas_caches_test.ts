@@ -126,7 +126,7 @@ Deno.test("caches: compaction reaches every replica and loses no value", async (
   const put = (key: string) => shardOf(a).served!.put(key, value, null, 0);
   await put("kept");
   const baseOf = (broker: Broker) => broker.copies.logOf(CACHE_SHARD)!.base;
-  // A follower has its own segments, and deletes one once the leader has compacted past its end.
+  // A follower rolls its own segments, and deletes one once the leader has compacted past its end.
   await poll(async () => {
     await Promise.all(Array.from({ length: 8 }, (_, at) => put(`${at}`)));
     return baseOf(a) > 0 && baseOf(b) > 0 && baseOf(c) > 0;
@@ -140,7 +140,7 @@ Deno.test("caches: compaction reaches every replica and loses no value", async (
   await brokers.close();
 });
 
-Deno.test("caches: a new leader needs both logs, and takes the furthest [FE10]", async () => {
+Deno.test("caches: a new leader needs both logs, and adopts the longest [FE10]", async () => {
   const { brokers, a, b } = await three();
   brokers.isLost = (node, log) => node === (log === "counters" ? "b" : "c");
   await brokers.tell({ replicas: ["b", "c"] });

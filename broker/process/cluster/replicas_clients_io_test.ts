@@ -33,7 +33,9 @@ const GRANTS = {
   sees: () => true,
 };
 
-/** Three brokers, of which `a` listens; requests wait `holdMs` for a shard that is not ready. */
+/**
+ * Starts three brokers; `a` serves clients. Requests wait `holdMs` for a shard that is not ready.
+ */
 async function three(holdMs: number) {
   const brokers = new Brokers();
   const a = (await Promise.all(NODES.map((node) => brokers.start(node))))[0]!;
@@ -85,7 +87,7 @@ Deno.test("clients: a write waits while the new leader is still fencing [FE9]", 
   assertEquals(all.a.copies.logOf(SHARD)!.tail, 1);
 });
 
-Deno.test("clients: history ends with its last event, not with a start record [FE7]", async () => {
+Deno.test("clients: history ends at the last event, not a generation start [FE7]", async () => {
   await using all = await three(60_000);
   const lead = async (generation: number) => {
     await all.brokers.tell({ generation, replicas: ["b", "c"] });
@@ -110,7 +112,7 @@ Deno.test("clients: history ends with its last event, not with a start record [F
   assertEquals([answer["live_offset"], all.a.copies.logOf(SHARD)!.tail], [1, 3]);
 });
 
-Deno.test("clients: writes stop when the lease is lost and resume with it [FO10]", async () => {
+Deno.test("clients: writes stop when the lease is lost and resume on renewal [FO10]", async () => {
   await using all = await three(0);
   const { brokers, a, links } = all;
   brokers.caches = [{ ...QUORUM_CACHE, consistency: "Leader" }];

@@ -16,7 +16,7 @@ import type { Broker } from "./testing/replicas_fixture.ts";
 
 const shardOf = ({ catalog }: Broker) => catalog.streams.find("t1", "ns", "orders")!.shards[0]!;
 
-/** Publishes records that are numbered. */
+/** Returns a function that publishes sequentially numbered records. */
 function publisher() {
   const { pipeline, budget } = newPipeline();
   pipeline.onRunnable = () => queueMicrotask(() => pipeline.pump());
@@ -77,7 +77,7 @@ Deno.test("replicas: the next leader serves every acknowledged record [FE7]", as
   await poll(() => second.outcomes.length > 0, { what: "an answer of the next leader" });
   const again = subscribed(shardOf(b), "earliest");
   while (again.historyFrom !== null) await shardOf(b).replay(again);
-  // The generation start record lies between the two.
+  // The generation-start record takes offset 1, between the two events.
   assertEquals([second.result, drain(again)], ["written 2", ["0:0", "2:2"]]);
   assertEquals([a.readings.opened, b.readings.opened, c.readings.opened], [1, 1, 0]);
   const { shipped, replicated } = b.copies.counters;
@@ -126,7 +126,7 @@ const POLL = {
 const groupOf = async (broker: Broker) =>
   (await broker.catalog.groups!.of(shardOf(broker))).group("workers");
 
-Deno.test("replicas: only the leader feeds groups, once committed [QU44, QU53]", async () => {
+Deno.test("replicas: groups get only committed records, from the leader [QU44, QU53]", async () => {
   const { brokers, a, b } = await three();
   await brokers.tell({ replicas: ["b", "c"] });
   await poll(() => shardOf(a).active, { what: "a leader" });

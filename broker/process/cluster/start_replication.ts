@@ -20,7 +20,7 @@ import type { ClusterMap } from "../../cluster/metadata/cluster_map.ts";
 /** Where replicas are stored. */
 export interface ReplicaStorage {
   readonly store: LogStore;
-  /** Id of its directory. */
+  /** Id of the data directory. */
   readonly storeId: string;
   /** Retention of streams that set none. */
   readonly retention: RetentionPolicy;

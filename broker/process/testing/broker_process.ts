@@ -23,19 +23,19 @@ export interface TestProcess {
 const DEADLINE_MS = 60_000;
 const CONFIG = path("../../../deno.json");
 
-/** Path of an entry, relative to this folder. */
+/** Resolves a path relative to this folder. */
 export function path(relative: string): string {
   return fileURLToPath(new URL(relative, import.meta.url));
 }
 
-/** Starts `entry` (a path) with exactly these variables and those that Deno needs. */
+/** Starts the module at `entry` with only the variables in `env` and those that Deno needs. */
 export function start(
   entry: string,
   args: readonly string[],
   env: Readonly<Record<string, string>>,
 ): TestProcess {
   const kept: Record<string, string> = {};
-  // A process with other V8 flags would discard the cached code of every other test's brokers.
+  // Keep `DENO_V8_FLAGS`: different V8 flags would invalidate the code cache that all tests share.
   for (const name of ["HOME", "PATH", "DENO_DIR", "DENO_V8_FLAGS", "TMPDIR"]) {
     const value = Deno.env.get(name);
     if (value !== undefined) kept[name] = value;
@@ -59,7 +59,7 @@ export function start(
   return { pid: child.pid, stdout: out.text, kill: (signal) => child.kill(signal), finished };
 }
 
-/** Runs `entry` to its end. */
+/** Runs `entry` until it exits. */
 export function run(
   entry: string,
   args: readonly string[],

@@ -56,7 +56,10 @@ async function run({ number, settings: all, prepared, tls }: WorkerStart): Promi
   end(closed ? EXIT.clean : EXIT.failed, forced);
 }
 
-/** Handles the main thread's orders until stopped; returns the subsystems that were cut off. */
+/**
+ * Handles the main thread's messages until stopped; returns the subsystems that did not drain in
+ * time.
+ */
 function serve(
   parts: Parts,
   { broker, renewCertificate }: Serving,

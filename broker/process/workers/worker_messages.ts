@@ -8,7 +8,7 @@ import type { Prepared } from "../prepare.ts";
 /** A message to a worker. */
 export type WorkerOrder =
   | { readonly type: "start"; readonly start: WorkerStart }
-  /** Where clients reach each worker. */
+  /** The client address of each worker. */
   | { readonly type: "addresses"; readonly addresses: readonly string[] }
   /** Read the catalog file again. */
   | { readonly type: "reload" }
@@ -20,7 +20,7 @@ export type WorkerOrder =
 
 /** A worker's startup parameters. */
 export interface WorkerStart {
-  /** From 1; the process itself is worker 0. */
+  /** The worker's number, from 1; the main thread is worker 0. */
   readonly number: number;
   readonly settings: BrokerSettings;
   readonly prepared: Prepared;
@@ -38,6 +38,6 @@ export interface WorkerEnd {
   readonly type: "ended";
   /** The worker's exit code. */
   readonly code: number;
-  /** The subsystems that the drain had to cut off. */
+  /** The subsystems that did not drain in time. */
   readonly forced: readonly string[];
 }

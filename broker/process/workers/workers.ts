@@ -75,7 +75,7 @@ export interface WorkersOptions {
   readonly module?: URL;
 }
 
-/** All workers but the process itself, which is worker 0. */
+/** The additional workers of a broker. The main thread is worker 0 and is not among them. */
 export class Workers {
   /** Worker 0's view of the shard assignment. */
   readonly map: WorkerMap;
@@ -137,7 +137,7 @@ export class Workers {
     return Promise.all(this.#links.map((link) => link.scrape()));
   }
 
-  /** Drains the workers within `budgetMs`; returns the subsystems that were cut off. */
+  /** Drains the workers within `budgetMs`; returns the subsystems that did not finish in time. */
   async drain(budgetMs: number): Promise<readonly string[]> {
     this.#stopping = true;
     for (const link of this.#links) link.order({ type: "stop", budgetMs });

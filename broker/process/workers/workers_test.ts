@@ -12,7 +12,7 @@ import { within } from "../../../tests/support/poll.ts";
 const PREPARED = {} as Prepared;
 const TLS = {} as KeyPair;
 
-/** Two additional workers that run `code` for each order. */
+/** Two additional workers that run `code` for each message from the main thread. */
 function workers(code: string, onFailure: (code: number) => void = () => {}): Workers {
   const env = { FELIX_QUIC_BIND: "127.0.0.1:0", FELIX_BROKER_WORKERS: "3" };
   const { settings } = load({ env });
@@ -37,7 +37,7 @@ Deno.test("workers serve, report metrics, and stop on request", async () => {
 });
 
 Deno.test("only serving workers are scraped", async () => {
-  // A starting worker handles only its start order, and an exited one handles nothing.
+  // A starting worker handles only the start message, and an exited worker handles none.
   const code = `
     if (type === "start") {
       setTimeout(() => { self.serves = true; postMessage({ type: "serving", port: 7001 }); }, 100);

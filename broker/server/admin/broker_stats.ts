@@ -1,5 +1,5 @@
-// A broker's traffic and health (spec/wire.md §4.11). Rule: the figures are sums over all tenants,
-// so the caller has checked `node.view`.
+// Reports a broker's traffic and health (spec/wire.md §4.11). The figures are sums over all
+// tenants, so the caller must have checked the `node.view` permission.
 
 import type { BrokerStatsInfoMessage, BrokerStatsMessage } from "@felix/wire";
 import type { BrokerContext } from "../context.ts";

@@ -25,7 +25,7 @@ export function payloadRunOf(payloads: readonly Uint8Array[]): PayloadRun {
   return { count: payloads.length, parts: [out.take()] };
 }
 
-/** Every row but those of kinds, errors and marks that only the 0.7 preview has. */
+/** All rows, except those for kinds, errors and marks that exist only in the 0.7 preview. */
 export const VECTORS: readonly Vector[] = [...spec.matchAll(ROW)]
   .map(([, kind, what, hex]) => ({
     kind: Number(kind),

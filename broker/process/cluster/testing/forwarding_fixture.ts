@@ -31,8 +31,8 @@ const directory = Deno.makeTempDirSync();
 Deno.test.afterAll(() => Deno.removeSync(directory, { recursive: true }));
 
 /**
- * A fake token lists its permitted actions, such as `stream.publish,cache.read`; `late` has
- * expired.
+ * A fake token is the list of its permitted actions, such as `stream.publish,cache.read`. The token
+ * `late` has expired.
  */
 const tokens: (node: string) => TokenVerifier = (node) => ({
   verify: (tenant, token) => {
@@ -59,7 +59,7 @@ export type LinkedBroker = Awaited<ReturnType<typeof startLinked>>;
 
 /** Options for the linked brokers. */
 interface LinkedOptions {
-  /** Without storage. */
+  /** Runs the brokers without storage. */
   readonly memory?: boolean;
   /** Replicates both shards on every broker, with this consistency level. */
   readonly copies?: "Leader" | "Quorum";
@@ -133,7 +133,7 @@ async function startLinked(node: string, options: LinkedOptions) {
   return { node, map, store, link, broker, ca: tls.ca, catalog: parts.catalog, serve: served[0]! };
 }
 
-/** Brokers that know each other. */
+/** A set of brokers that know each other's addresses. */
 export class LinkedBrokers implements AsyncDisposable {
   readonly #brokers: readonly LinkedBroker[];
   readonly #options: LinkedOptions;
@@ -157,7 +157,7 @@ export class LinkedBrokers implements AsyncDisposable {
     return { all: new LinkedBrokers(brokers, options), brokers };
   }
 
-  /** Tells each broker who leads both shards, as `b`, or `b 2` for another generation than 1. */
+  /** Sets, for each broker, who it believes leads both shards: `b` (generation 1) or `b 2`. */
   async tell(leaders: Readonly<Record<string, string>>): Promise<void> {
     const { copies } = this.#options;
     const consistency = copies ?? "Leader";

@@ -93,7 +93,7 @@ export class Brokers {
     return broker;
   }
 
-  /** Delivers control plane metadata to brokers by the steps that production code takes. */
+  /** Delivers control plane metadata to the brokers, in the same steps as production code. */
   async tell(
     assigned: Assigned,
     streams: readonly ControlPlaneStream[] = [QUORUM_STREAM],
