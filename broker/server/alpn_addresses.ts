@@ -3,7 +3,9 @@
 
 import type { BrokerContext } from "./context.ts";
 
-/** The context of connections whose port is `distance` above the usual one. */
+/**
+ * Returns a copy of `context` in which the port of every broker address is raised by `distance`.
+ */
 export function atDistance(context: BrokerContext, distance: number): BrokerContext {
   const { cluster, advertisedAddress } = context;
   const shifted = <Told extends { readonly addr?: string | undefined }>(told: Told): Told =>

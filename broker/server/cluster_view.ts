@@ -13,7 +13,7 @@ export interface NamedShard {
 
 /** The replicas of a shard. */
 export interface ReplicaAssignment {
-  /** Whether a majority has a record before it is acknowledged. */
+  /** Whether a write is acknowledged only after a majority of the replicas has it. */
   readonly isQuorum: boolean;
   /** The replicas other than the leader. */
   readonly followers: readonly string[];
@@ -22,14 +22,14 @@ export interface ReplicaAssignment {
 /** A broker as Kafka clients see it. */
 export interface KafkaBroker {
   readonly nodeId: string;
-  /** From 1; it stays the same while the node is registered. */
+  /** The Kafka broker id, from 1. It is stable for as long as the node is registered. */
   readonly id: number;
   /** A name or an IP literal, without brackets. */
   readonly host: string;
   readonly port: number;
   /** The broker's zone. */
   readonly rack: string | null;
-  /** Whether the control plane receives its heartbeats. */
+  /** Whether the control plane is receiving the broker's heartbeats. */
   readonly isLive: boolean;
 }
 
@@ -43,11 +43,14 @@ export interface ClusterView {
    */
   readonly awaitsFeatures?: boolean | undefined;
   /**
-   * Whether it runs on metadata from before its start, which may lack what was created since.
-   * Absent: there is no control plane.
+   * Whether the broker is using cached metadata from before its start, which may lack newer
+   * resources. Absent if there is no control plane.
    */
   readonly isStale?: boolean | undefined;
-  /** Unknown until the first registration. Only `felix cluster recover` changes it. */
+  /**
+   * The cluster's id; unknown until the first registration. Only `felix cluster recover` changes
+   * it.
+   */
   readonly clusterId?: string | undefined;
   /** This broker's node id. */
   readonly nodeId?: string;

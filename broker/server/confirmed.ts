@@ -3,8 +3,8 @@
 import type { StreamShard } from "../core/mod.ts";
 
 /**
- * The result of `work`, once a quorum confirms that this broker led the shard when it began.
- * `isProof`: whether it committed a new record, which is such a confirmation.
+ * Returns the result of `work` once a quorum confirms that this broker led the shard when `work`
+ * began. `isProof` says whether a result committed a new record, which itself confirms leadership.
  */
 export function confirmed<Result>(
   { log }: StreamShard,
@@ -13,7 +13,7 @@ export function confirmed<Result>(
 ): Promise<Result> {
   const asked = (isProof ? log?.confirmUnless(work, isProof) : log?.confirm(work)) ?? null;
   if (asked === null) return work;
-  // A deposed leader's refusal is as stale as its answer, so it waits for the confirmation too.
+  // An error from a deposed leader is as stale as a result, so it also waits for the confirmation.
   work.catch(() => {});
   return asked.then(() => work);
 }

@@ -28,18 +28,25 @@ import { within } from "./within.ts";
 
 /** Application close codes (spec/wire.md §1.6). */
 export const CLOSE_SHUTDOWN = 0;
-/** No stream authenticated in time, or the connection cost too much before one did. */
+/**
+ * Close code: no stream authenticated in time, or the limits before authentication were exceeded.
+ */
 const CLOSE_UNAUTHENTICATED = 1;
 
 const EXPIRED: Refusal = { code: "revoked", message: "the token has expired" };
 const REVOKED: Refusal = { code: "revoked", message: CREDENTIAL_DELETED };
-/** With this code a client asks its token source once more, and then gives up. */
+/** On `unauthenticated`, a client requests one new token from its token source, then gives up. */
 const REVOKED_AT_AUTH: Refusal = { code: "unauthenticated", message: CREDENTIAL_DELETED };
 
-/** How long the answer to the last refused token gets to arrive before the connection closes. */
+/**
+ * Delay before closing after too many refused tokens, so that the last error reaches the client.
+ */
 const REFUSED_MS = 200;
 
-/** How long a connection with only revoked tokens has to read why, and to bring a valid one. */
+/**
+ * Grace period for a connection whose tokens are all revoked, to read the error and present a valid
+ * token.
+ */
 const REVOKED_MS = 2000;
 
 /** How long a client may take to grant the credit for an event stream. */
@@ -49,21 +56,21 @@ const OPEN_STREAM_MS = 5_000;
 const MAX_PROBES = 1000;
 /** The timeout for probing all readers, and the minimum interval between such rounds. */
 const PROBE_MS = 1_000;
-/** How long clients get to signal that they stopped reading. */
+/** How long to wait after a probe for clients to signal that they have stopped reading. */
 const ANSWER_MS = 100;
 
 /** Authenticated identities cached per connection; beyond this they are verified again. */
 const MAX_CLIENTS = 64;
 
-/** An event stream that the connection feeds. */
+/** An event stream (a subscription or cache watch) that the broker writes to. */
 export interface Feed {
-  /** Whether events are on their way or queued. */
+  /** Whether events are in flight or queued. */
   readonly busy: boolean;
   /** The client that opened it. */
   readonly client: ClientInfo;
   /** Stops at once and discards the queue. */
   abandon(): void;
-  /** Ends, `last` being the final frame. */
+  /** Ends the stream with `last` as its final frame. */
   endWith(last: Message): void;
   /** Probes an idle reader if a probe is due, and returns whether it did. */
   probeIfIdle(nowMs: number): boolean;
@@ -81,7 +88,7 @@ export interface StreamSession {
   run(): Promise<void>;
   /** The client that opened it; `null` before authentication. */
   readonly client: ClientInfo | null;
-  /** The client is gone. */
+  /** Aborts the session because the client has disconnected. */
   abandon(): void;
   /** Stops reading requests; pending responses are still sent. */
   stopReading(): void;
@@ -91,9 +98,9 @@ export interface StreamSession {
 
 /** Creates the sessions of a connection. */
 export interface SessionMaker {
-  /** For a bidirectional stream. */
+  /** Creates the session for a bidirectional stream. */
   session(connection: ClientConnection, stream: ByteStream): StreamSession;
-  /** For a unidirectional stream from the client. */
+  /** Creates the session for a unidirectional stream from the client. */
   publishOnly(connection: ClientConnection, stream: ReceiveStream): Pick<StreamSession, "run">;
 }
 
@@ -120,12 +127,12 @@ export class ClientConnection {
   #probing: Promise<void> | null = null;
   #probedMs = -Infinity;
   #authTimer: ReturnType<typeof setTimeout> | undefined;
-  /** Whether it was closed for exceeding the limits before authentication. */
+  /** Whether the connection was closed for exceeding the limits before authentication. */
   #isShut = false;
 
   readonly #maker: SessionMaker;
 
-  /** `number`: higher than that of every earlier connection. */
+  /** `number` is a sequence number, higher than that of every earlier connection. */
   constructor(
     context: BrokerContext,
     connection: Connection,
@@ -295,7 +302,9 @@ export class ClientConnection {
     this.subscriptions.delete(id);
   }
 
-  /** Ends what was opened with a token that has expired or is revoked (spec/wire.md §3.3). */
+  /**
+   * Ends the streams and subscriptions whose token has expired or was revoked (spec/wire.md §3.3).
+   */
   endExpired(): void {
     const nowSeconds = this.#context.wallMs() / 1000;
     const endOf = ({ grants }: ClientInfo): Refusal | null =>
@@ -320,19 +329,19 @@ export class ClientConnection {
     for (const [id, events] of this.subscriptions) events.reportDrops?.(id, this.remoteAddress);
   }
 
-  /** Whether answers or events of this connection are still on their way. */
+  /** Whether responses or events on this connection are still in flight. */
   get busy(): boolean {
     for (const session of this.#sessions) if (session.busy) return true;
     for (const events of this.subscriptions.values()) if (events.busy) return true;
     return false;
   }
 
-  /** Reads no further requests; those read are answered. */
+  /** Stops reading requests. Requests that were already read are still answered. */
   stopReading(): void {
     for (const session of this.#sessions) session.stopReading();
   }
 
-  /** Closes it at once. */
+  /** Closes the connection immediately. */
   close(code: number, reason: string): void {
     this.#connection.close(code, reason);
   }

@@ -16,9 +16,9 @@ import type { TurnQueue } from "./output/turn.ts";
 
 /** Health data about the broker's process, storage and certificates. Absent fields are unknown. */
 export interface BrokerHealth {
-  /** Its release. */
+  /** The broker's version. */
   readonly version?: string;
-  /** Its resident memory. */
+  /** The resident memory of the process. */
   readonly memoryBytes?: number;
   /** Writes refused because the disk was full. */
   readonly fullWrites?: number;
@@ -44,13 +44,13 @@ export interface BrokerContext {
   readonly quotas: Quotas | null;
   readonly turn: TurnQueue;
   readonly writers: WriterPool;
-  /** Used within one turn only. */
+  /** Scratch object of the cache fast path, valid only within one event-loop turn. */
   readonly quickRequest: QuickRequest;
   /** Monotonic milliseconds. */
   nowMs(): number;
   /** Milliseconds since the Unix epoch. */
   wallMs(): number;
-  /** Runs the pipeline and arms its deadline. */
+  /** Runs the publish pipeline and schedules a timer for its next deadline. */
   pump(): void;
   /** Logs a storage failure, rate-limited. */
   onStorageFailure(what: string, error: unknown): void;
@@ -60,13 +60,13 @@ export interface BrokerContext {
   nextSubscriptionId(): bigint;
   /** The subscriptions of all connections, as they are now. */
   subscriptions(): Iterable<SubscriptionInfo>;
-  /** The client connections, bounded in size. */
+  /** Lists the client connections. The list is truncated to a size limit. */
   connections(): ConnectionEntry[];
   /** The state of storage and certificates now. */
   health(): BrokerHealth;
   /** `true` once shutdown began. */
   draining(): boolean;
-  /** Address that topology answers name; `null` = none. */
+  /** The address given to clients in topology responses; `null` if none is configured. */
   readonly advertisedAddress: string | null;
   /** Shard ownership; `null` for a standalone broker, which serves everything. */
   readonly cluster: ClusterView | null;

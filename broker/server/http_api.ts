@@ -17,12 +17,12 @@ export class HttpApi {
   #gateway: Promise<Gateway> | null = null;
   #isClosed = false;
 
-  /** Whether it has had a connection. */
+  /** Whether the API has received a connection yet. */
   get isStarted(): boolean {
     return this.#gateway !== null;
   }
 
-  /** Connections wait for this call. */
+  /** Supplies the gateway's options. Connections wait until this is called. */
   configure(options: GatewayOptions): void {
     this.#options.resolve(options);
   }
@@ -42,7 +42,7 @@ export class HttpApi {
     await (await this.#gateway)?.drain();
   }
 
-  /** Closes its connections. */
+  /** Closes all HTTP API connections. */
   async close(): Promise<void> {
     this.#isClosed = true;
     await (await this.#gateway)?.close();

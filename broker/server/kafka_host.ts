@@ -3,10 +3,13 @@
 
 import type { BrokerContext } from "./context.ts";
 
-/** What the listener takes from the server. */
+/** What the server provides to the Kafka listener. */
 export interface KafkaHost {
   readonly context: BrokerContext;
-  /** Counts a connection from this IP address until the result is called; `null`: too many. */
+  /**
+   * Admits a connection from the IP address `host`. Returns a function that releases its slot, or
+   * `null` if the connection limit is reached.
+   */
   admit(host: string): (() => void) | null;
 }
 

@@ -1,5 +1,6 @@
 // Opens the client listeners: QUIC, TCP and WebSocket on the same port number, and the ALPN port.
-// A listener that cannot enforce client certificates or cipher suites is never opened with them.
+// If client certificates or cipher suites are configured, a listener that cannot enforce them is
+// never opened.
 
 import { type BindAddress, LogGate, type Logger } from "@felix/service";
 import { TransportError } from "@felix/transport";

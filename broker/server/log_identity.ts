@@ -1,5 +1,5 @@
-// Tells whether an offset that a client remembers still belongs to the log it was read from
-// (spec/wire.md §4.5). An id is `incarnation.generation.start`; clients treat it as opaque.
+// Checks whether a client's saved offset still refers to the log it was read from (spec/wire.md
+// §4.5). A log id is `incarnation.generation.start`; clients treat it as opaque.
 
 import type { Epoch } from "@felix/storage";
 import type { Message } from "@felix/wire";
@@ -50,17 +50,22 @@ export class LogIdentity {
     return { type: "extension", name: "log_id", body: this.id };
   }
 
-  /** Ignores later generations: the log may follow another leader while events are still queued. */
+  /**
+   * Ignores later generations, because this broker may start following another leader while events
+   * are still queued.
+   */
   freeze(): void {
     this.#generations &&= { history: [], latest: this.#generations.latest };
   }
 
-  /** Whether the record at `offset` of the log `id` is the one that this log has there. */
+  /** Whether this log and the log identified by `id` have the same record at `offset`. */
   shares(id: string, offset: bigint): boolean {
     return id === this.id || offset < (this.#commonEnd(id) ?? 0);
   }
 
-  /** The answer to a reader of the log `id` that cannot resume at `next`; `null` if it can. */
+  /**
+   * The error for a reader of the log `id` that cannot resume at offset `next`; `null` if it can.
+   */
   refusal(id: string, next: bigint | undefined, readsCodes: boolean): Message | null {
     const end = this.#commonEnd(id);
     if (end === null) return errorMessage(RECREATED, readsCodes);
@@ -69,7 +74,10 @@ export class LogIdentity {
     return { type: "subscribe_cursor_error", reason: "in_future", ...offsets, diverged: true };
   }
 
-  /** The offset from which the log `id` may differ from this one; `null`: another incarnation. */
+  /**
+   * The offset from which the log `id` may differ from this log; `null` if `id` belongs to another
+   * incarnation.
+   */
   #commonEnd(id: string): number | null {
     if (id === "") return Infinity;
     const match = /^(\d{1,16})(?:\.(\d{1,16})\.(\d{1,16}))?$/.exec(id);

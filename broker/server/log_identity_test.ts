@@ -1,9 +1,9 @@
-// Which remembered offsets still belong to a log.
+// Which of a client's saved offsets are still valid in a log.
 
 import { assertEquals } from "@std/assert";
 import { LogIdentity } from "./log_identity.ts";
 
-Deno.test("a log shares an earlier generation's records up to the next one's start", () => {
+Deno.test("an earlier generation's offsets are valid until the next generation starts", () => {
   const history = [{ generation: 2, start: 3 }, { generation: 5, start: 8 }];
   const identity = new LogIdentity(7, { history, latest: history[1] });
   const ends = { "7.5.8": -1, "7": -1, "7.2.3": 8, "7.4.6": 6, "7.1.0": 3, "9.5.8": 0, "7.x": 0 };

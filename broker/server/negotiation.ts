@@ -68,17 +68,17 @@ import { principalOf } from "./record_forms.ts";
 import type { FormContext } from "./record_forms.ts";
 
 /**
- * Clients of the 0.8 line offer at least these bits, and disconnect from a broker that lacks the
- * broker baseline. So every broker advertises it, and refuses the requests that it cannot serve
- * (spec/wire.md §3.7).
+ * The feature bits that 0.8.x clients always offer. Such clients disconnect from a broker that
+ * lacks `BROKER_BASELINE`, so every broker advertises it and refuses the requests that it cannot
+ * serve (spec/wire.md §3.7).
  */
 const CLIENT_BASELINE = { flags: 0x1FFF, features: 0x7B77_FFFF, high: 0x1FF };
 const BROKER_BASELINE = { flags: 0x7FFF, features: 0x762D_7E24, high: 0x19F };
 
 /**
- * Flag bits this broker understands. `EVENT_BATCH_OFFSETS` is among them so that clients ask for
- * `earliest` and positions, which the replay ring serves; in-memory streams put no offsets on
- * frames, and no ack of theirs carries one either.
+ * The flag bits that this broker understands. `EVENT_BATCH_OFFSETS` is included so that clients can
+ * ask for `earliest` and for positions, which the replay ring serves. In-memory streams still put
+ * no offsets on event frames or acks.
  */
 const SERVER_FLAGS = FLAG_BINARY_PUBLISH_BATCH | FLAG_BINARY_EVENT_BATCH |
   FLAG_BINARY_EVENT_BATCH_SHARED | FLAG_BINARY_PUBLISH_ACKED | FLAG_BINARY_PUBLISH_ACK |
@@ -112,7 +112,7 @@ const HIGH_FEATURES = FEATURE_HI_STREAM_DELETED | FEATURE_HI_EXPLICIT_SHARD |
 export interface AdvertiseSettings {
   /** The most unanswered acked publishes per stream; 0 disables pipelining. */
   readonly publishWindow: number;
-  /** Whether acks follow the write. */
+  /** Whether a publish is acked after it is written, rather than on enqueue. */
   readonly ackOnCommit: boolean;
   /** The data directory; `null` without storage, and then no ack carries an offset. */
   readonly durableStorageDir: string | null;
@@ -126,15 +126,15 @@ export interface AdvertiseSettings {
 export interface ClientInfo {
   readonly tenant: string;
   readonly grants: Grants;
-  /** Its token, which is passed on with forwarded requests. */
+  /** The client's token, which is passed on with forwarded requests. */
   readonly token: string;
   /** Flag bits the client can read. */
   readonly flags: number;
-  /** First word of its features. */
+  /** The first 32 feature bits that the client offered. */
   readonly features: number;
-  /** Second word, 0 unless the first one carries the marker. */
+  /** The second 32 feature bits; 0 unless `features` has `FEATURE_EXTENDED`. */
   readonly featuresHigh: number;
-  /** Its `deno_features`. */
+  /** The `deno_features` bits that the client offered. */
   readonly privateFeatures: number;
   /** The granted publish window; with 0, acks are sent in completion order. */
   readonly publishWindow: number;
@@ -142,11 +142,11 @@ export interface ClientInfo {
   readonly answersOnCompletion: boolean;
   /** Whether `error` may carry code, retry class and detail. */
   readonly readsCodes: boolean;
-  /** Whether it sends and reads records with keys and headers. */
+  /** Whether the client sends and reads records with keys and headers. */
   readonly readsHeaders: boolean;
-  /** Whether it offers the baseline of the 0.8 line. */
+  /** Whether the client offers all the feature bits that 0.8.x clients offer. */
   readonly hasBaseline: boolean;
-  /** The publisher of its records. */
+  /** The principal that is recorded as the publisher of the client's records. */
   readonly principal: string | null;
 }
 
@@ -187,12 +187,12 @@ export function offersCodes(auth: AuthMessage): boolean {
   return ((auth.client_features ?? 0) & FEATURE_ERROR_CODES) !== 0;
 }
 
-/** Whether the client offered a feature of the first word. */
+/** Whether the client offered `feature`, one of the first 32 feature bits. */
 export function offers(client: ClientInfo, feature: number): boolean {
   return (client.features & feature) !== 0;
 }
 
-/** Whether the client offered a feature of the second word. */
+/** Whether the client offered `feature`, one of the second 32 feature bits. */
 export function offersHigh(client: ClientInfo, feature: number): boolean {
   return (client.featuresHigh & feature) !== 0;
 }
@@ -220,7 +220,8 @@ export function authOk(
     features |= BROKER_BASELINE.features;
     high |= BROKER_BASELINE.high;
   }
-  // This answer stays in force after a new cluster has enabled its features.
+  // Offer headers while the fleet features are still unknown: the stream keeps this negotiation
+  // result after a new cluster has enabled them.
   const takesHeaders = client.readsHeaders &&
     (cluster?.awaitsFeatures || (cluster?.features?.has("record_headers") ?? true));
   return {

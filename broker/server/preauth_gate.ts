@@ -7,7 +7,7 @@ export type PreauthExcess = "too many streams before authentication" | "too many
 
 /** Streams that may be open on a connection on which none has authenticated. */
 export const MAX_UNKNOWN_STREAMS = 64;
-/** Refused tokens after which such a connection is closed. */
+/** Number of refused tokens after which an unauthenticated connection is closed. */
 export const MAX_REFUSED_TOKENS = 8;
 
 /** Counts a connection's unauthenticated streams, and limits how many are read at once. */
@@ -44,19 +44,19 @@ export class PreauthGate {
     return new Promise((resolve) => this.#waiting.push(resolve));
   }
 
-  /** The stream authenticated or ended. */
+  /** Releases a stream's slot, when the stream has authenticated or ended. */
   leave(): void {
     const next = this.#waiting.shift();
     if (next === undefined) this.#inside--;
     else next();
   }
 
-  /** A token was accepted. */
+  /** Records that a token was accepted. */
   accepted(): void {
     this.#isKnown = true;
   }
 
-  /** A token was refused. */
+  /** Records that a token was refused. */
   refused(): void {
     if (this.#isKnown) return;
     this.#refused++;

@@ -11,7 +11,7 @@ function retryOf(features: string[], awaitsFeatures: boolean) {
   return refusal && DEFAULT_RETRY[refusal.code];
 }
 
-Deno.test("a missing feature is retried in a new cluster, and final in any other", () => {
+Deno.test("a missing feature is retryable in a new cluster, and fatal otherwise", () => {
   assertEquals(retryOf([], true), "retry");
   assertEquals(retryOf(["deno_jobs"], true), "retry");
   assertEquals(retryOf(["deno_jobs"], false), "fatal");

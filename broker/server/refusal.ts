@@ -19,7 +19,7 @@ import type { ClusterView } from "./cluster_view.ts";
 export interface Refusal {
   readonly code: ErrorCode;
   readonly message: string;
-  /** Retry class where it is not the code's default. */
+  /** The retry class, if it differs from the code's default. */
   readonly retry?: RetryClass;
   readonly reason?: string;
   readonly retryAfterMs?: number;
@@ -29,7 +29,10 @@ export interface Refusal {
   readonly leader?: Omit<NotLeaderMessage, "type">;
 }
 
-/** Names come from the client, and a binary ack has 16 bits for the length of its text. */
+/**
+ * Permissions in errors are truncated to this length, because their names come from the client and
+ * a binary ack's text has a 16-bit length.
+ */
 const MAX_PERMISSION_LENGTH = 1024;
 
 /** Refusals whose text is part of the contract (spec/wire.md §7.3). */
@@ -116,8 +119,8 @@ export const REFUSAL = {
 } as const satisfies Record<string, Refusal>;
 
 /**
- * A missing permission. It is named only to clients that read codes and record headers: an older
- * one may match on the text (spec/wire.md §7.3).
+ * The refusal for a missing permission. It names the permission only for clients that read error
+ * codes and record headers, because older clients may match on the text (spec/wire.md §7.3).
  */
 export function forbidden(
   client: { readonly readsCodes: boolean; readonly readsHeaders: boolean },
@@ -129,15 +132,18 @@ export function forbidden(
   return { code: "forbidden", message: `forbidden: the token lacks ${permission}` };
 }
 
-/** The `reason` of every refusal for a quota, also for a principal's. */
+/** The `reason` of every quota refusal, including those for a principal's quota. */
 export const QUOTA_REASON = "tenant_quota";
 
-/** An exceeded quota. Only for a rate is the wait known; usage is measured once a second. */
+/**
+ * The refusal for an exceeded quota. Only rate limits know the exact wait; the default is one
+ * second, the interval at which usage is measured.
+ */
 export function overQuota(message: string, retryAfterMs = 1000): Refusal {
   return { code: "overloaded", message, reason: QUOTA_REASON, retryAfterMs };
 }
 
-/** `notFound`, unless the broker's metadata is too old to know that. */
+/** Returns `notFound`, or a retryable refusal if the broker's metadata is stale. */
 export function unlessStale(
   { cluster }: { readonly cluster: ClusterView | null },
   notFound: Refusal,
@@ -145,7 +151,7 @@ export function unlessStale(
   return cluster?.isStale ? REFUSAL.staleCatalog : notFound;
 }
 
-/** An unknown stream. */
+/** The refusal for an unknown stream. */
 export function streamNotFound(tenant: string, namespace: string, stream: string): Refusal {
   return {
     code: "not_found",
@@ -153,7 +159,7 @@ export function streamNotFound(tenant: string, namespace: string, stream: string
   };
 }
 
-/** An unknown cache. */
+/** The refusal for an unknown cache. */
 export function cacheNotFound(tenant: string, namespace: string, cache: string): Refusal {
   return {
     code: "not_found",
@@ -184,7 +190,7 @@ export function errorMessage(refusal: Refusal, readsCodes: boolean): ErrorMessag
   return { type: "error", message: refusal.message, ...(readsCodes ? codes(refusal) : {}) };
 }
 
-/** Appends that message. */
+/** Appends the `error` message for a refusal to `out`. */
 export function encodeError(refusal: Refusal, readsCodes: boolean, out: ByteWriter): void {
   encodeMessage(errorMessage(refusal, readsCodes), out);
 }

@@ -1,5 +1,5 @@
-// Every request that a session answers in order: who serves it, what it needs, and its handler.
-// Publishes, subscriptions and topology queries are in `session_requests.ts`.
+// The table of requests that a session answers in order: each one's owner, requirements and
+// handler. Publishes, subscriptions and topology queries are in `session_requests.ts`.
 
 import type { Message } from "@felix/wire";
 import { listKeys } from "./caches/cache_keys.ts";
@@ -107,7 +107,7 @@ const REQUESTS: RequestTable = {
   "deno.schedule_list": { ...LIST, handle: jobs.listSchedules },
 };
 
-/** The row of a message; `undefined` if it is not such a request. */
+/** The table row for a message's type; `undefined` if the type is not in the table. */
 export function rowOf({ type }: Message): RequestRow<Message> | undefined {
   return REQUESTS[type] as RequestRow<Message> | undefined;
 }

@@ -1,4 +1,4 @@
-// The rows of the request table, and what their handlers are given.
+// Types of the request table's rows, and of the arguments that their handlers receive.
 
 import type { Message } from "@felix/wire";
 import type { ConnectionBudget, ShardGroups, StreamShard } from "../core/mod.ts";
@@ -10,34 +10,36 @@ import type { Refusal } from "./refusal.ts";
 /** A handler's response. An exception also becomes a refusal. */
 export type Reply = Promise<Message | Refusal>;
 
-/** A request from a client of the right tenant. */
+/** The context of a request whose tenant has been checked. */
 export interface Call {
   readonly context: BrokerContext;
   readonly client: ClientInfo;
 }
 
-/** A permitted request to a durable shard that this broker leads. */
+/** The context of an authorized request to a durable shard that this broker leads. */
 export interface LogCall extends Call {
   readonly shard: StreamShard;
   readonly budget: ConnectionBudget;
 }
 
-/** A permitted request to the groups and jobs of a shard that this broker leads. */
+/**
+ * The context of an authorized request to the groups and jobs of a shard that this broker leads.
+ */
 export interface JournalCall extends Call {
   readonly shard: StreamShard;
   readonly groups: ShardGroups;
   /** Number of the client's connection; newer ones have higher numbers. */
   readonly connection: number;
-  /** Fires when the client waits no longer. */
+  /** Aborted when long polls must complete at once, because the client has stopped sending. */
   readonly hurry: AbortSignal;
-  /** Fires when the client will read no answer. */
+  /** Aborted when the client will read no more responses. */
   readonly gone: AbortSignal;
 }
 
 interface Row {
   /**
-   * Whether a broker without storage serves it: for all clients, or for those with the 0.8
-   * baseline.
+   * Whether a broker without storage serves the request: `always` for all clients, `baseline` only
+   * for clients that offer the 0.8 feature set.
    */
   readonly inMemory?: "always" | "baseline";
   /** The fleet feature that must be enabled. */
@@ -50,7 +52,7 @@ interface HandledRow<Request, Given> extends Row {
   handle(request: Request, call: Given): Reply;
 }
 
-/** Served by `CacheRequests`, which forwards it to the leader of its key's shard. */
+/** A request served by `CacheRequests`, which forwards it to the leader of its key's shard. */
 export interface KeyRow extends Row {
   readonly owner: "key";
   readonly permission: "cache.read" | "cache.write";
@@ -68,13 +70,13 @@ export interface JournalRow<Request> extends HandledRow<Request, JournalCall> {
   /** The caller must have all of these permissions. */
   readonly permissions:
     readonly ("group.read" | "group.consume" | "group.manage" | "stream.publish")[];
-  /** It cannot create the group that it names, so the quota of groups does not apply. */
+  /** The request never creates the group that it names, so the group quota does not apply. */
   readonly createsNoGroup?: true;
-  /** The handler may wait for long, and confirms the leadership itself afterwards. */
+  /** The handler may long-poll, and confirms leadership itself afterwards. */
   readonly waits?: true;
 }
 
-/** The handler checks permission and ownership. */
+/** A request whose handler checks permissions and shard ownership itself. */
 export interface HandlerRow<Request> extends HandledRow<Request, Call> {
   readonly owner: "handler";
 }

@@ -37,7 +37,10 @@ export class Requests {
     return this.#answers?.owed ?? 0;
   }
 
-  /** Resolves when another request may be read; `null`: it may be now. */
+  /**
+   * Returns a promise that resolves when another request may be read, or `null` if one may be read
+   * now.
+   */
   room(): Promise<void> | null {
     return this.#answers?.full ? this.#answers.room() : null;
   }
@@ -53,18 +56,18 @@ export class Requests {
     else this.#answers.respond(message);
   }
 
-  /** The client sends no more requests: completes its long polls now. */
+  /** Completes the client's long polls immediately. Called when it will send no more requests. */
   hurry(): void {
     this.#groups?.hurry();
   }
 
-  /** The client is gone: nothing is claimed for it any more. */
+  /** Stops claiming records for the client. Called when it has disconnected. */
   abandon(): void {
     this.#isGone = true;
     this.#groups?.abandon();
   }
 
-  /** Serves a cache request that can be read in place; `false` = decode it and call `serve`. */
+  /** Serves a cache request on the fast path. If it returns `false`, decode it and call `serve`. */
   serveQuick(payload: Uint8Array): boolean {
     return this.#caches !== null && this.#caches.serveQuick(payload);
   }

@@ -1,11 +1,11 @@
-// Whether a token was made from a credential that has since been deleted (spec/auth.md §15.1).
-// Rule: the answer is never cached with a token's verdict.
+// Checks whether a token's credential has since been deleted (spec/auth.md §15.1). The result is
+// never cached with the token's verification.
 
 import { AuthRefused } from "../auth/grants.ts";
 import type { Grants } from "../auth/grants.ts";
 import type { BrokerContext } from "./context.ts";
 
-/** The message about such a token, for the client and the log. */
+/** The error text for a revoked token, sent to the client and logged. */
 export const CREDENTIAL_DELETED = "the token's credential was deleted";
 
 /** Whether the control plane has revoked the token of `grants`. */

@@ -39,13 +39,15 @@ export interface BrokerOptions extends ListenerOptions {
   /** Links to other brokers; without them nothing is forwarded. */
   readonly forwarding?: ForwardLinks | null;
   readonly metrics: BrokerMetrics;
-  /** For the HTTP API; absent: there is none. */
+  /** Options of the HTTP API. If absent, the API is disabled. */
   readonly httpApi?: HttpApiOptions;
-  /** Starts the Kafka listener; absent: there is none. */
+  /** Starts the Kafka listener. If absent, there is no Kafka listener. */
   readonly startKafka?: ((host: KafkaHost) => Promise<RunningKafka>) | undefined;
   /** Reads the state of storage and certificates, for operators; default: unknown. */
   readonly health?: () => BrokerHealth;
-  /** Time since the Unix epoch, and whether entries may expire by it; default: the system's. */
+  /**
+   * The wall clock, and whether it is trusted enough to expire entries. Default: the system clock.
+   */
   readonly clock?: { readonly nowMs: () => number; readonly isTrusted: () => boolean };
 }
 
@@ -71,7 +73,10 @@ export interface RunningBroker {
 const SWEEP_MS = 1000;
 /** The most cache entries examined per sweep. */
 const SWEEP_ENTRIES = 1000;
-/** How long a drain waits for quiet, and how long written bytes get to leave before the close. */
+/**
+ * How long the server must be idle to count as drained, and how long written bytes then get to
+ * reach clients before connections are closed.
+ */
 const QUIET_MS = 500;
 const LINGER_MS = 200;
 const POLL_MS = 20;
@@ -113,7 +118,7 @@ class BrokerServer implements RunningBroker {
   #kafkaConnections = 0;
   #draining = false;
   #isClosed = false;
-  /** Answers or events were on their way when the connections were closed. */
+  /** Whether responses or events were still in flight when the connections were closed. */
   #cutOff = false;
   #handshakes = 0;
   #subscriptionId = 0n;
@@ -351,7 +356,7 @@ class BrokerServer implements RunningBroker {
   async drain(budgetMs: number): Promise<{ readonly forced: readonly string[] }> {
     const started = performance.now();
     for (const listener of this.#listeners) listener.stopAccepting();
-    // HTTP requests in progress still need this broker.
+    // Drain HTTP first: requests in progress still need this broker to serve them.
     if (this.#http?.isStarted) await atMost(budgetMs / 4, this.#http.drain());
     if (this.#kafka) await atMost(budgetMs / 4, this.#kafka.drain());
     this.#draining = true;

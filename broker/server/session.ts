@@ -60,7 +60,10 @@ export class Session implements SessionControl {
     this.#openedWhileDraining = context.draining();
   }
 
-  /** The client whose token has to stay valid. The transfer of a shard outlives its token. */
+  /**
+   * The client whose token must stay valid. `null` during a backup or restore, which may outlive
+   * the token.
+   */
   get client(): ClientInfo | null {
     return this.#transfer?.hasShard ? null : this.#client;
   }
@@ -74,7 +77,9 @@ export class Session implements SessionControl {
     return (this.#publisher?.unanswered ?? 0) > 0 || this.#requests.owed > 0;
   }
 
-  /** The client is gone: nothing is claimed for it any more. What it sent is still read. */
+  /**
+   * Stops claiming records for a disconnected client. Requests that it already sent are still read.
+   */
   abandon(): void {
     this.#requests.abandon();
   }
@@ -141,7 +146,9 @@ export class Session implements SessionControl {
     return tooMuch ? this.#unlessSlow(this.#outbox.drained()) : null;
   }
 
-  /** Waits for `room`; a client that leaves its answers unread for long loses the stream. */
+  /**
+   * Waits for `room`, and ends the stream if the client leaves its responses unread for too long.
+   */
   async #unlessSlow(room: Promise<void>): Promise<void> {
     if (!await within(room, SLOW_READER_MS)) this.#ended = true;
   }
@@ -218,8 +225,8 @@ export class Session implements SessionControl {
   }
 
   /**
-   * A broker-only message ends the stream. An unsupported request is refused and the stream stays
-   * open.
+   * Refuses a message that has no handler. A message that only brokers send ends the stream; after
+   * an unsupported request the stream stays open.
    */
   refuseUnserved(client: ClientInfo, message: Message): Promise<void> | null {
     if (message.type === "extension") {
@@ -279,7 +286,7 @@ export class Session implements SessionControl {
     if (this.#openedWhileDraining) return this.#refuseWhileDraining(auth);
     const client = await this.#connection.authenticate(auth);
     if ("code" in client) {
-      // The codes an answer may carry are those that the refused `auth` itself offered.
+      // The error carries a code only if the refused `auth` message offered error codes.
       encodeError(client, offersCodes(auth), this.#outbox.writer);
       this.#ended = true;
       return;

@@ -14,7 +14,7 @@ async function send(stream: RawStream, payloads: string[]) {
   return readAck(await stream.frame());
 }
 
-Deno.test("forwarding: only the client's broker charges the rate", async () => {
+Deno.test("forwarding: only the client's broker counts a write against its rate", async () => {
   const env = { FELIX_PRINCIPAL_PUBLISH_BYTES_PER_SEC: "1" };
   const { all, brokers: [a, b] } = await LinkedBrokers.start(["a", "b"], { env });
   await using _ = all;

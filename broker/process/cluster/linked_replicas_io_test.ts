@@ -125,7 +125,7 @@ Deno.test("a batch that is sent again after a failover is stored once [IP1]", as
   assertEquals(await everything(shardOf(b)), ["0:p", "1:q", "2:r", "4:s"]);
 });
 
-Deno.test("a leader dies while it ships a large batch: each record once [IP2]", async () => {
+Deno.test("no record is duplicated if the leader dies replicating a batch [IP2]", async () => {
   const { all, a, b, c } = await three("Quorum");
   await using _ = all;
   for (const follower of [b, c]) holdUp(follower, 1);

@@ -1,11 +1,11 @@
-// Who uses a client connection, and which groups it polls, for operators (spec/wire.md §4.11).
-// Rule: what is remembered per connection and what is listed are both bounded.
+// Tracks who uses a client connection and which groups it polls, for operators (spec/wire.md
+// §4.11). Both the state per connection and the resulting list are bounded.
 
 import type { ConnectionEntry, GroupPollMessage } from "@felix/wire";
 
 const MAX_GROUPS = 32;
 const MAX_NAME_LENGTH = 256;
-/** The characters of all names in a list; each entry also counts as `ENTRY_LENGTH`. */
+/** Size limit of a connection list, in characters of names. Each entry adds `ENTRY_LENGTH`. */
 const MAX_LIST_LENGTH = 256 * 1024;
 const ENTRY_LENGTH = 100;
 
@@ -13,14 +13,14 @@ type Poll = Pick<GroupPollMessage, "tenant_id" | "namespace" | "stream" | "group
 
 /** The activity of one connection. */
 export class ConnectionActivity {
-  /** Its latest verified token; `null` before authentication. */
+  /** The identity in the connection's latest verified token; `null` before authentication. */
   identity: { readonly tenant: string; readonly subject: string } | null = null;
-  /** Least recent first. */
+  /** The last poll of each group, least recent first. */
   readonly #polls = new Map<string, Poll & { readonly atMs: number }>();
 
   constructor(readonly sinceMs: number) {}
 
-  /** Records a permitted poll of a stream that exists. */
+  /** Records a poll. Call it only if the poll is authorized and the stream exists. */
   polled({ tenant_id, namespace, stream, group: name }: Poll, atMs: number): void {
     const group = name.slice(0, MAX_NAME_LENGTH);
     const key = `${tenant_id}\x1f${namespace}\x1f${stream}\x1f${group}`;
@@ -29,12 +29,12 @@ export class ConnectionActivity {
     if (this.#polls.size > MAX_GROUPS) this.#polls.delete(this.#polls.keys().next().value!);
   }
 
-  /** Whether it has polled a group. */
+  /** Whether the client has polled any consumer group. */
   get isConsumer(): boolean {
     return this.#polls.size > 0;
   }
 
-  /** The groups that it has polled in `tenant`. */
+  /** The groups of `tenant` that the client has polled. */
   groups(tenant: string, nowMs: number): ConnectionEntry["groups"] {
     return [...this.#polls.values()].filter(({ tenant_id }) => tenant_id === tenant).map(
       ({ namespace, stream, group, atMs }) => (
@@ -44,7 +44,7 @@ export class ConnectionActivity {
   }
 }
 
-/** What the list needs of a connection. */
+/** The fields of a connection that `listConnections` reads. */
 export interface ListedConnection {
   readonly remoteAddress: string;
   readonly activity: ConnectionActivity;

@@ -1,4 +1,4 @@
-// The list of connections is bounded, and spares the workers when it is cut.
+// The list of connections is bounded, and consumers are the last to be dropped from it.
 
 import { assert, assertEquals } from "@std/assert";
 import { ConnectionActivity, listConnections } from "./connection_activity.ts";
@@ -20,7 +20,7 @@ Deno.test("a connection remembers the 32 groups that it polled last", () => {
   assertEquals([entry!.age_ms, entry!.groups[0]!.idle_ms, others], [10n, 6n, []]);
 });
 
-Deno.test("a long list of connections is cut after the consumers", () => {
+Deno.test("a truncated list of connections keeps the consumers", () => {
   const idle = Array.from({ length: 2000 }, () => connection("x".repeat(1000)));
   const entries = listConnections([...idle, connection("worker", ["workers"])], 10);
   assertEquals([entries[0]!.principal, entries[1]!.principal.length], ["worker", 256]);

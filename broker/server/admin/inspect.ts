@@ -22,7 +22,7 @@ const FORBIDDEN: Refusal = {
   message: "forbidden: inspection needs the permission node.view:cluster:*",
 };
 
-/** A shard as the catalog has it. */
+/** What the local catalog knows about a shard. */
 interface Listed {
   readonly shards: number;
   /** The log's offsets and size; `null` if the shard is not served. */

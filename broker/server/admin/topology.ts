@@ -24,7 +24,10 @@ export type Query =
   | CacheShardsMessage
   | ShardOwnersMessage;
 
-/** Whether the response would call a stream or cache unknown that a stale broker may just lack. */
+/**
+ * Whether the query names a stream or cache that this broker does not know while its metadata is
+ * stale. The resource may exist, so the broker must not report it as missing.
+ */
 export function isUnanswerable(
   context: BrokerContext,
   { grants }: ClientInfo,

@@ -1,4 +1,4 @@
-// What a broker's catalog holds, for a backup (spec/backup.md §1).
+// Describes a broker's catalog for a backup (spec/backup.md §1).
 
 import { isHiddenNamespace, KAFKA_FEATURE } from "@felix/service";
 import type { BackupCatalogMessage } from "@felix/wire";
@@ -47,7 +47,7 @@ export function catalogDocument(
   return { type: "deno.backup_catalog", document };
 }
 
-/** Why the catalog has no durable shard of these names and this incarnation; `null`: it has. */
+/** Returns a refusal unless the catalog has a durable shard with this name and incarnation. */
 export function unlisted({ catalog }: BrokerContext, named: CatalogShard): Refusal | null {
   const { kind, tenant, namespace, name, shard, incarnation } = named;
   const { definition } = catalog[`${kind}s`].find(tenant, namespace, name) ?? {};

@@ -11,7 +11,7 @@ import type { Refusal } from "../refusal.ts";
 import { unlisted } from "./catalog_document.ts";
 
 const PAGE_BYTES = 1024 * 1024;
-/** Before the records of a page: the offset after them, and the last one's fingerprint. */
+/** Size of a page's header: the offset after its records, and the last record's fingerprint. */
 const PAGE_HEADER_BYTES = 12;
 
 /** The backup of one shard. Every method may throw `StorageError`. */
@@ -27,7 +27,7 @@ export class Download {
     this.#shard = shard;
   }
 
-  /** Takes the snapshot, and skips what the backup has of it. */
+  /** Takes the snapshot, skipping the records that the client's backup already holds (`held`). */
   async open(held: readonly HeldLog[]): Promise<Message | Refusal> {
     const refusal = unlisted(this.#context, this.#shard);
     if (refusal !== null) return refusal;
@@ -50,7 +50,9 @@ export class Download {
     return { type: "deno.backup_opened", logs };
   }
 
-  /** The next page, as a function that writes its frame; `ok` after the last. */
+  /**
+   * Returns a function that writes the next page's frame, or an `ok` message after the last page.
+   */
   async read(): Promise<Message | ((out: ByteWriter) => void)> {
     const snapshot = this.#snapshots.values().find(({ position, next }) => position < next);
     if (snapshot === undefined) return { type: "ok" };
@@ -63,7 +65,7 @@ export class Download {
     };
   }
 
-  /** Releases what has not been read. */
+  /** Releases the shard's snapshots. */
   close(): void {
     for (const snapshot of this.#snapshots.values()) snapshot.release();
   }

@@ -1,5 +1,6 @@
-// A stream that carries a backup or a restore (spec/backup.md §3, §4). Rules: only the cluster's
-// administrator may open one; any refusal ends it; what it holds is released when it ends or idles.
+// A stream that carries a backup or a restore (spec/backup.md §3, §4). Only a cluster administrator
+// may open one, and any refusal ends it. Its snapshots and partial logs are released when it ends
+// or times out.
 
 import { decodeMessage, encodeMessage, FLAG_LOG_BYTES, WireError } from "@felix/wire";
 import type { BackupShard, ByteWriter, Frame, Message } from "@felix/wire";
@@ -15,7 +16,9 @@ import { catalogDocument } from "./catalog_document.ts";
 import { Download } from "./download.ts";
 import { Upload } from "./upload.ts";
 
-/** How long a client may send nothing: a snapshot keeps retention from freeing the disk. */
+/**
+ * Idle timeout of a transfer. It is needed because a snapshot stops retention from freeing space.
+ */
 const IDLE_MS = 60_000;
 
 const FORBIDDEN: Refusal = {
@@ -28,7 +31,7 @@ const NO_STORAGE: Refusal = {
 };
 const IDLE: Refusal = { code: "limit_exceeded", message: "the transfer was idle for too long" };
 
-/** The transfer of one stream. */
+/** The backup or restore on one client stream. */
 export class Transfer {
   readonly #context: BrokerContext;
   readonly #client: ClientInfo;
@@ -39,7 +42,7 @@ export class Transfer {
   #working: Promise<boolean> = Promise.resolve(true);
   #isClosed = false;
 
-  /** `onIdle` ends the stream. */
+  /** `onIdle` is called on the idle timeout and must end the stream. */
   constructor(
     context: BrokerContext,
     client: ClientInfo,
@@ -52,7 +55,7 @@ export class Transfer {
     this.#onIdle = onIdle;
   }
 
-  /** Whether it has been permitted to transfer a shard. */
+  /** Whether an authorized request has opened a shard for backup or restore. */
   get hasShard(): boolean {
     return this.#shard !== null;
   }

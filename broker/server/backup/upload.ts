@@ -97,8 +97,8 @@ export class Upload {
     const epochs = given.map(({ generation, start }) => {
       return { generation: Number(generation), start: Number(start) };
     });
-    // Without incarnations, a new generation is what tells readers that the log has gone back. The
-    // time makes it differ from those of earlier restores.
+    // A standalone broker has no incarnations, so a new generation signals to readers that the log
+    // was rewound. Deriving it from the time makes it differ from those of earlier restores.
     const generation = this.#isStandalone && log === `${this.#shard.kind}s`
       ? Math.max(Math.floor(this.#context.wallMs() / 1000), (epochs.at(-1)?.generation ?? 0) + 1)
       : undefined;
@@ -106,7 +106,7 @@ export class Upload {
   }
 }
 
-/** Damaged records are the sender's fault, and sending them again would not help. */
+/** Converts a corruption error into a non-retryable refusal: the backup itself is damaged. */
 async function refusalOf(writing: Promise<void>): Promise<Refusal | null> {
   try {
     await writing;

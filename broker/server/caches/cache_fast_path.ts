@@ -25,27 +25,30 @@ const CLOSE = 0x7d;
 
 /** The longest key on the fast path. With longer keys the codec's overhead no longer matters. */
 const MAX_KEY_BYTES = 256;
-/** Larger values are decoded into memory of their own. */
+/** Values above this size are decoded into their own buffer instead of the scratch buffer. */
 const MAX_SCRATCH_BYTES = 64 * 1024;
-/** Digits of a request id that is surely below 2^64. */
+/** Maximum digits of a request id that is guaranteed to be below 2^64. */
 const MAX_ID_DIGITS = 19;
-/** Digits of a request id that is surely a safe integer. */
+/** Maximum digits of a request id that is guaranteed to be a safe integer. */
 const SAFE_ID_DIGITS = 15;
 
-/** The operations that are read in place. */
+/** The operations that the fast path handles. */
 export type QuickOperation = "get" | "put" | "delete";
 
-/** A request read in place. All streams share one instance, because it is used synchronously. */
+/**
+ * A request parsed by the fast path. All streams share one instance, because it is used
+ * synchronously.
+ */
 export class QuickRequest {
   /** Holds the decoded value of a put; the store copies it. */
   #scratch: Uint8Array = new Uint8Array(4096);
 
   operation: QuickOperation = "get";
   key = "";
-  /** Where the key's text lies in the payload. */
+  /** Byte range of the key in the payload. */
   keyStart = 0;
   keyEnd = 0;
-  /** Where the digits of the request id lie. */
+  /** Byte range of the request id's digits in the payload. */
   idStart = 0;
   idEnd = 0;
   /** Whether a get accepts its value as plain bytes instead of base64. */
@@ -61,12 +64,12 @@ export class QuickRequest {
   }
 }
 
-/** The constant bytes of one client's requests to one cache. */
+/** The fast-path parser and encoder for one client's requests to one cache. */
 export class QuickCache {
   readonly #prefixes: Readonly<Record<QuickOperation, Uint8Array>>;
   readonly #valuePrefix: Uint8Array;
 
-  /** For requests that name this cache. */
+  /** Precomputes the request and response prefixes for this cache. */
   constructor(tenant: string, namespace: string, cache: string) {
     const scope = `"tenant_id":${JSON.stringify(tenant)},"namespace":${JSON.stringify(namespace)}` +
       `,"cache":${JSON.stringify(cache)},"key":"`;
@@ -79,9 +82,9 @@ export class QuickCache {
     this.#valuePrefix = piece("cache_value");
   }
 
-  /** Reads a request into `into`; `false` = it has to go through the codec. */
+  /** Parses a request into `into`. Returns `false` if the request must go through the codec. */
   read(payload: Uint8Array, into: QuickRequest): boolean {
-    // `{"type":"cache_g…`, `…_p…`, `…_d…`
+    // Byte 15 is the first letter of the operation, as in `{"type":"cache_get"`.
     const letter = payload[15];
     const operation = letter === 0x67 ? "get" : letter === 0x70 ? "put" : "delete";
     const prefix = this.#prefixes[operation];
@@ -174,7 +177,9 @@ function answerRaw(
   endFrame(out, start);
 }
 
-/** A key of plain ASCII without escapes, and its closing quote. */
+/**
+ * Parses a key up to its closing quote. Returns `false` unless it is plain ASCII without escapes.
+ */
 function readKey(payload: Uint8Array, into: QuickRequest): boolean {
   let key = "";
   const { keyStart } = into;
@@ -240,7 +245,7 @@ function matches(bytes: Uint8Array, at: number, wanted: Uint8Array): boolean {
   return true;
 }
 
-/** Short copies: a loop is cheaper than a view and `set`. */
+/** Copies a few bytes. For short ranges a loop is cheaper than `subarray` and `set`. */
 function copy(
   into: Uint8Array,
   at: number,

@@ -1,5 +1,5 @@
-// Reading cache requests in place must mean what the codec means: whatever is accepted here is
-// decoded the same there, and every answer has the codec's bytes.
+// The fast path must be equivalent to the codec: every request that it accepts decodes the same way
+// with the codec, and every response has the same bytes.
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -72,7 +72,7 @@ Deno.test("the fast path parses and responds exactly as the codec does", () => {
   assert(read > 200, `the usual requests are read in place, not ${read} of 2000`);
 });
 
-Deno.test("a get that accepts it is answered with the plain bytes of a hit", () => {
+Deno.test("a cache hit is returned as raw bytes if the get asks for that", () => {
   const quick = new QuickCache(TENANT, NAMESPACE, CACHE);
   const into = new QuickRequest();
   const answer = (type: string, id: string, found: Uint8Array | null, version?: number) => {

@@ -10,7 +10,7 @@ import type { Call, Reply } from "../request_types.ts";
 import { cacheForbidden, coversPrefix, keyPermissions } from "./cache_permissions.ts";
 
 const MAX_KEYS = 10_000;
-/** UTF-16 units of keys after which a page ends. */
+/** A page ends once its keys total this many UTF-16 code units. */
 const MAX_UNITS = 512 * 1024;
 
 /** Answers `deno.cache_keys`. */

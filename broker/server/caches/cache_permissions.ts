@@ -15,7 +15,7 @@ export type KeyPermissions = true | readonly string[];
 
 type NamedCache = Pick<NamedShard, "tenant" | "namespace" | "name">;
 
-/** The keys of a cache on which `action` is allowed; none of the hidden cache. */
+/** The keys of a cache on which `action` is allowed. The hidden cache is never accessible. */
 export function keyPermissions(
   context: BrokerContext,
   grants: Grants,
@@ -49,7 +49,10 @@ export function coversPrefix(permissions: KeyPermissions, prefix: string): boole
     permissions.some((each) => each.endsWith("*") && prefix.startsWith(each.slice(0, -1)));
 }
 
-/** Only a catalog file can have a cache `a/b`, which reads like the key `b` of a cache `a`. */
+/**
+ * Whether another cache's name starts with this one's plus `/`: a permission on cache `a/b` looks
+ * like one on key `b` of cache `a`. Only a catalog file can define such names.
+ */
 function isAmbiguous({ settings, catalog }: BrokerContext, named: NamedCache): boolean {
   if (settings.nodeId !== null) return false;
   return catalog.caches.list().some(({ definition: { tenant, namespace, cache } }) =>

@@ -25,10 +25,10 @@ import { cacheNotFound, errorMessage, REFUSAL, unlessStale } from "../refusal.ts
 import type { Refusal } from "../refusal.ts";
 import type { KeyRow } from "../request_types.ts";
 
-/** A cache request; counters need a cache on logs. */
+/** A cache request. Counter requests require a durable cache. */
 export type CacheRequest = LogCacheRequest;
 
-/** The caches that one client stream talks to. */
+/** Serves the cache requests of one client stream. */
 export class CacheRequests {
   readonly #context: BrokerContext;
   readonly #client: ClientInfo;
@@ -56,7 +56,9 @@ export class CacheRequests {
     this.#logs = new LogCacheRequests(context, client, outbox, answers);
   }
 
-  /** Serves a request that can be read in place; `false` = decode it and call `serve`. */
+  /**
+   * Serves a request on the fast path. If it returns `false`, decode the request and call `serve`.
+   */
   serveQuick(payload: Uint8Array): boolean {
     const quick = this.#quick;
     const request = this.#context.quickRequest;
@@ -125,7 +127,9 @@ export class CacheRequests {
     return request.request_id !== undefined;
   }
 
-  /** Charges a write to the quotas, unless it is redirected: then the next broker does. */
+  /**
+   * Counts a write against the quotas. A redirected write is counted by the broker it is sent to.
+   */
   #charge(request: CacheRequest, cache: Cache, shard: number): Refusal | null {
     if (this.#quota === null || isTooLarge(request)) return null;
     const isHere = !cache.elsewhere.has(shard);
@@ -194,7 +198,8 @@ export class CacheRequests {
       case "cache_put":
         return this.#put(request, store, now);
       default: {
-        // A broker with storage keeps every cache on logs, and only such a broker advertises these.
+        // Counters need a durable cache. Only brokers with storage advertise them, and all caches
+        // of such a broker are durable.
         const message = `${request.type} not served: the cache is in memory`;
         return this.#fail({ code: "invalid_request", message });
       }
@@ -217,7 +222,7 @@ export class CacheRequests {
     return coversKey(this.#readable, key) ? value : null;
   }
 
-  /** Stores a value; `false` = it can never fit. */
+  /** Stores a value. Returns `false` if the value can never fit in the cache's memory. */
   #store(
     store: CacheStore,
     key: string,

@@ -1,4 +1,4 @@
-// The shard of a cache key: its UTF-8 bytes, always by modulo (spec/wire.md §6).
+// Maps a cache key to its shard by its UTF-8 bytes, always with modulo routing (spec/wire.md §6).
 
 import { shardForKey } from "@felix/wire";
 

@@ -127,7 +127,10 @@ function refuse(
   encodeRedirect(refusal, client, outbox.writer);
 }
 
-/** An offset past 2^53 is past every frontier; the watch answers `in_future` for it. */
+/**
+ * Converts a request to a start position. An offset above 2^53 is past the end of any log, so the
+ * watch reports `in_future` for it.
+ */
 function startOf({ retained, from_offset }: CacheWatchMessage, nowMs: number): WatchStart {
   if (retained) return { kind: "retained", nowMs };
   if (from_offset === undefined) return { kind: "live" };

@@ -92,7 +92,7 @@ export class LogCacheRequests {
     const entry = log.find(key, this.#context.wallMs());
     if (entry !== null && entry.value === null) return undefined;
     const value = entry === null ? null : log.valueOf(entry) as Uint8Array;
-    // After the read, because the process may be paused at any point.
+    // Confirm leadership after the read, because the process may be paused at any point.
     if (isReplicated && !served.quorum.tryConfirm?.()) return undefined;
     this.#countGet(value);
     return { value, version: this.#versions ? entry?.version ?? null : null };

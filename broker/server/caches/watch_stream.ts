@@ -25,7 +25,7 @@ const BEGINNING = ((): Uint8Array => {
   writeFrameHeader(out, 0, 0);
   return out.written().subarray(0, -4);
 })();
-/** How many of those bytes are reserved for probing when the subscription limit is reached. */
+/** How many bytes of `BEGINNING` are reserved for probes at the subscription limit. */
 const RETAINED_BYTES = 2;
 
 /** Options of a watch's event stream. */
@@ -60,7 +60,7 @@ export class WatchStream implements Deliverer, Feed {
   #active = false;
   /** A final message that overrides anything still queued. */
   #last: Message | null = null;
-  /** Bytes of the next frame that were sent ahead. */
+  /** Bytes of the next frame's header that were already sent as probes. */
   #ahead = 0;
 
   /** `onEnd` is called once, when nothing more will be sent. */
@@ -83,7 +83,7 @@ export class WatchStream implements Deliverer, Feed {
     };
   }
 
-  /** Whether changes are on their way or queued. */
+  /** Whether changes are in flight or queued. */
   get busy(): boolean {
     return !this.#ended && (this.#busy || this.#watch.queued > 0);
   }
@@ -95,7 +95,7 @@ export class WatchStream implements Deliverer, Feed {
     await this.#write(out);
   }
 
-  /** Begins delivery; the answer to the request has been written. */
+  /** Starts delivery. Call it after the response to the watch request has been written. */
   start(): void {
     this.#busy = false;
     this.deliver();

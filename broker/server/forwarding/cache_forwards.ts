@@ -158,7 +158,7 @@ function answerTo(request: LogCacheRequest, result: Forwarded, mayRead: boolean)
   }
 }
 
-/** A counter's number as it travels between brokers: 8 bytes, signed, big-endian. */
+/** Encodes a counter value for the peer protocol: 8 bytes, signed, big-endian. */
 export function bytesOfNumber(number: bigint): Uint8Array {
   const bytes = new Uint8Array(8);
   new DataView(bytes.buffer).setBigInt64(0, number);

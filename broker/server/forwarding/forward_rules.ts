@@ -1,5 +1,5 @@
-// Decides the next step after each response to a forwarded request, and what the client gets in the
-// end (spec/replication.md §11.2). Pure. A write that may have been applied is never resent, and
+// Decides the next step after each response to a forwarded request, and the client's final result
+// (spec/replication.md §11.2). No I/O. A write that may have been applied is never resent, and
 // redirects are never followed in a cycle.
 
 import { backoffMs } from "../../replication/mod.ts";
@@ -16,7 +16,7 @@ const MAX_DELAY_MS = 80;
 /** What to do next. */
 export type ForwardStep =
   | { readonly kind: "done"; readonly answer: ForwardDone }
-  /** Ask this broker at once. */
+  /** Send the request to `leader` immediately. */
   | { readonly kind: "follow"; readonly leader: ForwardTarget }
   /** Look up the leader again after a delay. */
   | { readonly kind: "retry"; readonly delayMs: number }

@@ -17,7 +17,7 @@ const refused = (code: ForwardRefusal, detail = ""): ForwardAnswer => ({
 });
 const toC: ForwardAnswer = { kind: "not_leader", leader: C };
 
-/** A step in a few words. */
+/** Summarizes a step as a short string. */
 function said(step: ForwardStep): string {
   switch (step.kind) {
     case "done":
@@ -38,7 +38,7 @@ function said(step: ForwardStep): string {
 const after = (answer: ForwardAnswer, attempts = 1, isRead = false, leftMs = LEFT_MS): string =>
   said(stepAfter(answer, Array(attempts).fill(B), isRead, leftMs));
 
-Deno.test("forward: a request without effect gets three attempts, with backoff", () => {
+Deno.test("forward: a request that had no effect gets three attempts, with backoff", () => {
   const passing = [refused("stale_route"), refused("unavailable"), refused("overload")];
   for (const answer of [...passing, { kind: "unsent" } as const]) {
     assertEquals([after(answer, 1), after(answer, 2)], ["in 5 ms", "in 10 ms"]);
@@ -58,7 +58,7 @@ Deno.test("forward: exhausted retries give the client a retryable error with the
   for (const [answer, heard] of rows) assertEquals(after(answer, MAX_ATTEMPTS), heard);
 });
 
-Deno.test("forward: some answers are final", () => {
+Deno.test("forward: a non-retryable refusal is passed to the client at once", () => {
   const rows: [ForwardAnswer, string][] = [
     [refused("unauthorized"), "refused: forbidden fatal"],
     [refused("malformed"), "refused: invalid_request fatal"],
@@ -78,7 +78,7 @@ Deno.test("forward: some answers are final", () => {
   for (const [answer, heard] of rows) assertEquals(after(answer), heard);
 });
 
-Deno.test("forward: a write without an answer is not sent again, a read is", () => {
+Deno.test("forward: an unanswered read is retried, but an unanswered write is not", () => {
   assertEquals(after({ kind: "lost" }), "indeterminate: unacknowledged outcome_unknown");
   assertEquals(after({ kind: "lost" }, 1, true), "in 5 ms");
   const unread = "exhausted: shard_unavailable/owner_unavailable retry";

@@ -71,7 +71,10 @@ export class Forwards {
     return { kind: "refusal", refusal: this.#noLeader(shard) };
   }
 
-  /** Waits for the next leader of a shard that this broker led; `null`: there is none in time. */
+  /**
+   * Waits for the next leader of a shard that this broker led. Returns `null` if none appears in
+   * time.
+   */
   async #hold(shard: NamedShard): Promise<ForwardTarget | null> {
     const { links, cluster, nowMs, sleep, settings: { internal } } = this.#options;
     if (this.#held >= internal.moveHoldMax) return null;

@@ -24,7 +24,10 @@ interface Waiting {
   readonly request: PublishRequest;
   /** A copy, because the stream reuses its read buffer. */
   readonly body: Uint8Array;
-  /** Whether it applies backpressure. Other publishes are shed when the budget is full. */
+  /**
+   * Whether this publish counts towards pausing the client stream. Other publishes are shed when
+   * the budget is full.
+   */
   readonly appliesBackpressure: boolean;
 }
 
@@ -36,7 +39,7 @@ export class PublishForwards {
   readonly #lanes = new Map<StreamShard, Waiting[]>();
   #waitingBytes = 0;
 
-  /** `token`: the client's. */
+  /** `token` is the client's token, which is sent with every forwarded batch. */
   constructor(context: BrokerContext, forwards: Forwards, token: string) {
     this.#context = context;
     this.#forwards = forwards;

@@ -21,7 +21,7 @@ export interface PublishForward {
   readonly count: number;
   /** Length-prefixed records, as in a `RecordBatch`. */
   readonly bodies: readonly Uint8Array[];
-  /** Their keys and headers, in the same layout; absent if no record has any. */
+  /** The records' keys and headers, in the same layout as `bodies`; absent if no record has any. */
   readonly blocks?: readonly Uint8Array[];
 }
 
@@ -49,19 +49,19 @@ export type ForwardRequest = PublishForward | CacheForward;
 
 /** Why the leader refused a forwarded request. */
 export type ForwardRefusal =
-  /** It does not serve the shard at that generation, or not yet. */
+  /** The broker does not serve the shard at that generation, or not yet. */
   | "stale_route"
-  /** The owner cannot serve the request now. */
+  /** The leader cannot serve the request at the moment. */
   | "unavailable"
-  /** It is overloaded. */
+  /** The leader is overloaded. */
   | "overload"
-  /** The client's token does not allow it. */
+  /** The client's token does not allow the request. */
   | "unauthorized"
   /** The request is invalid. */
   | "malformed"
   /** The write failed with an unknown outcome. */
   | "storage_failed"
-  /** Its release does not support the request. */
+  /** The leader's release does not support the request. */
   | "unsupported";
 
 /** A refusal by the leader. `detail` may begin with the error code for the client. */
@@ -89,9 +89,9 @@ export type ForwardAnswer =
   | ForwardRefused
   /** Another broker serves the shard. */
   | { readonly kind: "not_leader"; readonly leader: ForwardTarget }
-  /** It could not be sent. */
+  /** The request could not be sent. */
   | { readonly kind: "unsent" }
-  /** It was sent, but no response arrived. */
+  /** The request was sent, but no response arrived. */
   | { readonly kind: "lost" };
 
 /** Serves a forwarded request with the client's own token. Never rejects. */

@@ -5,7 +5,7 @@ import type { SendStream } from "@felix/transport";
 import { AnswerBudget } from "./answer_budget.ts";
 import { Outbox, WriterPool } from "./outbox.ts";
 
-/** A stream whose writes are taken when the test says so. */
+/** A stream whose writes complete only when the test allows it. */
 class SlowStream implements SendStream {
   taken: (() => void)[] = [];
   broken: ((error: Error) => void)[] = [];

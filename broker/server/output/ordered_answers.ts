@@ -61,7 +61,10 @@ export class OrderedAnswers {
     this.#take({ bytes: READY_BYTES, answer });
   }
 
-  /** Reserves a position for the outcome of `work`; `answer` or `refuse` is called in its turn. */
+  /**
+   * Reserves the next response slot for `work`. Once all earlier responses are sent, calls `answer`
+   * with its result or `refuse` with its error.
+   */
   add<Result>(
     bytes: number,
     work: Promise<Result>,

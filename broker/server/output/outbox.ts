@@ -45,7 +45,7 @@ export class Outbox {
     this.#budget = budget;
   }
 
-  /** Where the next frame is appended. Call `flush` once everything of this turn is in. */
+  /** The buffer to append the next frame to. Call `flush` after the last frame of this turn. */
   get writer(): ByteWriter {
     return this.#next ??= this.#pool.borrow();
   }
@@ -75,7 +75,7 @@ export class Outbox {
     this.#stream.write(out.written()).then(this.#onWritten, this.#onBroken);
   }
 
-  /** Resolves once nothing is queued any more, written or lost. */
+  /** Resolves once all queued bytes have been written, or dropped because the stream broke. */
   drained(): Promise<void> {
     this.flush();
     if (this.#writing === null) return Promise.resolve();

@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { QuietReader } from "./quiet_reader.ts";
 
-/** The seconds with a write; events are written in those of `active`. */
+/** The seconds at which a probe is written, given events in the seconds listed in `active`. */
 function writes(reader: QuietReader, seconds: number, active: readonly number[] = []): number[] {
   const all = Array.from({ length: seconds }, (_, second) => second);
   return all.filter((second) => reader.due(second * 1000, active.includes(second)));

@@ -4,7 +4,7 @@
 
 import type { Outbox } from "./outbox.ts";
 
-/** Something that has events to send; `deliver` starts its write. */
+/** An event stream with events to send; `deliver` starts its write. */
 export interface Deliverer {
   deliver(): void;
 }
@@ -34,7 +34,7 @@ export class TurnQueue {
     this.#schedule();
   }
 
-  /** Runs the publish pipeline when the turn's work is done: a subscriber has capacity again. */
+  /** Runs the publish pipeline at the end of the turn, because capacity has been freed. */
   pumpLater(): void {
     this.#pump = true;
     this.#schedule();

@@ -1,4 +1,4 @@
-// Claiming and settling records (spec/wire.md §4.7).
+// Handles group requests that claim, ack, nack, extend and dead-letter records (spec/wire.md §4.7).
 
 import {
   FEATURE_GROUP_PUBLISHER,
@@ -60,7 +60,7 @@ export async function poll(request: GroupPollMessage, call: JournalCall): Reply 
   const messageOf = request.tell_jobs ? jobMessage : recordMessage;
   const messages = records.map((record) => messageOf(record, sendsSkipped));
   const sendsOrigins = offers(client, FEATURE_RECORD_TIMESTAMPS | FEATURE_GROUP_PUBLISHER);
-  // Without spreads, which cost as much as encoding it.
+  // Avoid object spreads here: they would cost as much as encoding the response.
   return {
     type: "group_records",
     records: sendsOrigins
@@ -104,7 +104,7 @@ export async function ack(request: GroupAckMessage | JobAckMessage, call: Journa
   return { type: "cache_ok", request_id: request.request_id };
 }
 
-/** The memory that acks hold. */
+/** Bytes of memory that an ack request holds while it is pending. */
 export function ackBytes(request: GroupAckMessage | JobAckMessage): number {
   const bytesOf = (ack: GroupAckMessage | JobAck): number =>
     (ack.result?.length ?? 0) + (ack.result_error?.length ?? 0);
@@ -117,7 +117,7 @@ export async function nack(request: GroupNackMessage, { context, groups }: Journ
   const { attempts, token, reason, exact: isExact } = request;
   const [group, offset] = [groups.group(request.group), Number(request.offset)];
   const delayMs = Math.min(Number(request.delay_ms), JOB_LIMITS.timeMs);
-  // Only version 4 of the journal restores a delay above the maximum.
+  // A delay above the maximum visibility timeout survives a restart only in journal version 4.
   const isLong = isExact && delayMs > group.visibilityFor(delayMs);
   if (isLong && !groups.jobs.isEnabled && groups.jobs.mayRecord) await groups.jobs.enable();
   const report = { token, reason: shortened(reason), detail: shortened(request.detail), isExact };
@@ -146,7 +146,7 @@ export async function deadLetter(request: GroupDeadLetterMessage, call: JournalC
   return { type: "cache_ok", request_id };
 }
 
-/** The memory that a nack or a dead letter holds. */
+/** Bytes of memory that a nack or dead-letter request holds while it is pending. */
 export function reportBytes({ reason, detail }: GroupNackMessage | GroupDeadLetterMessage): number {
   return 2 * ((reason?.length ?? 0) + (detail?.length ?? 0));
 }

@@ -1,4 +1,4 @@
-// Claimed records in the form that their client reads (spec/wire.md §4.7).
+// Converts claimed records to the wire format that the client supports (spec/wire.md §4.7).
 
 import { FEATURE_GROUP_PUBLISHER, FEATURE_RECORD_TIMESTAMPS } from "@felix/wire";
 import type { GroupRecordsMessage } from "@felix/wire";

@@ -53,7 +53,7 @@ interface Target {
   readonly "group.manage": boolean;
   readonly "stream.publish": boolean;
   readonly shard: StreamShard | Refusal;
-  /** Once the journal is open. */
+  /** The arguments for request handlers; `null` until the journal is open. */
   call: JournalCall | null;
 }
 
@@ -82,12 +82,12 @@ export class GroupRequests {
     this.#answers = answers;
   }
 
-  /** The client sends no more requests: completes its long polls now. */
+  /** Completes the client's long polls immediately. Called when it will send no more requests. */
   hurry(): void {
     this.#hurry.abort();
   }
 
-  /** The client will read no more responses: claims nothing further for it. */
+  /** Stops claiming records for the client. Called when it will read no more responses. */
   abandon(): void {
     this.#gone.abort();
     this.#hurry.abort();
@@ -146,7 +146,10 @@ export class GroupRequests {
     return true;
   }
 
-  /** Jobs that were routed for other shards would lose their key order and deduplication. */
+  /**
+   * Refuses jobs that the client routed with an outdated shard count or routing, because they would
+   * lose their key order and deduplication.
+   */
   #staleShardCount(request: GroupRequest): Refusal | null {
     if (request.type !== "deno.job_add" || request.shards === undefined) return null;
     const { tenant_id, namespace, stream, shards, routing = "modulo" } = request;
@@ -271,7 +274,10 @@ export class GroupRequests {
   }
 }
 
-/** For jobs that are appended at once: whether the reply names a record that is not yet written. */
+/**
+ * For a request that adds jobs without delay, returns a check for whether its reply includes a
+ * newly appended record. Committing such a record confirms leadership.
+ */
 function proofOf(
   request: GroupRequest,
   { log }: StreamShard,
@@ -284,7 +290,10 @@ function proofOf(
     reply.jobs.some(({ offset }) => offset !== undefined && offset >= tail);
 }
 
-/** Refuses to settle a record that merely has the offset of the one that was claimed. */
+/**
+ * Refuses to settle a claim if the record at its offset is no longer the one that was claimed, as
+ * after a failover or a recreation of the stream.
+ */
 function inSameLog(request: GroupRequest, shard: StreamShard | Refusal): StreamShard | Refusal {
   if ("code" in shard || !("log_id" in request) || request.log_id === undefined) return shard;
   const [log, id] = [LogIdentity.of(shard), request.log_id];

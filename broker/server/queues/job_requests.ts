@@ -22,7 +22,7 @@ import type { JournalCall, Reply } from "../request_types.ts";
 
 const DEFAULT_DEDUPE_MS = 300_000;
 
-/** The memory that jobs hold. */
+/** Bytes of memory that `jobs` hold while their request is pending. */
 export function bytesOf(jobs: readonly wire.JobContent[]): number {
   return jobs.reduce(
     (sum, { payload, block }) => sum + 256 + payload.length + (block?.length ?? 0),
@@ -124,7 +124,8 @@ export async function configure(request: wire.QueueConfigureMessage, call: Journ
     const refusal = featureRefusal(call.context, "deno_job_records");
     if (refusal !== null) return refusal;
   }
-  // It removes records for every reader of the stream.
+  // Setting a retention deletes records for every reader of the stream, so it requires
+  // `stream.trim`.
   const object = `stream:${objectPath(tenant_id, namespace, stream)}`;
   if (retention_ms && !call.client.grants.allows("stream.trim", object)) {
     return forbidden(call.client, "stream.trim", object);
@@ -221,7 +222,10 @@ export function listSchedules(request: wire.ScheduleListMessage, { groups }: Jou
   });
 }
 
-/** The group that a request may store settings for. @throws {GroupRefused} */
+/**
+ * Validates and returns the name of the group whose settings a request may store; `null` if it
+ * names none. @throws {GroupRefused}
+ */
 export function retainedGroup({ group }: { readonly group?: string }): string | null {
   if (group !== undefined) check(nameProblem("the name of a group with settings", group));
   return group ?? null;
@@ -237,7 +241,7 @@ function chargeJobs(jobs: readonly NewJob[], { context, client }: JournalCall): 
 function jobsOf(jobs: readonly wire.JobContent[], maxBytes: number, call: JournalCall): NewJob[] {
   const { context, client, shard } = call;
   const publisher = publisherOn(context, shard, client.principal);
-  // The clock is rounded down, and a job must not be early.
+  // Add 1 ms, because the clock rounds down and a delayed job must never run early.
   const nowMs = context.wallMs() + 1;
   return jobs.map((job) => {
     const { payload, block = NO_BLOCK, priority = 0, attempts = 0, id = null, replace = false } =

@@ -1,11 +1,11 @@
-// Waits for any of many jobs (spec/jobs.md §6). Rule: each job is reported as `deno.job_get` would
-// report it; the first one that ends stops the wait for the others.
+// Waits for any of several jobs to finish (spec/jobs.md §6). Each job is reported as `deno.job_get`
+// would report it; the first job to finish ends the wait for the others.
 
 import { JOB_LIMITS, type JobEntry, type JobWaitMessage } from "@felix/wire";
 import type { JournalCall, Reply } from "../request_types.ts";
 import { get } from "./job_requests.ts";
 
-/** Results beyond this are left for the next request. */
+/** Once a response holds this many result bytes, further jobs are left for the next request. */
 const MAX_RESULT_BYTES = 1024 * 1024;
 const ENDED: readonly string[] = ["completed", "dead", "cancelled", "expired"];
 
@@ -26,7 +26,7 @@ export async function waitForJobs(request: JobWaitMessage, call: JournalCall): R
     ...ids.map((id, at) => nonces?.[at] ? { id, nonce: nonces[at] } : { id }),
   ];
   const first = new AbortController();
-  // Without a reason, each call would create a `DOMException`.
+  // Pass an abort reason; otherwise each call would create a `DOMException`.
   const stop = (): void => first.abort(null);
   if (call.hurry.aborted) stop();
   call.hurry.addEventListener("abort", stop);

@@ -1,5 +1,6 @@
-// Reports Kafka groups and the ends of their topics to native clients (spec/wire.md §4.11), from
-// memory. Rule: a client learns only of a group and a topic on which it may read that group.
+// Reports Kafka groups and the end offsets of their topics to native clients, from memory
+// (spec/wire.md §4.11). A client sees a group and topic only if it may read that group on that
+// topic.
 
 import { KAFKA_GROUPS } from "@felix/service";
 import { MAX_KAFKA_END_TOPICS } from "@felix/wire";
@@ -10,7 +11,7 @@ import type { KafkaGroupView } from "../../metrics/counters.ts";
 import { endOffsetOf } from "../../metrics/kafka_families.ts";
 import type { Call, Reply } from "../request_types.ts";
 
-/** A page ends with the entry that takes it beyond this estimate. */
+/** A page ends with the entry that takes its estimated size above this many bytes. */
 const PAGE_BYTES = 256 * 1024;
 const ENTRY_BYTES = 400;
 const OFFSET_BYTES = 50;
@@ -26,7 +27,8 @@ export function listKafkaGroups(request: KafkaGroupsMessage, { context, client }
       // No topic contains a slash, so the key is unique.
       const key = `${topic}/${group}`;
       if (key <= after || topic !== (wanted ?? topic)) continue;
-      // Only a permission on all streams matches the name `*`.
+      // A group without a topic is checked against `*`, which only a permission on all streams
+      // matches.
       const path = objectPath(tenant, namespace, topic || "*");
       if (mayReadGroup(client.grants, path, group)) found.set(key, entry);
     }

@@ -1,5 +1,5 @@
-// Names the queues of a namespace on the shards that this broker leads (spec/jobs.md §6). Rule: a
-// client learns only of queues that it may read, and listing creates nothing on disk.
+// Lists the queues of a namespace on the shards that this broker leads (spec/jobs.md §6). A client
+// sees only the queues that it may read, and listing creates nothing on disk.
 
 import type { QueueEntry, QueueListMessage } from "@felix/wire";
 import { mayReadGroup } from "../../auth/grants.ts";

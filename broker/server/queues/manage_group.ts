@@ -17,7 +17,7 @@ import { forbidden, REFUSAL, streamNotFound, unlessStale } from "../refusal.ts";
 import type { Call, JournalCall, Reply } from "../request_types.ts";
 import { retainedGroup } from "./job_requests.ts";
 
-/** A request that neither claims nor settles. */
+/** An administrative group request, as opposed to one that claims or settles records. */
 export type ManageRequest =
   | GroupDeadLettersMessage
   | GroupDiscardMessage
@@ -78,7 +78,7 @@ export async function manageGroup(request: ManageRequest, call: JournalCall): Re
   }
 }
 
-/** Answers `group_configure`. Without a shard, this broker has to lead all of them. */
+/** Answers `group_configure`. If the request names no shard, this broker must lead all shards. */
 export async function configureGroup(request: GroupConfigureMessage, call: Call): Reply {
   const { tenant_id, namespace, stream: name, shard: index, group, claims, request_id } = request;
   const { context, context: { catalog }, client: { grants } } = call;

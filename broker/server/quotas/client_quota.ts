@@ -23,13 +23,16 @@ export interface QuotaLedger extends Readonly<Record<Held, ByScope<Tally>>> {
   readonly counters: TenantCounters;
   readonly rates: ByScope<RateTable>;
   readonly groups: GroupCensus;
-  /** By tenant: the last measurement, plus the writes admitted since. */
+  /** Stored bytes by tenant: the last measurement, plus the writes admitted since. */
   storedBytes: Tally;
 }
 
 const SCOPES = ["principal", "tenant"] as const;
 
-/** A client is asked to wait a tenth of the burst, up to this, so that it is refused less often. */
+/**
+ * A throttled client is told to wait at least a tenth of the burst, capped at this value, so that
+ * it is refused less often.
+ */
 const PAUSE_MS = 100;
 
 const UNITS: Readonly<Record<Limit, string>> = {
@@ -58,7 +61,7 @@ export class ClientQuota {
     this.#row = ledger.counters.row(tenant);
   }
 
-  /** Milliseconds until the rates admit a write; 0: they do now. */
+  /** Milliseconds until the rate limits admit a write; 0 if they do already. */
   get waitMs(): number {
     const { rates, nowMs } = this.#ledger;
     const waitOf = (scope: QuotaScope): number =>
@@ -78,13 +81,16 @@ export class ClientQuota {
     return null;
   }
 
-  /** Charges a forwarded write to the stored bytes; its first broker has charged the rates. */
+  /**
+   * Counts a forwarded write against the storage quota. The forwarding broker has already counted
+   * it against the rate limits.
+   */
   writeForwarded(bytes: number, isAcked = true): Refusal | null {
     const refusal = this.#store(bytes);
     return refusal && this.#throttled(refusal, isAcked);
   }
 
-  /** Counts a publish that waits for `waitMs`. */
+  /** Counts a publish that was delayed by a rate limit. */
   countDelay(): void {
     this.#row.throttled.delayed++;
   }
@@ -94,7 +100,9 @@ export class ClientQuota {
     return this.#fullScope(this.#ledger[held], held, SCOPES) !== undefined;
   }
 
-  /** Takes a connection or a subscription in `scopes`, until `release`. */
+  /**
+   * Counts a connection or subscription against the quotas of `scopes`, until `release` is called.
+   */
   take(held: Held, scopes: readonly QuotaScope[] = SCOPES): Refusal | null {
     const tallies = this.#ledger[held];
     const full = this.#fullScope(tallies, held, scopes);
@@ -103,12 +111,12 @@ export class ClientQuota {
     return null;
   }
 
-  /** Gives back what `take` took. */
+  /** Releases a connection or subscription that `take` counted. */
   release(held: Held, scopes: readonly QuotaScope[] = SCOPES): void {
     for (const scope of scopes) this.#ledger[held][scope].add(this.keys[scope], -1);
   }
 
-  /** Admits a request that creates the group `name` if it does not exist. */
+  /** Checks the group quota for a request that creates the group `name` if it does not exist. */
   useGroup(shard: StreamShard, ofShard: ShardGroups, name: string): Refusal | null {
     if (this.#limits.tenant.maxGroups === 0 && this.#limits.principal.maxGroups === 0) return null;
     return this.countGroup(groupId(shard, name), () => ofShard.names().has(name));
@@ -120,7 +128,7 @@ export class ClientQuota {
     const { groups } = this.#ledger;
     const nowMs = this.#ledger.nowMs();
     if (groups.use(id, nowMs)) return null;
-    // A shard that has just arrived has groups that were not counted yet.
+    // The group may exist without having been counted, if its shard has just moved to this broker.
     const isNew = !exists();
     const tallies = { tenant: groups.tenants, principal: groups.creators };
     const full = isNew ? this.#fullScope(tallies, "maxGroups", SCOPES) : undefined;

@@ -1,10 +1,13 @@
-// What one connection takes of connection quotas (spec/semantics.md §10.2). Rule: it counts once
-// for each tenant and each principal that has authenticated on it, until it closes.
+// Counts one connection against the connection quotas (spec/semantics.md §10.2): once for each
+// tenant and each principal that has authenticated on it, until it closes.
 
 import type { Refusal } from "../refusal.ts";
 import type { ClientQuota } from "./client_quota.ts";
 
-/** Principals that a connection counts for; a gateway may authenticate any number in its life. */
+/**
+ * Maximum principals that one connection is counted for. A gateway may authenticate any number over
+ * time, so the oldest are released.
+ */
 export const MAX_PRINCIPALS = 1024;
 
 /** The quotas that one connection counts towards. */
@@ -30,7 +33,7 @@ export class ConnectionSeats {
     return null;
   }
 
-  /** The connection has closed. */
+  /** Releases the connection's quotas. Call it when the connection has closed. */
   release(): void {
     for (const scope of ["principal", "tenant"] as const) {
       for (const quota of this.#seats[scope].values()) quota.release("maxConnections", [scope]);

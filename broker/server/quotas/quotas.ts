@@ -1,6 +1,6 @@
-// The quotas of one broker: what every tenant and principal uses (spec/semantics.md §10). Rules: a
-// broker without quotas has no such object, and a client without limits no `ClientQuota`, so their
-// requests cost one null check; nothing is stored for a principal that holds and owes nothing.
+// Tracks each tenant's and principal's quota usage on one broker (spec/semantics.md §10). A broker
+// without quotas has no `Quotas` object and a client without limits no `ClientQuota`, so their
+// requests cost one null check. Nothing is stored for a principal without current usage.
 
 import { LogGate } from "@felix/service";
 import type { Logger } from "@felix/service";
@@ -15,12 +15,15 @@ import { ClientQuota } from "./client_quota.ts";
 import type { QuotaLedger } from "./client_quota.ts";
 import { groupId, storedBytes, storedGroups } from "./usage.ts";
 
-/** Tenants, and principals, whose recent writes are remembered. */
+/** Maximum number of tenants, and of principals, whose write rates are tracked. */
 const MAX_RATE_KEYS = 100_000;
-/** Upstream's cap: one large batch must not lock out a whole tenant for long. */
+/**
+ * Cap on a tenant's rate debt, as in upstream Felix: one large batch must not lock out a whole
+ * tenant for long.
+ */
 const MAX_TENANT_DEBT_MS = 5000;
 
-/** What quotas need of their broker. */
+/** The parts of a broker that quotas depend on. */
 export interface QuotaHost {
   readonly settings: BrokerSettings;
   readonly catalog: Catalog;
@@ -39,7 +42,9 @@ export class Quotas {
   readonly #sleepers = new Set<() => void>();
   #isClosed = false;
 
-  /** The quotas that the settings ask for; `null`: none. `nowMs` is monotonic. */
+  /**
+   * Creates the quotas that the settings define; `null` if they define none. `nowMs` is monotonic.
+   */
   static create(host: QuotaHost, nowMs: () => number): Quotas | null {
     const policy = new QuotaPolicy(host.settings.quotas);
     return policy.limitsAnyone() ? new Quotas(host, policy, nowMs) : null;
@@ -76,12 +81,12 @@ export class Quotas {
     return quota;
   }
 
-  /** Notes that a group was deleted on a shard, so that the next sweep can free its place. */
+  /** Notes that a group was deleted on a shard, so that the next sweep can release its quota. */
   groupDeleted(shard: StreamShard, name: string): void {
     this.#ledger.groups.deleted(groupId(shard, name));
   }
 
-  /** Measures what is stored, and forgets what no longer counts; call it every second. */
+  /** Measures stored bytes and groups, and drops expired rate entries. Call it every second. */
   sweep(): void {
     const ledger = this.#ledger;
     const nowMs = ledger.nowMs();
@@ -98,7 +103,7 @@ export class Quotas {
     }
   }
 
-  /** Resolves after `ms`, or when the broker closes, to whether it is still open. */
+  /** Waits for `ms`, or until the broker closes. Resolves to whether the broker is still open. */
   sleep(ms: number): Promise<boolean> {
     if (this.#isClosed) return Promise.resolve(false);
     return new Promise((resolve) => {

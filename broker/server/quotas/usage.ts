@@ -1,12 +1,12 @@
-// What tenants hold in the shards that this broker leads, read from memory (spec/semantics.md
-// §10.2, §10.3). Rule: replicas do not count, so a cluster counts every byte once.
+// Measures each tenant's usage in the shards that this broker leads, from memory (spec/semantics.md
+// §10.2, §10.3). Follower replicas do not count, so a cluster counts every byte once.
 
 import { isHiddenNamespace } from "@felix/service";
 import type { Catalog } from "../../catalog/catalog.ts";
 import { Tally } from "../../core/mod.ts";
 import type { StreamShard } from "../../core/mod.ts";
 
-/** Names a group across the shards of its stream. */
+/** An id for a group that is the same on all shards of its stream. */
 export function groupId({ stream: { definition } }: StreamShard, group: string): string {
   return JSON.stringify([definition.tenant, definition.namespace, definition.stream, group]);
 }
