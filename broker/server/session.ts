@@ -300,7 +300,10 @@ export class Session implements SessionControl {
     encodeMessage(answer, this.#outbox.writer);
   }
 
-  /** A client that reads error codes gets `draining`. Others get nothing until the close (§1.6). */
+  /**
+   * Refuses a new stream during shutdown. A client that reads error codes gets `draining`; others
+   * get no response until the connection closes (§1.6).
+   */
   async #refuseWhileDraining(auth: AuthMessage): Promise<void> {
     if (!offersCodes(auth)) await this.#connection.closed;
     else encodeError(REFUSAL.draining, true, this.#outbox.writer);

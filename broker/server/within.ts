@@ -1,4 +1,4 @@
-// Waiting with a limit.
+// Waits for a promise with a timeout.
 
 /** Whether `work` completes within `ms`. It is not cancelled on timeout. */
 export async function within(work: Promise<unknown>, ms: number): Promise<boolean> {

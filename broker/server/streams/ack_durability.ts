@@ -5,7 +5,7 @@ import type { AckDurability } from "@felix/wire";
 import type { StreamDefinition } from "../../core/mod.ts";
 import type { BrokerContext } from "../context.ts";
 
-/** What the acks of a stream promise. */
+/** The durability that the acks of a stream guarantee. */
 export function ackDurability(
   { settings, cluster }: Pick<BrokerContext, "settings" | "cluster">,
   { tenant, namespace, stream: name, shards, durable }: StreamDefinition,

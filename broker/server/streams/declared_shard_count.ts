@@ -1,10 +1,10 @@
-// The shard count with which a client says that it routed its keys (spec/wire.md §4.4). A batch
-// routed with another count than the stream's is refused, because it would break per-key order.
+// The shard count that a client declares it used to route its keys (spec/wire.md §4.4). A batch
+// routed with a different count than the stream's is refused, because it would break per-key order.
 
 import type { PublishWidthMessage } from "@felix/wire";
 import type { PublishScope } from "./publish_scopes.ts";
 
-/** The latest declaration on one client stream. It applies to a single Felix stream. */
+/** The latest shard count declared on one transport stream. It applies to a single Felix stream. */
 export class DeclaredShardCount {
   #declared: PublishWidthMessage | null = null;
 

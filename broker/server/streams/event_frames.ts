@@ -30,8 +30,9 @@ export const NO_EVENTS: Uint8Array = (() => {
 })();
 
 /**
- * Encodes an envelope's frame, with or without the first offset. The header is written in place, or
- * into a copy if the other shape already uses that space. Runs once per envelope and shape.
+ * Encodes an envelope's frame, with or without the first offset, as `shape` selects. The header is
+ * written in place, or into a copy if the other shape's header already uses that space. Runs once
+ * per envelope and shape.
  */
 function encodeEnvelope(envelope: Envelope, shape: FrameShape): Uint8Array {
   const { base, bodyStart, count, storage } = envelope;
@@ -53,7 +54,7 @@ export interface FrameContent {
   readonly headers: boolean;
 }
 
-/** The frame shared by an envelope's subscribers; `null` if this one needs its own. */
+/** The frame shared by an envelope's subscribers; `null` if this subscriber needs its own frame. */
 export function sharedFrame(batch: readonly Delivery[], content: FrameContent): Uint8Array | null {
   const { envelope, from } = batch[0]!;
   if (batch.length > 1 || from > 0) return null;
@@ -132,7 +133,7 @@ export function upTo(batch: readonly Delivery[], end: number): readonly Delivery
   });
 }
 
-/** Appends a delivery's events, each preceded by its timestamp, its block, or both. */
+/** Appends a delivery's events, each preceded by its timestamp, its key and headers, or both. */
 function appendEach(out: ByteWriter, delivery: Delivery, flags: number): void {
   const { envelope: { storage, timestampMicros }, bodyStart, blocks } = delivery;
   for (let at = bodyStart, block = 0; at < storage.length;) {

@@ -32,7 +32,7 @@ const MAX_QUIET_MS = 30_000;
 export interface EventStreamContent extends FrameContent {
   /** Frames may include the number of offsets without an event before their first event. */
   readonly skips: boolean;
-  /** A drop ends the stream with `subscription_lagged`. */
+  /** Whether dropping an event ends the stream with `subscription_lagged`. */
   readonly lagged: boolean;
 }
 
@@ -61,7 +61,7 @@ export class EventStream implements Deliverer, Feed {
   /** A write is in flight, or delivery has not begun yet. */
   #busy = true;
   #ended = false;
-  /** A page of history is on its way. */
+  /** Whether a page of history is being read. */
   #fetching = false;
   readonly #quiet = new QuietReader(2, MAX_QUIET_MS);
   /** Whether anything was written since the last idle check. */
@@ -98,12 +98,14 @@ export class EventStream implements Deliverer, Feed {
     };
   }
 
-  /** Whether events are on their way or queued. */
+  /** Whether events are in flight or queued. */
   get busy(): boolean {
     return !this.#ended && (this.#busy || this.#subscriber.queuedEnvelopes > 0);
   }
 
-  /** Its queue, the offset that it writes next, and when it began. */
+  /**
+   * The subscriber's queue, the next offset to write, and the time at which the subscription began.
+   */
   get standing(): { subscriber: Subscriber; next: number; sinceMs: number } {
     return { subscriber: this.#subscriber, next: this.#next, sinceMs: this.#sinceMs };
   }
@@ -120,13 +122,16 @@ export class EventStream implements Deliverer, Feed {
     }
   }
 
-  /** Begins delivery; the answer to the subscribe has been written. */
+  /** Starts delivery. Call it after the response to the subscribe request has been written. */
   start(): void {
     this.#busy = false;
     this.deliver();
   }
 
-  /** Ends cleanly after everything queued, `last` being the final frame (spec/wire.md §1.5). */
+  /**
+   * Ends the stream cleanly after all queued events, with `last` as the final frame (spec/wire.md
+   * §1.5).
+   */
   endWith(last: Message | null): void {
     if (this.#ending) return;
     this.#ending = true;
@@ -184,7 +189,9 @@ export class EventStream implements Deliverer, Feed {
     this.#stream.write(bytes).then(this.#onWritten, this.#onStopped);
   }
 
-  /** With an empty queue: ends the stream if it is complete or has lagged, and otherwise waits. */
+  /**
+   * Handles an empty queue: ends the stream if it is complete or has lagged, and otherwise waits.
+   */
   #idle(): void {
     const { historyFrom, firstDroppedAt, end } = this.#subscriber;
     if (this.#isOver) {
@@ -223,8 +230,8 @@ export class EventStream implements Deliverer, Feed {
   }
 
   /**
-   * Fetches the next page of history while the one before is written; live events follow in the
-   * turn in which history is complete.
+   * Reads the next page of history while the previous page is being written. Delivery switches to
+   * live events in the same turn in which the history is complete.
    */
   #fetchHistory(): void {
     this.#fetching = true;
@@ -236,11 +243,12 @@ export class EventStream implements Deliverer, Feed {
   }
 
   /**
-   * Ends with an explicit message, because a client takes a plain end for the end of the stream
-   * (spec/semantics.md §4.7).
+   * Ends the stream with an explicit message after a failed history read, because a client would
+   * take a plain close to mean that the stream has ended (spec/semantics.md §4.7).
    */
   #historyLost(error: unknown): void {
-    // A deleted stream has its own final message, and its closed log is expected.
+    // Ignore the error if the stream was deleted: its log is closed, and it has its own final
+    // message.
     if (this.#ended || this.#ending) return;
     const from = this.#subscriber.historyFrom!;
     const code = error instanceof StorageError ? error.code : "internal";
@@ -263,7 +271,7 @@ export class EventStream implements Deliverer, Feed {
     else this.deliver();
   };
 
-  /** Lets events gather for the configured time, unless a frame's bounds are reached already. */
+  /** Waits the configured delay for more events, unless enough are queued to fill a frame. */
   #gather(): void {
     const { eventBatchMaxEvents, eventBatchMaxBytes, eventBatchMaxDelayUs } =
       this.#context.settings;
@@ -298,7 +306,7 @@ export class EventStream implements Deliverer, Feed {
     this.#count(batch);
     let skipped = this.#skippedBefore(batch);
     const frame = skipped > 0 ? null : sharedFrame(batch, this.#options);
-    // A frame that fills a write by itself is not copied to join others.
+    // A frame that is large enough for its own write is sent as is, not copied to coalesce it.
     const fills = frame !== null && frame.length >= subMaxBytesPerWrite / 2;
     if (frame !== null && (fills || subscriber.queuedEnvelopes === 0)) return frame;
     const out = this.#scratch = writers.borrow();
@@ -319,7 +327,7 @@ export class EventStream implements Deliverer, Feed {
 
   /**
    * The number of offsets before a batch that hold control records rather than events. It is 0
-   * after a drop, when they cannot be told from lost events.
+   * after a drop, because they then cannot be distinguished from lost events.
    */
   #skippedBefore(batch: readonly Delivery[]): number {
     const { base } = batch[0]!;

@@ -9,7 +9,7 @@ import type { ClientInfo } from "../negotiation.ts";
 import { forbidden, REFUSAL, streamNotFound, unlessStale } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 
-/** How requests name a shard. */
+/** The request fields that identify a shard. */
 export interface ShardNames {
   readonly tenant_id: string;
   readonly namespace: string;

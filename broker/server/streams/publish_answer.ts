@@ -23,11 +23,11 @@ export interface Answer {
   settled: boolean;
   /** Whether the publish is idempotent. Those are always answered in order. */
   readonly isIdempotent: boolean;
-  /** The broker that wrote the records, when it was another one. */
+  /** The broker that wrote the records, if the publish was forwarded. */
   readonly writtenBy?: PublishAckOwner | null;
 }
 
-/** Appends the answer. */
+/** Appends the ack or refusal of a publish to `out`. */
 export function encodeAnswer(answer: Answer, client: ClientInfo, out: ByteWriter): void {
   const { refusal, requestId } = answer;
   if (refusal === null) {

@@ -23,7 +23,7 @@ function frameOf(answer: Answer, flags: number): string {
   return out.written().toHex();
 }
 
-Deno.test("an ack names the broker that wrote the batch, if it was another one", () => {
+Deno.test("the ack of a forwarded batch names the broker that wrote it", () => {
   const plain = "464c5831000100100000000b" + "0000000000000000050000";
   const forwarded = "464c5831000100900000001c" + "0000000000000000050000" + "00026e32" +
     "0003683a31" + "0000000000000004";

@@ -1,6 +1,6 @@
-// Orders the publish acks of one stream (spec/wire.md §8.3). Without a
-// window, each is sent when it is ready. With one, they follow publish order; if the client accepts
-// completion order, only idempotent publishes do.
+// Orders the publish acks of one stream (spec/wire.md §8.3). Without a publish window, each ack is
+// sent when it is ready. With a window, acks follow publish order; if the client accepts completion
+// order, only those of idempotent publishes do.
 
 import type { ClientInfo } from "../negotiation.ts";
 import type { Answer } from "./publish_answer.ts";
@@ -25,7 +25,9 @@ export class PublishOrder {
     if (this.#isOrdered(answer)) this.#answers.push(answer);
   }
 
-  /** Sends a settled answer as soon as the order allows, with any that waited for it. */
+  /**
+   * Sends a settled answer as soon as the order allows, followed by any that were waiting for it.
+   */
   ready(answer: Answer): void {
     if (!this.#isOrdered(answer)) return this.#write(answer);
     const answers = this.#answers;

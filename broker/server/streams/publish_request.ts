@@ -21,9 +21,9 @@ import type { Refusal } from "../refusal.ts";
 export interface RequestOwner {
   readonly client: { readonly tenant: string };
   readonly budget: ConnectionBudget;
-  /** The pipeline's verdict; once per request. */
+  /** Receives the outcome of a publish from the pipeline, once per request. */
   settled(request: PublishRequest, outcome: PublishOutcome): void;
-  /** A waiting request was admitted. */
+  /** Called when a publish that was waiting for capacity is admitted. */
   admitted(): void;
 }
 

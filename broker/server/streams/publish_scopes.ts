@@ -21,7 +21,7 @@ export class PublishScope {
     readonly tenant: string,
     readonly namespace: string,
     readonly name: string,
-    /** Why this client may not publish there; `null` = it may. */
+    /** Why this client may not publish to the stream; `null` if it may. */
     readonly refusal: Refusal | null,
   ) {}
 

@@ -46,7 +46,7 @@ import type { PublishScope } from "./publish_scopes.ts";
  */
 const HELD_UP_BYTES = 512 * 1024;
 
-/** A publish that waits for a quota checks this often whether its connection has closed. */
+/** How often a throttled publish checks whether its connection has closed. */
 const THROTTLE_CHECK_MS = 250;
 
 /** The result of handling a publish frame. The session sends a refusal itself. */
@@ -67,7 +67,7 @@ export class Publisher {
   readonly #tenant: TenantRow;
   readonly #order: PublishOrder;
   readonly #quota: ClientQuota | null;
-  /** A publish waits for a quota, and its bytes are still in the read buffer. */
+  /** Whether a publish is waiting for a rate quota. Its bytes are still in the read buffer. */
   #isThrottled = false;
   #unanswered = 0;
   /** Bytes of unsettled publishes that apply backpressure. */
@@ -152,7 +152,7 @@ export class Publisher {
     const scope = this.#scopes.ofFrame(publish);
     if (scope.refusal !== null) {
       if (!acked) return "end";
-      // In a binary ack, another tenant is plain `forbidden` too.
+      // A binary ack reports a tenant mismatch as plain `forbidden`.
       const refusal = scope.refusal === REFUSAL.tenantMismatch ? REFUSAL.forbidden : scope.refusal;
       this.#refuse(publish.requestId, true, refusal);
       return "taken";
@@ -240,7 +240,7 @@ export class Publisher {
 
   #sendWithinQuota(request: PublishRequest, quota: ClientQuota, mayWait = true): void {
     const { acked, shard, batch } = request;
-    // A publish that is redirected is charged where it arrives.
+    // A redirected publish is counted against quotas by the broker that it is sent to next.
     if (shard.served || this.#canForward(request)) {
       if (mayWait && !acked && this.#context.settings.pubIngressWait && quota.waitMs > 0) {
         return void this.#throttle(request, quota);
@@ -252,7 +252,7 @@ export class Publisher {
     this.#send(request, this.#context.nowMs());
   }
 
-  /** Leaves the stream unread until the rates admit an unacknowledged publish. */
+  /** Pauses reading the stream until the rate limits admit an unacknowledged publish. */
   async #throttle(request: PublishRequest, quota: ClientQuota): Promise<void> {
     this.#isThrottled = true;
     quota.countDelay();
@@ -328,7 +328,10 @@ export class Publisher {
     return true;
   }
 
-  /** A producer's sequence numbers are not forwarded: it is redirected. */
+  /**
+   * Whether a publish can be forwarded. Idempotent publishes are redirected instead, because
+   * sequence numbers are not forwarded.
+   */
   #canForward({ condition, batch }: PublishRequest): boolean {
     return this.#context.forwards !== null && condition === null &&
       batch.count <= MAX_FORWARDED_RECORDS;
@@ -358,7 +361,7 @@ export class Publisher {
     this.#wakeReader();
   }
 
-  /** The pipeline's verdict on a request (called by the pipeline, once per request). */
+  /** Called by the pipeline with the outcome of a publish, once per request. */
   settled(request: PublishRequest, outcome: PublishOutcome): void {
     this.#waiting = false;
     this.#pendingBytes -= this.#mayWait(request);
@@ -381,7 +384,8 @@ export class Publisher {
 
   #refused(request: PublishRequest, outcome: Exclude<PublishOutcome, { kind: "written" }>): void {
     if (outcome.kind === "sequence_refused" && outcome.reason === "sequence_reused") {
-      // A client that does not support this refusal gets a duplicate's ack. Nothing is written.
+      // A client that does not support this refusal is acked as for a duplicate. Nothing is
+      // written.
       if (!offers(this.client, FEATURE_SEQUENCE_REUSED)) {
         if (outcome.durable && this.#sendsOffsets) request.offset = outcome.offset;
         this.#context.metrics.publish.result("ok", 0);

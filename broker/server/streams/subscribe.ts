@@ -41,8 +41,9 @@ export type Serve<Request> = (
 /**
  * Serves one `subscribe`; the request stream carries nothing after it. Never rejects.
  *
- * No closure in here may use `outbox`: all closures of a function hold what any of them uses, and
- * two of these live as long as the subscription, which would keep its request stream in memory.
+ * No closure in this function may use `outbox`. V8 keeps every variable that any closure of a
+ * function uses alive for all of them, and two closures here live as long as the subscription, so
+ * its request stream would stay in memory.
  */
 export async function subscribe(
   context: BrokerContext,
@@ -87,7 +88,8 @@ export async function subscribe(
     identity?.freeze();
     const { historyFrom } = subscriber;
     const last = lastMessage(context, client, id, { shard, historyFrom }, offsets);
-    // A clean end would tell the client that the stream has ended.
+    // The client supports no message for a moved shard, and would take a clean end to mean that the
+    // stream has ended. Close the connection instead.
     if (last === "unsayable") connection.close(CLOSE_SHUTDOWN, "a shard has moved");
     else events.endWith(last);
   };
@@ -168,7 +170,7 @@ function lastMessage(
   sendsOffsets: boolean,
 ): Message | null | "unsayable" {
   if (!shard.stream.active) {
-    // A client that does not know `stream_deleted` takes the clean end as the same.
+    // A client that does not know `stream_deleted` interprets a clean end as a deletion.
     const reads = offersHigh(client, FEATURE_HI_STREAM_DELETED);
     return reads ? { type: "stream_deleted", subscription_id } : null;
   }
@@ -181,7 +183,10 @@ function lastMessage(
   return lags ? { type: "subscription_lagged", subscription_id, ...resume } : "unsayable";
 }
 
-/** An offset past 2^53 is past every tail; the shard answers `in_future` for it. */
+/**
+ * Converts a request to a start position. An offset above 2^53 is past the end of any log, so the
+ * shard reports `in_future` for it.
+ */
 function startOf(request: SubscribeMessage): SubscribeStart {
   const { start } = request;
   if (start === undefined || start === "latest" || start === "earliest") return start ?? "latest";

@@ -24,7 +24,7 @@ const client = {
 } as unknown as ClientInfo;
 const pool = new WriterPool();
 
-/** A broker with one stream and one cache, as far as subscriptions ask for it. */
+/** A minimal broker context with one stream and one cache. */
 function contextOf(): BrokerContext {
   const streams = new StreamRegistry();
   streamIn(streams);
@@ -70,7 +70,7 @@ async function isCollected(stream: WeakRef<SendStream>): Promise<boolean> {
   setFlagsFromString("--expose-gc");
   const collect = runInNewContext("gc");
   for (let round = 0; round < 50; round++) {
-    // A weak reference holds its target until the turn that made it is over.
+    // A `WeakRef` keeps its target alive until the end of the turn that created it.
     await new Promise((resolve) => setTimeout(resolve, round));
     collect();
     if (stream.deref() === undefined) return true;

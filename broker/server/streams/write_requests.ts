@@ -15,10 +15,10 @@ import { REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 import type { LogCall, Reply } from "../request_types.ts";
 
-/** Most bytes of a trim's headers: every shard keeps its newest in memory. */
+/** Maximum size of a trim's headers. Every shard keeps the headers of its latest trim in memory. */
 const MAX_TRIM_HEADER_BYTES = 64 * 1024;
 
-/** A request for such a write. */
+/** A conditional publish, commit or trim request. */
 export type WriteRequest = PublishIfMessage | CommitMessage | TrimBeforeMessage;
 
 /** The payload bytes of a request. */
