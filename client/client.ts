@@ -165,7 +165,7 @@ export class Client implements FelixClient {
     this.inspect = inspectorOf(context, this.#queries, this.#ask.bind(this));
   }
 
-  /** The brokers of a client, for the commands that speak to them directly. */
+  /** The brokers of a client, for CLI commands that send requests to them directly. */
   static brokersOf(client: FelixClient): BrokerSet {
     return (client as Client).#fleet;
   }

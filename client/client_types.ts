@@ -32,7 +32,7 @@ export interface HandleOptions {
 
 /** One namespace of the client's tenant. */
 export interface NamespaceView {
-  /** Its name. */
+  /** The namespace's name. */
   readonly name: string;
   /** Returns a handle for a stream in this namespace. */
   stream(name: string, options?: Omit<HandleOptions, "namespace">): StreamHandle;
@@ -62,9 +62,9 @@ export interface NamespaceView {
 export interface FelixClient extends AsyncDisposable {
   /** The tenant of all operations. */
   readonly tenant: string;
-  /** Whether it was closed. */
+  /** Whether the client was closed. */
   readonly closed: boolean;
-  /** Whether it can reach its brokers; the hook `onStatus` reports changes. */
+  /** Whether the client can reach its brokers; the hook `onStatus` reports changes. */
   readonly status: ClientStatus;
   /** Diagnostics of brokers, shards and subscriptions, for operators. */
   readonly inspect: Inspector;
@@ -89,21 +89,22 @@ export interface FelixClient extends AsyncDisposable {
     options?: QueueOptions<Data>,
   ): QueueHandle<Data, Result>;
   /**
-   * The job queues of a namespace that the token may consume from, by name and then by group. A
-   * queue exists from its first job, worker or setting. `timeoutMs` applies to each request.
+   * Lists the job queues of a namespace that the token may consume from, sorted by name and group.
+   * A queue is listed once it has had a job, a worker or a setting. `timeoutMs` applies to each
+   * request.
    * @throws {UnsupportedError} a broker is older than 0.3.0
    */
   queues(options?: CallOptions & { readonly namespace?: string }): Promise<QueueSummary[]>;
   /**
-   * The Kafka consumer groups of a namespace with their lag, in the topics on which the token may
-   * read them. @throws {UnsupportedError} the broker's release has no Kafka listener
+   * Lists the Kafka consumer groups of a namespace with their lag, limited to the topics that the
+   * token may read. @throws {UnsupportedError} the broker's release has no Kafka listener
    */
   kafkaGroups(
     options?: KafkaGroupsOptions & { readonly namespace?: string },
   ): Promise<KafkaGroupList>;
   /**
-   * A short-lived token for one of the application's users, to hand to a browser. Needs a client
-   * that knows its control plane, as one with `credentials` does.
+   * Creates a short-lived token for one of the application's users, to pass to a browser. The
+   * client must know its control plane, for example from `credentials`.
    * @throws {AdminError} `forbidden`: the client does not have one of the permissions itself
    */
   createToken(options: CreateTokenOptions): Promise<string>;

@@ -8,8 +8,9 @@ import type { ConnectOptions, CredentialConnectOptions } from "./config/options.
 /**
  * Connects to Felix. Resolves once one broker was reached and accepted the token.
  *
- * Without options it reads the environment (`FELIX_CREDENTIALS_FILE`, or `FELIX_BROKERS` and the
- * others of `configFromEnv`), else `.felix/dev.json`, which `felix dev` writes.
+ * Without options, it reads the environment (`FELIX_CREDENTIALS_FILE`, or `FELIX_BROKERS` and the
+ * other variables of `configFromEnv`), and falls back to `.felix/dev.json`, which `felix dev`
+ * writes.
  *
  * @example
  * ```ts

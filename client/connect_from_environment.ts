@@ -63,7 +63,7 @@ const ALIASES: Partial<Record<Variable, string>> = {
   FELIX_PUB_SHARDING: "FELIX_PUBLISH_SHARDING",
 };
 
-/** Accepted and checked, but without effect here: the event windows apply to all connections. */
+/** Variables that are validated but ignored: the event windows apply to all connections. */
 const WITHOUT_EFFECT: readonly Variable[] = [
   "FELIX_PUBLISH_CHUNK_BYTES",
   "FELIX_CACHE_CONN_RECV_WINDOW",
@@ -169,7 +169,7 @@ function limits(source: Source): ConnectOptions["limits"] {
   }));
 }
 
-/** 0 stands for the default. */
+/** Reads the flow control windows; a value of 0 selects the default. */
 function windows(source: Source): ConnectOptions["windows"] {
   return some(present({
     connectionBytes: source.count("FELIX_EVENT_CONN_RECV_WINDOW", 0) || undefined,
@@ -285,7 +285,7 @@ export function ambientOptions(): ConnectOptions {
   return complete(options, `${variables}, or run \`felix dev\` in this directory`);
 }
 
-/** False in Deno without `--allow-env`. */
+/** Whether environment variables can be read; false in Deno without `--allow-env`. */
 function mayReadEnvironment(): boolean {
   try {
     environmentVariable("FELIX_BROKERS");

@@ -1,5 +1,5 @@
-// Options from the environment and from the flat YAML file (spec/client.md §17). What cannot be
-// read is an error that names it.
+// Options from the environment and from the flat YAML file (spec/client.md §17). An unreadable
+// setting causes an error that names the setting.
 
 import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { join } from "@std/path";
@@ -77,7 +77,7 @@ Deno.test("every variable maps to its option", () => {
   });
 });
 
-Deno.test("the environment wins over the file", () => {
+Deno.test("the environment overrides the file", () => {
   withFile("publish_queue_depth: 5\ncache_conn_pool: 2 # two\n", (path) => {
     const options = configFromEnv({
       FELIX_CLIENT_CONFIG: path,

@@ -43,7 +43,7 @@ networkTest("a dead first address does not prevent using the second", async () =
   assertEquals(client.endpoints(), [dead, broker.address]);
 });
 
-networkTest("with no broker, ConnectionError follows the policy's attempts", async () => {
+networkTest("without a reachable broker, connect fails after the allowed attempts", async () => {
   const dead = await deadAddress();
   const { ca } = await testCertificates();
   let failures = 0;
@@ -112,7 +112,7 @@ networkTest("a refused token is replaced once, on the same connection", async ()
   assert(!client.closed);
 });
 
-networkTest("a token refused in mid-life is replaced once for a new stream", async () => {
+networkTest("a token rejected after connecting is replaced once, for a new stream", async () => {
   let valid = "one";
   await using broker = await ScriptedBroker.start({
     auth(stream, { token }) {
@@ -140,7 +140,7 @@ networkTest("a token refused in mid-life is replaced once for a new stream", asy
   assertEquals(client.metrics().tokenRefreshes, 2n);
 });
 
-networkTest("a plain `ok` is a broker without features", async () => {
+networkTest("a plain `ok` response to auth means that the broker has no features", async () => {
   await using broker = await ScriptedBroker.start({
     auth(stream) {
       stream.send({ type: "ok" });

@@ -1,5 +1,5 @@
-// A stream or a cache that is created a moment after it was asked for is found, also by a client
-// of a single broker, as far as its `reconnect` allows.
+// A call succeeds if its stream or cache is created shortly afterwards, within the limits of the
+// `reconnect` policy. This also holds for a client of a single broker.
 
 import { assertEquals, assertRejects } from "@std/assert";
 import type { FelixClient } from "./client_types.ts";
@@ -44,7 +44,7 @@ networkTest("a stream or cache that is created a moment later is found", async (
   }
 });
 
-networkTest("a time limit that ends before the next retry does not hide not_found", async () => {
+networkTest("a call that would time out before its retry fails with not_found", async () => {
   await using broker = await ScriptedBroker.start({}, { memory: new MemoryBroker() });
   const reconnect = { backoffMs: 1e12, maxBackoffMs: 1e12 };
   await using client = await connectTo(broker, { reconnect, requestTimeoutMs: 5000 });

@@ -19,9 +19,9 @@ export interface RateLimitWindow {
   resetTime: Date;
 }
 
-/** What `express-rate-limit` calls on a store. */
+/** The store interface that `express-rate-limit` requires. */
 export interface RateLimitStore {
-  /** Put before every key. */
+  /** Prefix added to every key. */
   readonly prefix: string;
   /** Receives the limiter's window length. */
   init(options: { readonly windowMs: number }): void;
@@ -29,7 +29,7 @@ export interface RateLimitStore {
   get(key: string): Promise<RateLimitWindow | undefined>;
   /** Counts a request. @throws {InvalidArgumentError} the token cannot read the counter */
   increment(key: string): Promise<RateLimitWindow>;
-  /** Takes back a request. */
+  /** Subtracts one request from the count. */
   decrement(key: string): Promise<void>;
   /** Ends the current window. */
   resetKey(key: string): Promise<void>;
@@ -45,7 +45,8 @@ export function rateLimitStore(
 
   async function add(key: string, delta: number): Promise<RateLimitWindow> {
     const { value, remainingMs } = await counters.addWithExpiry(prefix + key, delta, { ttlMs });
-    // Without `cache.read` the sum is always the delta, so the limit would never be reached.
+    // Without the `cache.read` permission, the broker returns the delta instead of the sum, so the
+    // limit would never be reached.
     if (remainingMs === null) {
       const message = `a rate limit needs the permission cache.read for ${counters.cache} too`;
       throw new InvalidArgumentError({ message, operation: "rateLimitStore" });

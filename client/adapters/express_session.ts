@@ -14,7 +14,7 @@ const DAY_MS = 86_400_000;
 
 /** Settings of `sessionStore`. */
 export interface SessionStoreOptions {
-  /** Put before every session id; default `session:`. */
+  /** Prefix added to every session id; default `session:`. */
   readonly prefix?: string;
   /** Milliseconds that an unused session lasts if its cookie has no expiry; default one day. */
   readonly ttlMs?: number;
@@ -46,7 +46,8 @@ export function sessionStore<Store extends object>(
     const ttlMs = ttlOf(data);
     await (ttlMs > 0 ? cache.put(prefix + id, JSON.stringify(data), { ttlMs }) : destroy(id));
   }
-  // Conditional, so that it neither undoes a concurrent change nor revives a destroyed session.
+  // Extends a session with a conditional write, which neither undoes a concurrent change nor
+  // revives a destroyed session.
   async function touch(id: string, data: Session): Promise<void> {
     const entry = await cache.entry(prefix + id);
     if (entry === null) return;

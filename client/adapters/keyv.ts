@@ -1,5 +1,5 @@
 /**
- * A Keyv store on a Felix cache, which cache-manager and NestJS use too.
+ * A Keyv store on a Felix cache. cache-manager and NestJS can use it through Keyv.
  *
  * @example
  * ```ts ignore
@@ -10,7 +10,7 @@
 
 import type { CacheHandle } from "../cache/cache_handle.ts";
 
-/** What Keyv 5 calls on a store. */
+/** The store interface that Keyv 5 requires. */
 export interface KeyvStore {
   /** Required by Keyv; empty. */
   readonly opts: object;

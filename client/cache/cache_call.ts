@@ -53,11 +53,11 @@ export class CacheRequest implements CallWork {
   readonly retrySafe = true;
   /** Offset at which the key ends in a `cache_value` response. */
   keyEnd = 0;
-  /** Whether it was sent to a cached shard owner. */
+  /** Whether the request was sent to the shard's owner according to the routing cache. */
   viaOwner = false;
-  /** Its shard; 0 where it does not matter. */
+  /** The key's shard; 0 if the request is not routed by shard. */
   shard = 0;
-  /** Whether it counts as in flight. */
+  /** Whether the request counts toward the in-flight limit. */
   counted = false;
 
   /**

@@ -20,7 +20,7 @@ import { CacheStream } from "./cache_stream.ts";
 import type { CacheStreamHost } from "./cache_stream.ts";
 import { SharedLoads } from "./shared_loads.ts";
 
-/** Unanswered requests from which a stream counts as busy. */
+/** Number of outstanding requests at which a stream counts as busy. */
 const BUSY_REQUESTS = 64;
 /** Minimum time without a response before a stream is abandoned. */
 const STALL_MS = 30_000;
@@ -99,7 +99,7 @@ export class CacheEngine implements CacheStreamHost {
     for (const stream of open) stream.channel.abandon(error);
   }
 
-  // CacheStreamHost
+  // Implements `CacheStreamHost`: retries or rejects a failed request.
 
   failed(call: CacheCall, error: FelixError): void {
     const mayBeApplied = call.state === "sent" && !call.work.reads &&

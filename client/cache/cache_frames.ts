@@ -20,7 +20,7 @@ const VALUE_TYPE = encoder.encode('{"type":"cache_value",');
 const ID_MEMBER = encoder.encode(',"request_id":');
 const VALUE_MEMBER = encoder.encode(',"value":');
 const RAW_END = encoder.encode(',"raw":true}');
-/** A raw answer is a zero byte and a 64-bit request id, then the value. */
+/** A raw response is a zero byte and a 64-bit request id, then the value. */
 const RAW_HEADER_BYTES = 9;
 const TTL_NULL = ',"ttl_ms":null}';
 const QUOTE = 0x22;
@@ -33,7 +33,7 @@ export class CachePieces {
   readonly get: Uint8Array;
   readonly put: Uint8Array;
   readonly delete: Uint8Array;
-  /** Bytes in front of the key in a `cache_value` for this cache. */
+  /** Number of bytes before the key in a `cache_value` for this cache. */
   readonly valuePrefixBytes: number;
 
   /** Encodes the constant parts. */
@@ -97,8 +97,8 @@ function appendId(out: ByteWriter, id: number): void {
 }
 
 /**
- * Appends a `cache_get` or `cache_delete`; returns the bytes of its key. With `acceptsRaw`, the
- * broker may answer without base64.
+ * Appends a `cache_get` or `cache_delete`; returns the encoded length of its key. With
+ * `acceptsRaw`, the broker may respond without base64.
  */
 export function appendKeyRequest(
   out: ByteWriter,
@@ -182,7 +182,7 @@ export function glance(payload: Uint8Array, into: QuickAnswer): QuickAnswer {
   return into;
 }
 
-/** A copy of the value in a raw answer. */
+/** Copies the value out of a raw response. */
 export function rawValue(payload: Uint8Array, slab: ValueSlab): Uint8Array {
   return slab.copy(payload.subarray(RAW_HEADER_BYTES));
 }

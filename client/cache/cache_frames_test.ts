@@ -50,7 +50,7 @@ Deno.test("encoded requests match the codec byte for byte", () => {
   );
 });
 
-Deno.test("answers are read as the codec reads them", () => {
+Deno.test("the fast path decodes responses exactly as the general codec does", () => {
   const value = fc.option(fc.uint8Array({ maxLength: 200 }));
   fc.assert(
     fc.property(names, text, id, value, ([tenant_id, namespace, cache], key, n, bytes) => {
@@ -80,7 +80,7 @@ Deno.test("answers are read as the codec reads them", () => {
   );
 });
 
-Deno.test("a get that accepts raw values matches the codec and reads one", () => {
+Deno.test("a get that accepts a raw value matches the codec, and the value is decoded", () => {
   fc.assert(fc.property(text, id, fc.uint8Array(), (key, n, bytes) => {
     const out = new ByteWriter();
     appendKeyRequest(out, new CachePieces("t", "n", "c").get, key, n, true);

@@ -44,7 +44,7 @@ export interface CachePutOptions extends CacheWriteOptions {
 export interface CacheLoadOptions extends CallOptions {
   /** Time to live of the loaded value in milliseconds; by default it never expires. */
   readonly ttlMs?: number;
-  /** How long others wait for a crashed loader, in milliseconds; default 10,000. */
+  /** How long other callers wait for a crashed loader, in milliseconds; default 10,000. */
   readonly lockMs?: number;
 }
 
@@ -52,9 +52,9 @@ const DEFAULT_LOCK_MS = 10_000;
 
 /** A cache. */
 export interface CacheHandle {
-  /** Its namespace. */
+  /** The cache's namespace. */
   readonly namespace: string;
-  /** Its name. */
+  /** The cache's name. */
   readonly name: string;
   /**
    * Stores a value.
@@ -69,7 +69,7 @@ export interface CacheHandle {
    *   return await sessions.getText("user-7");
    * }
    * ```
-   * @throws {OutcomeUnknownError} it may have been stored; it was not sent again
+   * @throws {OutcomeUnknownError} the value may have been stored; the write was not retried
    */
   put(key: string, value: BytesLike, options?: CachePutOptions): Promise<void>;
   /** Gets a key's value; `null` if it is absent or expired. */
@@ -78,11 +78,14 @@ export interface CacheHandle {
   getText(key: string, options?: CallOptions): Promise<string | null>;
   /** Removes a key and returns its previous value. */
   delete(key: string, options?: CacheWriteOptions): Promise<Uint8Array | null>;
-  /** Gets a key's value and version. @throws {UnsupportedError} the broker lacks versions */
+  /**
+   * Gets a key's value and version. @throws {UnsupportedError} the broker does not support entry
+   * versions
+   */
   entry(key: string, options?: CallOptions): Promise<CacheEntry | null>;
   /**
-   * Stores a value if the key has this version, or has no value (`"absent"`): its new version, or
-   * `null` if it was not stored.
+   * Stores a value only if the key has the given version, or has no value (`"absent"`). Returns the
+   * new version, or `null` if the condition failed.
    *
    * @example
    * ```ts
@@ -93,8 +96,8 @@ export interface CacheHandle {
    *   return await locks.putIf("report", owner, "absent", { ttlMs: 30_000 }) !== null;
    * }
    * ```
-   * @throws {OutcomeUnknownError} it may have been stored; it was not sent again
-   * @throws {UnsupportedError} the broker lacks versions
+   * @throws {OutcomeUnknownError} the value may have been stored; the write was not retried
+   * @throws {UnsupportedError} the broker does not support entry versions
    */
   putIf(
     key: string,
@@ -106,9 +109,9 @@ export interface CacheHandle {
   deleteIf(key: string, version: bigint, options?: CallOptions): Promise<boolean>;
   /**
    * Gets a key's value, or loads and stores it. Of all callers in all processes, one runs `load`
-   * and the others wait. If `load` throws, nothing is stored and the callers in this client get
-   * its error. Its signal fires once no caller waits any more.
-   * @throws {UnsupportedError} the broker lacks versions
+   * and the others wait. If `load` throws, nothing is stored and the callers in this client get its
+   * error. The signal passed to `load` aborts when the last caller stops waiting.
+   * @throws {UnsupportedError} the broker does not support entry versions
    */
   getOrSet(
     key: string,
@@ -133,13 +136,13 @@ export interface CacheHandle {
    *   }
    * }
    * ```
-   * @throws {CursorError} `from` cannot be read
-   * @throws {UnsupportedError} the broker has no watches, or not of this kind
+   * @throws {CursorError} the offset `from` cannot be read
+   * @throws {UnsupportedError} the broker does not support watches, or this kind of watch
    */
   watch(options: WatchOptions): Promise<CacheWatch>;
   /**
    * Creates a local, continuously updated copy of the keys under `prefix`. Resolves before the copy
-   * is complete; see `ready`. Entries expire by the local clock as read when they arrived.
+   * is complete; see `ready`. Each entry's expiry is converted to local monotonic time on arrival.
    * @throws {UnsupportedError} the broker does not support retained watches
    */
   mirror(options: { readonly prefix: string } & CallOptions): Promise<CacheMirror>;
@@ -337,7 +340,7 @@ export class FelixCache implements CacheHandle {
   }
 }
 
-/** A time to live in whole milliseconds; `null`: none. @throws {InvalidArgumentError} */
+/** Rounds a TTL to whole milliseconds; `null` if none is set. @throws {InvalidArgumentError} */
 export function wholeTtl(
   ttlMs: number | undefined,
   operation: string,

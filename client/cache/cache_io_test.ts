@@ -58,7 +58,7 @@ networkTest("put, get, delete, miss [cache.put_get, miss_is_absent, delete_retur
   assertEquals([cache.hits, cache.misses, cache.failed, cache.inflight], [3n, 2n, 0n, 0]);
 });
 
-networkTest("a time to live goes out in whole milliseconds", async () => {
+networkTest("a TTL is sent in whole milliseconds", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   const sessions = client.cache("sessions");
@@ -87,7 +87,7 @@ networkTest("getMany reads keys concurrently and omits misses", async () => {
   ]);
 });
 
-networkTest("concurrent requests share few streams, answers come in any order", async () => {
+networkTest("concurrent requests share streams; responses arrive in any order", async () => {
   const waiting: { stream: BrokerStream; message: CacheMessage }[] = [];
   const script = first(200, (stream, message) => waiting.push({ stream, message }));
   await using broker = await ScriptedBroker.start(script);
@@ -147,7 +147,7 @@ networkTest("an error with a code leaves the stream usable", async () => {
   assertEquals(broker.connections.length, 2, "publish and cache");
 });
 
-networkTest("an error answers the oldest request", async () => {
+networkTest("an error response is matched to the oldest pending request", async () => {
   const waiting: { stream: BrokerStream; id: bigint }[] = [];
   const script = first(2, (stream, { request_id }) => waiting.push({ stream, id: request_id! }));
   await using broker = await ScriptedBroker.start(script);
@@ -161,7 +161,7 @@ networkTest("an error answers the oldest request", async () => {
   await puts[1];
 });
 
-networkTest("requests after an error that ended the stream were not applied", async () => {
+networkTest("requests queued after a stream-ending error count as not applied", async () => {
   await using broker = await ScriptedBroker.start({
     message(stream, message) {
       if (message.type !== "cache_put" || message.key !== "bad") return false;
@@ -225,7 +225,7 @@ networkTest("an unknown request id breaks the stream", async () => {
   assertEquals(await sessions.get("k"), null);
 });
 
-networkTest("an answer of the wrong kind breaks the stream", async () => {
+networkTest("a response of the wrong type fails the stream", async () => {
   const script = first(1, (stream, { request_id }) => {
     stream.send({ type: "cache_ok", request_id: request_id! });
   });
@@ -252,7 +252,7 @@ networkTest("without a code, `forbidden` is terminal and other errors are retrie
   assertEquals(await sessions.get("k"), null);
 });
 
-networkTest("delete is not sent to a broker that does not know it", async () => {
+networkTest("delete is not sent to a broker that does not support it", async () => {
   await using broker = await ScriptedBroker.start({}, { features: 0x800 });
   await using client = await connectTo(broker);
   const sessions = client.cache("sessions");
@@ -283,7 +283,7 @@ networkTest("a request can be aborted before and after it is sent", async () => 
   assertEquals(broker.connections.length, 2);
 });
 
-networkTest("time limits: reads time out, writes are in doubt", async () => {
+networkTest("after a timeout, a read fails and a write has an unknown outcome", async () => {
   const script = first(3, () => undefined);
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker, { requestTimeoutMs: 100 });

@@ -13,15 +13,15 @@ export interface KeysOptions extends CallOptions {
   readonly prefix?: string | undefined;
   /** Only keys after this one: `next` of the previous page. */
   readonly after?: string | undefined;
-  /** 1 to 10,000; default 1,000. */
+  /** Maximum number of keys per page, 1 to 10,000; default 1,000. */
   readonly limit?: number | undefined;
 }
 
 /** Keys without their values. */
 export interface KeyPage {
-  /** Ascending. */
+  /** The keys in ascending order. */
   readonly keys: string[];
-  /** `after` of the next page; `undefined` on the last one. */
+  /** Pass this as `after` to get the next page; `undefined` on the last page. */
   readonly next: string | undefined;
 }
 
@@ -54,7 +54,8 @@ export async function listKeys(
     }, options);
     return answer;
   }));
-  // Beyond the last key of a shard that has more, the merged list could have gaps.
+  // If a shard returned a partial page, cut the merged list at that shard's last key, because later
+  // keys could be missing.
   const [end] = pages.flatMap(({ keys, more }) => more ? keys.slice(-1) : []).sort();
   const all = pages.flatMap(({ keys }) => keys).filter((key) => end === undefined || key <= end);
   const keys = all.sort().slice(0, wanted.limit);

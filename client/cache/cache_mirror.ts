@@ -32,13 +32,13 @@ export interface CacheMirror extends AsyncDisposable {
   close(): Promise<void>;
 }
 
-/** Clock and timer of a mirror. */
+/** The clock and timer that a mirror uses. */
 export interface MirrorClock {
   /** Monotonic time in milliseconds. */
   now(): number;
-  /** Unix time in milliseconds, in which brokers report expiry. */
+  /** Unix time in milliseconds; brokers report expiry on this clock. */
   wall(): number;
-  /** Calls `run` once after `delayMs`; returns how to stop it. */
+  /** Calls `run` once after `delayMs`; returns a function that cancels the timer. */
   after(delayMs: number, run: () => void): () => void;
 }
 
@@ -48,7 +48,7 @@ export interface MirrorSource {
   close(): Promise<void>;
 }
 
-/** The clock of the machine. */
+/** The system clock. */
 export const systemClock: MirrorClock = {
   now: monotonicMs,
   wall: () => Date.now(),
@@ -64,13 +64,13 @@ export class LiveMirror implements CacheMirror {
   readonly #readers = new Set<ChangeReader>();
   #failure: FelixError | null = null;
   #closed = false;
-  /** When the timer fires; `null` = it is not set. */
+  /** When the expiry timer fires; `null` if it is not set. */
   #wakesMs: number | null = null;
   #stopTimer: (() => void) | null = null;
   #resolveReady!: () => void;
   #rejectReady!: (error: unknown) => void;
 
-  /** Follows a watch of current values. */
+  /** Creates a mirror fed by a watch that starts with the current values. */
   constructor(source: MirrorSource, clock: MirrorClock) {
     this.#source = source;
     this.#clock = clock;
@@ -161,7 +161,7 @@ export class LiveMirror implements CacheMirror {
     return Number.isNaN(atMs) ? null : this.#clock.now() + atMs - this.#clock.wall();
   }
 
-  /** Removes what has expired, also when the timer is late. */
+  /** Removes expired entries, in case the timer is late. */
   #expire(): void {
     if (this.#wakesMs === null) return;
     const nowMs = this.#clock.now();

@@ -1,4 +1,4 @@
-// Mirrors with a scripted source and a clock of the test's own, and one against a scripted broker
+// Tests mirrors with a scripted source and a fake clock, and once against a scripted broker
 // (spec/client.md §9; scenarios of spec/semantics.md §12 by number).
 
 import { assertEquals, assertRejects } from "@std/assert";
@@ -218,7 +218,7 @@ Deno.test("closing a mirror before it is ready rejects `ready`", async () => {
   for await (const _change of mirror.changes()) throw new Error("there is nothing");
 });
 
-networkTest("a mirror of a broker's cache survives its connection", async () => {
+networkTest("a mirror survives the loss of its connection to the broker", async () => {
   const { broker, asked, events } = await watchBroker(inTurn(
     { at: 5, retained: 1, play: (sender) => sender.change("u:1", "a", 2) },
     { at: 6, play: (sender) => sender.change("u:2", "b", 5) },

@@ -28,7 +28,7 @@ const ANSWERS: Readonly<Record<CacheKind, Message["type"]>> = {
 export interface CacheStreamHost {
   /** A request was rejected, or its outcome is unknown. */
   failed(call: CacheCall, error: FelixError): void;
-  /** The broker ended the stream over an earlier request, without reading this one. */
+  /** The broker ended the stream because of an earlier request and never read this one. */
   unread(call: CacheCall): void;
   /** The stream has ended. */
   ended(stream: CacheStream): void;
@@ -38,7 +38,7 @@ export interface CacheStreamHost {
 
 /** One stream of cache requests. */
 export class CacheStream implements ChannelUser {
-  /** Address of its broker. */
+  /** Address of the stream's broker. */
   readonly broker: string;
   /** The underlying channel, with the negotiated features. */
   readonly channel: Channel;
@@ -56,12 +56,12 @@ export class CacheStream implements ChannelUser {
     channel.user = this;
   }
 
-  /** Whether new requests may be given to it. */
+  /** Whether the stream accepts new requests. */
   get usable(): boolean {
     return this.#pending.usable;
   }
 
-  /** Requests that wait for their answer. */
+  /** Number of requests awaiting a response. */
   get outstanding(): number {
     return this.#pending.size;
   }

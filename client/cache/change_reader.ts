@@ -11,7 +11,7 @@ interface Waiter {
 
 const DONE: IteratorReturnResult<undefined> = { done: true, value: undefined };
 
-/** Hands changes to one reader. */
+/** Delivers changes to one reader. */
 export class ChangeReader implements AsyncIterableIterator<CacheChange, undefined> {
   readonly #onEnded: (reader: ChangeReader) => void;
   readonly #pending = new Map<string, CacheChange>();
@@ -24,7 +24,7 @@ export class ChangeReader implements AsyncIterableIterator<CacheChange, undefine
     this.#onEnded = onEnded;
   }
 
-  /** Changes that wait to be read. */
+  /** Number of unread changes. */
   get pending(): number {
     return this.#pending.size;
   }

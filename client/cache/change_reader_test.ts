@@ -1,4 +1,5 @@
-// A reader of a mirror's changes gets all of them while it keeps up, else the latest per key.
+// A reader of a mirror's changes receives every change while it keeps up, and otherwise only the
+// latest per key.
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { ChangeReader } from "./change_reader.ts";

@@ -30,7 +30,10 @@ export interface CounterAddOptions extends CallOptions {
 export interface CounterWithExpiry {
   /** The new sum. */
   readonly value: bigint;
-  /** Milliseconds until it expires; `null` if it never does, or without `cache.read`. */
+  /**
+   * Milliseconds until the counter expires; `null` if it never does, or if the token lacks the
+   * `cache.read` permission.
+   */
   readonly remainingMs: number | null;
 }
 
@@ -39,7 +42,7 @@ export interface CounterWithExpiry {
  * spaces.
  */
 export interface CounterHandle {
-  /** Its namespace. */
+  /** The cache's namespace. */
   readonly namespace: string;
   /** Name of the cache. */
   readonly cache: string;
@@ -55,13 +58,13 @@ export interface CounterHandle {
    * }
    * ```
    * @throws {InvalidArgumentError} `delta` is not a safe integer or a 64-bit bigint
-   * @throws {OutcomeUnknownError} it may have been added; it was not sent again
+   * @throws {OutcomeUnknownError} the delta may have been added; the add was not retried
    * @throws {UnsupportedError} the broker does not support counters, or `ttlMs`
    */
   add(key: string, delta: bigint | number, options?: CounterAddOptions): Promise<bigint>;
   /**
    * Adds `delta` like `add`, and returns the new sum with the time until the counter expires.
-   * @throws {OutcomeUnknownError} it may have been added; it was not sent again
+   * @throws {OutcomeUnknownError} the delta may have been added; the add was not retried
    * @throws {UnsupportedError} the broker or the cluster does not support expiring counters
    */
   addWithExpiry(
@@ -71,7 +74,7 @@ export interface CounterHandle {
   ): Promise<CounterWithExpiry>;
   /**
    * Deletes a counter and returns its last sum; `null` if it had none.
-   * @throws {OutcomeUnknownError} it may have been deleted; it was not sent again
+   * @throws {OutcomeUnknownError} the counter may be deleted; the delete was not retried
    * @throws {UnsupportedError} the broker or the cluster cannot delete counters
    */
   delete(key: string, options?: CallOptions): Promise<bigint | null>;
@@ -122,7 +125,8 @@ export class FelixCounters implements CounterHandle {
       delta: checkedDelta(delta),
       ...(ttlMs === null ? {} : { ttl_ms: BigInt(ttlMs) }),
     };
-    // A message type of its own: an older broker would ignore an unknown field of `counter_add`.
+    // Use a separate message type, because an older broker would silently ignore an unknown field
+    // of `counter_add`.
     const answer = await this.#ask("counterAdd", key, {
       feature: "counters",
       message: (request_id) => ({ type: "deno.counter_add_expiring", ...fields, request_id }),

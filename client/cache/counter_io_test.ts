@@ -30,7 +30,7 @@ function first(act: (stream: BrokerStream, message: CounterMessage) => void): Sc
   };
 }
 
-networkTest("sums [counter.add_returns_sum, get_absent_is_none, CA29, CA31]", async () => {
+networkTest("add sums [counter.add_returns_sum, get_absent_is_none, CA29, CA31]", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   const counters = client.counters("sessions");
@@ -77,7 +77,7 @@ networkTest("a lost add is not retried, a lost get is", async () => {
   assertEquals(broker.of("counter_get").length, 2);
 });
 
-networkTest("an add of unknown outcome is reported, a refused one is sent again", async () => {
+networkTest("an add with an unknown outcome fails, and a rejected add is retried", async () => {
   await using broker = await ScriptedBroker.start(
     first((stream) => stream.refuse("quorum_timeout", "outcome_unknown")),
   );
@@ -98,7 +98,7 @@ networkTest("an add that is cancelled after it was sent has an unknown outcome",
   assertEquals((await assertRejects(() => adding, OutcomeUnknownError)).cause, abort.signal.reason);
 });
 
-networkTest("an answer of the wrong kind, or without a sum, breaks the stream", async () => {
+networkTest("a response of the wrong type, or without a sum, fails the stream", async () => {
   const wrong = (answer: Partial<Message>): Script =>
     first((stream, { request_id }) => stream.send({ ...answer, request_id } as Message));
   await using broker = await ScriptedBroker.start(wrong({ type: "cache_ok" }));
@@ -129,7 +129,7 @@ networkTest("no counter request is sent to a broker without counters", async () 
   await assertRejects(() => counters.get("k"), ClosedError);
 });
 
-networkTest("an older broker or fleet refuses a TTL and a delete as unsupported", async () => {
+networkTest("a TTL or a delete is unsupported on an older broker or cluster", async () => {
   for (const isFleet of [false, true]) {
     await using broker = await ScriptedBroker.start({
       message(stream, message) {

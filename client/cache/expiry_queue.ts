@@ -4,14 +4,14 @@
 /** A key and when it expires. */
 export interface Expiry {
   readonly key: string;
-  /** On the owner's clock. */
+  /** Expiry time in milliseconds, on the clock of the queue's owner. */
   readonly atMs: number;
 }
 
 /** Extra stale entries tolerated before a rebuild. */
 const SPARE = 64;
 
-/** The keys that expire, the next one first. */
+/** Expiring keys, earliest expiry first. */
 export class ExpiryQueue {
   readonly #counts: (expiry: Expiry) => boolean;
   #heap: Expiry[] = [];

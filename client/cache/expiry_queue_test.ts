@@ -1,4 +1,4 @@
-// The heap of expiries against a sorted list (spec/client.md §9).
+// Compares the expiry heap with a sorted list (spec/client.md §9).
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";

@@ -24,17 +24,20 @@ interface Waiter<I> {
 
 const DONE: IteratorReturnResult<undefined> = { done: true, value: undefined };
 
-/** Items of several shards. */
+/** An iterator over the items of several shard watches. */
 export class MergedWatch<I extends FeedItem> implements AsyncIterable<I>, AsyncDisposable {
   readonly retainedCount: bigint | null;
   readonly #setup: MergeSetup<I>;
   readonly #waiters: Deque<Waiter<I>> = new Deque();
-  /** Shards whose snapshot is not fully delivered; `null` once reported or if not requested. */
+  /**
+   * Shards whose snapshot is not fully delivered; `null` once `stateComplete` was yielded, or if no
+   * snapshot was requested.
+   */
   #incomplete: Set<number> | null;
   #turn = 0;
   #closed = false;
 
-  /** Reads shards that are open. */
+  /** Merges shard watches that are already open. */
   constructor(setup: MergeSetup<I>) {
     const { shards, retained } = setup;
     this.#setup = setup;

@@ -8,9 +8,9 @@ import type { CacheChangeItem } from "./watch_types.ts";
 export interface CacheChange {
   /** The key. */
   readonly key: string;
-  /** Its value now; `null` = none. */
+  /** The new value; `null` if the key was removed. */
   readonly value: Uint8Array | null;
-  /** Its value before; `undefined` = none. */
+  /** The previous value; `undefined` if the key had none. */
   readonly previous: Uint8Array | undefined;
 }
 
@@ -18,7 +18,7 @@ interface Entry {
   readonly value: Uint8Array;
   readonly offset: bigint;
   readonly shard: number;
-  /** On the mirror's clock; `null` = never. */
+  /** Expiry time on the mirror's clock; `null` = never. */
   readonly expiresMs: number | null;
 }
 
@@ -29,7 +29,7 @@ export class MirrorState {
   /** Per shard, the keys that its new snapshot has not confirmed yet. */
   readonly #doubtful = new Map<number, Set<string>>();
   readonly #expiries: ExpiryQueue;
-  /** Entries that expire. */
+  /** Number of entries that have an expiry. */
   #expiring = 0;
 
   /** `changed` is called after each change. */
@@ -82,7 +82,7 @@ export class MirrorState {
     for (const key of gone) this.#remove(key);
   }
 
-  /** Removes what has expired. */
+  /** Removes expired entries. */
   expire(nowMs: number): void {
     for (let due = this.#expiries.due(nowMs); due !== undefined;) {
       this.#remove(due.key);

@@ -1,5 +1,5 @@
-// Mirror entries against a model (spec/client.md §9): in any order of events, the reported changes
-// reproduce the entries, and none is expired.
+// Checks mirror entries against a model (spec/client.md §9): for any order of events, replaying the
+// reported changes reproduces the entries, and no expired entry remains.
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -35,7 +35,7 @@ function item(write: Write, offset: number, nowMs: number): CacheChangeItem {
   };
 }
 
-Deno.test("reported changes reproduce the entries, and none is expired", () => {
+Deno.test("reported changes reproduce the entries, and no expired entry remains", () => {
   fc.assert(fc.property(fc.array(write, { maxLength: 100 }), (writes) => {
     const told = new Map<string, Uint8Array>();
     const model = new Map<string, { value: Uint8Array; expiresMs: number }>();

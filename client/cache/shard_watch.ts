@@ -30,7 +30,7 @@ export interface ShardWatchSetup extends WatchTarget {
   readonly start: WatchStart;
   /** Bytes in the buffer at which reading stops. */
   readonly maxBytes: number;
-  /** Milliseconds that an interruption may last. */
+  /** Maximum time in milliseconds to resume an interrupted watch. */
   readonly resumeDeadlineMs: number;
   readonly onLag: "rewatch" | "end";
 }
@@ -57,7 +57,7 @@ export class ShardWatch implements FrameReceiver {
   #bytes = 0;
   #logId = "";
   #ended = false;
-  /** Whether it counts as active. */
+  /** Whether the watch is counted in the active subscriptions metric. */
   #counted = false;
   #open: OpenWatch | null = null;
   #resuming: CallGuard | null = null;
@@ -84,7 +84,7 @@ export class ShardWatch implements FrameReceiver {
     return this.#resumeReading !== null;
   }
 
-  /** Opens it for the first time. @throws {FelixError} */
+  /** Opens the watch for the first time. @throws {FelixError} */
   async open(guard: CallGuard): Promise<void> {
     const { start } = this.#setup;
     const open = await this.#ask(start, null, guard);
@@ -119,7 +119,7 @@ export class ShardWatch implements FrameReceiver {
     this.#readOn();
   }
 
-  // FrameReceiver
+  // Implements `FrameReceiver`: handles one frame of the event stream.
 
   frame(flags: number, payload: Uint8Array): StreamEnd | null {
     if (this.#ended) return { kind: "stopped" };
@@ -190,7 +190,7 @@ export class ShardWatch implements FrameReceiver {
     }
   }
 
-  /** Handles the end of an event stream; returns the next one, or `null`. */
+  /** Handles the end of an event stream; returns the reopened stream, or `null`. */
   async #after(end: StreamEnd, broker: string): Promise<OpenWatch | null> {
     switch (end.kind) {
       case "moved": {
@@ -261,7 +261,8 @@ export class ShardWatch implements FrameReceiver {
     const restarts = this.#setup.start.kind === "retained" && asked.kind === "from";
     try {
       const open = await this.#ask(asked, hint, guard, policy);
-      // A resnapshot has no count, so its end could not be detected.
+      // An unrequested snapshot carries no entry count, so the client could not detect its end.
+      // Discard it and request a snapshot explicitly.
       if (!restarts || !open.started.resnapshot) return { asked, open };
       discardWatch(open);
     } catch (error) {

@@ -10,12 +10,12 @@ import type { BytesLike, CallOptions } from "../types.ts";
 import type { CacheEntry } from "./versioned.ts";
 
 const OPERATION = "cache.getOrSet";
-/** A suffix, so that a permission for a key prefix covers the lock too. */
+/** The lock key is the key plus a suffix, so a permission on a key prefix covers the lock too. */
 const LOCK_SUFFIX = "\u001flock";
 const FIRST_POLL_MS = 10;
 const MAX_POLL_MS = 250;
 
-/** The calls of a cache that a load makes. */
+/** The cache methods that a load uses. */
 interface LoadCache {
   readonly namespace: string;
   readonly name: string;
@@ -30,7 +30,7 @@ interface LoadCache {
   deleteIf(key: string, version: bigint): Promise<boolean>;
 }
 
-/** A validated `getOrSet`. */
+/** The validated arguments of a `getOrSet` call. */
 export interface LoadRequest {
   readonly cache: LoadCache;
   readonly key: string;
@@ -75,7 +75,10 @@ export class SharedLoads {
     }
   }
 
-  /** Called before a key is written: its load stores nothing, and later callers do not join it. */
+  /**
+   * Called before a key is written: a load in flight for that key will store nothing, and later
+   * callers do not join it.
+   */
   invalidate(cache: LoadCache, key: string): void {
     if (this.#loads.size > 0) this.#loads.delete(idOf(cache, key));
   }
@@ -131,7 +134,10 @@ function unlessAborted<T>(work: T | Promise<T>, signal: AbortSignal): Promise<T>
   });
 }
 
-/** A lock entry. Its value names the holder, so a renewal of unknown outcome does not lose it. */
+/**
+ * A lock stored as a cache entry. Its value identifies the holder, so the holder still recognizes
+ * the lock after a renewal with an unknown outcome.
+ */
 class Lock {
   readonly #cache: LoadCache;
   readonly #key: string;
@@ -158,7 +164,7 @@ class Lock {
     return await this.#version() !== null;
   }
 
-  /** Never rejects: a lock that cannot be deleted expires. */
+  /** Releases the lock. Never rejects: if the delete fails, the lock expires on its own. */
   async release(): Promise<void> {
     this.#cancelRenewal?.();
     this.#cancelRenewal = null;

@@ -12,7 +12,7 @@ import type { CacheScope } from "./cache_call.ts";
 
 /** A value and its version. */
 export interface CacheEntry {
-  /** Its bytes. */
+  /** The value's bytes. */
   readonly value: Uint8Array;
   /** Changes on every write of the key. */
   readonly version: bigint;
@@ -63,7 +63,7 @@ export async function getEntry(
   return value === null ? null : { value, version, text: () => fromUtf8(value) };
 }
 
-/** Stores a value if `condition` holds; its version, or `null` if it did not. */
+/** Stores a value if `condition` holds; returns the new version, or `null` if it does not hold. */
 export async function putIf(
   context: LeaderContext,
   scope: CacheScope,

@@ -57,7 +57,7 @@ networkTest("a key is watched [watch.delivers_changes_for_the_filter, CA16]", as
   assertEquals(watched.resumeOffsets(), new Map([[0, 10n]]));
 });
 
-networkTest("a prefix, removals [watch.deletes_arrive_as_changes, CA17]", async () => {
+networkTest("a prefix watch sees deletes [watch.deletes_arrive_as_changes, CA17]", async () => {
   const { broker, asked } = await watchBroker(inTurn({
     play: (events) => {
       events.change("u:1", "a", 0);
@@ -103,7 +103,7 @@ networkTest("an empty snapshot is reported as complete [CA20]", async () => {
   assertEquals(await items(watched, 2), ["complete", "a=1@4"]);
 });
 
-networkTest("changes from an offset on [watch.resumes_from_an_offset, CA18]", async () => {
+networkTest("a watch starts at an offset [watch.resumes_from_an_offset, CA18]", async () => {
   const { broker, asked } = await watchBroker(inTurn({
     at: 9,
     play: (events) => {
@@ -139,7 +139,7 @@ networkTest("compacted history yields a resnapshot, then current values [CA19]",
   assertEquals(watched.resumeOffset, 10n);
 });
 
-networkTest("a watch of all shards completes its state once [CA24 is never asked]", async () => {
+networkTest("a watch of all shards yields stateComplete once [CA24 is never asked]", async () => {
   const { broker, asked } = await watchBroker(({ shard }) => ({
     at: 10 * shard!,
     retained: shard === 1 ? 1 : 0,
@@ -177,7 +177,7 @@ networkTest("a watch opens only the named shard, or the key's shard", async () =
   assertEquals("shard" in asked[1]!, false, "the broker finds a key's shard itself");
 });
 
-networkTest("options are checked before anything is asked [CA21, CA22]", async () => {
+networkTest("options are validated before any request is sent [CA21, CA22]", async () => {
   const { broker } = await watchBroker(inTurn());
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -244,7 +244,7 @@ networkTest("an unreadable start offset and refusals fail with typed errors", as
   assertEquals([refused.operation, refused.resource], ["cache.watch", "default/sessions/0"]);
 });
 
-networkTest("a shard that cannot be opened fails all, and leaves nothing open", async () => {
+networkTest("if one shard cannot be opened, the watch fails and closes the others", async () => {
   const { broker, asked } = await watchBroker(({ shard }) => shard === 1 ? undefined : {});
   await using _broker = broker;
   broker.memory.cacheWidth = 2;
@@ -275,7 +275,7 @@ networkTest("cancelling a read loses nothing, and reads are served in order", as
 });
 
 networkTest("opening can be cancelled, and closing ends pending reads", async () => {
-  // It never answers, nor does it end the stream.
+  // This broker neither responds nor ends the stream.
   const silent = await ScriptedBroker.start({
     message: (_stream, { type }) => type === "cache_watch" && new Promise<boolean>(() => undefined),
   });
@@ -324,7 +324,7 @@ networkTest("a full buffer pauses reading until it drains [bounded in bytes]", a
   await using client = await connectTo(broker, { subscribe: { buffer: { maxBytes: 64 * 1024 } } });
   await using watched = await watch(client);
   assertEquals((await items(watched, 1))[0]!.endsWith("@0"), true);
-  // The transport's buffers fill up, and then it stops accepting data.
+  // The transport's buffers fill up, and then the transport stops accepting data.
   let [before, still] = [0, 0];
   await until(() => {
     still = sent === before && sent > 0 ? still + 1 : 0;

@@ -11,12 +11,12 @@ export interface WatchFilter {
   readonly prefix: string | null;
 }
 
-/** Options checked and completed. */
+/** Validated watch options with defaults applied. */
 export interface ResolvedWatch {
   readonly filter: WatchFilter;
   readonly retained: boolean;
   readonly from: WatchOptions["from"];
-  /** Shard of a prefix; `null` = all. */
+  /** The shard in which to watch a prefix; `null` = all shards. */
   readonly shard: number | null;
   readonly onLag: "rewatch" | "end";
 }

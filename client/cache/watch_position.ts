@@ -18,7 +18,7 @@ export interface WatchStarted {
 /** An event's role: a snapshot value (possibly the last), a new change or a duplicate. */
 export type ChangeKind = "current" | "lastCurrent" | "news" | "known";
 
-/** Follows one shard. */
+/** The resume position of one shard's watch. */
 export class WatchPosition {
   readonly #first: WatchStart;
   /** Snapshot values still to arrive. */
@@ -29,7 +29,7 @@ export class WatchPosition {
   /** First offset not seen; `null` until a watch was accepted. */
   #next: bigint | null = null;
 
-  /** Nothing accepted yet. */
+  /** Creates the position of a watch that the broker has not accepted yet. */
   constructor(start: WatchStart) {
     this.#first = start;
     if (start.kind === "from") this.#next = start.offset;
@@ -48,7 +48,7 @@ export class WatchPosition {
     return this.#remaining > 0n ? { kind: "retained" } : this.#first;
   }
 
-  /** A watch that asked for `asked` was accepted. */
+  /** Records that the broker accepted a watch with the start position `asked`. */
   accepted(asked: WatchStart, started: WatchStarted): void {
     this.#remaining = asked.kind === "retained" ? started.retainedCount : 0n;
     this.#until = null;
@@ -70,7 +70,7 @@ export class WatchPosition {
     return "news";
   }
 
-  /** The broker dropped changes from `resumeFrom` on and delivered all before. */
+  /** Records a lag: the broker delivered all changes before `resumeFrom` and dropped the rest. */
   lagged(resumeFrom: bigint): void {
     if (this.#remaining > 0n) return;
     this.#until = null;

@@ -14,7 +14,7 @@ const from = (offset: bigint): WatchStart => ({ kind: "from", offset });
 const RETAINED: WatchStart = { kind: "retained" };
 const LIVE: WatchStart = { kind: "live" };
 
-Deno.test("a live watch resumes at its start, later after the last change", () => {
+Deno.test("a live watch resumes after its last change, or else at its start", () => {
   const position = new WatchPosition(LIVE);
   assertEquals([position.start, position.resume], [LIVE, null]);
   position.accepted(LIVE, started(5n));

@@ -32,12 +32,12 @@ export interface WatchTarget {
 /** Parameters of one attempt to open a watch. */
 export interface WatchAttempt {
   readonly start: WatchStart;
-  /** The log that `start` refers to; empty if unknown. */
+  /** Id of the log that the offset in `start` belongs to; empty if unknown. */
   readonly logId: string;
   /** The shard's reported new address; tried first. */
   readonly hint: BrokerAddress | null;
   readonly guard: CallGuard;
-  /** Default: the client's. */
+  /** Retry policy; defaults to the client's. */
   readonly policy?: ResolvedPolicy;
 }
 

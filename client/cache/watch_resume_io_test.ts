@@ -1,6 +1,6 @@
 // Interrupted watches (spec/client.md §7.3, §9; conformance ids of §22 in brackets, scenarios of
-// spec/semantics.md §12 by number). Nothing is lost or duplicated; an unrecoverable break is an
-// item.
+// spec/semantics.md §12 by number). Nothing is lost or duplicated; an unrecoverable break is
+// reported as an item.
 
 import { assert, assertEquals, assertInstanceOf } from "@std/assert";
 import type { Message } from "@felix/wire";
@@ -132,7 +132,7 @@ networkTest("after log truncation a retained watch restarts, and others fail", a
   assertEquals([await live.next(), asked.length], [null, 3]);
 });
 
-networkTest("a lag is reported, then no gap [watch.lag_is_reported, CA23]", async () => {
+networkTest("a lag is reported and leaves no gap [watch.lag_is_reported, CA23]", async () => {
   const { broker, asked } = await watchBroker(inTurn(
     {
       at: 5,
@@ -208,7 +208,7 @@ networkTest("a move without an offset resumes after the last change", async () =
   assertEquals(starts(asked), ["live", 7n]);
 });
 
-networkTest("redirects carry the start through every hop [RO9]", async () => {
+networkTest("the start position is preserved across redirects [RO9]", async () => {
   const owner = await watchBroker(inTurn({ at: 8, play: (events) => events.change("a", "1", 3) }));
   await using _owner = owner.broker;
   const { broker, asked } = await watchBroker(inTurn());
@@ -228,7 +228,7 @@ networkTest("redirects carry the start through every hop [RO9]", async () => {
   assertEquals(client.metrics().redirects, 1n);
 });
 
-networkTest("a permanent shard failure is an item; the other shards continue", async () => {
+networkTest("a permanent shard failure yields an item; other shards continue", async () => {
   const { broker } = await watchBroker(({ shard }) => ({
     play: (events) => {
       if (shard === 0) {

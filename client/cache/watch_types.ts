@@ -8,20 +8,20 @@ import type { CallOptions, Offset } from "../types.ts";
 export interface WatchOptions extends CallOptions {
   /** Watches one key. */
   readonly key?: string;
-  /** Watches all keys that begin with it; the empty prefix is every key. */
+  /** Watches all keys with this prefix; the empty prefix matches every key. */
   readonly prefix?: string;
-  /** Current values come first, then `stateComplete`, then changes. */
+  /** Deliver the current values first, then `stateComplete`, then changes. */
   readonly retained?: boolean;
   /**
    * First offset to deliver: one offset for a single shard, or one for every watched shard. Cannot
    * be combined with `retained`.
    */
   readonly from?: Offset | Readonly<Record<number, Offset>> | ReadonlyMap<number, Offset>;
-  /** Shard that a prefix is watched in; default all of them. */
+  /** The shard in which to watch a prefix; default all shards. */
   readonly shard?: number | "all";
   /** Whether to resume or to end when the broker drops changes because the watch lags. */
   readonly onLag?: "rewatch" | "end";
-  /** Milliseconds that a resume may take, or `Infinity`; default 30 000, in browsers none. */
+  /** Timeout for resuming in milliseconds, or `Infinity`; default 30 000, unlimited in browsers. */
   readonly resumeDeadlineMs?: number;
 }
 
@@ -31,7 +31,9 @@ export interface CacheChangeItem {
   readonly type: "change";
   /** The key. */
   readonly key: string;
-  /** Its value; `null` = removed. The receiver may keep it. */
+  /**
+   * The new value; `null` if the key was removed. The buffer is not reused, so it can be stored.
+   */
   readonly value: Uint8Array | null;
   /** Position in the shard's log. */
   readonly offset: Offset;
@@ -56,7 +58,7 @@ export type WatchItem =
   | { readonly type: "lagged"; readonly shard: number; readonly resumeFrom: Offset }
   /** A new snapshot of the shard follows; keys that it omits were removed. */
   | { readonly type: "resnapshot"; readonly shard: number }
-  /** A shard moved to another broker and is followed there. */
+  /** A shard moved to another broker; the watch continues on that broker. */
   | { readonly type: "shardMoved"; readonly shard: number; readonly addr: string | null }
   /** The shard's watch has ended permanently. */
   | { readonly type: "shardClosed"; readonly shard: number; readonly error: FelixError };

@@ -22,7 +22,7 @@ const BUFFER_BYTES = 8 * 1024 * 1024;
 export interface WatchPurpose<I extends FeedItem> {
   /** Selects the items to yield. */
   readonly passes: (item: FeedItem) => item is I;
-  /** Milliseconds that an interruption may last. */
+  /** Maximum time in milliseconds to resume an interrupted watch. */
   readonly resumeDeadlineMs: number;
 }
 

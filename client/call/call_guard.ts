@@ -1,5 +1,6 @@
-// The timeout and abort signal of one call. A call awaits everything through its guard, so both
-// apply everywhere and no timer or listener outlives the call (spec/client.md §15).
+// The timeout and abort signal of one call. A call awaits everything through its guard, so the
+// timeout and the signal apply to every step, and no timer or listener outlives the call
+// (spec/client.md §15).
 
 import { InvalidArgumentError, TimeoutError } from "../errors/classes.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
@@ -47,7 +48,7 @@ export class CallGuard {
   #stopTimer: (() => void) | undefined;
   #reject!: (reason: unknown) => void;
 
-  /** Starts the clock. @throws the signal's reason when it has fired already */
+  /** Starts the timeout. @throws the signal's reason if it is already aborted */
   constructor(operation: string, options: CallOptions, defaultTimeoutMs: number) {
     checkTimeout(options.timeoutMs, operation);
     options.signal?.throwIfAborted();

@@ -6,8 +6,8 @@ import type { FelixError } from "../errors/felix_error.ts";
 /** How often and how fast failed calls are tried again. */
 export interface ReconnectPolicy {
   /**
-   * Tries of one call, the first included; default 5. Unless this or a backoff is set, a call is
-   * also retried for 5 seconds while its shard has no leader.
+   * Maximum attempts per call, including the first; default 5. Unless this or a backoff is set, a
+   * call is also retried for 5 seconds while its shard has no leader.
    */
   readonly attempts?: number;
   /** Upper bound of the first random backoff, in milliseconds; doubles per retry. Default 200. */
@@ -32,7 +32,7 @@ export interface ResolvedPolicy {
 const FAILOVER = { waitMs: 5000, maxBackoffMs: 400 };
 const LEADER_CHANGE_CODES = ["shard_unavailable", "not_leader", "leadership_lost", "draining"];
 
-/** Whether a broker answered that it cannot serve the shard, which another one may do soon. */
+/** Whether the error means that the broker cannot serve the shard, but another broker soon may. */
 export function isLeaderChange(error: FelixError): boolean {
   return LEADER_CHANGE_CODES.includes(error.brokerCode ?? error.code);
 }
@@ -50,7 +50,7 @@ export function resolvePolicy(policy: ReconnectPolicy = {}): ResolvedPolicy {
 
 /** `not_found` is retried only while a broker's metadata may still be catching up (trap 6). */
 export const NOT_FOUND_RETRY_MS = 5000;
-/** Time that a retry after `not_found` must have left for its answer. */
+/** Minimum time that must remain before the timeout for a retry after `not_found` to be sent. */
 const ANSWER_MARGIN_MS = 250;
 
 /**
@@ -70,9 +70,9 @@ export interface FailedAttempt {
   readonly error: FelixError;
   /** The request is safe to send twice. */
   readonly idempotent: boolean;
-  /** A write may be sent again when the answer says that nothing was applied. */
+  /** Whether a write may be retried when the response shows that nothing was applied. */
   readonly retrySafe: boolean;
-  /** It was sent to a cached shard owner, not to the entry broker. */
+  /** The request was sent to a cached shard owner, not to the entry (bootstrap) broker. */
   readonly viaOwner: boolean;
   /** Attempts so far, this one included. */
   readonly attempts: number;
@@ -80,7 +80,7 @@ export interface FailedAttempt {
   readonly elapsedMs: number;
   /** Milliseconds until the call times out; absent: unlimited. */
   readonly remainingMs?: number;
-  /** Milliseconds since its first `not_found`; 0 when this is the first. */
+  /** Milliseconds since the call's first `not_found`; 0 when this is the first. */
   readonly notFoundMs: number;
 }
 
@@ -131,7 +131,7 @@ export function decideRetry(
   const drawn = backoffDelayMs({ ...policy, maxBackoffMs }, failed.attempts - 1, random);
   const delayMs = Math.max(drawn, retryAfterMs(error));
   if (failed.elapsedMs + delayMs > policy.deadlineMs) return REJECT;
-  // A timeout would hide the answer that the broker has already given.
+  // Do not retry if the call would time out first: the timeout would hide the broker's error.
   const isTooLate = delayMs + ANSWER_MARGIN_MS > (failed.remainingMs ?? Infinity);
   const isOverQuota = error.detail?.reason === "tenant_quota";
   if ((error.code === "not_found" || isOverQuota) && isTooLate) return REJECT;

@@ -1,5 +1,5 @@
-// The table of spec/client.md §12.5 and the back-off rule. Time and chance are arguments, so every
-// row is exact.
+// Tests the retry table of spec/client.md §12.5 and the backoff rule. Time and randomness are
+// arguments, so every case is deterministic.
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -41,14 +41,14 @@ Deno.test("the backoff is uniform between zero and a ceiling that doubles", () =
   assert(backoffDelayMs(policy, 0, 0.999) < 200);
 });
 
-Deno.test("fatal is never tried again", () => {
+Deno.test("an error of retry class fatal is never retried", () => {
   for (const code of ["unauthenticated", "forbidden", "invalid_request", "limit_exceeded"]) {
     assertEquals(decide(coded(code, "fatal")).kind, "reject");
     assertEquals(decide(coded(code, "fatal"), { viaOwner: true }).kind, "reject");
   }
 });
 
-Deno.test("retry and redirect from a cached owner reroute via the entry broker", () => {
+Deno.test("retry or redirect from a cached owner reroutes via the entry broker", () => {
   for (const [code, retry] of [["shard_unavailable", "retry"], ["not_leader", "redirect"]]) {
     const error = coded(code!, retry!);
     assertEquals(decide(error, { viaOwner: true }), { kind: "reroute" });
@@ -100,7 +100,7 @@ Deno.test("an error without a code is final for a write, but not for a read", ()
   assertEquals(decide(error, write).kind, "reject");
 });
 
-Deno.test("attempts and the deadline bound everything", () => {
+Deno.test("the attempt limit and the deadline bound all retries", () => {
   const error = coded("shard_unavailable", "retry");
   assertEquals(decide(error, { attempts: 4 }).kind, "again");
   assertEquals(decide(error, { attempts: 5, elapsedMs: 4999 }).kind, "again");

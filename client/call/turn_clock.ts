@@ -1,5 +1,5 @@
-// The monotonic clock read once per turn of the event loop: calls made together share a reading,
-// which is exact enough for deadlines and much cheaper than one reading a call.
+// Caches the monotonic time for one turn of the event loop. Calls in the same turn share a reading,
+// which is accurate enough for deadlines and much cheaper than reading the clock per call.
 
 import { microtask } from "../internal/microtask.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
@@ -11,14 +11,17 @@ export class TurnClock {
   #stallMs = Infinity;
   #onStall: (blockedMs: number) => void = () => {};
 
-  /** Calls `onStall` before a reading that comes more than `stallMs` after the previous one. */
+  /**
+   * Registers `onStall`, which is called when two consecutive clock readings are more than
+   * `stallMs` apart.
+   */
   watchStalls(stallMs: number, onStall: (blockedMs: number) => void): void {
     this.now();
     this.#stallMs = stallMs;
     this.#onStall = onStall;
   }
 
-  /** Reports a stall, if there was one. Call it before choosing a connection. */
+  /** Calls `onStall` if the event loop was blocked. Call this before choosing a connection. */
   noticeStall(): void {
     this.now();
   }

@@ -29,8 +29,8 @@ export function credentialOptions(
 }
 
 /**
- * Complete options, with the first token already fetched, so that a control plane that cannot be
- * reached is not reported as a refused token.
+ * Builds connect options from credentials. Fetches the first token here, so that an unreachable
+ * control plane is not reported as a rejected token.
  */
 export async function withCredentials(
   { credentials, ...given }: CredentialConnectOptions,

@@ -116,13 +116,13 @@ export interface Negotiated {
   readonly features: number;
   /** High 32 feature bits. */
   readonly featuresHigh: number;
-  /** Frame extensions that it reads. */
+  /** Frame extensions that the broker understands. */
   readonly extensions?: number;
-  /** Features of this implementation only. */
+  /** Feature bits that only the Deno implementation of Felix defines. */
   readonly privateFeatures?: number;
   /** Maximum unacknowledged publishes; 0 if the broker granted no window. */
   readonly publishWindow: number;
-  /** Client ports it listens on besides the one dialled; usually empty. */
+  /** The broker's other client ports, besides the one dialled; usually empty. */
   readonly listenerPorts: readonly number[];
 }
 
@@ -175,13 +175,13 @@ const BITS: Readonly<Record<FeatureName, readonly [Place, number]>> = {
   unsupported: ["features", FEATURE_UNSUPPORTED],
 };
 
-/** Whether a broker that negotiated `with_` serves `feature`. */
+/** Whether the negotiated features `with_` include `feature`. */
 export function serves(with_: Negotiated, feature: FeatureName): boolean {
   const [place, bit] = BITS[feature];
   return ((with_[place] ?? 0) & bit) !== 0;
 }
 
-/** Names of everything a broker serves, in alphabetical order. */
+/** Names of all features that a broker supports, in alphabetical order. */
 export function servedFeatures(with_: Negotiated): FeatureName[] {
   return (Object.keys(BITS) as FeatureName[]).filter((name) => serves(with_, name));
 }

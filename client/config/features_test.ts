@@ -13,7 +13,7 @@ import { offerOf, servedFeatures, serves } from "./features.ts";
 
 const plain = offerOf({ ackOnCommit: false, publishers: false, times: false });
 
-Deno.test("bits that change every exchange are offered only when asked for", () => {
+Deno.test("features that affect every request are offered only when enabled", () => {
   assertEquals(plain.client_features & FEATURE_ACK_ON_COMMIT, 0);
   assertEquals(plain.client_flags & FLAG_EVENT_BATCH_PUBLISHER, 0);
   const all = offerOf({ ackOnCommit: true, publishers: true, times: true });
@@ -21,7 +21,7 @@ Deno.test("bits that change every exchange are offered only when asked for", () 
   assert((all.client_flags & FLAG_EVENT_BATCH_PUBLISHER) !== 0);
 });
 
-Deno.test("what this client does not implement is not offered", () => {
+Deno.test("features that this client does not implement are not offered", () => {
   assertEquals(plain.client_features_hi & FEATURE_HI_LEASE_TOKEN, 0);
   assertEquals(plain.client_features & FEATURE_CACHE_CONDITIONAL, 0);
   assertEquals(plain.client_flags & FLAG_EVENT_BATCH_TIMESTAMPS, 0);

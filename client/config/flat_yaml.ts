@@ -22,7 +22,7 @@ function scalar(text: string, line: number): string {
 
 /**
  * Reads a flat file of keys and values.
- * @throws {InvalidArgumentError} it is not flat, or a key comes twice
+ * @throws {InvalidArgumentError} the file has nested values or a duplicate key
  */
 export function parseFlatYaml(text: string): Map<string, string> {
   const values = new Map<string, string>();

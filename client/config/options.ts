@@ -9,8 +9,8 @@ import type { TokenProvider } from "../token/token_provider.ts";
 import type { AckMode } from "../types.ts";
 
 /**
- * TLS settings. Private CAs are added to the runtime's own roots. They replace them only over TCP
- * in Deno without `--allow-sys`.
+ * TLS settings. Private CAs are added to the runtime's own roots, except over TCP in Deno without
+ * `--allow-sys`, where they replace those roots.
  */
 export interface TlsOptions {
   /** Root certificates in PEM. */
@@ -23,7 +23,7 @@ export interface TlsOptions {
   readonly offerAlpn?: boolean;
 }
 
-/** How many connections and streams to keep. Sizes are maxima: each is opened when needed. */
+/** Numbers of connections and streams. Each number is a maximum; they are opened on demand. */
 export interface PoolOptions {
   /** Separate connections for events, caches and publishes, or shared ones. */
   readonly topology?: "perWorkload" | "shared";
@@ -48,21 +48,24 @@ export interface PoolOptions {
 
 /** Limits on in-flight work. */
 export interface FlowLimits {
-  /** Unanswered publishes on a stream whose broker granted no window; default 64. */
+  /** Maximum unacknowledged publishes per stream if the broker sets no window; default 64. */
   readonly publishQueueDepth?: number;
   /** Bytes of publish frames in flight; default 4 MiB. */
   readonly publishInflightBytes?: number;
-  /** Unanswered cache requests; further ones wait. Default 1024. */
+  /** Maximum cache requests in flight; further requests wait. Default 1024. */
   readonly cacheInflight?: number;
-  /** Event streams and subscriptions per connection that are not yet paired; default 16384. */
+  /**
+   * Maximum event streams per connection not yet matched to their subscription, and vice versa;
+   * default 16384.
+   */
   readonly eventRouterMaxPending?: number;
 }
 
 /** Settings of {@link connect}. */
 export interface ConnectOptions {
   /**
-   * `host:port`, several as an array or comma-separated; IPv6 as `[::1]:5000`. Port 5000.
-   * A `wss://` URL, or `ws://` for this machine, selects WebSocket.
+   * Broker addresses as `host:port`, in an array or comma-separated; IPv6 as `[::1]:5000`. The
+   * default port is 5000. A `wss://` URL, or `ws://` for this machine, selects WebSocket.
    */
   readonly addresses: string | readonly string[];
   /** The tenant of all operations. */
@@ -75,9 +78,9 @@ export interface ConnectOptions {
   readonly serverName?: string;
   /** TLS settings. */
   readonly tls?: TlsOptions;
-  /** Free text for logs. */
+  /** A name that identifies this client in logs. */
   readonly clientName?: string;
-  /** Learn about further brokers from the first; default true. */
+  /** Discover the cluster's other brokers from the first one reached; default true. */
   readonly discovery?: boolean;
   /** Connection and stream pool sizes. */
   readonly pools?: PoolOptions;
@@ -104,7 +107,10 @@ export interface ConnectOptions {
   readonly dialTimeoutMs?: number;
   /** Milliseconds between keep-alive packets; default 1100, in browsers 10 000. */
   readonly keepAliveMs?: number;
-  /** Milliseconds of silence until a broker counts as gone; default 3500, in browsers 30 000. */
+  /**
+   * Milliseconds of silence after which a broker is considered down; default 3500, in browsers 30
+   * 000.
+   */
   readonly idleTimeoutMs?: number;
   /** Largest frame payload in bytes, sent or read; default 16 MiB. */
   readonly maxFrameBytes?: number;
@@ -118,25 +124,26 @@ export interface ConnectOptions {
    * addresses, it is WebSocket.
    */
   readonly transport?:
-    // With `name`, so that programs that read `transport?.name` still compile.
+    // The `name` member exists so that programs that read `transport?.name` still compile.
     | ("auto" | "quic" | "tcp" | "websocket") & { readonly name?: undefined }
     | Transport;
   /**
-   * The WebSocket URL for a broker that is known as `host:port`, such as one that a cluster
-   * advertises; for brokers behind a proxy. Selects WebSocket. Default: that host and port, with
-   * the scheme and path of the first URL in `addresses`.
+   * Maps a broker's `host:port`, such as an advertised address, to its WebSocket URL; for brokers
+   * behind a proxy. Setting it selects WebSocket. Default: that host and port, with the scheme and
+   * path of the first URL in `addresses`.
    */
   readonly webSocketUrl?: (broker: { readonly host: string; readonly port: number }) => string;
   /**
-   * The `host:port` to dial for an address that a cluster advertises, on any transport; for
-   * port-forwards and NAT. `undefined` keeps the address. Not called for those in `addresses`.
+   * Maps an address that the cluster advertises to the `host:port` to dial, on any transport; for
+   * port-forwards and NAT. Return `undefined` to keep the address. Not called for the entries of
+   * `addresses`.
    */
   readonly mapAddress?: (
     broker: { readonly host: string; readonly port: number },
   ) => string | undefined;
-  /** Flow control windows of each connection. Those of Deno's built-in QUIC cannot be set. */
+  /** Flow control windows of each connection. They cannot be set for Deno's built-in QUIC. */
   readonly windows?: {
-    /** Unread bytes of all streams together; over TCP no limit of its own by default. */
+    /** Maximum unread bytes across all streams; over TCP there is no separate limit by default. */
     readonly connectionBytes?: number;
     /** Unread bytes of one stream; over TCP 2 MiB by default, at most `connectionBytes / 8`. */
     readonly streamBytes?: number;
@@ -156,7 +163,7 @@ export interface ConnectOptions {
 
 /** How to reach the control plane. */
 export interface ControlPlaneAccess {
-  /** Its URL, or those of its members. */
+  /** The URL of the control plane, or the URLs of its members. */
   readonly url: string | readonly string[];
   /** A token for the audience `felix-controlplane`. */
   readonly token: string | TokenProvider;
@@ -167,8 +174,9 @@ export interface ControlPlaneAccess {
 /** Settings of {@link connect} with a credential in place of addresses, tenant, CA and token. */
 export interface CredentialConnectOptions extends Partial<Omit<ConnectOptions, "token">> {
   /**
-   * Path of a file that `felix credential create` wrote, or its parsed contents. Other options win
-   * over it. The file is read again for each token, so it can be replaced while the client runs.
+   * Path of a file that `felix credential create` wrote, or its parsed contents. Explicit options
+   * override the file. The file is read again for each token, so it can be replaced while the
+   * client runs.
    */
   readonly credentials: CredentialsSource;
 }

@@ -69,7 +69,7 @@ function refuse(message: string): never {
   throw new InvalidArgumentError({ message, operation: "connect" });
 }
 
-/** A whole number of at least `least`; @throws {InvalidArgumentError} */
+/** Validates that an option is an integer of at least `least`. @throws {InvalidArgumentError} */
 function count(value: number | undefined, name: string, fallback: number, least = 1): number {
   if (value === undefined) return fallback;
   if (Number.isSafeInteger(value) && value >= least) return value;
@@ -147,7 +147,7 @@ function checkPolicy(options: ConnectOptions): ResolvedPolicy {
 
 /**
  * Checks options and fills in defaults.
- * @throws {InvalidArgumentError} before anything was dialled
+ * @throws {InvalidArgumentError} an option is invalid; thrown before any connection attempt
  * @throws {UnsupportedError} `runtime_unsupported`
  */
 export async function resolveSettings(options: ConnectOptions): Promise<Settings> {

@@ -201,7 +201,10 @@ function isOverdue({ tokens }: ClientCore, token: string, refusal: AuthError): b
     (tokenLife(token)?.expiresMs ?? Infinity) < Date.now();
 }
 
-/** Supersedes a stream whose token has expired, before the broker's leeway ends and cuts it off. */
+/**
+ * Marks a stream as superseded if its token has expired and a new one exists, before the broker's
+ * grace period ends and the broker closes the stream.
+ */
 export function renewIfExpired(core: ClientCore, channel: Channel, nowMs: number): void {
   const { credential } = channel;
   if (credential === null || nowMs < credential.renewAtMs || !channel.usable) return;

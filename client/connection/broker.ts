@@ -15,7 +15,7 @@ import { LinkPool } from "./connection_pool.ts";
 /** The purpose of a stream. */
 export type Workload = Exclude<ConnectionRole, "shared">;
 
-/** Subscriptions per event connection at which another one is opened. */
+/** Number of subscriptions on an event connection at which the pool opens another connection. */
 const EVENT_BUSY = 64;
 /** Timeout of the first dial after a broker was lost. */
 const REDIAL_MS = 1500;
@@ -33,19 +33,21 @@ interface Dial {
 
 /** One broker. */
 export class Broker {
-  /** Its address. */
+  /** The broker's address. */
   readonly address: BrokerAddress;
   /** The most recently negotiated features; `null` before the first connection. */
   negotiated: Negotiated | null = null;
-  /** Whether it was last seen shutting down or unreachable. */
+  /** Whether the broker was last seen shutting down or unreachable. */
   suspect = false;
-  /** When it was lost or announced its shutdown, on the monotonic clock. */
+  /** When the broker was lost or announced its shutdown, on the monotonic clock. */
   lostMs = -Infinity;
-  /** When it was last found to have lost a shard to another broker, on the monotonic clock. */
+  /**
+   * When the client last learned that a shard moved away from this broker, on the monotonic clock.
+   */
   replacedMs = -Infinity;
-  /** Why the last connection attempt did not succeed; `null` if it did, or before the first. */
+  /** Why the last connection attempt failed; `null` after a success or before the first attempt. */
   trouble: string | null = null;
-  /** It has never been connected, and a dial failed while another broker was connected. */
+  /** Whether this broker was never connected, and a dial failed while another one was connected. */
   isUnreached = false;
   readonly #core: ClientCore;
   readonly #isUnproven: () => boolean;
@@ -54,12 +56,12 @@ export class Broker {
   readonly #dials = new Map<Promise<unknown>, Dial>();
   #nextPort = 0;
   #dialFailedMs = -Infinity;
-  /** When the first of the current run of dials failed; `null`: the last one succeeded. */
+  /** When the current series of failed dials began; `null` if the last dial succeeded. */
   #failingSinceMs: number | null = null;
-  /** It was lost and has not been dialled since. */
+  /** Whether the broker was lost and has not been dialled since. */
   #isLost = false;
 
-  /** `isUnproven`: whether nothing suggests that this client can reach the address. */
+  /** `isUnproven` returns true if there is no evidence that this client can reach the address. */
   constructor(core: ClientCore, address: BrokerAddress, isUnproven: () => boolean) {
     this.#core = core;
     this.#isUnproven = isUnproven;
@@ -86,7 +88,7 @@ export class Broker {
     return [...this.#pools.values()].flatMap((pool) => [...pool.links]);
   }
 
-  /** Whether a connection to it is open. */
+  /** Whether a connection to this broker is open. */
   get connected(): boolean {
     for (const pool of this.#pools.values()) if (pool.anyOpen !== undefined) return true;
     return false;
@@ -140,7 +142,7 @@ export class Broker {
     return this.isUnreached && this.#isUnproven();
   }
 
-  /** The failure of a call that needs this broker while it is out of reach. */
+  /** The error for a call that needs this broker while its address seems unroutable. */
   outOfReachError(): ConnectionError {
     this.probe(0);
     const message = `${this.trouble}. ${OUT_OF_REACH}`;
@@ -148,7 +150,7 @@ export class Broker {
     return new ConnectionError("dial", { message, operation: "connect", broker });
   }
 
-  /** Dials an unreached broker in the background, at least `pauseMs` after the last failure. */
+  /** Dials a never-reached broker in the background, at least `pauseMs` after the last failure. */
   probe(pauseMs: number): void {
     if (this.#core.closed || this.#dials.size > 0) return;
     if (monotonicMs() - this.#dialFailedMs < pauseMs) return;
@@ -212,7 +214,7 @@ export class Broker {
     this.lostMs = monotonicMs();
   }
 
-  /** Ports that the broker listens on are used in turn, on the host that was reached. */
+  /** Picks the next of the broker's listener ports, round robin; the host stays the same. */
   #port(): number {
     const more = this.negotiated?.listenerPorts ?? [];
     const ports = [this.address.port, ...more.filter((port) => port !== this.address.port)];

@@ -16,7 +16,9 @@ export class BrokerSet {
   readonly #core: ClientCore;
   readonly #seeds: readonly BrokerAddress[];
   readonly #brokers = new Map<string, Broker>();
-  /** Seeds by their advertised address, so that each is one broker with one pool. */
+  /**
+   * Maps an advertised address to the seed with the same URL, so both share one broker and pool.
+   */
   readonly #aliases = new Map<string, Broker>();
   readonly #onEntryChanged: (entry: Broker) => void;
   #discovered: readonly BrokerInfo[] = [];
@@ -46,7 +48,7 @@ export class BrokerSet {
     return [...this.#brokers.values()].flatMap((broker) => broker.links.map((link) => link.info()));
   }
 
-  /** All brokers that a connection was opened to or tried. */
+  /** All brokers that the client has connected to or tried to. */
   get brokers(): IterableIterator<Broker> {
     return this.#brokers.values();
   }
@@ -73,7 +75,7 @@ export class BrokerSet {
     return parseAdvertisedAddress(found?.addr);
   }
 
-  /** The broker at an address. Its own `address` is a seed's if both lead to the same URL. */
+  /** The broker at an address. If a seed resolves to the same URL, returns the seed's broker. */
   broker(address: BrokerAddress): Broker {
     const known = this.#brokers.get(address.text) ?? this.#aliases.get(address.text);
     if (known !== undefined) return known;
@@ -85,7 +87,7 @@ export class BrokerSet {
     return broker;
   }
 
-  /** Whether an address is only advertised, and no such address has ever been reached. */
+  /** Whether the address is not a seed, and the client has never reached any non-seed address. */
   #isUnproven(address: BrokerAddress): boolean {
     const isSeed = ({ text }: BrokerAddress) => this.#seeds.some((seed) => seed.text === text);
     return !isSeed(address) &&

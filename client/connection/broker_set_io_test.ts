@@ -104,7 +104,7 @@ networkTest("a broker without topology is not asked for it (trap: unknown reques
   assertEquals(broker.messages.length, 0);
 });
 
-networkTest("requests go to the owner that the entry names", async () => {
+networkTest("requests go to the shard owner that the entry broker reports", async () => {
   const memory = new MemoryBroker();
   await using owner = await ScriptedBroker.start({}, { memory });
   await using entry = await ScriptedBroker.start({
@@ -148,7 +148,7 @@ networkTest("a deposed owner is forgotten, and the entry broker is used at once"
   assertEquals([result.broker, result.attempts], [entry.address, 2]);
 });
 
-networkTest("an ack that names the owner moves later publishes there", async () => {
+networkTest("an ack that names the owner redirects later publishes to it", async () => {
   const memory = new MemoryBroker();
   await using owner = await ScriptedBroker.start({}, { memory });
   await using entry = await ScriptedBroker.start({
@@ -200,7 +200,7 @@ networkTest("a redirect is followed with the same request [redirect.*] [RO9]", a
   assertEquals(client.metrics().redirects, 2n);
 });
 
-networkTest("redirects that lead nowhere end as NotLeaderError", async () => {
+networkTest("endless or unusable redirects fail with NotLeaderError", async () => {
   const told: { addr?: string } = {};
   const script: Script = {
     message(stream, message) {
@@ -222,7 +222,7 @@ networkTest("redirects that lead nowhere end as NotLeaderError", async () => {
   assertEquals(broker.of("subscribe").length, 4, "two attempts each, and no hop in a loop");
 });
 
-networkTest("a name with a port is followed as well as an IP (trap 13)", async () => {
+networkTest("a redirect to a host name works like one to an IP (trap 13)", async () => {
   const memory = new MemoryBroker();
   await using owner = await ScriptedBroker.start({}, { memory });
   await using entry = await ScriptedBroker.start({
@@ -239,7 +239,7 @@ networkTest("a name with a port is followed as well as an IP (trap 13)", async (
   assertEquals(owner.of("subscribe").length, 1);
 });
 
-networkTest("a target that cannot serve yet sends the request back to the entry", async () => {
+networkTest("if the redirect target is not ready, the entry broker is asked again", async () => {
   const memory = new MemoryBroker();
   let asked = 0;
   await using target = await ScriptedBroker.start({

@@ -18,13 +18,13 @@ const STOP_GRACE_MS = 250;
 
 /** Receives a channel's frames and events. */
 export interface ChannelUser {
-  /** One frame; `payload` is valid until this returns. Throwing breaks the channel. */
+  /** Receives a frame; `payload` is valid until this returns. Throwing ends the channel. */
   onFrame(flags: number, payload: Uint8Array): void;
-  /** Everything appended so far is being handed to the transport. */
+  /** Called just before the appended frames are handed to the transport. */
   onFlush?(): void;
   /** The transport has accepted the flushed bytes. */
   onFlushed?(): void;
-  /** Called once: `null` at the peer's clean end, else why it broke. */
+  /** Called once when the channel ends: `cause` is `null` if the peer closed it cleanly. */
   onEnd(cause: unknown): void;
 }
 
@@ -39,15 +39,15 @@ const NOBODY: ChannelUser = {
 export class Channel {
   /** The features from `auth_ok`; set once authenticated. */
   negotiated: Negotiated | null = null;
-  /** Its token, and when to look for a newer one, on the monotonic clock. */
+  /** The channel's token, and when to check for a newer one, on the monotonic clock. */
   credential: { readonly token: string; renewAtMs: number } | null = null;
-  /** Whether its token has expired and been replaced: new requests take another stream. */
+  /** Whether the channel's token expired and was replaced; new requests use another stream. */
   isSuperseded = false;
   /** Address of the broker. */
   readonly broker: string;
   /** Call after a missing or invalid response; retires the connection. */
   readonly distrust: () => void;
-  /** Resolves once it has ended. */
+  /** Resolves once the channel has ended. */
   readonly whenEnded: Promise<void>;
   readonly #stream: ByteStream;
   readonly #maxFrameBytes: number;
@@ -94,7 +94,7 @@ export class Channel {
     this.#user = user;
   }
 
-  /** Whether it has ended. */
+  /** Whether the channel has ended. */
   get ended(): boolean {
     return this.#ended;
   }
@@ -104,12 +104,12 @@ export class Channel {
     return !this.#ended && !this.#finishing && this.#stopGrace === null;
   }
 
-  /** Whether new requests should be given to it. */
+  /** Whether the channel should be used for new requests. */
   get usable(): boolean {
     return this.writable && !this.isSuperseded;
   }
 
-  /** Where the next frame is appended; call `flushSoon` afterwards. */
+  /** The buffer to append the next frame to; call `flushSoon` afterwards. */
   get out(): ByteWriter {
     return this.#filling;
   }

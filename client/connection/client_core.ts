@@ -19,7 +19,7 @@ export interface ClientCore {
   readonly clock: TurnClock;
   /** Uniform in `[0, 1)`. */
   readonly random: () => number;
-  /** The next request number; one counter for all requests but publishes. */
+  /** Returns the next request id; all requests except publishes share one counter. */
   nextRequestId(): number;
   /** Set once the client refuses new calls. */
   readonly closed: boolean;

@@ -23,7 +23,10 @@ import { hedgedDial, isUnreachable, staggerAfter } from "./hedged_dial.ts";
 const MAX_EVENT_STREAMS = 4096;
 /** Half of a broker's default idle timeout for TCP clients. */
 const TCP_STALL_MS = 30_000;
-/** How QUIC and TLS report a refusal before the handshake, which cannot carry a reason. */
+/**
+ * Matches the QUIC and TLS errors for a connection refused before the handshake, when the broker
+ * cannot send a reason.
+ */
 const REJECTED = /refused to accept a new connection|disconnected before secure TLS/;
 const REJECTED_HINT = "the broker may be at FELIX_MAX_CLIENT_CONNECTIONS, or shutting down";
 
@@ -43,7 +46,7 @@ export class Link {
   readonly role: ConnectionRole;
   /** Matches subscriptions and event streams. */
   readonly router: EventRouter;
-  /** Subscriptions it carries. */
+  /** Number of subscriptions on this connection. */
   subscriptions = 0;
   readonly #core: ClientCore;
   readonly #connection: Connection;
@@ -89,7 +92,7 @@ export class Link {
     return this.#negotiated;
   }
 
-  /** Streams and subscriptions it carries. */
+  /** Number of streams and subscriptions on this connection. */
   get load(): number {
     return this.#channels.size + this.subscriptions + this.#opening;
   }
@@ -106,8 +109,8 @@ export class Link {
   }
 
   /**
-   * An authenticated stream: the one opened while dialling, or a new one. `more`: features that it
-   * offers on top of the client's.
+   * Returns an authenticated stream: the one opened while dialling, or a new one. `more` holds
+   * feature bits to offer in addition to the client's.
    */
   async openChannel(more = 0): Promise<Channel> {
     if (more === 0) {
@@ -173,18 +176,18 @@ export class Link {
     this.retire();
   }
 
-  /** A subscription on it has ended. */
+  /** Records that a subscription on this connection has ended. */
   subscriptionEnded(): void {
     this.subscriptions--;
     this.#closeIfIdle();
   }
 
-  /** Closes it at once. */
+  /** Closes the connection immediately. */
   close(applicationCode = 0, reason = "client closed"): void {
     this.#connection.close(applicationCode, reason);
   }
 
-  /** Resolves once it has ended. */
+  /** Resolves once the connection has ended. */
   get ended(): Promise<CloseInfo> {
     return this.#connection.closed;
   }
@@ -242,7 +245,7 @@ export class Link {
   }
 }
 
-/** The failure of a connection or stream that was gone before it could be used. */
+/** The error for a connection or stream that closed before it could be used. */
 export function endedAtOnce(operation: string, broker: string): ConnectionError {
   const message = "the broker closed the connection immediately";
   return new ConnectionError("request", { message, operation, broker });
@@ -297,7 +300,7 @@ export interface DialTarget {
   readonly address: BrokerAddress;
   readonly port: number;
   readonly role: ConnectionRole;
-  /** For the handshake and the first authentication. */
+  /** Timeout in milliseconds for the handshake and the first authentication. */
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
   /** How long dials of this broker have been failing. */

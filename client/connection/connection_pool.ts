@@ -7,9 +7,9 @@ import type { Link } from "./connection.ts";
 
 /** Settings of a pool. */
 export interface LinkPoolOptions {
-  /** Connections at most. */
+  /** Maximum number of connections. */
   readonly maximum: number;
-  /** Load from which a connection counts as busy. */
+  /** Number of streams and subscriptions at which a connection counts as busy. */
   readonly busyLoad: number;
   /** Opens a connection. */
   readonly dial: () => Promise<Link>;
@@ -55,7 +55,9 @@ export class LinkPool {
     }
   }
 
-  /** A connection of its own for writer number `index`, while the maximum allows. */
+  /**
+   * Returns a dedicated connection for writer number `index`; beyond the maximum, writers share.
+   */
   async acquireNth(index: number): Promise<Link> {
     const open = this.#links.filter((link) => link.open);
     const wanted = index % this.#options.maximum;

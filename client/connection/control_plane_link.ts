@@ -9,7 +9,10 @@ import type { ClientCore } from "./client_core.ts";
 /** Time limit of one request. */
 const REQUEST_MS = 10_000;
 
-/** Holds its connections until it is closed. `pause` waits between two rounds of retries. */
+/**
+ * Creates a control plane client, which holds its connections until it is closed. `pause` sleeps
+ * between two rounds of retries.
+ */
 export function controlPlaneLink(
   { settings, hooks }: ClientCore,
   { url, token, caCerts }: ControlPlaneAccess,

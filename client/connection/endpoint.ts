@@ -1,6 +1,6 @@
-// Where the connection to a broker goes. That may be a proxy or a port-forward instead of the
-// address it advertises (spec/client.md §1). An advertised address is never dialled without
-// TLS unless it is on this machine.
+// Resolves the endpoint to dial for a broker, which may be a proxy or a port-forward instead of the
+// advertised address (spec/client.md §1). An advertised address is never dialled without TLS unless
+// it is on this machine.
 
 import {
   type BrokerAddress,
@@ -48,7 +48,7 @@ export function seedWithSameUrl(
     const url = urlOf(advertised);
     return addresses.find((seed) => urlOf(seed) === url);
   } catch {
-    // The dial reports a mapping that fails.
+    // Ignore a failing mapping here; the dial reports the error.
     return undefined;
   }
 }

@@ -17,7 +17,7 @@ Deno.test("WebSocket URLs are addresses; paths distinguish proxied brokers", () 
   assertEquals(parseAdvertisedAddress("ws://localhost:5000"), null);
 });
 
-Deno.test("a URL that could leak a token is refused without being quoted", () => {
+Deno.test("a URL that could leak a token is rejected and not quoted in the error", () => {
   for (const url of ["wss://a/?t=secret", "wss://u:secret@a", "wss://a/#secret", "ws://a/secret"]) {
     const { message } = assertThrows(() => parseAddress(url), InvalidArgumentError);
     assert(!message.includes("secret"), message);
@@ -35,7 +35,7 @@ Deno.test("an advertised address inherits the seed's path, and ws:// only on loo
   }
 });
 
-Deno.test("an advertised address stands for the seed that has its URL", () => {
+Deno.test("an advertised address is an alias of the seed with the same URL", () => {
   const addresses = parseAddresses("wss://proxy/a, wss://proxy/b, wss://c:5000/felix");
   const seedOf = (text: string, webSocketUrl?: (broker: { host: string }) => string) =>
     seedWithSameUrl({ addresses, webSocketUrl }, parseAddress(text))?.text;

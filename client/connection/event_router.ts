@@ -6,7 +6,7 @@ import type { ReceiveStream } from "@felix/transport";
 import { ConnectionError, ProtocolError } from "../errors/classes.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 
-/** An event stream after its hello. */
+/** An event stream whose `event_stream_hello` frame has been read. */
 export interface EventStream {
   readonly stream: ReceiveStream;
   /** Holds the bytes read after the hello. */
@@ -104,7 +104,7 @@ export class EventRouter {
     }
   }
 
-  /** The connection has ended. */
+  /** Cancels unpaired streams and rejects waiting subscribers; called when the connection ends. */
   close(): void {
     this.#closed = true;
     for (const entry of this.#unmatched.values()) entry.stream.cancel();

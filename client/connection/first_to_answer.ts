@@ -7,8 +7,9 @@ import { AuthError, ClosedError } from "../errors/classes.ts";
 const STAGGER_MS = 250;
 
 /**
- * Tries `candidates`, at least one, in order and resolves with the first success. `isLate` tells an
- * attempt that another has won. Rejects at once if a token is refused, else with the last failure.
+ * Tries `candidates` (at least one) in order and resolves with the first success. `isLate` returns
+ * whether another attempt has already won. Rejects at once if a token is refused, otherwise with
+ * the last failure.
  */
 export function firstToAnswer<Candidate, Result>(
   candidates: readonly Candidate[],

@@ -25,9 +25,10 @@ export function isUnreachable(error: unknown): error is Error {
 }
 
 /**
- * Calls `dial` until one attempt succeeds, all have failed, or `signal` fires. Rejects as the last
- * attempt did. A closed TCP port counts as silence, so calls outlast a restart on any transport.
- * Without `mayOverlap`, an attempt begins only after the previous one has failed.
+ * Calls `dial` until one attempt succeeds, all have failed, or `signal` fires. Rejects with the
+ * last attempt's error. A closed TCP port is retried like a silent peer, so calls survive a broker
+ * restart on any transport. Without `mayOverlap`, an attempt begins only after the previous one has
+ * failed.
  */
 export function hedgedDial(
   dial: (signal: AbortSignal) => Promise<Connection>,

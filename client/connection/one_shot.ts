@@ -91,7 +91,7 @@ export async function exchange(
   } catch (error) {
     channel.abandon(error);
     if (givenUp?.aborted) throw error;
-    // Only a coded answer proves that the broker is alive (spec/client.md §12.5).
+    // Only a response with an error code proves that the broker is alive (spec/client.md §12.5).
     if (!(error instanceof FelixError) || error.brokerCode === undefined) channel.distrust();
     else if (error.brokerCode === "draining") channel.distrust();
     throw error;

@@ -19,7 +19,7 @@ export interface CallWork {
   readonly reads: boolean;
   /** The request is safe to send twice. */
   readonly idempotent: boolean;
-  /** It may be retried once the broker confirms that nothing was applied. */
+  /** The request may be retried once the broker confirms that nothing was applied. */
   readonly retrySafe: boolean;
 }
 
@@ -34,9 +34,9 @@ export class PendingCall<Work extends CallWork, Answer> implements RetryState {
   state: "waiting" | "sent" | "backoff" | "done" = "waiting";
   /** Whether an earlier attempt's outcome is unknown. */
   ambiguous = false;
-  /** When its frame was appended, on the monotonic clock. */
+  /** When the call's frame was appended, on the monotonic clock. */
   sentMs = 0;
-  /** Its request id on the stream that carried it. */
+  /** The call's request id on the stream that carried it. */
   requestId = 0;
   readonly #settled: (call: PendingCall<Work, Answer>, answer: Answer | undefined) => void;
   readonly #stopWatching: (() => void) | null;
@@ -128,7 +128,7 @@ export class PendingCall<Work extends CallWork, Answer> implements RetryState {
     });
   }
 
-  /** Calls `run` after `delayMs` unless it is settled before. */
+  /** Calls `run` after `delayMs`, unless the call settles first. */
   later(delayMs: number, run: () => void): void {
     this.state = "backoff";
     this.#stopTimer = startTimeout(() => {

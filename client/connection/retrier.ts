@@ -13,17 +13,17 @@ import type { ClientCore } from "./client_core.ts";
 export interface RetryState {
   readonly operation: string;
   readonly resource: string | undefined;
-  /** When it began, on the monotonic clock. */
+  /** When the call began, on the monotonic clock. */
   readonly startedMs: number;
-  /** When it times out, on the monotonic clock; absent: never. */
+  /** When the call times out, on the monotonic clock; absent if it never does. */
   readonly deadlineMs?: number;
   /** The request is safe to send twice. */
   readonly idempotent: boolean;
-  /** It may be retried once the broker confirms that nothing was applied. */
+  /** The request may be retried once the broker confirms that nothing was applied. */
   readonly retrySafe: boolean;
   /** Attempts so far, the present one included. */
   attempts: number;
-  /** When it was first answered `not_found`; 0 = not yet. */
+  /** When the call first failed with `not_found`; 0 = not yet. */
   notFoundSinceMs: number;
 }
 
@@ -71,12 +71,15 @@ export function judge(
   return decision;
 }
 
-/** Adds the attempts and total time to a connection failure, which describes only the last one. */
+/**
+ * Adds the attempt count and total time to a connection error, which on its own describes only the
+ * last attempt.
+ */
 export function afterRetries(error: FelixError, { attempts, startedMs }: RetryState): FelixError {
   if (!(error instanceof ConnectionError) || attempts < 2) return error;
   const elapsedMs = Math.round(monotonicMs() - startedMs);
   const message = `${error.message} (gave up after ${attempts} attempts in ${elapsedMs} ms)`;
-  // A new error: calls that waited for the same connection share this one.
+  // Create a new error, because all calls that waited for the same connection share the original.
   return new ConnectionError(error.phase, { ...error, message, attempts, cause: error.cause });
 }
 
@@ -108,9 +111,9 @@ export async function withRetries<T>(
     operation: string;
     resource: string | undefined;
     guard: CallGuard;
-    /** Default: the client's. */
+    /** Retry policy; defaults to the client's. */
     policy?: ResolvedPolicy;
-    /** Whether sending it twice does no harm; default true. */
+    /** Whether the request is safe to send twice; default true. */
     idempotent?: boolean;
   },
   run: (attempt: Attempt) => Promise<T>,
@@ -137,7 +140,7 @@ export async function withRetries<T>(
       guard.check();
       const error = asFelixError(thrown, operation);
       const decision = judge(core, state, error, attempt.forgetOwner !== null, call.policy);
-      // The next call must not begin at an owner that did not serve this one.
+      // Forget a cached owner that did not serve this call, so that the next call does not try it.
       if (decision.kind !== "reject" || error.retryable) attempt.forgetOwner?.();
       if (decision.kind === "reject") throw afterRetries(error, state);
       if (decision.kind === "again") await guard.delay(decision.delayMs);

@@ -1,4 +1,5 @@
-// A WebSocket handshake that is slow is awaited, not repeated: many users would swamp their proxy.
+// The client waits for a slow WebSocket handshake instead of dialling again, because repeated dials
+// from many clients would overload a proxy.
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { type Transport, webSocketTransport } from "@felix/transport";

@@ -15,11 +15,11 @@ import { refusalOf } from "./refusal.ts";
 export interface PipelinedCall {
   readonly operation: string;
   readonly resource: string;
-  /** How often it was sent. */
+  /** Number of times the request was sent. */
   readonly attempts: number;
-  /** Its request id on the stream that carried it. */
+  /** The request id on the stream that carried the request. */
   readonly requestId: number;
-  /** When it was sent, on the monotonic clock. */
+  /** When the request was sent, on the monotonic clock. */
   readonly sentMs: number;
 }
 
@@ -30,7 +30,10 @@ export class Unanswered<C extends PipelinedCall> {
   readonly #what: string;
   readonly #calls = new Deque<C>();
   #refusedLast = false;
-  /** A missing permission ends the stream (spec/wire.md §4.2), but its end may arrive later. */
+  /**
+   * The broker closes the stream after `forbidden` (spec/wire.md §4.2), but the close may arrive
+   * later.
+   */
   #wasForbidden = false;
 
   /** `what` names the kind of requests in error messages. */
@@ -66,7 +69,7 @@ export class Unanswered<C extends PipelinedCall> {
     return call;
   }
 
-  /** Takes the oldest request, for an answer that names none. @throws {ProtocolError} */
+  /** Takes the oldest request, for a response without a request id. @throws {ProtocolError} */
   takeOldest(answer: string): C {
     this.#refusedLast = false;
     const call = this.#calls.shift();
@@ -87,12 +90,15 @@ export class Unanswered<C extends PipelinedCall> {
     return { call, error: errorFromRefusal(refusal, context) };
   }
 
-  /** Takes the request that an `unsupported` answers. */
+  /** Takes the request that an `unsupported` response applies to. */
   unsupported(requestId: bigint | undefined): C {
     return requestId === undefined ? this.takeOldest("unsupported") : this.take(Number(requestId));
   }
 
-  /** Visits each request; ends the stream if one has waited `stallMs`, or if retired and idle. */
+  /**
+   * Visits each request. Ends the stream if a request has waited `stallMs`, or if the stream is
+   * retired and idle.
+   */
   sweep(nowMs: number, stallMs: number, visit: (call: C) => void): void {
     if (!this.usable && this.size === 0) void this.#channel.finish();
     for (const call of this.#calls) {
@@ -120,7 +126,7 @@ export class Unanswered<C extends PipelinedCall> {
     return { owed, untouched };
   }
 
-  /** The failure of a request whose stream ended before the answer. */
+  /** The error for a request whose stream ended before the response. */
   lost(call: C, cause: unknown): ConnectionError {
     const { operation, resource, attempts } = call;
     return new ConnectionError("request", {
@@ -133,7 +139,7 @@ export class Unanswered<C extends PipelinedCall> {
     });
   }
 
-  /** The failure of a request of a type that the broker does not know. */
+  /** The error for a request type that the broker does not support. */
   unknownType(call: C, feature: string): UnsupportedError {
     return new UnsupportedError({
       message: `the broker does not know ${feature}`,

@@ -1,5 +1,5 @@
-// A handle whose calls wait, in their order, until its stream or cache exists. Handles without
-// `{ create: true }` are not wrapped, so their calls pay nothing for it.
+// Wraps a handle so that its calls wait, in order, until its stream or cache exists. Handles
+// without `{ create: true }` are not wrapped, so their calls have no overhead.
 
 import { CallGuard } from "../call/call_guard.ts";
 import type { Creation } from "../routing/route.ts";
@@ -9,7 +9,7 @@ type Method = (...args: unknown[]) => unknown;
 
 /** Methods that return another handle. */
 const HANDLES = new Set(["group", "job", "claimed"]);
-/** Methods that return at once; what they start waits for `route.ensure` by itself. */
+/** Methods that return synchronously; the work they start awaits `route.ensure` itself. */
 const IMMEDIATE = new Set(["batcher", "writable", "work", "workBatch", "consume"]);
 /** Methods that return an async generator. */
 const GENERATORS = new Set(["jobs", "follow", "readDeadLetters"]);

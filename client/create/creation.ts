@@ -1,5 +1,6 @@
 // `{ create: true }`: creates a missing stream or cache through the control plane, and waits until
-// brokers serve it (spec/client.md §19). An existing one is unchanged and needs no permission.
+// brokers serve it (spec/client.md §19). An existing stream or cache is left unchanged, and no
+// manage permission is needed.
 
 import { AdminError } from "../admin/http/admin_error.ts";
 import { cachesOver } from "../admin/caches.ts";
@@ -32,7 +33,10 @@ export class Creator {
     this.#access = access;
   }
 
-  /** Gives `route` its `ensure`. Calls share one attempt; after a failure the next one retries. */
+  /**
+   * Sets `route.ensure`. Concurrent calls share one attempt; after a failure, the next call
+   * retries.
+   */
   enable(route: Route): void {
     this.#once(route, (guard) => this.#ensure(route, guard));
   }
@@ -47,7 +51,10 @@ export class Creator {
     return creation;
   }
 
-  /** Resolves when the calls that wait for a creation have been passed on; `null`: none waits. */
+  /**
+   * Resolves once the calls that wait for a creation have been released; `null` if no creation is
+   * in progress.
+   */
   settled(): Promise<unknown> | null {
     if (this.#running.size === 0) return null;
     return Promise.allSettled(this.#running.keys())
@@ -134,7 +141,10 @@ function closed(): ClosedError {
   return new ClosedError({ message: "the client is closed", operation });
 }
 
-/** Turns the control plane's refusal with `code` into that code. */
+/**
+ * Returns an error handler that resolves with `code` if the control plane failed with that code,
+ * and rethrows any other error.
+ */
 function ignoring(code: string): (error: unknown) => string {
   return (error) => {
     if (error instanceof AdminError && error.code === code) return code;

@@ -15,7 +15,7 @@ import {
 import { FelixError } from "./felix_error.ts";
 import type { ErrorDetail, FelixErrorInit, RetryClass } from "./felix_error.ts";
 
-/** A refusal as it came off the wire. */
+/** A broker's error response as received. */
 export interface BrokerRefusal {
   readonly message: string;
   /** Absent from a broker that predates codes. */
@@ -48,7 +48,7 @@ function detailOf(refusal: BrokerRefusal): ErrorDetail | undefined {
   };
 }
 
-/** The error for a refusal. */
+/** Converts a broker's error response to a `FelixError`. */
 export function errorFromRefusal(refusal: BrokerRefusal, context: FailureContext): FelixError {
   const retry = readRetryClass(refusal.retry);
   const init: FelixErrorInit = {

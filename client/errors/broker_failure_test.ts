@@ -1,5 +1,5 @@
-// The mapping table of spec/client.md §4 and its rules 1 and 2. One row per code and class; the
-// class always wins.
+// Tests the mapping table of spec/client.md §4 and its rules 1 and 2, with one row per error code
+// and retry class. The retry class always takes precedence.
 
 import { assert, assertEquals, assertInstanceOf } from "@std/assert";
 import { errorFromRefusal, readRetryClass } from "./broker_failure.ts";
@@ -61,7 +61,7 @@ Deno.test("the broker's retry class overrides the code's default", () => {
   assert(error.retryable);
 });
 
-Deno.test("without a class the table decides", () => {
+Deno.test("without a retry class, the error code determines the error", () => {
   const make = (code: string): FelixError => errorFromRefusal({ message: "m", code }, context);
   assert(make("shard_unavailable").retryable);
   assert(make("overloaded").retryable);
@@ -71,7 +71,7 @@ Deno.test("without a class the table decides", () => {
   assert(make("internal").outcomeUnknown);
 });
 
-Deno.test("details are carried over", () => {
+Deno.test("the broker's error details are copied to the error", () => {
   const error = errorFromRefusal({
     message: "full",
     code: "overloaded",
@@ -99,7 +99,7 @@ Deno.test("of errors without a code, only `forbidden` is terminal", () => {
   }
 });
 
-Deno.test("retry classes are read, unknown ones as fatal", () => {
+Deno.test("retry classes are parsed, and unknown ones count as fatal", () => {
   assertEquals(readRetryClass(undefined), undefined);
   assertEquals(readRetryClass("retry_after"), "retry_after");
   assertEquals(readRetryClass("whatever"), "fatal");
