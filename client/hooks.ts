@@ -16,18 +16,19 @@ export interface FelixLogger {
   info(message: string, fields?: LogFields): void;
   /** A problem that the client handled. */
   warn(message: string, fields?: LogFields): void;
-  /** A failure that lost something. */
+  /** A failure in which something was lost. */
   error(message: string, fields?: LogFields): void;
 }
 
 /** Whether a client can reach its brokers. */
 export interface ClientStatus {
   /**
-   * `disconnected`: it has no connection, or no token that brokers accept. It keeps trying for as
-   * long as a call, reader or worker needs one, and otherwise connects at the next call.
+   * `disconnected` means that the client has no connection, or no token that brokers accept. It
+   * keeps retrying while a call, reader or worker needs a connection, and otherwise connects at the
+   * next call.
    */
   readonly state: "connected" | "disconnected" | "closed";
-  /** The latest reason for `disconnected`; unless it is `retryable`, it is a refusal. */
+  /** The latest reason for `disconnected`. If it is not `retryable`, the client was rejected. */
   readonly error: FelixError | null;
 }
 
@@ -66,9 +67,9 @@ export interface ClientHooks {
     delayMs: number;
     error: FelixError;
   }): void;
-  /** A publish was relayed to its owner by the broker that it was sent to. */
+  /** The broker that received a publish forwarded it to the shard's owner. */
   onForwarded?(info: { resource: string; shard: number; owner: string }): void;
-  /** Records of a subscription were lost: `dropped` of them from offset `from` up to `to`. */
+  /** A subscription lost `dropped` records, from offset `from` up to `to`. */
   onDrop?(info: {
     resource: string;
     shard: number;

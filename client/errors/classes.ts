@@ -14,9 +14,9 @@ export type ConnectionPhase = "dial" | "handshake" | "auth" | "request";
 export class ConnectionError extends FelixError {
   /** Name of the class. */
   override readonly name = "ConnectionError";
-  /** When it happened; also `detail.phase`. */
+  /** The phase in which the connection failed; also in `detail.phase`. */
   readonly phase: ConnectionPhase;
-  /** Builds the failure for one phase. */
+  /** Creates the error for one phase. */
   constructor(phase: ConnectionPhase, init: FelixErrorInit) {
     super("connection", {
       ...init,
@@ -31,9 +31,9 @@ export class ConnectionError extends FelixError {
 export class TimeoutError extends FelixError {
   /** Name of the class. */
   override readonly name = "TimeoutError";
-  /** Milliseconds that were allowed. */
+  /** The timeout in milliseconds. */
   readonly timeoutMs: number;
-  /** Builds the failure for one limit in milliseconds. */
+  /** Creates the error for a timeout in milliseconds. */
   constructor(timeoutMs: number, init: FelixErrorInit) {
     super("timeout", init);
     this.timeoutMs = timeoutMs;
@@ -46,7 +46,7 @@ export class ShardUnavailableError extends FelixError {
   override readonly name: string = "ShardUnavailableError";
   /** `not_assigned`, `owner_unavailable`, `not_ready`, `moving`, …; empty if not reported. */
   readonly reason: string;
-  /** Builds the failure; `code` is `not_leader` for the subclass. */
+  /** Creates the error; `code` is `not_leader` for the subclass. */
   constructor(
     init: FelixErrorInit,
     code: "shard_unavailable" | "not_leader" = "shard_unavailable",
@@ -66,7 +66,7 @@ export class NotLeaderError extends ShardUnavailableError {
   readonly addr: string | null;
   /** Generation of the assignment in the redirect. */
   readonly generation: bigint;
-  /** Builds the failure from the redirect that ended the attempt. */
+  /** Creates the error from the redirect that ended the attempt. */
   constructor(
     init: FelixErrorInit & { nodeId?: string; addr?: string | null; generation?: bigint },
   ) {
@@ -85,7 +85,7 @@ export class OverloadedError extends FelixError {
   readonly reason: string;
   /** Milliseconds to wait before retrying; 0 if not reported. */
   readonly retryAfterMs: number;
-  /** Builds the failure. */
+  /** Creates the error. */
   constructor(init: FelixErrorInit) {
     super("overloaded", { ...init, retryable: init.retryable ?? true });
     this.reason = String(init.detail?.reason ?? "");
@@ -100,7 +100,7 @@ export class OverloadedError extends FelixError {
 export class OutcomeUnknownError extends FelixError {
   /** Name of the class. */
   override readonly name = "OutcomeUnknownError";
-  /** Builds the failure. */
+  /** Creates the error. */
   constructor(init: FelixErrorInit) {
     super("outcome_unknown", { ...init, retryable: false });
   }
@@ -110,9 +110,12 @@ export class OutcomeUnknownError extends FelixError {
 export class AuthError extends FelixError {
   /** Name of the class. */
   override readonly name = "AuthError";
-  /** A final refusal, for a token function to throw, as when the user has signed out. */
+  /**
+   * Creates an error that a token function can throw to stop retries, for example when the user has
+   * signed out.
+   */
   constructor(message: string);
-  /** Builds the failure. */
+  /** Creates the error. */
   constructor(code: "unauthenticated" | "forbidden" | "revoked", init: FelixErrorInit);
   constructor(codeOrMessage: string, init?: FelixErrorInit) {
     const code = init === undefined ? "unauthenticated" : codeOrMessage as "forbidden";
@@ -124,13 +127,13 @@ export class AuthError extends FelixError {
 export class NotFoundError extends FelixError {
   /** Name of the class. */
   override readonly name = "NotFoundError";
-  /** Builds the failure. */
+  /** Creates the error. */
   constructor(init: FelixErrorInit) {
     super("not_found", init);
   }
 }
 
-/** The wanted start offset cannot be read. */
+/** The requested start offset cannot be read. */
 export class CursorError extends FelixError {
   /** Name of the class. */
   override readonly name = "CursorError";
@@ -138,9 +141,9 @@ export class CursorError extends FelixError {
   readonly requested: bigint;
   /** Oldest readable offset (`cursor_too_old`) or the tail (`cursor_in_future`). */
   readonly available: bigint;
-  /** The headers of the trim that removed the offset, if any. */
+  /** The headers attached to the stream trim that removed the offset, if any. */
   readonly trimHeaders?: Uint8Array | undefined;
-  /** Builds the failure. */
+  /** Creates the error. */
   constructor(
     code: "cursor_too_old" | "cursor_in_future",
     init: FelixErrorInit & {
@@ -156,13 +159,13 @@ export class CursorError extends FelixError {
   }
 }
 
-/** A conditional write expected another offset than the shard's next. Nothing was written. */
+/** A conditional write's expected offset is not the shard's next offset. Nothing was written. */
 export class OffsetMismatchError extends FelixError {
   /** Name of the class. */
   override readonly name = "OffsetMismatchError";
   /** The shard's next offset. */
   readonly tail: bigint;
-  /** Builds the failure. */
+  /** Creates the error. */
   constructor(init: FelixErrorInit & { tail: bigint }) {
     super("offset_mismatch", { ...init, retryable: false });
     this.tail = init.tail;
@@ -173,11 +176,11 @@ export class OffsetMismatchError extends FelixError {
 export class SubscriptionLaggedError extends FelixError {
   /** Name of the class. */
   override readonly name = "SubscriptionLaggedError";
-  /** First offset to read again. */
+  /** Offset of the first missed record; resume from here. */
   readonly resumeFrom: bigint | null;
   /** Last offset delivered. */
   readonly lastOffset: bigint | null;
-  /** Builds the failure. */
+  /** Creates the error. */
   constructor(init: FelixErrorInit & { resumeFrom: bigint | null; lastOffset: bigint | null }) {
     super("subscription_lagged", init);
     this.resumeFrom = init.resumeFrom;
@@ -191,7 +194,7 @@ export class SubscriptionLostError extends FelixError {
   override readonly name = "SubscriptionLostError";
   /** Offset to resume from without a gap; `null` on a stream without offsets. */
   readonly resumeFrom: bigint | null;
-  /** Builds the failure. */
+  /** Creates the error. */
   constructor(init: FelixErrorInit & { resumeFrom: bigint | null }) {
     super("subscription_lost", { ...init, retryable: init.retryable ?? true });
     this.resumeFrom = init.resumeFrom;
@@ -202,7 +205,7 @@ export class SubscriptionLostError extends FelixError {
 export class ProducerError extends FelixError {
   /** Name of the class. */
   override readonly name = "ProducerError";
-  /** Builds the failure. */
+  /** Creates the error. */
   constructor(
     code:
       | "sequence_gap"
@@ -221,7 +224,7 @@ export class ProducerError extends FelixError {
 export class StaleClaimError extends FelixError {
   /** Name of the class. */
   override readonly name = "StaleClaimError";
-  /** Builds the failure. */
+  /** Creates the error. */
   constructor(init: FelixErrorInit) {
     super("stale_claim", init);
   }
@@ -231,7 +234,7 @@ export class StaleClaimError extends FelixError {
 export class InvalidArgumentError extends FelixError {
   /** Name of the class. */
   override readonly name = "InvalidArgumentError";
-  /** Builds the failure. */
+  /** Creates the error. */
   constructor(init: FelixErrorInit) {
     super("invalid_argument", init);
   }
@@ -243,7 +246,7 @@ export class UnsupportedError extends FelixError {
   override readonly name = "UnsupportedError";
   /** The missing feature or runtime API. */
   readonly feature: string;
-  /** Builds the failure. */
+  /** Creates the error. */
   constructor(
     init: FelixErrorInit & { feature: string },
     code: "unsupported" | "runtime_unsupported" = "unsupported",
@@ -257,7 +260,7 @@ export class UnsupportedError extends FelixError {
 export class ProtocolError extends FelixError {
   /** Name of the class. */
   override readonly name = "ProtocolError";
-  /** Builds the failure. */
+  /** Creates the error. */
   constructor(init: FelixErrorInit) {
     super("protocol", init);
   }
@@ -267,7 +270,7 @@ export class ProtocolError extends FelixError {
 export class ClosedError extends FelixError {
   /** Name of the class. */
   override readonly name = "ClosedError";
-  /** Builds the failure. */
+  /** Creates the error. */
   constructor(init: FelixErrorInit) {
     super("closed", init);
   }
@@ -275,12 +278,12 @@ export class ClosedError extends FelixError {
 
 /**
  * A job has no result: `job_dead`, `job_cancelled`, `job_expired`, `job_unknown`, or
- * `job_result_unusable` if it has completed with one that could not be stored.
+ * `job_result_unusable` if the job completed but its result could not be stored.
  */
 export class JobError extends FelixError {
   /** Name of the class. */
   override readonly name = "JobError";
-  /** Builds the failure for one state. */
+  /** Creates the error for one job state. */
   constructor(
     state: "dead" | "cancelled" | "expired" | "unknown" | "result_unusable",
     init: FelixErrorInit,

@@ -5,8 +5,8 @@
 export type RetryClass = "retry" | "retry_after" | "redirect" | "outcome_unknown" | "fatal";
 
 /**
- * Stable codes of {@link FelixError}. A code that a newer broker sends and this version does not
- * know is passed on as it came.
+ * Stable codes of {@link FelixError}. An unknown code from a newer broker is passed through
+ * unchanged.
  */
 export type FelixErrorCode =
   | "broker_error"
@@ -45,7 +45,7 @@ export type FelixErrorCode =
   | "unsupported"
   | (string & Record<never, never>);
 
-/** Further facts about a failure, such as `reason` or `retry_after_ms`. */
+/** Details of an error, such as `reason` or `retry_after_ms`. */
 export type ErrorDetail = Readonly<Record<string, string | number>>;
 
 /** Constructor arguments of {@link FelixError}. */
@@ -56,15 +56,15 @@ export interface FelixErrorInit {
   readonly operation: string;
   /** The target, such as `default/orders`, or `default/orders/3` if the shard is known. */
   readonly resource?: string | undefined;
-  /** Address that answered or failed last, as `host:port`. */
+  /** Address of the last broker that responded or failed, as `host:port`. */
   readonly broker?: string | undefined;
-  /** How often the request was tried; default 1. */
+  /** Number of attempts made; default 1. */
   readonly attempts?: number | undefined;
   /** The broker's own code, when it sent one. */
   readonly brokerCode?: string | undefined;
   /** The broker's retry class, when it sent one. */
   readonly retry?: RetryClass | undefined;
-  /** Further facts. */
+  /** Details such as `reason` or `retry_after_ms`. */
   readonly detail?: ErrorDetail | undefined;
   /** Used if the broker sent no retry class; the default depends on the error's class. */
   readonly retryable?: boolean | undefined;
@@ -87,13 +87,13 @@ export interface FelixErrorInit {
 export class FelixError extends Error {
   /** Name of the class. */
   override readonly name: string = "FelixError";
-  /** Stable; always set. */
+  /** The error code; always set, and stable across releases. */
   readonly code: FelixErrorCode;
   /** The broker's code, when it sent one. */
   readonly brokerCode?: string;
   /** The broker's retry class, when it sent one. */
   readonly retry?: RetryClass;
-  /** Further facts: `reason`, `retry_after_ms`, `phase`. */
+  /** Details of the error: `reason`, `retry_after_ms`, `phase`. */
   readonly detail?: ErrorDetail;
   /** Sending the same request again cannot apply it twice and may succeed. */
   readonly retryable: boolean;
@@ -103,12 +103,12 @@ export class FelixError extends Error {
   readonly operation: string;
   /** The target, such as `default/orders`, or `default/orders/3` if the shard is known. */
   readonly resource?: string;
-  /** Address that answered or failed last. */
+  /** Address of the last broker that responded or failed. */
   readonly broker?: string;
-  /** How often the request was tried. */
+  /** Number of attempts made. */
   readonly attempts: number;
 
-  /** Builds a failure; `retryable` follows the broker's retry class when there is one. */
+  /** Creates the error; `retryable` follows the broker's retry class when there is one. */
   constructor(code: FelixErrorCode, init: FelixErrorInit) {
     super(init.message, init.cause === undefined ? undefined : { cause: init.cause });
     this.code = code;

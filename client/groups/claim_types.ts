@@ -34,7 +34,7 @@ export interface DeadLetter extends RecordReference {
 
 /** Operations on a claimed record. */
 export interface ClaimControl {
-  /** Finishes the record. A `result` of up to 64 KiB is stored for `job.result()`. */
+  /** Acknowledges the record. A `result` of up to 64 KiB is stored for `job.result()`. */
   ack(options?: CallOptions & { readonly result?: BytesLike | undefined }): Promise<void>;
   /**
    * Returns the record to the group, after `delayMs` if given. After its last delivery it becomes a
@@ -60,13 +60,19 @@ export interface ClaimControl {
 export interface HeldClaim extends Claim {
   /** Expiry time, on the monotonic clock. */
   readonly lapsesMs: number;
-  /** Its group has limits or priorities, so that a worker should not prefetch. */
+  /** Whether the group has limits or priorities, in which case a worker should not prefetch. */
   readonly isLimited?: boolean;
   /** Fencing token of the claim, if the broker supports workers (spec/jobs.md §4). */
   readonly token?: number | undefined;
-  /** The previous worker was lost, so the start is reported before the handler is called. */
+  /**
+   * Whether the record's previous worker was lost. If so, this worker reports the start to the
+   * broker before it calls the handler.
+   */
   readonly wasLost?: boolean;
-  /** Acks in a batch with others of this tick. On `false`, call `complete`; that is idempotent. */
+  /**
+   * Acks the record in one batch with the other acks of this tick. If the result is `false`, the
+   * caller must call `complete`, which is idempotent.
+   */
   ackInBatch?(outcome: AckOutcome | undefined): Promise<boolean>;
   /** Acks the record. */
   complete(outcome: AckOutcome | undefined): Promise<void>;
@@ -74,7 +80,7 @@ export interface HeldClaim extends Claim {
   fail(delayMs: number | null, failure: ErrorText | undefined): Promise<void>;
   /** Extends a claim whose handler has not started. */
   hold(extendMs: number): Promise<number>;
-  /** Returns the record without using an attempt. */
+  /** Returns the record to the group without counting a delivery attempt. */
   release(): Promise<void>;
 }
 
@@ -88,13 +94,13 @@ export interface Claim extends ClaimControl, AsyncDisposable {
   readonly attempts: number;
   /** The record's payload. */
   readonly payload: Uint8Array;
-  /** The timestamp that a Kafka producer gave it. */
+  /** The timestamp that a Kafka producer set on the record. */
   readonly producerTime?: Date | undefined;
   /** Whether a Kafka producer sent a null value, in which case `payload` is empty. */
   readonly isNull?: boolean | undefined;
   /** The key stored with the record. */
   readonly recordKey: Uint8Array | undefined;
-  /** Its headers, in order. */
+  /** The record's headers, in order. */
   readonly headers: readonly (readonly [name: string, value: Uint8Array])[];
   /** The last header of this name, as text. */
   header(name: string): string | undefined;

@@ -43,7 +43,7 @@ const ROUND_MS = 500;
 /** No retries: a worker schedules its own. */
 const ONCE: ResolvedPolicy = { attempts: 1, backoffMs: 0, maxBackoffMs: 0, deadlineMs: Infinity };
 
-/** Timeout of the check whether a group was deleted; polled records wait for it. */
+/** Timeout of the check for a deleted group; polled records are held back until it finishes. */
 const LOOK_MS = 5000;
 const DESCRIBE: GroupRequest<"group_info"> = {
   operation: "group.describe",
@@ -103,7 +103,10 @@ export class FelixGroup implements GroupHandle {
     return this.pollAs(undefined, options);
   }
 
-  /** Polls; with `worker`, by the rules for workers (spec/jobs.md §4). */
+  /**
+   * Polls for records; if `worker` is set, the broker applies the rules for workers (spec/jobs.md
+   * §4).
+   */
   async pollAs(worker: PollRequest["worker"], options: PollOptions): Promise<HeldClaim[]> {
     this.#claims.optionNames.check("group.poll", options, known.POLL);
     const operation = "group.poll";
@@ -155,7 +158,7 @@ export class FelixGroup implements GroupHandle {
     return this.claimOf({ shard, offset, attempts });
   }
 
-  /** The claim of a delivery that this client may not have received. */
+  /** Builds a claim for a delivery that another client may have received. */
   claimOf({ shard, offset, attempts, logId, token }: Delivery): FelixClaim {
     // Only the broker knows whether the claim is still valid.
     const lapsesMs = Infinity;
@@ -263,7 +266,9 @@ export class FelixGroup implements GroupHandle {
     return this.startWorker("group.consume", run, options, false);
   }
 
-  /** `isQueue`: the broker journals the worker's claims, and the history of its jobs. */
+  /**
+   * Starts a worker. With `isQueue`, the broker journals the worker's claims and its jobs' history.
+   */
   startWorker(
     operation: string,
     handler: WorkerHandler,
@@ -308,7 +313,10 @@ export class FelixGroup implements GroupHandle {
     return worker;
   }
 
-  /** Ends a worker that would miss shards of a recreated stream, or poll some that are gone. */
+  /**
+   * Fails the worker if its stream was recreated with another shard count, because it would miss
+   * shards or poll nonexistent ones.
+   */
   #refuseIfResharded(width: number, operation: string): Promise<never> | null {
     const { route, route: { resource } } = this.#scope;
     if (this.#shards !== "all") return null;
@@ -326,7 +334,8 @@ export class FelixGroup implements GroupHandle {
     overdue: () => void,
   ): Promise<HeldClaim[]> {
     const { visibilityMs, waitMs } = settings;
-    // A claim's expiry is counted from when the poll was sent, so the wait must not use it up.
+    // A claim's expiry is counted from when the poll was sent, so limit the wait to a third of the
+    // claim's duration.
     const lifeMs = visibilityMs === 0 ? this.#visibilityMs : visibilityMs;
     return this.#poll({
       shard,

@@ -37,7 +37,7 @@ function brokerWith(
 
 const texts = (claims: readonly Claim[]): string[] => claims.map((claim) => claim.text());
 
-networkTest("poll, ack, nothing again [queue.poll_returns_claimed, acknowledged_are]", async () => {
+networkTest("an ack ends delivery [queue.poll_returns_claimed, acknowledged_are]", async () => {
   await using broker = await brokerWith(["a", "b", "c"]);
   await using client = await connectTo(broker);
   const group = client.group("orders", "g");
@@ -146,7 +146,7 @@ networkTest("seek, describe and delete over all shards", async () => {
 });
 
 networkTest(
-  "settles of all groups share one stream; polls reuse theirs",
+  "acks of all groups share one stream, and polls reuse their streams",
   async () => {
     const streams = new Set<BrokerStream>();
     const polls = new Set<BrokerStream>();
@@ -190,7 +190,7 @@ networkTest("redirects lead to the shard's leader and are remembered", async () 
   assertEquals(client.metrics().redirects, 1n);
 });
 
-networkTest("a settle that meets a redirect follows it", async () => {
+networkTest("an ack or nack follows a redirect", async () => {
   const memory = new MemoryBroker();
   memory.fill("orders", ["a", "b"]);
   await using leader = await ScriptedBroker.start({}, { memory });
@@ -249,7 +249,7 @@ networkTest("a retried nack or dead letter succeeds if the first was applied", a
   assertEquals([...broker.memory.groups.group("orders", "g").dead], [1]);
 });
 
-networkTest("an ack that is refused as stale is tried again, then surfaced", async () => {
+networkTest("an ack rejected as stale is retried, and then the error is thrown", async () => {
   let refusals = 1;
   await using broker = await brokerWith(["a", "b"], {}, {
     message(stream, message): boolean {
@@ -354,7 +354,7 @@ networkTest("arguments are checked before anything is sent", async () => {
   assertThrows(() => group.consume(() => undefined), ClosedError);
 });
 
-networkTest("failures are typed", async () => {
+networkTest("failures are reported with typed errors", async () => {
   await using broker = await brokerWith(["a"], {}, {
     message: (stream, message) => {
       if (message.type === "group_ack") return true;
@@ -375,7 +375,7 @@ networkTest("failures are typed", async () => {
   assertInstanceOf(lost.cause, ConnectionError);
 });
 
-networkTest("a request held for one shard shares no stream with another shard", async () => {
+networkTest("requests for different shards use different streams", async () => {
   const streams: BrokerStream[] = [];
   await using broker = await ScriptedBroker.start({
     message(stream, message) {

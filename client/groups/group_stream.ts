@@ -1,6 +1,6 @@
-// A stream to a broker that pipelines the requests of all groups. Requests of one tick are sent in
-// one write; `connection/unanswered.ts` matches responses to them. Requests that the broker may
-// hold open (long polls) must not use it: they would block all later ones.
+// A stream to a broker that pipelines the requests of all groups. Requests made in one tick are
+// sent in one write; `connection/unanswered.ts` matches responses to them. Requests that the broker
+// may hold open (long polls) must not use it: they would block all later ones.
 
 import { decodeMessage } from "@felix/wire";
 import type {
@@ -31,11 +31,13 @@ export interface StreamRequest {
   readonly feature: FeatureName;
   /** Type of the response. */
   readonly answer: GroupAnswer["type"];
-  /** Builds the message. `named`: the broker accepts fields that identify the delivery. */
+  /**
+   * Builds the message. `named` is true if the broker accepts fields that identify the delivery.
+   */
   message(requestId: bigint, named: boolean): Message;
-  /** Called after a redirect or a refusal for a quota: the broker has not applied the request. */
+  /** Called after a redirect or a quota rejection, both of which mean that nothing was applied. */
   notApplied?(): void;
-  /** The broker refused it because its disk is full. */
+  /** Called when the broker rejects the request because its disk is full. */
   refusedAsFull?(): void;
 }
 
@@ -51,7 +53,7 @@ export type GroupAnswer =
 export interface SentAs {
   readonly requestId: number;
   readonly sentMs: number;
-  /** Times it was sent, this one included. */
+  /** Number of times the request was sent, including this time. */
   readonly attempts: number;
 }
 
@@ -114,19 +116,19 @@ export class GroupStream implements ChannelUser {
     this.#channel.distrust();
   }
 
-  /** Whether its connection appears healthy. */
+  /** Whether the stream's connection appears healthy. */
   get isTrusted(): boolean {
     return this.#link.open;
   }
 
-  /** Whether it accepts new requests. */
+  /** Whether the stream accepts new requests. */
   get usable(): boolean {
     return this.#pending.usable;
   }
 
   /**
    * Sends a request and resolves with its answer.
-   * @throws {ConnectionError} the stream ended first: it may have been applied
+   * @throws {ConnectionError} the stream ended first; the request may have been applied
    * @throws {InvalidArgumentError} an argument is out of range
    */
   ask(request: StreamRequest, sent: SentAs): Promise<GroupAnswer | Redirect> {

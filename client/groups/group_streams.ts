@@ -16,7 +16,9 @@ import type { SentAs, StreamRequest } from "./group_stream.ts";
  */
 const STALL_MS = { trusted: 10_000, suspect: 500 };
 
-/** Streams to one broker; further shards share them, because a connection allows only 1,024. */
+/**
+ * Maximum streams per broker; further shards share them, because a connection allows only 1,024.
+ */
 const MAX_LANES = 128;
 
 interface BrokerStream {

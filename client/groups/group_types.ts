@@ -68,13 +68,13 @@ export interface StreamGroupShard extends GroupShard {
   readonly highestAttempts: number;
   /** Polls waiting for records; 0 if the broker does not report it. */
   readonly waiting: number;
-  /** The group has only read other shards so far. */
+  /** Set if the group has read other shards but not this one. */
   readonly unread?: true;
 }
 
 /** State of a group. */
 export interface GroupDescription {
-  /** By shard number. */
+  /** The group's state in each shard, ordered by shard number. */
   readonly shards: readonly GroupShard[];
 }
 
@@ -120,7 +120,10 @@ export interface GroupHandle {
   discard(record: RecordReference, options?: CallOptions): Promise<void>;
   /** Redelivers a dead letter. */
   redrive(record: RecordReference, options?: CallOptions): Promise<void>;
-  /** Moves the group, or some shards, and voids their claims. `ifNew`: only if not yet started. */
+  /**
+   * Moves the group's position in all or some shards, and invalidates the claims in those shards.
+   * With `ifNew`, it moves only where the group has no position yet.
+   */
   seek(
     to: StartPosition | Readonly<Record<number, StartPosition>>,
     options?: CallOptions & { readonly ifNew?: boolean },
@@ -164,21 +167,21 @@ export interface KafkaGroupPartition {
 
 /** A consumer group of Kafka clients. */
 export interface KafkaGroup {
-  /** Its `group.id`, which can be any text. */
+  /** The group's `group.id`, which can be any text. */
   readonly name: string;
   /** `Empty`, `PreparingRebalance`, `CompletingRebalance` or `Stable`. */
   readonly state: string;
   /** Number of members. */
   readonly members: number;
-  /** The sum over `partitions`; `null` if there is none, or the lag of one is unknown. */
+  /** Total lag over `partitions`; `null` if there are none or any partition's lag is unknown. */
   readonly lag: bigint | null;
-  /** The partitions in which it has committed an offset, by topic and number. */
+  /** The partitions in which the group has committed an offset, sorted by topic and number. */
   readonly partitions: readonly KafkaGroupPartition[];
 }
 
 /** The result of `kafkaGroups`. */
 export interface KafkaGroupList {
-  /** The groups, by name. */
+  /** The groups, sorted by name. */
   readonly groups: readonly KafkaGroup[];
   /** False if a coordinator could not be reached, so that groups may be missing. */
   readonly isComplete: boolean;

@@ -1,5 +1,5 @@
 // State shared by all consumer groups of one client, and its shutdown order: stop the workers, wait
-// for their settles, then reject new requests.
+// for their acks and nacks, then reject new requests.
 
 import { ClosedError } from "../errors/classes.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
@@ -20,7 +20,9 @@ export class Groups {
   readonly queries: Queries;
   readonly settles: Settles;
   readonly polls: Polls;
-  /** Shared by settles and non-waiting polls, so an ack and the next poll are one write. */
+  /**
+   * Shared by acks, nacks and non-waiting polls, so an ack and the next poll go out in one write.
+   */
   readonly #streams: GroupStreams;
   readonly #workers = new Set<ClaimWorker>();
 
@@ -56,8 +58,8 @@ export class Groups {
   }
 
   /**
-   * Stops all workers; resolves once everything is settled. Handlers still running after most of
-   * `drainMs` are abandoned, which leaves time to return their records.
+   * Stops all workers; resolves once all their claims are settled. Handlers still running after
+   * most of `drainMs` are abandoned, which leaves time to return their records.
    */
   async drained(drainMs: number): Promise<void> {
     const stop = backgroundTimeout(() => this.#hurry(), drainMs * PATIENCE);
@@ -69,7 +71,7 @@ export class Groups {
     }
   }
 
-  /** Rejects further settles and stops waiting for handlers. */
+  /** Rejects further acks and nacks, and stops waiting for handlers. */
   close(): void {
     this.settles.close();
     this.#hurry();

@@ -1,5 +1,6 @@
-// The Kafka consumer groups of a namespace, with their lag. Coordinators report the committed
-// offsets, and then leaders the ends. Rule: a broker that is down hides only its own part.
+// Lists the Kafka consumer groups of a namespace with their lag. Group coordinators report the
+// committed offsets, then partition leaders report the end offsets. If a broker is down, only its
+// part of the result is missing.
 
 import { MAX_KAFKA_END_TOPICS } from "@felix/wire";
 import type { KafkaGroupEntry } from "@felix/wire";
@@ -52,7 +53,7 @@ export async function findKafkaGroups(
   };
 }
 
-/** Asks the entry broker, and every broker that a response names, unless it has `failed`. */
+/** Queries the entry broker and every broker named in a response, skipping those in `failed`. */
 async function visit(
   fleet: BrokerSet,
   failed: Set<Broker>,

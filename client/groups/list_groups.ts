@@ -12,7 +12,7 @@ import type { Routes } from "../routing/routes.ts";
 import type { CallOptions } from "../types.ts";
 import type { StreamGroupShard } from "./group_types.ts";
 
-/** A group on a shard that it has not read. */
+/** The state of a group on a shard that it has not read yet. */
 const UNREAD = {
   committed: null,
   in_flight: 0,

@@ -1,4 +1,4 @@
-// The list of a stream's groups, and claims that another process made, against a scripted broker.
+// Listing a stream's groups, and settling another process's claims, against a scripted broker.
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { GROUP_LIST, readGroupListRequest } from "@felix/wire";

@@ -27,7 +27,7 @@ import type { Settles } from "./settles.ts";
 
 /** Time allowed for a response, beyond the poll's own wait. */
 const ANSWER_MS = 10_000;
-/** Bounds of the time beyond its wait after which a poll is overdue. */
+/** Minimum and maximum time beyond a poll's wait after which the poll is overdue. */
 const OVERDUE_MS = { least: 1000, most: 8000 };
 const OPERATION = "group.poll";
 
@@ -41,7 +41,7 @@ export interface PollRequest {
   readonly visibilityMs: number;
   readonly consumer: string | undefined;
   readonly reclaim: boolean;
-  /** Deliveries that the broker should allow; absent or infinite: its own limit. */
+  /** Maximum deliveries per record; if absent or infinite, the broker's own limit applies. */
   readonly maxAttempts?: number;
   /** Set by a worker, which reports when its handlers start (spec/jobs.md §4). */
   readonly worker?:
@@ -59,11 +59,11 @@ export interface PollRequest {
 /** The result of a poll. */
 export interface PollAnswer {
   readonly records: readonly GroupRecord[];
-  /** The earliest that they can have been claimed, on the monotonic clock. */
+  /** The earliest time at which the records can have been claimed, on the monotonic clock. */
   readonly claimedAtMs: number;
   /** When the claims expire, on the monotonic clock, if the broker reported it. */
   readonly lapsesMs: number | undefined;
-  /** Id of the log that they were claimed from, if the broker reported it. */
+  /** Id of the log that the records were claimed from, if the broker reported it. */
   readonly logId: string | undefined;
   /** The group has limits or priorities; `undefined` if the broker does not support jobs. */
   readonly isLimited: boolean | undefined;
@@ -79,9 +79,15 @@ export class Polls {
   readonly #shared: GroupStreams;
   /** Whether the last poll of a shard returned records; absent before its first response. */
   readonly #brought = new WeakMap<GroupScope, Map<number, boolean>>();
-  /** Polls whose answer is not overdue yet. A timer for each would cost a tenth of a poll. */
+  /**
+   * Polls that are not overdue yet. They are swept, because a timer per poll would add a tenth to
+   * its cost.
+   */
   readonly #awaited = new Set<{ readonly dueMs: number; late(): void }>();
-  /** Grows on late responses and shrinks on timely ones, so a slow broker is not taken for dead. */
+  /**
+   * Time beyond its wait until a poll is overdue. It grows on late responses and shrinks on timely
+   * ones, so that a slow broker is not mistaken for a dead one.
+   */
   #toleranceMs = OVERDUE_MS.least;
 
   /** Records that arrive too late are released through `settles`. */
@@ -141,8 +147,8 @@ export class Polls {
 
   /**
    * Fast path: polls on the shared stream without waiting, if records are likely. On `null` the
-   * caller takes the normal path, which also reports errors. A group's first poll never goes here,
-   * because a permission error would end the stream for other groups.
+   * caller takes the normal path, which also reports errors. A group's first poll never takes this
+   * path, because a permission error would end the stream for other groups.
    */
   async #askAtOnce(request: PollRequest): Promise<PollAnswer | null> {
     const { scope, shard, waitMs } = request;
@@ -181,7 +187,10 @@ export class Polls {
     shards.set(shard, records.length > 0);
   }
 
-  /** A response cannot have been in flight for longer than the connection's idle timeout. */
+  /**
+   * Builds a poll's result. The claim time assumes that no response is in flight for longer than
+   * the connection's idle timeout.
+   */
   #answerOf(answer: GroupRecordsMessage, sentAtMs: number): PollAnswer {
     const { records, visible_ms, log_id: logId, limited: isLimited, token } = answer;
     const leftAtMs = monotonicMs() - this.#context.core.settings.idleTimeoutMs;
@@ -270,7 +279,7 @@ function pollMessage(
 ): GroupPollMessage {
   const { scope, shard, maxRecords, waitMs, visibilityMs, consumer, reclaim } = request;
   const { maxAttempts = Infinity, worker } = request;
-  // Without spreads, which cost as much as encoding it.
+  // Avoid object spreads, which would cost as much as encoding the message.
   return {
     type: "group_poll",
     tenant_id: scope.tenant,

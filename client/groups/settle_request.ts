@@ -21,7 +21,7 @@ export interface Delivery {
   readonly shard: number;
   readonly offset: bigint;
   readonly attempts: number;
-  /** Id of the log that it was claimed from, if the broker reported it. */
+  /** Id of the log that the record was claimed from, if the broker reported it. */
   readonly logId?: string | undefined;
   /** Fencing token of a worker's claim. */
   readonly token?: number | undefined;
@@ -30,7 +30,7 @@ export interface Delivery {
 /** Why a delivery failed. */
 export interface Why {
   readonly reason?: string | undefined;
-  /** With stack and causes. */
+  /** The full error text, with stack trace and causes. */
   readonly detail?: string | undefined;
 }
 
@@ -47,7 +47,7 @@ export function ackRequest(
     feature: "consumerGroup",
     answer: "cache_ok",
     doneBefore: null,
-    // Without spreads, which cost as much as encoding it.
+    // Avoid object spreads, which would cost as much as encoding the message.
     message: (request_id) =>
       ({
         type: "group_ack",

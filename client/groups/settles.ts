@@ -19,7 +19,7 @@ interface FirstFailure {
   readonly broker: Broker;
 }
 
-/** Sends the settle requests of all groups. */
+/** Sends the requests that settle (ack, nack or dead-letter) claims, for all groups. */
 export class Settles {
   readonly #context: LeaderContext;
   readonly #streams: GroupStreams;
@@ -62,7 +62,7 @@ export class Settles {
     }
   }
 
-  /** Resolves once everything is settled. */
+  /** Resolves once no request is pending. */
   drained(): Promise<void> {
     if (this.#unanswered === 0) return Promise.resolve();
     return new Promise((resolve) => this.#idle.push(resolve));

@@ -7,35 +7,35 @@ import type { CallOptions } from "../types.ts";
 export interface InspectOptions extends CallOptions {
   /** Address of the broker to ask, as `host:port`; default: the entry broker. */
   readonly broker?: string;
-  /** Any tenant; default: the client's for a shard, all for subscriptions. */
+  /** The tenant to inspect. Default: the client's for a shard, all tenants for subscriptions. */
   readonly tenant?: string;
-  /** Default: the client's for a shard, all for subscriptions. */
+  /** The namespace to inspect. Default: the client's for a shard, all for subscriptions. */
   readonly namespace?: string;
 }
 
 /** Filters for subscriptions; an omitted filter matches all. */
 export interface InspectSubscriptionsOptions extends InspectOptions {
-  /** Name of their stream. */
+  /** Only subscriptions to this stream. */
   readonly stream?: string;
-  /** Index of their shard. */
+  /** Only subscriptions to this shard. */
   readonly shard?: number;
-  /** Subject of their token. */
+  /** Only subscriptions whose token has this subject. */
   readonly principal?: string;
-  /** Only those that have lost events. */
+  /** Only subscriptions that have lost events. */
   readonly dropping?: boolean;
 }
 
 /** A follower's replica, as the leader sees it. */
 export interface InspectedReplica {
-  /** Its broker. */
+  /** The broker that holds the replica. */
   readonly nodeId: string;
   /** `follower`, or `learner` if it does not count towards a quorum. */
   readonly role: string;
   /** `shipping`, `copying`, `stalled` or `halted`. */
   readonly state: string;
-  /** Records that it lacks. */
+  /** Number of records by which the replica trails the leader. */
   readonly lag: bigint | null;
-  /** Why it has stopped replicating. */
+  /** Why the replica has stopped replicating. */
   readonly halted: string | null;
 }
 
@@ -49,9 +49,9 @@ export interface InspectedShard {
   readonly role: string;
   /** The broker's phase as leader; `active` when healthy. */
   readonly phase: string;
-  /** Whether it serves the shard to clients. */
+  /** Whether the broker serves the shard to clients. */
   readonly serving: boolean;
-  /** Short code for why it is not serving. */
+  /** Short code for why the broker is not serving the shard. */
   readonly reason: string | null;
   /** Human-readable explanation of `reason`. */
   readonly detail: string | null;
@@ -59,7 +59,7 @@ export interface InspectedShard {
   readonly leader: string | null;
   /** The shard's generation, according to this broker. */
   readonly generation: bigint | null;
-  /** Offset of its next record. */
+  /** Offset of the shard's next record. */
   readonly tail: bigint | null;
   /** One past the last record known to be committed. */
   readonly committed: bigint | null;
@@ -67,7 +67,7 @@ export interface InspectedShard {
   readonly copies: readonly InspectedReplica[];
   /** Oldest retained offset of a durable stream's shard; absent if not reported. */
   readonly oldest?: bigint;
-  /** Bytes of its retained records on this broker's disk; absent if not reported. */
+  /** Bytes of the shard's retained records on this broker's disk; absent if not reported. */
   readonly storedBytes?: number;
 }
 
@@ -85,19 +85,19 @@ export interface InspectedSubscription {
   readonly principal: string | null;
   /** The subscriber's remote address. */
   readonly address: string | null;
-  /** Overflow policy of its queue: `block`, `drop_new` or `drop_old`. */
+  /** Overflow policy of the subscriber's queue: `block`, `drop_new` or `drop_old`. */
   readonly policy: string;
-  /** Batches in its queue. */
+  /** Batches in the subscriber's queue. */
   readonly depth: number;
   /** Queue capacity in batches. */
   readonly capacity: number;
-  /** Events that it has lost. */
+  /** Number of events that the subscriber has lost. */
   readonly dropped: bigint;
-  /** Offset of the last event that was sent to it; `null`: none was. */
+  /** Offset of the last event sent to the subscriber; `null` if none was sent. */
   readonly position: bigint | null;
   /** Offset of the shard's next record. */
   readonly tail: bigint;
-  /** Milliseconds since it began. */
+  /** Milliseconds since the subscription began. */
   readonly ageMs: number;
 }
 
@@ -105,15 +105,18 @@ export interface InspectedSubscription {
 export interface InspectedConnection {
   /** The client's remote address. */
   readonly address: string;
-  /** Tenant of its latest token. */
+  /** Tenant of the connection's latest token. */
   readonly tenant: string;
-  /** Subject of its latest token. */
+  /** Subject of the connection's latest token. */
   readonly principal: string;
-  /** Milliseconds since it was accepted. */
+  /** Milliseconds since the broker accepted the connection. */
   readonly ageMs: number;
-  /** Its open subscriptions and cache watches. */
+  /** Number of open subscriptions and cache watches. */
   readonly subscriptions: number;
-  /** The last 32 queues or groups that it has polled, each with the time since its latest poll. */
+  /**
+   * The last 32 queues or groups polled on this connection, each with the time since its latest
+   * poll.
+   */
   readonly groups: readonly {
     readonly namespace: string;
     readonly stream: string;
@@ -132,7 +135,10 @@ export interface InspectBrokerOptions extends Omit<InspectOptions, "tenant" | "n
 export interface InspectedBroker {
   /** The broker that answered; empty outside a cluster. */
   readonly nodeId: string;
-  /** Milliseconds since it started. Divide the change of a count by the change of this. */
+  /**
+   * Milliseconds since the broker started. For a rate, divide a counter's change by the change of
+   * this value.
+   */
   readonly uptimeMs: number;
   /** Records that clients published. */
   readonly published: number;
@@ -148,17 +154,17 @@ export interface InspectedBroker {
   readonly failedLogs: number;
   /** Logs in which corruption was found. */
   readonly damagedLogs: number;
-  /** The file system of its data directory; `null` if it has none or cannot measure it. */
+  /** The file system of the data directory; `null` if there is none or it cannot be measured. */
   readonly disk: { readonly bytes: number; readonly freeBytes: number } | null;
-  /** Its certificate that expires first; `null` if not reported. */
+  /** The broker's certificate that expires first; `null` if not reported. */
   readonly certificate: { readonly listener: string; readonly expiresAt: Date } | null;
-  /** Its release; absent if not reported. */
+  /** The broker's release version; absent if not reported. */
   readonly version?: string;
-  /** Resident memory of its process; absent if not reported. */
+  /** Resident memory of the broker's process; absent if not reported. */
   readonly memoryBytes?: number;
   /** Open client connections; absent if not reported. */
   readonly connectionCount?: number;
-  /** On request, as many connections as fit into a response, consumers first. */
+  /** The client connections, if requested: as many as fit in one response, consumers first. */
   readonly connections?: readonly InspectedConnection[];
 }
 

@@ -3,14 +3,14 @@
 
 import { InvalidArgumentError } from "../errors/classes.ts";
 
-/** Port of a broker's client listener unless an address says otherwise. */
+/** Default port of a broker's client listener. */
 export const DEFAULT_PORT = 5000;
 
 const WEBSOCKET_SCHEME = /^wss?:\/\//i;
 
 /** A parsed broker address. */
 export interface BrokerAddress {
-  /** Name or IP literal, an IPv6 one without brackets. */
+  /** Host name or IP literal; an IPv6 literal has no brackets. */
   readonly host: string;
   /** Port, 1 to 65535. */
   readonly port: number;

@@ -1,11 +1,11 @@
-// Broker addresses as users and brokers write them (spec/client.md §3, trap 13 of §23). What is no
-// address is refused before anything is dialled.
+// Parsing of broker addresses as users and brokers write them (spec/client.md §3, trap 13 of §23).
+// Invalid addresses are rejected before anything is dialled.
 
 import { assertEquals, assertThrows } from "@std/assert";
 import { InvalidArgumentError } from "../errors/classes.ts";
 import { isIpLiteral, parseAddress, parseAddresses, parseAdvertisedAddress } from "./address.ts";
 
-Deno.test("addresses in all their forms", () => {
+Deno.test("every supported address form is parsed", () => {
   const cases: [string, string, number, string][] = [
     ["host:1", "host", 1, "host:1"],
     ["host", "host", 5000, "host:5000"],

@@ -22,7 +22,7 @@ export class ByteBudget {
     this.#limit = limitBytes;
   }
 
-  /** Bytes taken now. */
+  /** Bytes currently in use. */
   get usedBytes(): number {
     return this.#used;
   }
@@ -46,7 +46,7 @@ export class ByteBudget {
     return true;
   }
 
-  /** Gives bytes back. */
+  /** Returns bytes to the budget. */
   release(bytes: number): void {
     this.#used -= bytes;
     if (this.#head < this.#waiting.length) this.#admit();

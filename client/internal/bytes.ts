@@ -12,7 +12,8 @@ const decoder = new TextDecoder();
 export function toBytes(value: BytesLike, operation: string): Uint8Array {
   if (value instanceof Uint8Array) return value;
   if (typeof value === "string") return encoder.encode(value);
-  // By tag: under jsdom, Node's `Buffer` and `TextEncoder` belong to another realm.
+  // Check the tag instead of `instanceof`: under jsdom, Node's `Buffer` and `TextEncoder` belong to
+  // another realm.
   const tag = Object.prototype.toString.call(value);
   if (tag === "[object ArrayBuffer]") return new Uint8Array(value);
   if (tag === "[object Uint8Array]") return value as unknown as Uint8Array;

@@ -44,7 +44,7 @@ export class Deque<T> {
     return true;
   }
 
-  /** Takes everything. */
+  /** Removes and returns all items. */
   takeAll(): T[] {
     const all = this.#items.slice(this.#head) as T[];
     this.#items = [];

@@ -1,5 +1,5 @@
 // Defers work to the end of the current turn. It uses a promise, because the fake timers of test
-// runners replace `queueMicrotask`, and a request would then never leave.
+// runners replace `queueMicrotask`, and a request would then never be sent.
 
 const RESOLVED = Promise.resolve();
 

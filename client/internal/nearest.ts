@@ -21,7 +21,7 @@ export function didYouMean(name: string, known: Iterable<string>): string {
   return guess === null ? "" : `; did you mean ${guess}?`;
 }
 
-/** Insertions, deletions and replacements between two names. */
+/** The Levenshtein distance between two names. */
 function editDistance(from: string, to: string): number {
   let previous = Array.from({ length: to.length + 1 }, (_, index) => index);
   for (let row = 1; row <= from.length; row++) {

@@ -27,7 +27,7 @@ export class NumberedQueue<T> {
     this.#size++;
   }
 
-  /** Takes the item with a number; `undefined` when it is not there (any more). */
+  /** Removes and returns the item with this number; `undefined` if it is absent. */
   take(number: number): T | undefined {
     const at = number - this.#first;
     const item = this.#items[at];
@@ -38,7 +38,7 @@ export class NumberedQueue<T> {
     return item;
   }
 
-  /** Takes everything, in order. */
+  /** Removes and returns all items, in order. */
   takeAll(): T[] {
     const all = [...this];
     this.#first = this.next;

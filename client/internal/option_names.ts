@@ -45,7 +45,8 @@ export class OptionNames {
 
 /** Emits a process warning about API misuse; used when there is no logger. */
 export function printWarning(message: string): void {
-  // Not imported: the admin client also runs in browsers, which have no `process`.
+  // Use the global instead of an import: the admin client also runs in browsers, which have no
+  // `process`.
   const runtime = globalThis as { process?: { emitWarning?(text: string, type: string): void } };
   runtime.process?.emitWarning?.(message, "FelixWarning");
 }

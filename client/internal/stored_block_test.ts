@@ -1,4 +1,5 @@
-// The stamp in the first header of a Kafka producer's record.
+// Decoding of the metadata (stamp) that the broker puts in the first header of a Kafka producer's
+// record.
 
 import { encodeRecordBlock } from "@felix/wire";
 import { assertEquals } from "@std/assert";
@@ -12,7 +13,7 @@ function stamped(flags: number, timeMs: bigint, ...bitmap: number[]) {
   return storedBlock(encodeRecordBlock({ headers: [{ name: "felix.kafka", value }, OWN] }));
 }
 
-Deno.test("a Kafka stamp is hidden, and gives the producer's time and a null value", () => {
+Deno.test("the Kafka stamp header is hidden and decoded into producerTime and isNull", () => {
   const { headers, producerTime, isNull } = stamped(1, 1_700_000_000_123n, 1);
   assertEquals(headers.map(({ name }) => name), ["a"]);
   assertEquals([producerTime, isNull], [new Date(1_700_000_000_123), true]);

@@ -6,7 +6,7 @@ import { startTimeout } from "./timeout.ts";
 const fired = (delayMs: number, stepMs?: number): Promise<void> =>
   new Promise((resolve) => startTimeout(resolve, delayMs, undefined, stepMs));
 
-Deno.test("a time limit of weeks does not end at once", async () => {
+Deno.test("a timeout of several weeks does not fire immediately", async () => {
   let ended = 0;
   const stops = [2 ** 31, 2 ** 32 + 1, Number.MAX_SAFE_INTEGER, Infinity].map((delayMs) =>
     startTimeout(() => ended++, delayMs)

@@ -2,7 +2,7 @@
 // more than its bytes. A value that the application retains pins at most one buffer.
 
 const SLAB_BYTES = 8 * 1024;
-/** From this size on a value gets a buffer of its own; applications may rely on `value.buffer`. */
+/** Values of at least this size get their own buffer; applications may rely on `value.buffer`. */
 const OWN_BYTES = 1024;
 
 /** A bump allocator; memory is never reused. */
@@ -10,7 +10,7 @@ export class ValueSlab {
   #buffer: Uint8Array<ArrayBuffer> = new Uint8Array(0);
   #used = 0;
 
-  /** Exactly `bytes` bytes. */
+  /** Allocates exactly `bytes` bytes. */
   take(bytes: number): Uint8Array<ArrayBuffer> {
     if (bytes >= OWN_BYTES) return new Uint8Array(bytes);
     if (this.#used + bytes > this.#buffer.length) {

@@ -1,5 +1,5 @@
-// Requests that cross from a parent to its children's queue and back (spec/jobs.md §8). Brokers
-// never talk to each other about jobs, so clients send these.
+// Requests between a parent job's queue and its children's queue (spec/jobs.md §8). Brokers never
+// talk to each other about jobs, so clients send these.
 
 import { JOB_LIMITS } from "@felix/wire";
 import { NotFoundError } from "../errors/classes.ts";
@@ -10,15 +10,15 @@ import type { Jobs } from "./jobs.ts";
 import { QueueLink } from "./queue_link.ts";
 import { childId, type ChildSet, decodeSteps } from "./step_format.ts";
 
-/** Requests that one call has in flight. */
+/** Maximum concurrent requests per call. */
 const IN_FLIGHT = 16;
-/** Released ids stay taken for this long, which outlasts every retry of their add. */
+/** Released child ids stay reserved for this long, which outlasts every retry of their add. */
 const RELEASED_MS = 300_000;
 
-/** A number of wake-ups that ends any wait for children. */
+/** A wake-up count large enough to end any parent's wait for its children. */
 export const ALL_WAKES = 2 ** 30;
 
-/** Calls `ask` with the indexes of up to `size` children of one shard, until all had their turn. */
+/** Splits the children into per-shard batches of up to `size` indexes and calls `ask` for each. */
 export async function childBatches(
   { count, shards }: ChildSet,
   size: number,
@@ -44,7 +44,7 @@ export async function childBatches(
   }));
 }
 
-/** Keeps the ids and outcomes of children for `holdMs`; `null` releases them. */
+/** Retains the ids and outcomes of children for `holdMs`; `null` releases them. */
 export function holdChildren(link: QueueLink, set: ChildSet, holdMs: number | null): Promise<void> {
   return childBatches(set, JOB_LIMITS.batch, (shard, indexes) => {
     const ids = indexes.map((index) => childId(set, index));
@@ -52,7 +52,7 @@ export function holdChildren(link: QueueLink, set: ChildSet, holdMs: number | nu
   });
 }
 
-/** Cancels the unfinished children that the stored steps of a cancelled job name. */
+/** Cancels the unfinished children listed in the stored steps of a cancelled job. */
 export async function cancelChildrenIn(
   jobs: Jobs,
   steps: readonly Uint8Array[] | undefined,
@@ -84,7 +84,10 @@ export async function cancelChildren(
   }
 }
 
-/** Wakes parents; the wake-ups of one parent share a request while another is in flight. */
+/**
+ * Wakes parent jobs. While a request for a parent is in flight, its further wake-ups are merged
+ * into one request.
+ */
 export class ParentWakes {
   readonly #jobs: Jobs;
   readonly #parents = new Map<string, { count: number; sent: Promise<void> }>();
@@ -93,7 +96,10 @@ export class ParentWakes {
     this.#jobs = jobs;
   }
 
-  /** Resolves when the wake-ups were sent, or have failed: the parent's timer covers that. */
+  /**
+   * Resolves once the wake-ups were sent or have failed. After a failure, the parent's own timer
+   * wakes it.
+   */
   wake(parent: ParentPlace, count: number): Promise<void> {
     const key = JSON.stringify(parent);
     const known = this.#parents.get(key);

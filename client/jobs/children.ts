@@ -1,6 +1,6 @@
 // One `job.children` call (spec/jobs.md §8). Each run of the parent continues from the entries that
 // earlier runs have stored. Rules: the children's ids are stored before any is added, and stay
-// taken until their results are stored, so each child is added once.
+// reserved until their results are stored, so each child is added once.
 
 import { JOB_LIMITS, type JobEntry } from "@felix/wire";
 import { StaleClaimError } from "../errors/classes.ts";
@@ -18,17 +18,17 @@ import type { ChildOptions } from "./queue_types.ts";
 
 const OPERATION = "job.children";
 const DAY_MS = 86_400_000;
-/** How long children keep their ids and outcomes, and when a waiting parent renews that. */
+/** How long the children's ids and outcomes are retained, and when a waiting parent renews that. */
 const HOLD = { forMs: 30 * DAY_MS, renewAfterMs: 7 * DAY_MS };
 /** A parent checks for lost wake-ups after a quarter of its wait so far, within these bounds. */
 const RECHECK_MS = { min: 15_000, max: 3_600_000 };
-/** Bytes of children that are added at a time. */
+/** Maximum bytes of child jobs added in one batch. */
 const ADD_BYTES = 8 * 1024 * 1024;
 
 /** Maximum children of one call. */
 export const MAX_CHILDREN = 100_000;
 
-/** What a parent needs of the queue handle of its children. */
+/** The methods that a parent job needs from its children's queue handle. */
 export interface ChildQueue<Input> {
   /** Asynchronous, so that a handle with `create` creates its queue first. */
   link(): Promise<QueueLink>;
@@ -40,7 +40,7 @@ export interface ChildQueue<Input> {
   ): Promise<RoutedJob[]>;
 }
 
-/** The parent, and what it asks for. */
+/** The parent job and the arguments of its `job.children` call. */
 export interface ChildrenCall {
   readonly name: string;
   readonly parent: { readonly link: QueueLink; readonly job: WorkerJob };
@@ -76,7 +76,7 @@ export async function runChildren(call: ChildrenCall): Promise<ChildrenState> {
 
   if (last("results") === undefined) {
     const { kind, failure } = last("failed", "uncaught", "retried") ?? {};
-    // The handler may have acted on the failure, so every run has to see the same.
+    // The handler may have acted on the failure, so every later run must see the same failure.
     if (failure !== undefined) return { failure, set };
     const results = await store.retrying(() => readResults(call, set, kind === "uncaught"));
     if (!(results instanceof Map)) {
@@ -101,7 +101,10 @@ export async function runChildren(call: ChildrenCall): Promise<ChildrenState> {
   return { results: splitResults(last("results")!.data!) };
 }
 
-/** `all`: no earlier run has added any, so every wake-up is still to come. */
+/**
+ * Adds the children. Returns `all` if no earlier run added any, so that every child's wake-up is
+ * still to come.
+ */
 async function add(call: ChildrenCall, planned: ChildSet | undefined): Promise<"all" | "some"> {
   const { name, store, link, link: { scope }, parent } = call;
   const jobs = await call.jobs();
@@ -125,7 +128,7 @@ async function add(call: ChildrenCall, planned: ChildSet | undefined): Promise<"
     }
     await store.save({ kind: "added", name });
   } catch (error) {
-    // A cancel of the parent has missed the children that were added after it.
+    // If the parent was cancelled meanwhile, the cancel missed the children added after it.
     if (error instanceof StaleClaimError && await isCancelled(parent)) {
       await cancelChildren(link.jobs, set, {});
     }
@@ -160,7 +163,7 @@ async function readResults(
   const failed = new Map<number, JobEntry | undefined>();
   let bytes = 0;
   await childBatches(set, JOB_LIMITS.waitBatch, async (shard, indexes) => {
-    // A response holds a limited size of results, so the others are asked for again.
+    // A response limits the total size of its results, so request the remaining ones again.
     for (let open = indexes, isCut = true; isCut && open.length > 0;) {
       const body = { offsets: [], ids: open.map((index) => childId(set, index)), wait_ms: 0 };
       const { ended, jobs, unknown } = await link.ask(shard, "deno.job_wait", body, {});

@@ -1,4 +1,5 @@
-// A publish with `delayMs`: its records become delayed jobs that no group is made for.
+// A publish with `delayMs`: its records are stored as delayed jobs, without creating a consumer
+// group.
 
 import type { PublishOptions, PublishResult } from "../publish/publish_options.ts";
 import type { RecordBlocks } from "../publish/record_blocks.ts";

@@ -1,5 +1,5 @@
 // Claims without a worker, for callers that keep no state between calls (spec/jobs.md §7). Rules: a
-// claim uses an attempt as soon as it is returned; its receipt holds all that is needed to settle
+// claim uses an attempt as soon as it is returned; its receipt holds everything needed to settle
 // it, from any client.
 
 import { JOB_LIMITS } from "@felix/wire";
@@ -22,12 +22,12 @@ const DEFAULT_VISIBILITY_MS = 30_000;
 const DEFAULT_BACKOFF_MS = 1000;
 
 interface Receipt extends Delivery {
-  /** Unix time at which the job's `attemptTimeoutMs` has passed. */
+  /** Unix time in milliseconds at which the job's `attemptTimeoutMs` expires. */
   readonly deadlineMs: number | null;
   readonly meta: JobMeta;
 }
 
-/** Claims jobs, waiting for the first. */
+/** Claims up to `max` jobs, waiting until at least one is available or the wait ends. */
 export async function claimJobs<Data, Result>(
   link: QueueLink,
   options: types.ClaimOptions,
@@ -73,7 +73,7 @@ async function start<Data, Result>(
   });
 }
 
-/** Settles the claim that a receipt names. */
+/** Settles the claim that a receipt identifies. */
 export class FelixJobClaim<Result> implements types.JobClaim<Result> {
   readonly #link: QueueLink;
   readonly #held: Receipt;
@@ -98,7 +98,7 @@ export class FelixJobClaim<Result> implements types.JobClaim<Result> {
     const bytes = result === undefined
       ? undefined
       : encode(this.#link.codec, result, "claim.complete");
-    // Work that has succeeded is not failed by its result.
+    // An oversized result must not fail a job that succeeded, so complete the job without it.
     if ((bytes?.length ?? 0) > JOB_LIMITS.resultBytes) {
       await this.#claim.complete({ result: undefined, resultError: "it is larger than 64 KiB" });
     } else await this.#claim.ack({ ...options, result: bytes });
@@ -115,7 +115,7 @@ export class FelixJobClaim<Result> implements types.JobClaim<Result> {
     }
     const waitMs = retry ? delayMs ?? await this.#backoffMs(call) : null;
     await this.#claim.fail(waitMs, describeError(error), call).catch((refusal) => {
-      // As for the other outcomes, a job that is already finished stays as it is.
+      // Failing a job that has already finished is a no-op, as with the other outcomes.
       if (retry || refusal.code !== "invalid_request") throw refusal;
     });
     const { shard, offset, meta } = this.#held;
@@ -143,7 +143,7 @@ export class FelixJobClaim<Result> implements types.JobClaim<Result> {
   }
 }
 
-/** JSON in base64url, so that it fits into a URL. */
+/** Encodes a receipt as JSON in base64url, so that it fits into a URL. */
 function toReceipt(fields: readonly unknown[]): string {
   const binary = String.fromCharCode(...new TextEncoder().encode(JSON.stringify(fields)));
   return btoa(binary).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
@@ -167,7 +167,7 @@ function fromReceipt(receipt: string): Receipt {
       };
     }
   } catch {
-    // Refused below.
+    // A malformed receipt is rejected below.
   }
   const message = "this is not the receipt of a claim";
   throw new InvalidArgumentError({ message, operation: "queue.claimed" });

@@ -1,5 +1,5 @@
-// Turns an application's data and options into jobs, and back. Rule: whatever a broker would refuse
-// about one job is refused here, because the jobs of several calls share a request.
+// Converts an application's data and options to jobs, and back. Any job that a broker would reject
+// is rejected here first, because the jobs of several calls share one request.
 
 import { JOB_LIMITS, type JobContent, jobProblem } from "@felix/wire";
 import { fromUtf8, requireText, toBytes } from "../internal/bytes.ts";
@@ -22,7 +22,7 @@ export function refuse(problem: string | null, operation: string): void {
   if (problem !== null) throw new InvalidArgumentError({ message: problem, operation });
 }
 
-/** A whole number in a range. @throws {InvalidArgumentError} */
+/** Validates that a value is an integer in a range. @throws {InvalidArgumentError} */
 export function whole(
   value: number,
   name: string,
@@ -41,7 +41,7 @@ export function textOf(
 ): string | undefined {
   if (value === undefined) return undefined;
   if (typeof value === "bigint" || Number.isSafeInteger(value)) return String(value);
-  // A rounded number could name another job.
+  // An unsafe number may have been rounded, and could then identify another job.
   if (typeof value === "number") {
     refuse(`${name} must be text or a safe integer, not ${value}`, operation);
   }
@@ -59,7 +59,7 @@ export function encode(codec: JobCodec, value: unknown, operation: string): Uint
   try {
     const encoded = codec.encode(value);
     if (typeof encoded === "string") {
-      // Enough for ASCII, which most JSON is.
+      // One byte per character is enough for ASCII, and most JSON is ASCII.
       const bytes = slab.take(encoded.length);
       if (encoder.encodeInto(encoded, bytes).read === encoded.length) return bytes;
     }
@@ -116,7 +116,7 @@ export function validateStored(
   if (result.issues) return explain(result);
 }
 
-/** A job as it is sent. A delayed one without an id gets one from `newId`. */
+/** Builds a job in its wire format. A delayed job without an id gets one from `newId`. */
 export function contentOf(
   payload: Uint8Array,
   block: Uint8Array | undefined,
@@ -132,7 +132,7 @@ export function contentOf(
   if (attempts !== undefined) job.attempts = whole(attempts, "attempts", 1, 0xffff, operation);
   if (dedupeMs !== undefined) job.dedupe_ms = milliseconds(dedupeMs, "dedupeMs", operation);
   if (at !== undefined) job.at_ms = milliseconds(at?.valueOf(), "at", operation);
-  // A delay that was computed from a deadline may have run out.
+  // A delay that was computed from a deadline may be negative.
   if (Number.isFinite(delayMs)) delayMs = Math.max(delayMs!, 0);
   if (delayMs !== undefined && (delayMs !== 0 || replace)) {
     job.delay_ms = milliseconds(delayMs, "delayMs", operation);

@@ -1,6 +1,6 @@
-// A reference to one job. An id alone does not tell the shard, which a key may have chosen, so such
-// a reference asks every shard. Rule: once it has found its job, it names that one, even if the id
-// is used again.
+// A reference to one job. An id alone does not determine the shard, because the job may have been
+// routed by key, so a lookup by id queries every shard. Once a handle has found its job, it keeps
+// referring to that job, even if the id is reused.
 
 import type { JobChangedMessage, JobGetMessage } from "@felix/wire";
 import { decodeRecordBlock, type JobEntry, POSITION_ID } from "@felix/wire";
@@ -21,7 +21,9 @@ import { childId, decodeProgress, decodeSteps, logLinesOf, type StepEntry } from
 
 /** The pause after a failed wait. */
 const RETRY_MS = 250;
-/** `follow` sees progress and the end at once, and other changes of state within this time. */
+/**
+ * `follow` sees progress and the job's end immediately, and other state changes within this time.
+ */
 const FOLLOW_MS = 1000;
 /** The `ref` of a job that has no offset: shard, nonce and id. */
 const TIMER_REF = /^(\d{1,4})@~([0-9a-f]{8})~(.+)$/s;
@@ -91,7 +93,7 @@ export function infoOf<Data, Result>(
   };
 }
 
-/** One item for each name, in the order in which they were first stored. */
+/** Builds one `JobStep` per step name, in the order in which the steps were first stored. */
 function stepsOf(codec: JobCodec, entries: readonly StepEntry[]): JobStep[] {
   const steps = new Map<string, JobStep>();
   for (const { kind, name, at: atMs, until, children, data } of entries) {
@@ -119,7 +121,10 @@ function stepsOf(codec: JobCodec, entries: readonly StepEntry[]): JobStep[] {
   return [...steps.values()];
 }
 
-/** The job's record was lost in a failover, or its queue was recreated: the job is unknown. */
+/**
+ * Maps `StaleClaimError` to `undefined` (unknown job): the job's record was lost in a failover, or
+ * its queue was recreated.
+ */
 function ifGone(error: unknown): undefined {
   if (!(error instanceof StaleClaimError)) throw error;
   return undefined;
@@ -139,7 +144,10 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result> {
   #reference: JobReference;
   readonly #followsId: boolean;
 
-  /** Needs an id or a `ref`, a place, or both. `followsId`: a replacement is the same job. */
+  /**
+   * Requires `id` (an id or a `ref`), `placed`, or both. With `followsId`, a job that replaces this
+   * one under the same id counts as the same job.
+   */
   constructor(link: QueueLink, id: string | undefined, placed?: PlacedJob, followsId = false) {
     const parsed = placed === undefined ? POSITION_ID.exec(id!) ?? TIMER_REF.exec(id!) : null;
     const [, shard, number, name] = parsed ?? [];
@@ -249,7 +257,7 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result> {
     return await this.#link.ask(this.#shard!, type, body, options).catch(ifGone);
   }
 
-  /** From now on it names the job that a broker has described. */
+  /** Pins this handle to the job that a broker returned, in case the id is reused later. */
   #pin({ offset, nonce }: Pick<JobEntry, "offset" | "nonce">, evenIfDelayed: boolean): void {
     if ("offset" in this.#reference) return;
     if (offset !== undefined) this.#reference = { offset };
@@ -262,7 +270,7 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result> {
     return this.#outlasting(guard, () => this.#find(ask, { signal: guard.signal }));
   }
 
-  /** Repeats `ask` until a broker responds. */
+  /** Retries `ask` after transient failures until a broker responds. */
   async #outlasting<Answer>(guard: CallGuard, ask: () => Promise<Answer>): Promise<Answer> {
     for (;;) {
       try {

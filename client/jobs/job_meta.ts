@@ -8,7 +8,7 @@ import type { JobBackoff, JobFields, JobName } from "./queue_types.ts";
 /** Name of the header. */
 export const META_HEADER = "felix-job";
 
-/** Where the parent of a child job is. */
+/** The location of a child job's parent. */
 export interface ParentPlace {
   readonly namespace: string;
   readonly queue: string;
@@ -27,7 +27,7 @@ export interface JobMeta {
 
 const NO_META: JobMeta = {};
 
-/** The header's value; `null`: the job needs none. @throws {InvalidArgumentError} */
+/** Encodes the header's value; `null` if the job needs no header. @throws {InvalidArgumentError} */
 export function metaText(
   { name, attemptTimeoutMs: timeoutMs, backoff }: JobFields<JobName>,
   parent: ParentPlace | undefined,

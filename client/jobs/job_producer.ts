@@ -1,5 +1,5 @@
-// Sends the jobs of one client to one shard. Rule: one request is in flight, and a retry repeats
-// its sequence, so jobs arrive once and in order. What is added meanwhile shares the next request.
+// Sends the jobs of one client to one shard. Only one request is in flight, and a retry reuses its
+// sequence number, so jobs arrive once and in order. Jobs added meanwhile share the next request.
 
 import { JOB_LIMITS, type JobAddedMessage, type JobContent, type JobReceipt } from "@felix/wire";
 import { Deque } from "../internal/deque.ts";
@@ -10,17 +10,17 @@ import type { Groups } from "../groups/groups.ts";
 import { microtask } from "../internal/microtask.ts";
 import type { StreamRouting } from "../types.ts";
 
-/** A request is closed at this size; one job may be larger. */
+/** Maximum bytes of jobs per request; a single job may be larger. */
 const REQUEST_BYTES = 512 * 1024;
-/** A broker remembers a request for a minute, so no retry may come later. */
+/** A broker deduplicates a request for one minute, so retries must stop before that. */
 const MAX_RETRY_MS = 45_000;
 
-/** Receives what becomes of the jobs of one call. */
+/** Receives the outcome of the jobs of one add call. */
 export interface AddCall {
   readonly operation: string;
-  /** Once it is over, its remaining jobs are not sent. */
+  /** Whether the call has failed or was cancelled; its remaining jobs are then not sent. */
   readonly isOver: boolean;
-  /** Whether any of its jobs has gone into a request. */
+  /** Whether any of the call's jobs was included in a request. */
   isSent: boolean;
   added(index: number, receipt: JobReceipt, logId: string | undefined): void;
   fail(error: unknown): void;
@@ -54,7 +54,7 @@ export class JobProducer {
   #sequence = 0;
   #isRunning = false;
 
-  /** An empty `scope.group` asks retention to wait for no group. */
+  /** With an empty `scope.group`, retention does not wait for any group to consume the jobs. */
   constructor(groups: Groups, scope: GroupScope, shard: number, routing: StreamRouting) {
     this.#routing = routing;
     this.#groups = groups;
@@ -75,7 +75,10 @@ export class JobProducer {
     this.#isRunning = false;
   }
 
-  /** A refused request is halved until only the calls that caused the refusal fail. */
+  /**
+   * Sends a batch. A rejected batch is bisected until only the calls that caused the rejection
+   * fail.
+   */
   async #add(batch: readonly Queued[]): Promise<void> {
     const sent = { count: 0 };
     try {
@@ -84,7 +87,8 @@ export class JobProducer {
       batch.forEach(({ call, index }, at) => call.added(index, receipts[at]!, log_id));
     } catch (error) {
       const calls = [...new Set(batch.map(({ call }) => call))];
-      // If it was sent before, that may have added jobs, which a new sequence would add again.
+      // Do not split a request that was sent more than once: an earlier attempt may have added its
+      // jobs, and a new sequence number would add them again.
       if (calls.length === 1 || sent.count !== 1 || !mayConcernOneCall(error)) {
         return calls.forEach((call) => call.fail(error));
       }
@@ -110,7 +114,7 @@ export class JobProducer {
     return batch;
   }
 
-  /** Counts in `sent` how often the request went to a broker that may have applied it. */
+  /** Sends one request. `sent.count` counts the attempts that a broker may have applied. */
   async #send(
     jobs: readonly JobContent[],
     operation: string,
@@ -132,7 +136,8 @@ export class JobProducer {
         answer: "deno.job_added",
         notApplied: () => sent.count--,
         refusedAsFull: () => {
-          // Delayed jobs are written apart from others, so some of several may have been added.
+          // The broker writes delayed jobs separately, so a batch that has some may be partly
+          // added.
           const isPlain = jobs.every((job) =>
             job.delay_ms === undefined && job.at_ms === undefined
           );
@@ -158,7 +163,10 @@ export class JobProducer {
   }
 }
 
-/** Whether a request was refused, with nothing written, for what some of its jobs ask. */
+/**
+ * Whether the broker rejected the request, writing nothing, for a reason that may apply to only
+ * some of its jobs.
+ */
 function mayConcernOneCall(error: unknown): boolean {
   if (!(error instanceof FelixError) || error.detail?.reason === "queue_full") return false;
   return error.code === "limit_exceeded" || error.code === "invalid_request";

@@ -1,5 +1,5 @@
-// Runs a job handler on a group's worker. Rules: a job becomes a dead letter at once if another
-// attempt would end the same way; work that succeeded is never failed.
+// Runs a job handler on a group's worker. A job is dead-lettered immediately if another attempt
+// would fail in the same way. A job whose handler succeeded is never marked as failed.
 
 import { JOB_LIMITS } from "@felix/wire";
 import { ClosedError, TimeoutError } from "../errors/classes.ts";
@@ -18,7 +18,7 @@ import type { Job, JobBackoff, JobSchema, WorkOptions } from "./queue_types.ts";
 import { RunningJob } from "./running_job.ts";
 
 const OPERATION = "queue.work";
-/** How long a worker uses the queue's back-off before it asks again, and waits for the response. */
+/** How long a worker caches the queue's backoff setting, and the timeout for fetching it. */
 const BACKOFF = { maxAgeMs: 5000, timeoutMs: 1000 };
 
 /** Starts a worker. */
@@ -43,7 +43,7 @@ class JobRunner<Data> {
   readonly #options: WorkOptions<Data>;
   readonly #wakes: ParentWakes;
   readonly #failures = new WeakMap<Claim, { job: RunningJob<Data>; isPermanent: boolean }>();
-  /** The reason of a parked job's signal; one for all, since a stack trace is expensive. */
+  /** The abort reason for parked jobs; shared, because creating a stack trace is expensive. */
   readonly #parked = new ClosedError({ message: "the job will run again", operation: OPERATION });
   #queueBackoff = { askedMs: -Infinity, value: Promise.resolve<JobBackoff | undefined>(undefined) };
 
@@ -71,7 +71,7 @@ class JobRunner<Data> {
     let stopTimer: (() => void) | undefined;
     try {
       const data = link.codec.decode(claim.payload) as Data;
-      // A validator that throws has not judged the data, so the job is retried.
+      // If the validator itself throws, the data may still be valid, so the job is retried.
       isPermanent = false;
       const checked = schema && await schema["~standard"].validate(data);
       isPermanent = true;
@@ -151,10 +151,10 @@ class JobRunner<Data> {
     return new AckWith(undefined, reason);
   }
 
-  /** Wakes the parent of a child that has completed or died. */
+  /** Wakes the parent of a child that has completed or was dead-lettered. */
   async #wake(parent: ParentPlace, { shard, offset }: Claim, done: string): Promise<void> {
     if (done === "ack") return await this.#wakes.wake(parent, 1);
-    // Only the broker knows whether a nack was that of the last attempt.
+    // Only the broker knows whether a nack used up the job's last attempt.
     const page = done !== "nack" ? null : await this.#link
       .ask(shard, "deno.job_get", { offset, wait_ms: 0 }, {}).catch(() => null);
     if (done === "deadLetter" || page?.jobs[0]?.state === "dead") {

@@ -1,5 +1,5 @@
-// What all queues of one client share: producers, the memory of unanswered adds, and the streams
-// that wait for results.
+// State shared by all queues of one client: producers, the byte count of unacknowledged adds, and
+// the streams that wait for results.
 
 import { type JobContent, type JobReceipt, shardForKey } from "@felix/wire";
 import { checkTimeout, watchCall } from "../call/call_guard.ts";
@@ -21,22 +21,22 @@ export interface RoutedJob {
   readonly to: number | Uint8Array | null;
 }
 
-/** Where a job went. */
+/** The shard and receipt of an added job. */
 export interface PlacedJob {
   readonly shard: number;
   readonly receipt: JobReceipt;
-  /** The log that it was added to, if the broker reported it. */
+  /** Id of the log that the job was added to, if the broker reported it. */
   readonly logId?: string | undefined;
 }
 
-/** The job machinery of one client. */
+/** The state shared by all job queues of one client. */
 export class Jobs {
   readonly groups: Groups;
   readonly results: ResultWaits = new ResultWaits();
   readonly #producers = new WeakMap<Route, Map<string, JobProducer[]>>();
   readonly #widths = new Map<Route, Promise<number>>();
   readonly #refreshes = new Map<Route, Promise<number>>();
-  /** Of the adds that have no outcome yet. Every job counts, even an empty one. */
+  /** Bytes of the adds that have no outcome yet. Every job counts, even an empty one. */
   #pendingBytes = 0;
   #onDrained: (() => void) | undefined;
   #idPrefix: string | undefined;
@@ -47,10 +47,10 @@ export class Jobs {
     this.groups = groups;
   }
 
-  /** An id that no other job has. */
+  /** Generates a unique job id. */
   readonly newId = (): string => (this.#idPrefix ??= randomName()) + (this.#ids++).toString(36);
 
-  /** The number of shards. Callers continue in the order in which they asked. */
+  /** The shard count. Concurrent callers resume in the order in which they called. */
   width(route: Route): Promise<number> {
     let asked = this.#widths.get(route);
     if (asked !== undefined || route.width !== null) return asked ?? Promise.resolve(route.width!);

@@ -1,5 +1,6 @@
-// The queues of a namespace. Each broker names those on the shards that it leads, and the other
-// leaders. Rule: the counts are those of `queue.counts()`, never of only some shards.
+// Lists the queues of a namespace. Each broker reports the queues on the shards that it leads, and
+// the addresses of the other leaders. Counts come from `queue.counts()`, so they always cover all
+// shards.
 
 import type { QueueEntry } from "@felix/wire";
 import { parseAdvertisedAddress } from "../internal/address.ts";
@@ -9,7 +10,7 @@ import type { Queries } from "../routing/queries.ts";
 import type { CallOptions } from "../types.ts";
 import type { QueueHandle, QueueSummary } from "./queue_types.ts";
 
-/** Queues that are counted at a time. */
+/** Maximum queues whose counts are fetched concurrently. */
 const COUNT_BATCH = 8;
 
 /** The names of the queues, by stream and then by group. @throws {UnsupportedError} */

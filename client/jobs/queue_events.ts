@@ -1,5 +1,6 @@
-// Follows the state changes of a queue's jobs on all its shards (spec/jobs.md §9). Rule: a shard is
-// asked again only when its last page was consumed, and missed changes are reported as a gap.
+// Follows the state changes of a queue's jobs on all its shards (spec/jobs.md §9). A shard's next
+// page is requested only after its previous page was consumed, and missed changes are reported as a
+// gap.
 
 import type { QueueEventPageMessage } from "@felix/wire";
 import { NotFoundError } from "../errors/classes.ts";
@@ -13,7 +14,7 @@ const WAIT_MS = 5000;
 const ANSWER_MS = 10_000;
 const RETRY_MS = 250;
 
-/** Resolves when every shard records changes. */
+/** Subscribes to a queue's events; resolves once every shard is recording state changes. */
 export async function followQueue(link: QueueLink, signal?: AbortSignal): Promise<QueueEvents> {
   const options = signal === undefined ? {} : { signal };
   const pages = await link.askAll("deno.queue_events", { wait_ms: 0 }, options);

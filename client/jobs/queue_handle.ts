@@ -1,5 +1,5 @@
-// A job queue as the application holds it. Handles are cheap: they hold no connection, and a stream
-// that does not exist shows at the first call.
+// The application's handle to a job queue. Handles are cheap and hold no connection; a missing
+// stream is reported by the first call.
 
 import type { JobState as WireJobState, ScheduleEntry } from "@felix/wire";
 import { cronProblem, JOB_LIMITS, jobProblem, nameProblem } from "@felix/wire";
@@ -46,7 +46,7 @@ export const JOB_STATES: readonly types.JobState[] = [
   "cancelled",
   "expired",
 ];
-/** Dead jobs that are retried at a time. */
+/** Maximum dead jobs that are retried concurrently. */
 const RETRY_BATCH = 64;
 
 type NewJob<Data> = types.JobOptions<types.JobName> & { readonly data: Data };
@@ -202,7 +202,7 @@ export class FelixQueue<Data, Result, Input = Data>
     refuse(nameProblem("a schedule's name", name), operation);
     refuse(when && typeof when === "object" ? null : "give { cron } or { everyMs }", operation);
     const { cron, timeZone, everyMs, missed, startAt, endAt, count, overlap, ...rest } = when;
-    // A misspelled time zone would run the job at the wrong hour.
+    // Reject unknown members: with a misspelled `timeZone`, the job would run at the wrong hour.
     for (const other in rest) {
       const members = "cron, timeZone, everyMs, missed, startAt, endAt, count and overlap";
       refuse(`a rule has ${members}, not ${other}`, operation);
@@ -237,7 +237,7 @@ export class FelixQueue<Data, Result, Input = Data>
       link.scope.route.shardOf(routingKey(textOf(key, "key", operation) ?? name, operation)!) ?? 0;
     const type = Object.keys(bounds).length > 0 ? "deno.schedule_set" : "deno.schedule_put";
     await link.ask(own, type, { name, rule, job }, options);
-    // With another key it may have been on another shard.
+    // An earlier version of the schedule with another key may be on another shard; delete it.
     const others = shards.filter((shard) => shard !== own);
     await Promise.all(others.map((at) => link.ask(at, "deno.schedule_delete", { name }, options)));
   }
@@ -293,11 +293,11 @@ export class FelixQueue<Data, Result, Input = Data>
     return await configure(this.#link, change, false, options);
   }
 
-  /** Gives the queue a retention, unless it has one. */
+  /** Sets the queue's retention, unless it is already set. */
   async ensureRetention(retention: types.QueueRetention): Promise<void> {
     const current = await this.#link.askAll("deno.queue_describe", {}, {});
     const wanted = Object.entries(limitsOf(retention, 0, 1)).filter(([, value]) => value);
-    // A queue that has it already needs no permission to manage it.
+    // Skip the write if retention is already set, so that no manage permission is needed.
     const isSet = current.every(({ settings }) => wanted.every(([name]) => name in settings));
     if (!isSet) await configure(this.#link, retention, true, {});
   }
@@ -360,7 +360,7 @@ export class FelixQueue<Data, Result, Input = Data>
     const routed = jobs.map((job) => this.#routed(job, this.#core.settings.tracing, operation));
     for (let at = 0; schema !== undefined && at < jobs.length; at++) {
       const { payload } = routed[at]!.job;
-      // Not awaited unless necessary: calls keep their order.
+      // Await only an asynchronous validation, so that concurrent calls keep their order.
       const checked = validateStored(schema, link.codec, jobs[at]!.data, payload, operation);
       if (checked instanceof Promise) await checked;
     }
@@ -368,7 +368,7 @@ export class FelixQueue<Data, Result, Input = Data>
     const add = () => link.jobs.add(link.scope, routed, operation, options);
     const placed = await (creation === undefined ? add() : add().catch(async (error) => {
       if (!(error instanceof NotFoundError)) throw error;
-      // The queue was deleted since it was created; a new client would create it.
+      // The queue was deleted after this handle created it. Recreate it, as a new client would.
       route.isEnsured = creation.isEnsured = false;
       await creation.ensure!();
       return await add();
@@ -398,13 +398,15 @@ export class FelixQueue<Data, Result, Input = Data>
   }
 }
 
-/** Only the members of `JobFields`: an id or a delay has no place in a schedule or a child. */
+/** Copies only the members of `JobFields`: schedules and children cannot have an id or a delay. */
 function fieldsOf(fields: types.JobFields<types.JobName>): types.JobFields<types.JobName> {
   const { key, priority, attempts, headers, name, attemptTimeoutMs, backoff } = fields;
   return { key, priority, attempts, headers, name, attemptTimeoutMs, backoff };
 }
 
-/** Merges lists that each start at their newest job. A removed record has no `addedAt`. */
+/**
+ * Merges lists that are each sorted newest first. A job whose record was removed has no `addedAt`.
+ */
 async function* mergeNewestFirst<Job extends types.JobInfo>(
   lists: readonly AsyncGenerator<Job>[],
 ): AsyncGenerator<Job> {

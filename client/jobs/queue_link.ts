@@ -1,4 +1,4 @@
-// Sends the rare requests of one queue to the leaders of its shards. All are safe to repeat.
+// Sends a queue's infrequent requests to the leaders of its shards. All are safe to retry.
 
 import type { Message } from "@felix/wire";
 import { CallGuard } from "../call/call_guard.ts";
@@ -34,7 +34,7 @@ type Body<T extends Type> = Omit<
   keyof ShardFields | "type" | "group"
 >;
 
-/** What a queue and its jobs share. */
+/** State shared by a queue handle and its job handles. */
 export class QueueLink implements WaitLink {
   readonly group: FelixGroup;
 
@@ -58,7 +58,7 @@ export class QueueLink implements WaitLink {
     return Array.from({ length }, (_, shard) => shard);
   }
 
-  /** Asks one shard; `hurry` ends the wait of a request that waits. */
+  /** Sends a request to one shard; `hurry` makes a long-polling request return early. */
   async ask<T extends Type>(
     shard: number,
     type: T,
@@ -80,7 +80,7 @@ export class QueueLink implements WaitLink {
     return answer;
   }
 
-  /** Asks every shard; the answers are in the order of the shards. */
+  /** Sends a request to every shard; the responses are in shard order. */
   async askAll<T extends Type>(
     type: T,
     body: Body<T>,

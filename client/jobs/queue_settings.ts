@@ -1,5 +1,5 @@
-// A queue's settings, divided among its shards and put together again. Rule: the shares of a limit
-// add up to it, so it is never exceeded, and underused when the load is uneven.
+// Splits a queue's settings among its shards and merges them again. The per-shard shares of a limit
+// add up to the limit, so it is never exceeded, but may not be reached when the load is uneven.
 
 import { type GroupLimits, JOB_LIMITS } from "@felix/wire";
 import { UnsupportedError } from "../errors/classes.ts";
@@ -12,7 +12,7 @@ import { checkBackoff } from "./job_meta.ts";
 
 const OPERATION = "queue.configure";
 
-/** The error for an option that a broker has ignored. */
+/** The error for an option that an older broker ignored. */
 export function tooOld(option: string, operation: string): UnsupportedError {
   const message = `${option} needs brokers of 0.3.0 or later`;
   return new UnsupportedError({ message, operation, feature: option });

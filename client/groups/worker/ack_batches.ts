@@ -7,17 +7,20 @@ import { groupFields, type GroupScope } from "../group_scope.ts";
 import { type Delivery, logField } from "../settle_request.ts";
 import type { Settles } from "../settles.ts";
 
-/** A batch is closed when its results are this large. */
+/** A batch accepts no more acks once its job results total this many bytes. */
 const MAX_RESULT_BYTES = 256 * 1024;
 
-/** More microtasks than lie between the ends of two handlers that do no I/O. */
+/**
+ * Microtasks to wait for another ack; more than pass between the completions of two handlers that
+ * do no I/O.
+ */
 const QUIET_MICROTASKS = 16;
 
 interface Batch {
   readonly logId: string | undefined;
   readonly acks: JobAck[];
   resultBytes: number;
-  /** Whether all its acks are committed. */
+  /** Resolves to whether all acks of the batch are committed. */
   readonly isDone: Promise<boolean>;
 }
 
@@ -25,7 +28,7 @@ interface Batch {
 export class AckBatches {
   readonly #settles: Settles;
   readonly #scope: GroupScope;
-  /** By shard, the batch that has not been sent. */
+  /** The unsent batch of each shard. */
   readonly #open: (Batch | undefined)[] = [];
 
   constructor(settles: Settles, scope: GroupScope) {

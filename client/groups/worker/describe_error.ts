@@ -6,11 +6,11 @@ import { JOB_LIMITS } from "@felix/wire";
 /** Maximum errors described from one chain of causes. */
 const MAX_ERRORS = 5;
 
-/** A failure as it is reported. */
+/** A handler's failure as it is reported to the broker. */
 export interface ErrorText {
   /** The thrown value as text, without stack and causes. */
   readonly reason: string;
-  /** The reason, followed by the stack, and then each cause with its own. */
+  /** The reason and the stack trace, followed by each cause with its own stack trace. */
   readonly detail: string;
 }
 
@@ -21,7 +21,8 @@ export function describeError(thrown: unknown): ErrorText {
     for (const cause of causesOf(error)) if (chain.size < MAX_ERRORS) chain.add(cause);
   }
   const prefix = "\nCaused by: ";
-  // Equal shares, so that a long stack does not push out the cause.
+  // Give each error an equal share of the length limit, so that a long stack trace does not crowd
+  // out the causes.
   const share = Math.floor(JOB_LIMITS.errorLength / chain.size) - prefix.length;
   const parts = [...chain].map((error) => (summaryOf(error) + framesOf(error)).slice(0, share));
   return { reason: summaryOf(thrown), detail: parts.join(prefix).toWellFormed() };

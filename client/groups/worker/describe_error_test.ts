@@ -12,7 +12,7 @@ Deno.test("a long error keeps its causes", () => {
   assertMatch(detail, /Caused by: AggregateError: no address\n +at .*Caused by: Error: ECONN/s);
 });
 
-Deno.test("objects are shown by their contents", () => {
+Deno.test("a thrown object is described by its contents", () => {
   assertEquals(describeError({ id: 7n }).reason, '{"id":"7"}');
   const circular: Record<string, unknown> = { message: "declined" };
   circular["cause"] = circular;

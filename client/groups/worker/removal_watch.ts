@@ -21,7 +21,7 @@ export interface ReportedPosition {
 }
 
 interface SeenShard {
-  /** A position that the group had; `null` = none yet. */
+  /** A position that the group was seen to have; `null` if none was seen yet. */
   position: Offset | null;
   /** The broker that reported `position`. */
   broker: string;
@@ -103,9 +103,12 @@ export class RemovalWatch {
   }
 }
 
-/** Whether a record was already finished, or is first delivered after newer ones. */
+/**
+ * Whether a record suggests that the group restarted: it was already finished, or its first
+ * delivery comes after newer records.
+ */
 function isBehind(claim: HeldClaim, position: Offset, newest: Offset): boolean {
   const { offset, attempts, isLimited } = claim;
-  // Keys and priorities change the order.
+  // In a group with keys or priorities, out-of-order delivery is normal.
   return offset < position || (attempts === 1 && offset <= newest && !isLimited);
 }

@@ -23,18 +23,18 @@ async function watching(later: ReportedPosition): Promise<() => Promise<number>>
   return () => polled(0n, 1n);
 }
 
-Deno.test("a group is deleted if the broker that had its position has none", async () => {
+Deno.test("a group counts as deleted if the same broker stops reporting its position", async () => {
   const polled = await watching({ position: null, broker: "b1" });
   const error = await assertRejects(polled, FelixError);
   assertEquals(error.code, "group_removed");
 });
 
-Deno.test("a missing position on another broker is not taken for a deletion", async () => {
+Deno.test("a missing position on another broker does not count as a deletion", async () => {
   const polled = await watching({ position: null, broker: "b2" });
   assertEquals(await polled(), 2);
 });
 
-Deno.test("a rewound group is not taken for a deleted one", async () => {
+Deno.test("a rewound group does not count as deleted", async () => {
   const polled = await watching({ position: 0n, broker: "b1" });
   assertEquals(await polled(), 2);
 });

@@ -20,9 +20,12 @@ import type { Settlement } from "./worker_verdict.ts";
 const TICK_MS = 100;
 /** How long a stopping worker waits for its releases to be answered. */
 const SETTLE_MS = 2000;
-/** With this many records in a response, the next poll is sent before they are handled. */
+/** If a response has at least this many records, the next poll is sent before they are handled. */
 const MANY_RECORDS = 128;
-/** A record not started within this time is released. Brokers rely on it (spec/jobs.md §4). */
+/**
+ * A prefetched record that has not started within this time is released. Brokers rely on this limit
+ * (spec/jobs.md §4).
+ */
 const RESERVE_MS = 200;
 
 const RELEASE: Settlement = { kind: "release" };
@@ -33,11 +36,11 @@ export type WorkerHandler = (claim: Claim, context: WorkerJob) => unknown;
 /** Where a worker's records come from. */
 export interface WorkerSource {
   readonly random: () => number;
-  /** Shards of the group; one attempt. */
+  /** Fetches the group's shards, without retries. */
   shards(signal: AbortSignal): Promise<readonly number[]>;
   /**
-   * Claims records of one shard; one attempt. `overdue` is called when the response is late: it may
-   * still arrive, but a new poll would use another connection.
+   * Claims records of one shard, without retries. `overdue` is called when the response is late: it
+   * may still arrive, but a new poll would use another connection.
    */
   poll(
     order: PollOrder,
@@ -45,7 +48,7 @@ export interface WorkerSource {
     signal: AbortSignal,
     overdue: () => void,
   ): Promise<readonly HeldClaim[]>;
-  /** Reports why the worker receives no records; called at most once. */
+  /** Called, at most once, when the worker receives no records because of the tenant's quota. */
   overQuota?(error: OverloadedError): void;
   /** The worker has ended. */
   ended(worker: GroupWorker): void;
@@ -82,7 +85,7 @@ export class ClaimWorker implements GroupWorker {
   #resolve!: () => void;
   #reject!: (error: unknown) => void;
 
-  /** Starts at once. */
+  /** Creates a worker that starts polling immediately. */
   constructor(
     source: WorkerSource,
     handler: WorkerHandler,
@@ -214,7 +217,10 @@ export class ClaimWorker implements GroupWorker {
     this.#pump();
   }
 
-  /** Handlers that never wait would hold back the next poll, and leave the broker idle. */
+  /**
+   * Sends the next poll before any handler starts. Otherwise handlers that never await I/O would
+   * delay the poll and leave the broker idle.
+   */
   #sendPollsFirst(): void {
     if (this.#isSendingPolls) return;
     this.#isSendingPolls = true;
@@ -259,17 +265,20 @@ export class ClaimWorker implements GroupWorker {
     if (job.state !== "running") return;
     if (settlement === null) return this.#over(job);
     void this.#settle(plan, job, settlement);
-    // The next handler does not wait for the settle's response.
+    // Start the next handler without waiting for the broker's response to the ack or nack.
     this.#pump(nowMs);
   }
 
-  /** The job may have killed its last worker, so its attempt has to count before it starts. */
+  /**
+   * Reports the start to the broker before the handler runs. The job may have crashed its previous
+   * worker, so the attempt must be counted first.
+   */
   async #confirm(job: WorkerJob, nowMs: number): Promise<boolean> {
     const how = await job.extend(nowMs, this.#settings.heartbeat);
     return how === "extended" && this.#stopping === null;
   }
 
-  /** Runs the handler; `null` = there is nothing left to settle. */
+  /** Runs the handler and returns how to settle the record; `null` if nothing is left to settle. */
   async #handle(job: WorkerJob): Promise<Settlement | null> {
     const { claim } = job;
     const { retry } = this.#settings;
@@ -340,7 +349,7 @@ export class ClaimWorker implements GroupWorker {
     for (const job of this.#waiting.takeAll()) this.#release(plan, job);
   }
 
-  /** Returns a job whose handler never started. */
+  /** Releases a job whose handler never started. */
   #release(plan: WorkerPlan, job: WorkerJob): void {
     plan.released(job.claim.shard);
     plan.overestimated();
@@ -388,7 +397,7 @@ function lostClaim(message: string): StaleClaimError {
   return new StaleClaimError({ message, operation: "group.consume" });
 }
 
-/** A number where that is unambiguous: it is much cheaper as a key. */
+/** The map key of a record: a number for shard 0, because numbers are much cheaper keys. */
 function keyOf({ shard, offset }: Claim): string | number {
   return shard === 0 ? Number(offset) : `${shard}/${offset}`;
 }

@@ -1,6 +1,6 @@
-// A worker whose connection is cut several hundred times at random points: every record is worked
-// on, and the worker is never idle with a backlog. FELIX_CUTS_SEED repeats a run; the seed of every
-// run is in the name of the test.
+// Cuts a worker's connection several hundred times at random points, and checks that every record
+// is handled and that the worker never idles while there is a backlog. FELIX_CUTS_SEED repeats a
+// run; each run's seed is in the test name.
 
 import { assertEquals } from "@std/assert";
 import type { Message } from "@felix/wire";

@@ -23,7 +23,7 @@ async function start(
   return { broker, group: memory.groups.group("orders", "g") };
 }
 
-networkTest("works through a backlog, then waits for more", async () => {
+networkTest("a worker drains the backlog, then waits for more records", async () => {
   const { broker, group } = await start(numbers(200));
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -121,7 +121,7 @@ networkTest("claims are extended in time if the broker's default is short", asyn
   await until(() => group.committed === 2);
 });
 
-networkTest("claims are extended in time if the broker grants less than asked", async () => {
+networkTest("claims are extended in time if the broker grants a shorter duration", async () => {
   const { broker, group } = await start(["slow"]);
   await using _broker = broker;
   broker.memory.groups.maxVisibilityMs = 1500;
@@ -256,7 +256,7 @@ networkTest("a permanent failure rejects `done`", async () => {
   await assertRejects(() => refused.done, UnsupportedError);
 });
 
-networkTest("a worker does not reprocess a group that was deleted under it", async () => {
+networkTest("a worker does not reprocess a group that is deleted while it runs", async () => {
   const { broker, group } = await start(numbers(20));
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -301,7 +301,7 @@ networkTest("a record redelivered while it is still held is not run twice", asyn
   });
   await until(() => worker.stats().running === 1);
   broker.drop();
-  // The new connection reclaims what the old one held.
+  // The new connection reclaims the records that the old connection held.
   await until(() => group.attempts.get(0) === 2);
   release();
   await until(() => group.committed === 1);
@@ -314,7 +314,8 @@ networkTest("a silent connection is replaced, and its acks are resent", async ()
   await using client = await connectTo(broker);
   let silent: BrokerConnection | null = null;
   broker.script.message = (stream, message) => {
-    // From the 10th ack on nothing on that connection is served, while QUIC keeps it alive.
+    // From the 10th ack on, the broker ignores that connection's requests, while QUIC keeps it
+    // alive.
     if (message.type === "group_ack" && message.offset === 10n) silent ??= stream.connection;
     return stream.connection === silent;
   };

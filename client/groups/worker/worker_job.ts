@@ -22,7 +22,10 @@ const LAPSE_MARGIN_MS = 200;
  */
 const FIRST_EXTEND_MS = 500;
 
-/** State of a job. `acking`: its ack is in flight. `returning`: any other settle is. */
+/**
+ * State of a job. `acking`: its ack is in flight. `returning`: a nack, release or other non-ack
+ * request is in flight.
+ */
 export type JobState = "waiting" | "running" | "acking" | "returning" | "over";
 
 /** One record held by a worker. */
@@ -30,13 +33,13 @@ export class WorkerJob {
   /** The newest claim on the record. */
   claim: HeldClaim;
   state: JobState = "waiting";
-  /** When it was received, on the monotonic clock. */
+  /** When the record was received, on the monotonic clock. */
   readonly receivedMs: number;
-  /** The error that its handler threw. */
+  /** The error that the handler threw. */
   failure: ErrorText | undefined;
-  /** The result to send with its ack. */
+  /** The result to send with the ack. */
   outcome: AckWith | undefined;
-  /** Called after its settle; a stopping worker waits for it. It must not reject. */
+  /** Called after the record is settled; a stopping worker waits for it. It must not reject. */
   onSettled: ((done: Settlement["kind"] | "stale" | "lapsed") => Promise<void>) | undefined;
   /** The broker has rejected the claim as stale. */
   isRefused = false;
@@ -72,7 +75,10 @@ export class WorkerJob {
     return this.#abort?.signal.aborted ?? false;
   }
 
-  /** Whether the broker supports workers: it fences settles, and counts only started attempts. */
+  /**
+   * Whether the claim has a fencing token. Such a broker rejects stale acks and nacks, and counts
+   * only attempts whose handler started.
+   */
   get isFenced(): boolean {
     return this.claim.token !== undefined;
   }
@@ -109,7 +115,7 @@ export class WorkerJob {
     this.#abort?.abort(reason);
   }
 
-  /** Whether `extend` is due. Without `heartbeat` it is only once, to report the start. */
+  /** Whether `extend` is due. Without `heartbeat`, it is due only once, to report the start. */
   needsExtension(nowMs: number, heartbeat: boolean): boolean {
     if (this.#extending || nowMs < this.#extendAtMs || this.claim.settled) return false;
     if (this.isRefused || this.isAborted) return false;
@@ -135,7 +141,7 @@ export class WorkerJob {
       this.#isConfirmed ||= hasStarted;
       const hasStartedSince = this.isFenced && !hasStarted && this.state === "running";
       this.#extendAtMs = nowMs + (hasStartedSince ? 0 : this.#lifeMs / 3);
-      // The broker was only unreachable, and the handler has not noticed.
+      // The claim survived a broker outage and the handler has not seen the abort, so withdraw it.
       if (heartbeat && this.state === "running" && !this.isAborted) this.#reason = undefined;
       return "extended";
     } catch (error) {
@@ -151,8 +157,8 @@ export class WorkerJob {
   }
 
   /**
-   * Settles the record and returns the outcome. Retries until `hasEnded`; if the broker does not
-   * fence settles, only until the claim expires.
+   * Settles the record and returns the outcome. Retries until `hasEnded`; without a fencing token,
+   * only until the claim expires.
    */
   async settle(
     settlement: Settlement,
@@ -203,7 +209,7 @@ export class WorkerJob {
   }
 }
 
-/** Does not keep the process alive; the worker's own timer does. */
+/** Sleeps without keeping the process alive; the worker's own timer does that. */
 function sleep(delayMs: number): Promise<void> {
   return new Promise((resolve) => backgroundTimeout(resolve, delayMs));
 }

@@ -1,4 +1,5 @@
-// A worker with fast handlers lets the broker prepare the next poll while it handles this one.
+// A worker with fast handlers sends its next poll first, so that the broker prepares the next
+// records while the worker handles the current ones.
 
 import { assertEquals } from "@std/assert";
 import { until } from "../../testing/fixture.ts";
@@ -21,7 +22,7 @@ Deno.test("after a large poll, the next one is sent before the first handler sta
       if (++polls === 1) {
         return Promise.resolve(Array.from({ length: maxRecords }, (_, at) => claimAt(at)));
       }
-      // Mimics when the TCP engine writes.
+      // Mimics the timing of the TCP transport's writes.
       queueMicrotask(() => setImmediate(() => events.push("sent")));
       return new Promise(() => {});
     },

@@ -12,11 +12,11 @@ import type { ResolvedPolicy } from "../../call/retry_policy.ts";
 const MAX_POLL_RECORDS = 256;
 /** Two polls' worth: the broker prepares one while the handlers work through the other. */
 const MAX_PREFETCH = 2 * MAX_POLL_RECORDS;
-/** Polling pauses while this many settles are in flight. */
+/** Polling pauses while this many acks and nacks are in flight. */
 const MAX_SETTLING = 1024;
-/** By default a worker prefetches what its handlers finish in this time. */
+/** By default, a worker prefetches as many records as its handlers finish in this time. */
 const AHEAD_MS = 50;
-/** The weight of the latest handler in the mean of their durations. */
+/** Weight of the latest sample in the moving average of handler durations. */
 const MEAN_WEIGHT = 1 / 16;
 const NO_POLLS: readonly PollOrder[] = [];
 /** Backoff of a shard after a failed poll. */
@@ -31,7 +31,7 @@ const BACKOFF: ResolvedPolicy = {
 export interface PollOrder {
   readonly shard: number;
   readonly maxRecords: number;
-  /** How many of `maxRecords` could start at once. */
+  /** How many of the `maxRecords` records could start immediately. */
   readonly free: number;
   /** False if a long poll would tie up capacity that other shards could use. */
   readonly mayWait: boolean;
@@ -46,9 +46,9 @@ interface ShardPlan {
   busy: boolean;
   /** Failed polls in a row. */
   failures: number;
-  /** When it may be polled again. */
+  /** When the shard may be polled again. */
   dueMs: number;
-  /** When polls began to fail with "not found"; 0 if they do not. */
+  /** When polls began to fail with "not found"; 0 if they are not failing that way. */
   missingSinceMs: number;
 }
 
@@ -56,9 +56,12 @@ interface ShardPlan {
 export class WorkerPlan {
   /** Running handlers. */
   running = 0;
-  /** Settles in flight. */
+  /** Acks, nacks and releases in flight. */
   settling = 0;
-  /** A prefetched record would occupy a limited slot, or overtake a higher priority. */
+  /**
+   * Whether the group has limits or priorities. Prefetching is then off, because a prefetched
+   * record would occupy a limited slot or overtake one with a higher priority.
+   */
   isLimited = false;
   readonly #concurrency: number;
   readonly #fixedPrefetch: number | null;
@@ -197,7 +200,7 @@ export class WorkerPlan {
   get #prefetch(): number {
     if (this.#fixedPrefetch !== null) return this.#fixedPrefetch;
     if (this.isLimited || this.#meanMs === null || this.#meanMs >= AHEAD_MS) return 0;
-    // A few fast handlers prove little, so it grows with their number.
+    // A few fast handlers prove little, so cap the prefetch at the number that have finished.
     const fitting = Math.floor(this.#concurrency * AHEAD_MS / this.#meanMs);
     return Math.min(fitting, this.#streak, MAX_PREFETCH);
   }
@@ -206,6 +209,6 @@ export class WorkerPlan {
 /** Whether the failure of a poll is transient. */
 export function isPassing(error: unknown): boolean {
   if (!(error instanceof FelixError)) return true;
-  // After `revoked` the next stream asks for another token, and is refused if there is none.
+  // `revoked` is transient: the next stream requests a new token, and fails if there is none.
   return error.retryable || error.outcomeUnknown || ["timeout", "revoked"].includes(error.code);
 }

@@ -48,7 +48,7 @@ Deno.test("fast handlers prefetch, slow ones do not", () => {
   assert(askedAfter(200) <= 2, `${askedAfter(200)} records ahead of slow handlers`);
 });
 
-Deno.test("prefetch ignores broker latency, and resets on an unstarted release", () => {
+Deno.test("prefetch ignores broker latency, and resets if a record is released", () => {
   const plan = new WorkerPlan(1, null, [0]);
   const round = (nowMs: number): number => {
     const [{ maxRecords }] = plan.polls(nowMs) as [PollOrder];

@@ -9,11 +9,14 @@ export type Verdict = "ack" | "nack" | "deadLetter" | {
 
 /** The second argument of a handler. */
 export interface HandlerContext {
-  /** Fires when another member may get the record, or when the worker gives up waiting. */
+  /** Fires when another member may receive the record, or when a stopping worker times out. */
   readonly signal: AbortSignal;
 }
 
-/** Handles one record. Any result but a verdict acks it; throwing nacks it with a backoff. */
+/**
+ * Handles one record. Returning a `Verdict` settles it accordingly, returning anything else acks
+ * it, and throwing nacks it with a backoff.
+ */
 export type ClaimHandler = (
   claim: Claim,
   context: HandlerContext,
@@ -37,8 +40,8 @@ export interface GroupWorkerOptions {
   /** Maximum concurrent handlers, over all shards; default 8. */
   readonly concurrency?: number;
   /**
-   * Records held beyond those being handled, for however long that takes. Default: what the
-   * handlers were measured to finish in 50 ms, up to 512, and for at most 200 ms.
+   * Number of records to hold beyond those being handled, with no time limit. By default, the
+   * worker holds as many as its handlers finish in 50 ms, up to 512, and for at most 200 ms each.
    */
   readonly prefetch?: number;
   /**
@@ -58,7 +61,7 @@ export interface GroupWorkerOptions {
   readonly signal?: AbortSignal;
   /**
    * Milliseconds that a stopping worker waits for running handlers, or `Infinity`; default 25 000.
-   * Then their signals fire, and their records are given back without using an attempt.
+   * Then their signals fire, and their records are released without counting an attempt.
    */
   readonly drainMs?: number;
 }

@@ -14,7 +14,7 @@ export type Settlement =
   | { readonly kind: "nack"; readonly delayMs: number }
   | Park;
 
-/** Returned by a job's handler to end its claim without an outcome or an attempt. */
+/** Returned by a job's handler to end its claim without an outcome and without using an attempt. */
 export class Park {
   readonly kind = "park";
 
