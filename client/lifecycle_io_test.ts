@@ -54,7 +54,7 @@ networkTest("close waits for in-flight calls", async () => {
   await closing;
 });
 
-networkTest("after the drain, pending reads fail as closed and writes as unknown", async () => {
+networkTest("after the drain timeout, reads fail as closed and writes as unknown", async () => {
   let seen = 0;
   await using broker = await ScriptedBroker.start({
     publish: () => ++seen > 0,
@@ -129,7 +129,7 @@ networkTest("closing in the middle of a reconnect ends it", async () => {
   await Promise.all([get, publish]);
 });
 
-networkTest("concurrent calls of all kinds [client.concurrent_calls]", async () => {
+networkTest("calls of all kinds can run concurrently [client.concurrent_calls]", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   const orders = client.stream("orders");

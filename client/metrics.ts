@@ -44,7 +44,10 @@ export interface ClientMetrics {
     readonly failed: bigint;
     readonly inflight: number;
   };
-  /** Consumer groups: `claims` are records received, `staleClaims` refusals of late settles. */
+  /**
+   * Consumer groups: `claims` counts records received, and `staleClaims` counts acks, nacks and
+   * extensions rejected as too late.
+   */
   readonly groups: {
     readonly polls: bigint;
     readonly claims: bigint;
@@ -60,7 +63,7 @@ export interface ClientMetrics {
   readonly tokenRefreshes: bigint;
 }
 
-/** The counters themselves. */
+/** The mutable counters behind `ClientMetrics`. */
 export class Counters {
   readonly connections = { open: 0, dialed: 0, failed: 0, closed: 0 };
   readonly publish = {
@@ -90,7 +93,7 @@ export class Counters {
   redirects = 0;
   tokenRefreshes = 0;
 
-  /** Counts a retry that `code` led to. */
+  /** Counts a retry caused by the error `code`. */
   retry(code: string): void {
     this.retries.set(code, (this.retries.get(code) ?? 0) + 1);
   }

@@ -72,7 +72,7 @@ export function limitsOf(
     paused,
     ...rest
   } = settings;
-  // A misspelled limit must not pass for one that is enforced.
+  // Reject unknown settings, so that a misspelled limit is not mistaken for an enforced one.
   for (const name in rest) {
     refuse(`unknown setting ${name}${didYouMean(name, Object.keys(settingsOf([{}])))}`, OPERATION);
   }
@@ -116,7 +116,7 @@ export function limitsOf(
   };
 }
 
-/** The settings that the shards have together. */
+/** Merges the settings of all shards into the queue's settings. */
 export function settingsOf(shards: readonly GroupLimits[]): QueueSettings {
   const { key_concurrency, rate_per_ms: perMs, attempts, result_ttl_ms, claims } = shards[0]!;
   const { key_rate_max, key_rate_per_ms, backoff_ms, max_backoff_ms } = shards[0]!;

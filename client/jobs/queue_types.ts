@@ -5,8 +5,8 @@ import type { HeadersLike } from "../publish/record_blocks.ts";
 import type { BytesLike, CallOptions } from "../types.ts";
 
 /**
- * The state of a job. `parked`: it waits for children or the end of a sleep. `expired`: it has
- * finished, and its outcome is no longer stored.
+ * The state of a job. `parked`: the job waits for its children or for a sleep to end. `expired`:
+ * the job has finished, and its outcome is no longer stored.
  */
 export type JobState =
   | "delayed"
@@ -43,7 +43,9 @@ export interface SchemaInput<Input> {
   readonly "~standard": { readonly types?: { readonly input: Input } | undefined };
 }
 
-/** An id or a key. An integer is the same as its decimal digits, and is read back as those. */
+/**
+ * A job id or key. An integer is equivalent to its decimal string, and is read back as that string.
+ */
 export type JobName = string | number | bigint;
 
 /** Converts job data and results to bytes and back. */
@@ -54,48 +56,50 @@ export interface JobCodec {
   decode(bytes: Uint8Array): unknown;
 }
 
-/** How long a queue keeps jobs that have ended; `null` or absent: without a limit of its own. */
+/**
+ * How long a queue retains jobs that have ended; `null` or absent means no queue-specific limit.
+ */
 export interface QueueRetention {
-  /** Completed and cancelled jobs are removed from disk once they were due this long ago. */
+  /** Completed and cancelled jobs are removed from disk this long after their due time. */
   readonly retentionMs?: number | null;
-  /** Dead jobs are discarded this long after they died. */
+  /** Dead jobs are discarded this long after they were dead-lettered. */
   readonly deadRetentionMs?: number | null;
 }
 
 /** Options of `client.queue`. */
 export interface QueueOptions<Data = unknown> {
-  /** Default: the client's. */
+  /** The queue's namespace; default the client's. */
   readonly namespace?: string;
   /**
-   * Creates the durable stream at the first call if it is missing; takes `stream.manage`. An object
-   * also gives the queue this retention, unless it has one.
+   * Creates the durable stream at the first call if it is missing; needs the permission
+   * `stream.manage`. An object also sets the queue's retention, unless that is already set.
    */
   readonly create?: boolean | QueueRetention;
   /** The consumer group; default `workers`. */
   readonly group?: string;
   /** Checks the encoded data in `add`, and again before a handler gets the schema's output. */
   readonly schema?: JobSchema<Data>;
-  /** Default: JSON. */
+  /** Encodes job data and results; default JSON. */
   readonly codec?: JobCodec;
 }
 
 /** Delays between attempts: random, below a bound that doubles after each attempt. */
 export interface JobBackoff {
-  /** The first bound, in milliseconds. */
+  /** Upper bound of the first delay, in milliseconds. */
   readonly baseMs: number;
-  /** The highest bound; default five minutes, or `baseMs` if that is more. */
+  /** Maximum upper bound in milliseconds; default five minutes, or `baseMs` if that is more. */
   readonly maxMs?: number;
 }
 
-/** What a job carries besides its data. */
+/** A job's attributes other than its data. */
 export interface JobFields<Name extends JobName = string> {
   /** Jobs with one key go to one shard, and share `keyConcurrency`. */
   readonly key?: Name | undefined;
   /** 0 (the default) to 7; higher runs first. */
   readonly priority?: number | undefined;
-  /** Deliveries before it becomes a dead letter; default: the queue's. */
+  /** Deliveries before the job becomes a dead letter; default: the queue's. */
   readonly attempts?: number | undefined;
-  /** Passed to the handler. */
+  /** Headers that are passed to the handler. */
   readonly headers?: HeadersLike | undefined;
   /** The kind of job, for the handler and the console. At most 128 characters. */
   readonly name?: string | undefined;
@@ -105,18 +109,18 @@ export interface JobFields<Name extends JobName = string> {
   readonly backoff?: JobBackoff | undefined;
 }
 
-/** Options of all children of a call, or a function that returns those of each. */
+/** Options for all children of a call, or a function that returns the options for each child. */
 export type ChildOptions<Input> =
   | JobFields<JobName>
   | ((item: Input, index: number) => JobFields<JobName>);
 
 /** A line that a handler has logged. */
 export interface JobLogLine {
-  /** When it was logged. */
+  /** When the line was logged. */
   readonly at: Date;
-  /** The attempt that logged it, from 1. */
+  /** The attempt that logged the line, counted from 1. */
   readonly attempt: number;
-  /** Its text. */
+  /** The line's text. */
   readonly text: string;
 }
 
@@ -160,61 +164,72 @@ export interface JobListOptions extends CallOptions {
 
 /** Options of one job. */
 export interface JobOptions<Name extends JobName = string> extends JobFields<Name> {
-  /** While it is taken, adding it again adds nothing. At most 128 characters. */
+  /**
+   * The job's id, at most 128 characters. While the id is reserved (see `dedupeMs`), adding another
+   * job with it does nothing.
+   */
   readonly id?: Name | undefined;
-  /** An id is taken until its job has finished and was due this long ago; default five minutes. */
+  /**
+   * The id stays reserved until the job has finished and this many milliseconds have passed since
+   * its due time; default five minutes.
+   */
   readonly dedupeMs?: number | undefined;
   /** Runs no earlier than this many milliseconds from now; at once if it is negative. */
   readonly delayMs?: number | undefined;
   /** Runs no earlier than this time, by the broker's clock. */
   readonly at?: Date | number | undefined;
-  /** Debounces: adds this delayed job although its id is taken, in place of one still delayed. */
+  /**
+   * Debounces: adds this delayed job even if its id is reserved, replacing any job with that id
+   * that is still delayed.
+   */
   readonly replace?: boolean | undefined;
 }
 
 /** An attempt that failed. */
 export interface JobFailure {
-  /** Its number, from 1. */
+  /** The attempt's number, counted from 1. */
   readonly attempt: number;
-  /** When it ended. */
+  /** When the attempt ended. */
   readonly at: Date;
   /** The message of the thrown error. */
   readonly message: string;
-  /** The message with its stack, then each `cause` with its own. */
+  /** The message and stack trace, followed by each `cause` with its own stack trace. */
   readonly stack: string;
 }
 
 /** A job as it is stored. */
 export interface JobInfo<Data = unknown, Result = unknown> {
-  /** For `queue.job`. If a newer job has taken its id, this is its `ref`. */
+  /**
+   * The id to pass to `queue.job`. If a newer job has reused the original id, this equals `ref`.
+   */
   readonly id: string;
-  /** For `queue.job`: it names this job only, even if its id is used again later. */
+  /** A reference to pass to `queue.job`; it identifies this job even if its id is reused later. */
   readonly ref?: string;
-  /** The id that it was added with, if a newer job has taken that. */
+  /** The job's original id, if a newer job has reused it. */
   readonly formerId?: string;
-  /** Its state. */
+  /** The job's state. */
   readonly state: JobState;
-  /** Absent if it is no longer stored or cannot be decoded. */
+  /** The job's data; absent if it is no longer stored or cannot be decoded. */
   readonly data?: Data;
-  /** The start of its encoded data, if `previewBytes` has cut its data or result. */
+  /** The start of the job's encoded data, if `previewBytes` truncated its data or result. */
   readonly preview?: string;
-  /** Its key. */
+  /** The job's key. */
   readonly key?: string;
-  /** The name that it was added with. */
+  /** The name that the job was added with. */
   readonly name?: string;
-  /** The job that it is a child of. */
+  /** The parent, if this is a child job. */
   readonly parent?: Readonly<Record<"namespace" | "queue" | "group" | "id", string>>;
-  /** The last value of `job.progress`. Lists leave it out. */
+  /** The last value passed to `job.progress`. Omitted in lists. */
   readonly progress?: unknown;
-  /** The last 100 lines of `job.log`. Lists leave them out. */
+  /** The last 100 lines passed to `job.log`. Omitted in lists. */
   readonly logs?: readonly JobLogLine[];
-  /** Its stored steps, with `info({ steps: true })`. */
+  /** The job's stored steps; present only with `info({ steps: true })`. */
   readonly steps?: readonly JobStep[];
-  /** 0 to 7. */
+  /** The job's priority, 0 to 7. */
   readonly priority: number;
   /** Attempts so far, the running one included. */
   readonly attempts: number;
-  /** When a delayed or retrying job is due, or a parked one runs again at the latest. */
+  /** When a delayed or retrying job is due, or the latest time at which a parked job runs again. */
   readonly dueAt?: Date;
   /** What the handler of a completed job returned. */
   readonly result?: Result;
@@ -222,46 +237,53 @@ export interface JobInfo<Data = unknown, Result = unknown> {
   readonly resultError?: string;
   /** Why a dead or retrying job failed. */
   readonly error?: string;
-  /** Its last five failed attempts, oldest first. */
+  /** The job's last five failed attempts, oldest first. */
   readonly errors?: readonly JobFailure[];
-  /** When it was added; absent once retention has removed its data. */
+  /** When the job was added; absent once retention has removed its data. */
   readonly addedAt?: Date;
-  /** When its latest attempt was handed to a worker. */
+  /** When the job's latest attempt was handed to a worker. */
   readonly startedAt?: Date;
-  /** When it was completed or cancelled, or died; absent if it was cancelled while delayed. */
+  /**
+   * When the job was completed, cancelled or dead-lettered; absent if it was cancelled while
+   * delayed.
+   */
   readonly finishedAt?: Date;
 }
 
-/** A reference to one job. Once it has found the job, a newer one with the same id is not meant. */
+/**
+ * A reference to one job. Once the handle has found its job, it ignores newer jobs with the same
+ * id.
+ */
 export interface JobHandle<Data = unknown, Result = unknown> {
-  /** The id that it was given, or a generated one. */
+  /** The id that the job was added with, or a generated one. */
   readonly id: string;
-  /** Fetches it; `null` if it is unknown. */
+  /** Fetches the job; `null` if it is unknown. */
   info(options?: CallOptions & { readonly steps?: boolean }): Promise<JobInfo<Data, Result> | null>;
   /**
-   * Yields it now and after changes of its state, progress or log, until it has finished or died.
-   * @throws {JobError} it is unknown
+   * Yields the job now and after each change of its state, progress or log, until it has finished
+   * or is dead.
+   * @throws {JobError} the job is unknown
    */
   follow(options?: Pick<CallOptions, "signal">): AsyncGenerator<JobInfo<Data, Result>>;
   /**
-   * Waits for what its handler returns, by default without a time limit.
-   * @throws {JobError} it is dead, cancelled, expired or unknown, or its result was unusable
+   * Waits for the result of the job's handler, by default without a timeout.
+   * @throws {JobError} the job is dead, cancelled, expired or unknown, or its result was unusable
    */
   result(options?: CallOptions): Promise<Result>;
   /**
-   * Cancels it and its children, and frees its id; resolves to whether it is cancelled. An active
-   * job is cancelled only with `force`, which fires its handler's signal.
+   * Cancels the job and its children, and frees its id; resolves to whether the job is cancelled.
+   * An active job is cancelled only with `force`, which fires its handler's signal.
    */
   cancel(options?: CallOptions & { readonly force?: boolean }): Promise<boolean>;
-  /** Makes a delayed or retrying job due now; resolves to whether it was one. */
+  /** Makes a delayed or retrying job due now; resolves to `false` if it was in another state. */
   promote(options?: CallOptions): Promise<boolean>;
-  /** Gives a dead job all its attempts again; resolves to whether it was dead. */
+  /** Retries a dead job with its attempts reset; resolves to whether the job was dead. */
   retry(options?: CallOptions): Promise<boolean>;
 }
 
 /** A job that `add` has stored or found. */
 export interface AddedJob<Data = unknown, Result = unknown> extends JobHandle<Data, Result> {
-  /** The id was taken: nothing was added, and this is the original job. */
+  /** Whether the id was already in use. If so, nothing was added and this is the original job. */
   readonly duplicate: boolean;
 }
 
@@ -269,21 +291,21 @@ export interface AddedJob<Data = unknown, Result = unknown> extends JobHandle<Da
 export interface Job<Data = unknown> {
   /** The id that `add` returned. */
   readonly id: string;
-  /** Names this job only, even if its id is used again. */
+  /** A reference that identifies this job even if its id is reused. */
   readonly ref: string;
-  /** Its data. */
+  /** The job's data. */
   readonly data: Data;
-  /** Its key. */
+  /** The job's key. */
   readonly key: string | undefined;
-  /** The name that it was added with. */
+  /** The name that the job was added with. */
   readonly name: string | undefined;
-  /** Attempts so far, this one included. Waits do not count. */
+  /** Attempts so far, including this one. Resuming after a sleep or another wait does not count. */
   readonly attempts: number;
-  /** The schedule that added it, and the time of the tick. */
+  /** The schedule that added the job, and the scheduled time. */
   readonly schedule: { readonly name: string; readonly at: Date } | undefined;
   /**
    * Fires when the job times out or is cancelled, when another worker may get it, or when a
-   * stopping worker gives up waiting.
+   * stopping worker times out.
    */
   readonly signal: AbortSignal;
   /** The value of a header as text. */
@@ -293,7 +315,10 @@ export interface Job<Data = unknown> {
    * instead. The result passes through the queue's codec. `name` must be unique within the job.
    */
   step<Value>(name: string, run: () => Value | Promise<Value>): Promise<Value>;
-  /** Parks the job for this long; then the handler runs again from the top, and passes here. */
+  /**
+   * Parks the job for this long. The handler then runs again from the top, and this call returns
+   * immediately.
+   */
   sleep(name: string, delayMs: number): Promise<void>;
   /**
    * Adds one job for each item, once, and parks this job until all have completed. The handler then
@@ -323,7 +348,9 @@ export type BatchJob<Data = unknown> = Omit<
   "step" | "sleep" | "children" | "retryAfter"
 >;
 
-/** Returns nothing, or for each job its result or an `Error`. If it throws, all jobs fail. */
+/**
+ * Handles a batch. Returns nothing, or one result or `Error` per job. If it throws, all jobs fail.
+ */
 export type BatchHandler<Data, Result> = (
   jobs: BatchJob<Data>[],
 ) => void | readonly (Result | Error)[] | Promise<void | readonly (Result | Error)[]>;
@@ -334,7 +361,7 @@ export interface BatchOptions<Data = unknown> extends WorkOptions<Data> {
   readonly size?: number;
   /** Milliseconds that a batch waits to fill; default 20. */
   readonly lingerMs?: number;
-  /** Batches at once; default 1. */
+  /** Maximum concurrent batches; default 1. */
   readonly concurrency?: number;
 }
 
@@ -358,7 +385,7 @@ export interface ClaimOptions extends CallOptions {
 
 /** Options of `JobClaim.fail`. */
 export interface FailOptions extends CallOptions {
-  /** `false`: the job is dead at once. */
+  /** If `false`, the job is dead-lettered immediately. */
   readonly retry?: boolean;
   /** Milliseconds until the next attempt; default: the back-off of the job or the queue. */
   readonly delayMs?: number;
@@ -366,25 +393,25 @@ export interface FailOptions extends CallOptions {
 
 /**
  * A claim on a job. Its calls throw `StaleClaimError` while another claim holds the job. The first
- * outcome that finishes a job stands; later ones resolve and change nothing.
+ * outcome that finishes a job is final; later calls resolve and change nothing.
  */
 export interface JobClaim<Result = unknown> {
-  /** Names the claim for `queue.claimed`, in any client. It is opaque, and safe in a URL. */
+  /** Identifies the claim for `queue.claimed`, in any client. It is opaque and URL-safe. */
   readonly receipt: string;
   /** Extends the claim to `visibilityMs` from now; resolves to the milliseconds granted. */
   extend(visibilityMs: number, options?: CallOptions): Promise<number>;
   /** Completes the job. */
   complete(result?: Result, options?: CallOptions): Promise<void>;
-  /** Fails this attempt; after its last one the job is dead. */
+  /** Fails this attempt; if it was the last attempt, the job is dead-lettered. */
   fail(error: unknown, options?: FailOptions): Promise<void>;
 }
 
 /** A job that `queue.claim` has returned. */
 export interface ClaimedJob<Data = unknown, Result = unknown>
   extends JobClaim<Result>, Pick<Job<Data>, "id" | "key" | "name" | "attempts"> {
-  /** Its data, not checked against a schema; `undefined` if it cannot be decoded. */
+  /** The job's data, not checked against a schema; `undefined` if it cannot be decoded. */
   readonly data: Data | undefined;
-  /** Its headers as text. */
+  /** The job's headers as text. */
   readonly headers: Readonly<Record<string, string>>;
   /** Milliseconds that the claim was granted for. */
   readonly visibilityMs: number;
@@ -392,19 +419,19 @@ export interface ClaimedJob<Data = unknown, Result = unknown>
 
 /** When a schedule adds its job: exactly one of `cron` and `everyMs`. */
 export interface ScheduleRule {
-  /** Five fields, or six with seconds first. */
+  /** A cron expression: five fields, or six with seconds first. */
   readonly cron?: string | undefined;
   /** IANA zone of `cron`; default UTC. */
   readonly timeZone?: string | undefined;
   /** At each multiple of this interval since the Unix epoch; at least 100. */
   readonly everyMs?: number | undefined;
-  /** Missed ticks to run after an outage; default `one`. `all` is at most 1,000. */
+  /** How many missed ticks to run after an outage; default `one`. `all` runs at most 1,000. */
   readonly missed?: "one" | "none" | "all" | undefined;
-  /** No tick is before this time. */
+  /** The schedule does not fire before this time. */
   readonly startAt?: Date | number | undefined;
-  /** No tick is after this time. */
+  /** The schedule does not fire after this time. */
   readonly endAt?: Date | number | undefined;
-  /** Ends after this many jobs. A changed rule counts from 0. */
+  /** The schedule ends after this many jobs. Changing the rule resets the count. */
   readonly count?: number | undefined;
   /** `skip`: a tick adds nothing while the previous job is unfinished. Default `allow`. */
   readonly overlap?: "allow" | "skip" | undefined;
@@ -412,35 +439,35 @@ export interface ScheduleRule {
 
 /** A stored schedule. */
 export interface ScheduleInfo<Data = unknown> extends ScheduleRule {
-  /** Its name. */
+  /** The schedule's name. */
   readonly name: string;
-  /** Absent if it cannot be decoded. */
+  /** The data of the scheduled job; absent if it cannot be decoded. */
   readonly data?: Data;
-  /** With `count`: the jobs that it has added. */
+  /** Number of jobs that the schedule has added; present if `count` is set. */
   readonly fired?: number;
-  /** `null`: it has no further tick. */
+  /** When the schedule fires next; `null` if it never fires again. */
   readonly nextAt: Date | null;
 }
 
 /** Settings that the broker enforces for all workers; `null` is the default. */
 export interface QueueSettings extends QueueRetention {
-  /** Jobs that are active at once. Divided among the shards. */
+  /** Maximum active jobs. The limit is divided among the shards. */
   readonly concurrency: number | null;
-  /** Started, unfinished jobs per key. With 1, the jobs of a key run in order. */
+  /** Maximum started, unfinished jobs per key. With 1, the jobs of a key run in order. */
   readonly keyConcurrency: number | null;
-  /** Deliveries within any `perMs` milliseconds. Divided among the shards. */
+  /** Maximum deliveries within any `perMs` milliseconds. The limit is divided among the shards. */
   readonly rate: { readonly max: number; readonly perMs: number } | null;
-  /** Deliveries of each key within any `perMs` milliseconds. */
+  /** Maximum deliveries per key within any `perMs` milliseconds. */
   readonly keyRate?: { readonly max: number; readonly perMs: number } | null;
   /** Delays between attempts, unless the job has its own or the worker sets them in `retry`. */
   readonly backoff?: JobBackoff | null;
   /** Deliveries before a job becomes a dead letter; default: the broker's, 5. */
   readonly attempts: number | null;
-  /** How long a finished job's state and result are known; default `retentionMs`, or an hour. */
+  /** How long a finished job's state and result are retained; default `retentionMs`, or an hour. */
   readonly resultTtlMs: number | null;
   /** `durable`: claims of plain group consumers survive a failover too. Every limit implies it. */
   readonly claims: "leader" | "durable";
-  /** Retention spares unfinished and dead jobs. Set for the first group that adds a job. */
+  /** Whether retention skips unfinished and dead jobs. Set for the first group that adds a job. */
   readonly keep: boolean;
   /** No job is delivered; jobs are still added, and active ones finish. */
   readonly paused: boolean;
@@ -453,22 +480,22 @@ export type JobCounts =
 
 /** A queue as `client.queues` lists it. */
 export interface QueueSummary {
-  /** The name of its stream. */
+  /** The name of the queue's stream. */
   readonly name: string;
-  /** Its consumer group. */
+  /** The queue's consumer group. */
   readonly group: string;
-  /** Its unfinished and dead jobs, over all shards. */
+  /** Counts of unfinished and dead jobs, over all shards. */
   readonly counts: JobCounts;
 }
 
 /** A durable stream and one of its consumer groups, used as a job queue. Producers pass `Input`. */
 export interface QueueHandle<Data = unknown, Result = unknown, Input = Data> {
-  /** The name of its stream. */
+  /** The name of the queue's stream. */
   readonly name: string;
   /**
    * Adds a job exactly once, retrying through failovers.
    * @throws {InvalidArgumentError} the data or an option is invalid; nothing was added
-   * @throws {OutcomeUnknownError} it may have been added; with an `id`, add it again
+   * @throws {OutcomeUnknownError} the job may have been added; retrying is safe if it has an `id`
    */
   add(data: Input, options?: JobOptions<JobName> & CallOptions): Promise<AddedJob<Data, Result>>;
   /** Validates all jobs, then adds them in order. If it fails later, some may have been added. */
@@ -476,7 +503,9 @@ export interface QueueHandle<Data = unknown, Result = unknown, Input = Data> {
     jobs: readonly (JobOptions<JobName> & { readonly data: Input })[],
     options?: CallOptions,
   ): Promise<AddedJob<Data, Result>[]>;
-  /** Runs `handler` for each job, at least once. It returns the result, or throws to retry. */
+  /**
+   * Runs `handler` for each job, at least once. The handler returns the result, or throws to retry.
+   */
   work(
     handler: (job: Job<Data>) => Result | Promise<Result>,
     options?: WorkOptions<Data>,
@@ -484,19 +513,22 @@ export interface QueueHandle<Data = unknown, Result = unknown, Input = Data> {
   /** Like `work`, for up to `size` jobs at a time. Each job has its own outcome and attempts. */
   workBatch(handler: BatchHandler<Data, Result>, options?: BatchOptions<Data>): GroupWorker;
   /**
-   * Claims jobs without a worker, as a serverless function would; empty if none came in time. Each
-   * has used an attempt, and nothing extends its claim.
+   * Claims jobs without a worker, for example in a serverless function; empty if none arrived in
+   * time. Each claim uses an attempt and is not extended automatically.
    */
   claim(options?: ClaimOptions): Promise<ClaimedJob<Data, Result>[]>;
-  /** The claim that a receipt names; nothing is asked of a broker yet. */
+  /** Returns the claim that a receipt identifies; sends no request. */
   claimed(receipt: string): JobClaim<Result>;
-  /** Follows the state changes of all jobs, from when it resolves. */
+  /** Follows the state changes of all jobs, starting when the promise resolves. */
   events(options?: Pick<CallOptions, "signal">): Promise<QueueEvents>;
-  /** A job by its id; nothing is asked of a broker yet. */
+  /** Returns a handle for the job with this id; sends no request. */
   job(id: JobName): JobHandle<Data, Result>;
   /** The jobs in one state, shard by shard, in the order in which they were added. */
   jobs(state: JobState, options?: JobListOptions): AsyncGenerator<JobInfo<Data, Result>>;
-  /** Cancels all waiting and retrying jobs, on request delayed ones too, and counts them. */
+  /**
+   * Cancels all waiting and retrying jobs, and with `delayed` the delayed ones too; resolves to the
+   * number cancelled.
+   */
   drain(options?: CallOptions & { readonly delayed?: boolean }): Promise<number>;
   /** Counts unfinished and dead jobs. */
   counts(options?: CallOptions): Promise<JobCounts>;
@@ -516,9 +548,12 @@ export interface QueueHandle<Data = unknown, Result = unknown, Input = Data> {
   runSchedule(name: string, options?: CallOptions): Promise<AddedJob<Data, Result>>;
   /** Deletes a schedule; resolves to whether it existed. */
   unschedule(name: string, options?: CallOptions): Promise<boolean>;
-  /** All schedules, by name. */
+  /** All schedules, sorted by name. */
   schedules(options?: CallOptions): Promise<ScheduleInfo<Data>[]>;
-  /** Changes the given settings on every shard. If it fails, some may have changed: repeat it. */
+  /**
+   * Changes the given settings on every shard. If the call fails, some shards may have changed, so
+   * retry it.
+   */
   configure(settings: Partial<QueueSettings>, options?: CallOptions): Promise<QueueSettings>;
   /** Fetches the settings. */
   settings(options?: CallOptions): Promise<QueueSettings>;

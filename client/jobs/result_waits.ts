@@ -1,5 +1,6 @@
-// The `result()` calls of one client. A few wait on a stream each; beyond that, the jobs of a shard
-// share requests. Rule: a new wait starts at once, however many others are pending.
+// The `result()` calls of one client. The first few each wait on their own stream; beyond that,
+// waits on the same shard share requests. A new wait always starts immediately, however many others
+// are pending.
 
 import { JOB_LIMITS, type JobEntry, type JobPageMessage, type JobWaitedMessage } from "@felix/wire";
 import { Deque } from "../internal/deque.ts";
@@ -10,9 +11,9 @@ import { microtask } from "../internal/microtask.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import type { CallOptions } from "../types.ts";
 
-/** With this many requests in flight, further waits share theirs. */
+/** With this many requests in flight, further waits are batched into shared requests. */
 const SHARED_FROM = 32;
-/** Each request takes one of a connection's streams; further ones take turns. */
+/** Maximum requests in flight, because each occupies a stream; further requests are queued. */
 const MAX_REQUESTS = 256;
 const WAIT_MS = { alone: 5000, crowded: 200 };
 /** Time allowed for a response beyond its wait. */
@@ -54,9 +55,12 @@ interface ShardWaits {
   readonly key: string;
   readonly link: WaitLink;
   readonly shard: number;
-  /** Waiters that are in no request. */
+  /** Waiters that are not part of any request in flight. */
   unsent: Waiter[];
-  /** Ends the wait of the one request that is not full, so that others can join it. */
+  /**
+   * Ends the long poll of the one request that is not full, so that it can be resent with more
+   * waiters.
+   */
   partial: AbortController | null;
   requests: number;
 }
@@ -68,7 +72,10 @@ export class ResultWaits {
   #requests = 0;
   #unsupportedUntilMs = -Infinity;
 
-  /** The state of a job when it has ended, or earlier; `undefined` if it is unknown. */
+  /**
+   * Resolves with a job's state once the job has ended, or possibly earlier; `undefined` if the job
+   * is unknown.
+   */
   wait(
     link: WaitLink,
     shard: number,
@@ -148,7 +155,7 @@ export class ResultWaits {
       }
       for (const { job, signal, resolve, reject } of sent) {
         if (isPassing(error)) reject(error);
-        // A refusal may concern only one job, so each gets its own answer.
+        // The rejection may apply to only one job, so request each job separately.
         else resolve(this.#waitAlone(link, shard, job, signal));
       }
     }

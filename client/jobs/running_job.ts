@@ -22,14 +22,16 @@ import type * as types from "./queue_types.ts";
 import type { ProgressEntry, StepEntry } from "./step_format.ts";
 import { stepLimit, StepStore } from "./step_store.ts";
 
-/** A handler that uses its signal learns of a cancel from this time on. */
+/**
+ * Delay after which the worker starts watching for cancellation, if the handler uses its signal.
+ */
 const WATCH_AFTER_MS = 250;
 const MAX_PROGRESS_LENGTH = 4096;
 const MAX_LINE_LENGTH = 1000;
 
 interface Wait {
   readonly untilMs: number;
-  /** Absent: a `retryAfter`. */
+  /** Number of child wake-ups that end the wait; absent for a `retryAfter`. */
   readonly wakes?: number;
   readonly wholeKey?: boolean;
 }
@@ -42,18 +44,21 @@ interface Steps {
   /** The failed `children` calls, by the error that each has thrown. */
   readonly childFailures: Map<unknown, { readonly name: string; release(): Promise<void> }>;
   readonly reports: Set<Promise<void>>;
-  /** Calls that are in progress, and do not wait for a call within them that has to wait. */
+  /** Calls in progress, excluding those blocked on a nested call that parks the job. */
   readonly busy: Set<Call>;
   /** Called when `busy` becomes empty. */
   onIdle?: () => void;
 }
 
-/** A step, sleep or other call of a handler, and the step whose function has made it. */
+/** A step, sleep or other call of a handler; `outer` is the step whose function made the call. */
 interface Call {
   readonly outer: Call | undefined;
 }
 
-/** The step whose function is running; created at the first step, since it slows promises. */
+/**
+ * Tracks the step whose function is running. Created lazily, because async context tracking slows
+ * down promises.
+ */
 let currentStep: AsyncContext<Call> | undefined;
 
 /** One run of a job's handler. */
@@ -72,7 +77,7 @@ export class RunningJob<Data> implements types.Job<Data> {
   #steps: Steps | undefined;
   #abort: AbortController | undefined;
   #stopWatching: (() => void) | undefined;
-  /** Set when the run has ended, with the reason for its signal if that fires. */
+  /** Set once the run has ended; `reason` is the abort reason if the signal should fire. */
   #end: { readonly reason: unknown } | undefined;
 
   /** `onPark` is called if the handler has to wait; its promise then never settles. */
@@ -215,8 +220,8 @@ export class RunningJob<Data> implements types.Job<Data> {
   }
 
   /**
-   * Stores what is left of a run that has ended; `null`: there is nothing. With a `reason`, the
-   * signal fires. Never rejects.
+   * Finishes the pending writes of a run that has ended; `null` if there are none. With a `reason`,
+   * the signal fires. Never rejects.
    */
   finish(
     outcome: "returned" | "parked" | { error: unknown },
@@ -271,7 +276,7 @@ export class RunningJob<Data> implements types.Job<Data> {
     const call = { outer: currentStep?.getStore() };
     steps.busy.add(call);
     try {
-      // After the end, only a step that is still running may make further calls.
+      // After the run has ended, only a step that is still running may make further calls.
       const mayStart = (): boolean => this.#end === undefined || steps.busy.has(call.outer!);
       if (mayStart()) await steps.store.load();
       if (mayStart()) {
@@ -281,7 +286,7 @@ export class RunningJob<Data> implements types.Job<Data> {
         const state = await run(steps, stored, call);
         if (!("value" in state)) {
           steps.waits.push(state);
-          // The steps around it cannot end in this run.
+          // The enclosing steps cannot finish in this run.
           for (let { outer } = call; outer !== undefined; { outer } = outer) {
             steps.busy.delete(outer);
           }
@@ -289,12 +294,12 @@ export class RunningJob<Data> implements types.Job<Data> {
       }
     } catch (error) {
       if (name !== null && kind === "step") steps.names.delete(name);
-      // After the end, only a step that is still running handles a rejection.
+      // After the run has ended, only a step that is still running receives the error.
       if (this.#end === undefined || call.outer !== undefined) throw error;
     } finally {
       steps.busy.delete(call);
       if (steps.busy.size === 0) steps.onIdle?.();
-      // Not at once: the handler may start another step with this one's result.
+      // Defer parking, because the handler may start another step with this step's result.
       if (steps.busy.size === 0 && steps.waits.length > 0) {
         afterWrites(() => this.#parkIfIdle(steps));
       }
@@ -324,7 +329,10 @@ export class RunningJob<Data> implements types.Job<Data> {
     return report;
   }
 
-  /** Extensions would show a cancel only every few seconds. */
+  /**
+   * Long-polls the job's state to detect a cancellation; claim extensions would reveal it only
+   * every few seconds.
+   */
   async #watchForCancel(): Promise<void> {
     const { shard, offset } = this.#claim;
     const stop = new AbortController();
@@ -356,7 +364,10 @@ function encodeResult(codec: types.JobCodec, name: string, value: unknown): Uint
   }
 }
 
-/** A delay that was computed from a deadline may have run out. @throws {InvalidArgumentError} */
+/**
+ * Validates a delay. A negative one, as computed from a past deadline, becomes 0. @throws
+ * {InvalidArgumentError}
+ */
 function delayOf(delayMs: number, operation: string): number {
   const bounded = Number.isFinite(delayMs)
     ? Math.min(Math.max(delayMs, 0), JOB_LIMITS.timeMs)

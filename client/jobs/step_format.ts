@@ -5,24 +5,25 @@ import { CHILD_ID_PREFIX, JOB_LIMITS } from "@felix/wire";
 import { fromUtf8 } from "../internal/bytes.ts";
 import type { JobLogLine } from "./queue_types.ts";
 
-/** Which jobs a `children` call has. */
+/** Identifies the child jobs of one `children` call. */
 export interface ChildSet {
   readonly namespace: string;
   readonly queue: string;
   readonly group: string;
-  /** Random; with a child's index, it makes the child's id. */
+  /** A random string that, with a child's index, forms the child's id. */
   readonly nonce: string;
   readonly count: number;
   /** The shard of each child; absent: 0. */
   readonly shards?: readonly number[];
 }
 
-/** One fact about the step `name`. */
+/** One stored event in the history of the step `name`. */
 export interface StepEntry {
   /**
-   * `step` has a result, and `sleep` a due time. The others belong to children: they are `planned`,
-   * `added` and `held`; have `failed`, which was `uncaught`, and are `retried`; have `results`, and
-   * are `released`.
+   * `step` has a result, and `sleep` a due time. The other kinds track a `children` call: the
+   * children were `planned`, `added`, or their retention was renewed (`held`); a child `failed`,
+   * the handler did not catch that (`uncaught`), and the child was `retried`; the `results` were
+   * stored, and the children's ids were `released`.
    */
   readonly kind:
     | "step"
@@ -52,7 +53,7 @@ export interface ChildFailure {
   readonly cause?: string | undefined;
 }
 
-/** What the progress entry holds. */
+/** The contents of the progress entry. */
 export interface ProgressEntry {
   progress?: unknown;
   /** Unix time, attempt and text of each line, oldest first. */
@@ -68,7 +69,7 @@ export function childId({ nonce }: ChildSet, index: number): string {
   return `${CHILD_ID_PREFIX}${nonce}.${index}`;
 }
 
-/** A step as the broker stores it. */
+/** Encodes a step entry as the broker stores it. */
 export function encodeStep({ data = new Uint8Array(0), ...head }: StepEntry): Uint8Array {
   const line = encoder.encode(`${JSON.stringify(head)}\n`);
   const bytes = new Uint8Array(line.length + data.length);
@@ -77,7 +78,7 @@ export function encodeStep({ data = new Uint8Array(0), ...head }: StepEntry): Ui
   return bytes;
 }
 
-/** Decodes stored steps, and leaves out what is none. */
+/** Decodes stored steps, skipping malformed entries. */
 export function decodeSteps(stored: readonly Uint8Array[] = []): StepEntry[] {
   return stored.flatMap((bytes) => {
     const end = bytes.indexOf(NEWLINE);
@@ -87,7 +88,7 @@ export function decodeSteps(stored: readonly Uint8Array[] = []): StepEntry[] {
   });
 }
 
-/** Joins the results of children, each after its length. */
+/** Concatenates the results of children, each prefixed with its length. */
 export function joinResults(results: readonly Uint8Array[]): Uint8Array {
   const bytes = new Uint8Array(results.reduce((sum, { length }) => sum + 4 + length, 0));
   const view = new DataView(bytes.buffer);

@@ -1,6 +1,6 @@
-// Loads and stores the steps and progress of one running job (spec/jobs.md §8). Rules: one request
-// is in flight, and what is saved meanwhile shares the next; a request is repeated through outages
-// for as long as the job is this worker's.
+// Loads and stores the steps and progress of one running job (spec/jobs.md §8). Only one request is
+// in flight, and entries saved meanwhile share the next. Requests are retried through outages for
+// as long as this worker holds the job.
 
 import { JOB_LIMITS } from "@felix/wire";
 import type { JobParkMessage, JobSavedMessage, JobSaveMessage } from "@felix/wire";
@@ -22,7 +22,10 @@ import type { ProgressEntry, StepEntry } from "./step_format.ts";
 const OPERATION = "job.step";
 /** The pause before a failed request is repeated. */
 const RETRY_MS = 250;
-/** A broker reserves memory for each load, and serves more of them at once if they are small. */
+/**
+ * Initial size limit for loading steps. A broker reserves that much memory per load, so small
+ * limits let it serve more loads at once.
+ */
 const USUAL_BYTES = 8192;
 
 type SaveBody = Pick<JobSaveMessage, "steps" | "progress" | "load_bytes">;
@@ -45,7 +48,9 @@ export class StepStore {
   /** The broker's Unix time minus the monotonic clock. */
   #clockOffsetMs = 0;
   #unsent: Uint8Array[] = [];
-  /** The request that has not started yet, and the end of the last one. */
+  /**
+   * `#next` is the request that has not started yet; `#last` resolves when the latest request ends.
+   */
   #next: Promise<void> | null = null;
   #last: Promise<unknown> = Promise.resolve();
 
@@ -69,10 +74,13 @@ export class StepStore {
     return this.#entries.get(name) ?? [];
   }
 
-  /** Resolves when the job is this worker's and all its steps are known. @throws {FelixError} */
+  /**
+   * Resolves once this worker holds the job's claim and has loaded all its steps. @throws
+   * {FelixError}
+   */
   async load(): Promise<void> {
     await this.retrying(() => this.#job.renewIfLapsed());
-    // Between two claims of this worker, another one may have stored steps.
+    // Between two claims of this worker, another worker may have stored steps.
     if (this.#loadedBy !== this.#job.claim) await this.#flush();
   }
 
@@ -98,7 +106,7 @@ export class StepStore {
     await this.#flush();
   }
 
-  /** The settlement that gives the job back for a while without using an attempt. */
+  /** Builds the settlement that releases the job until `untilMs` without using an attempt. */
   park(untilMs: number, how: Pick<JobParkMessage, "wakes" | "whole_key">): Park {
     return new Park((claim) => {
       const delay_ms = BigInt(Math.max(0, Math.ceil(untilMs - this.nowMs)));
@@ -110,7 +118,7 @@ export class StepStore {
     });
   }
 
-  /** Repeats `work` after passing failures, for as long as the handler is running. */
+  /** Retries `work` after transient failures, for as long as the handler is running. */
   async retrying<Result>(work: () => Promise<Result>): Promise<Result> {
     for (const job = this.#job;;) {
       const { claim } = job;

@@ -44,7 +44,7 @@ export function batching<Data, Result>(
   };
 
   const pump = (isDue: boolean): void => {
-    // These have timed out or were given back while they waited for their batch.
+    // Drop jobs that timed out or were released while they waited for their batch.
     for (const { job: { signal }, reject } of queued) if (signal.aborted) reject(signal.reason);
     queued = queued.filter(({ job }) => !job.signal.aborted);
     while (running < concurrency && queued.length >= (isDue ? 1 : size)) {
@@ -66,7 +66,9 @@ export function batching<Data, Result>(
   return [collect, { ...options, concurrency: size * concurrency }];
 }
 
-/** A wait of one job would hold up the whole batch. */
+/**
+ * Removes the step and wait methods from a job, because one job's wait would block the whole batch.
+ */
 function withoutSteps<Data>(job: Job<Data>): BatchJob<Data> {
   const { id, ref, data, key, name, attempts, schedule, signal } = job;
   return {

@@ -21,15 +21,15 @@ const NO_BLOCK = new Uint8Array(0);
 
 /** Settings of a {@link Batcher}. */
 export interface BatcherOptions {
-  /** Default `perBatch`. */
+  /** The ack mode; default `perBatch`. */
   readonly ack?: AckMode;
-  /** As for `publish`. */
+  /** The delivery guarantee, as for `publish`. */
   readonly delivery?: "report" | "atLeastOnce";
-  /** Records in a frame at most; default 64. */
+  /** Maximum records per frame; default 64. */
   readonly maxRecords?: number;
-  /** Payload bytes in a frame at most (a larger record goes alone); default 64 KiB. */
+  /** Maximum payload bytes per frame (a larger record is sent alone); default 64 KiB. */
   readonly maxBytes?: number;
-  /** Milliseconds that a record waits for others at most; default 5. */
+  /** Maximum milliseconds that a record waits for its frame to fill; default 5. */
   readonly maxDelayMs?: number;
 }
 
@@ -39,7 +39,7 @@ export interface Batcher extends AsyncDisposable {
   add(record: RecordLike, key?: BytesLike): Promise<PublishResult>;
   /** Sends buffered records and resolves once all have succeeded or failed. */
   flush(): Promise<void>;
-  /** Payload bytes added and not settled. */
+  /** Payload bytes that were added and have not yet succeeded or failed. */
   readonly pendingBytes: number;
 }
 
@@ -137,7 +137,8 @@ export class RecordBatcher implements Batcher {
 
   #groupFor(key: Uint8Array | null, bytes: number): Group {
     const { width } = this.#scope.route;
-    // Mixing groups by key with groups by shard would reorder records.
+    // Records are batched by key until the shard count is known, and then by shard. Mixing the two
+    // would reorder records, so flush when the count changes.
     if (width !== this.#width) this.#sendAll();
     this.#width = width;
     const shard = this.#scope.route.shardOf(key);

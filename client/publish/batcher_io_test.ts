@@ -9,7 +9,7 @@ import { connectTo, networkTest, until } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
 
-/** A broker that notes how many records each frame had. */
+/** A broker that records how many records each frame had. */
 async function counting(memory = new MemoryBroker()) {
   const frames: { count: number; key: string | null }[] = [];
   const broker = await ScriptedBroker.start({
@@ -40,7 +40,7 @@ networkTest("records share frames; each gets its own offset", async () => {
   assertEquals(broker.memory.texts("orders"), Array.from({ length: 10 }, (_, n) => `r${n}`));
 });
 
-networkTest("the byte and delay limits also send a frame", async () => {
+networkTest("a frame is also sent when it reaches the byte or delay limit", async () => {
   const { broker, frames } = await counting();
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -72,7 +72,7 @@ networkTest("batches are per shard once the shard count is known, else per key",
   assertEquals(new Set(shards), new Set([0, 1]));
 });
 
-networkTest("a failed frame fails its records, flush does not", async () => {
+networkTest("a failed frame rejects its records' promises, but not flush", async () => {
   await using broker = await ScriptedBroker.start({
     publish(stream, frame) {
       const [first] = recordViews(frame.records, frame.count);

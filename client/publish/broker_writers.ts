@@ -65,7 +65,7 @@ export class BrokerWriters {
     return await this.#of(this.#pooled, index, () => pool.acquireNth(connection));
   }
 
-  /** A stream has ended. */
+  /** Removes a stream that has ended. */
   remove(writer: PublishWriter): void {
     this.#writers.delete(writer);
   }

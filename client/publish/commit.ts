@@ -1,5 +1,5 @@
-// An event and changes to keyed state as one record, and reading that state (spec/client.md §5.8).
-// A commit whose outcome is unknown is never sent again.
+// Atomic commits, which write an event and changes to keyed state as one record, and reads of that
+// state (spec/client.md §5.8). A commit whose outcome is unknown is never retried.
 
 import { fromUtf8, requireText, routingKey, toBytes } from "../internal/bytes.ts";
 import type { FeatureName } from "../config/features.ts";
@@ -13,34 +13,38 @@ import { shardOfKey } from "../routing/stream_routing.ts";
 import type { BytesLike, CallOptions, Offset } from "../types.ts";
 import { conditionError } from "./publish_if.ts";
 
-/** Settings of `StreamHandle.state`; `key` is the entity's. */
+/** Settings of `StreamHandle.state`; `key` is the routing key of the entity that owns the state. */
 export interface StateOptions extends CallOptions, ShardChoice {}
 
-/** Settings of `StreamHandle.commit`; `key` is the entity's. */
+/**
+ * Settings of `StreamHandle.commit`; `key` is the routing key of the entity that owns the state.
+ */
 export interface CommitOptions extends StateOptions {
   /** New values by name; `null` removes one. */
   readonly changes?:
     | Readonly<Record<string, BytesLike | null>>
     | ReadonlyMap<string, BytesLike | null>;
-  /** Write only if the shard's next offset is this one. Every write to the shard moves it. */
+  /** Write only if the shard's next offset equals this. Every write to the shard advances it. */
   readonly expectedOffset?: Offset;
 }
 
 /** Where a commit was written. */
 export interface CommitResult {
-  /** Offset of its event, and the version of every value that it wrote. */
+  /**
+   * Offset of the commit's event, which is also the version of every value that the commit wrote.
+   */
   readonly offset: Offset;
-  /** Its shard. */
+  /** The shard that the commit was written to. */
   readonly shard: number;
 }
 
 /** A state value written by a commit. */
 export interface StateValue {
-  /** Its bytes; `null`: there is none. */
+  /** The value's bytes; `null` if there is no value. */
   readonly value: Uint8Array | null;
   /** Offset of the commit that wrote it. */
   readonly version: Offset | null;
-  /** Offset of the last commit that the answer reflects; `null`: the shard has none. */
+  /** Offset of the last commit that the response reflects; `null` if the shard has no commits. */
   readonly asOf: Offset | null;
   /** The value as UTF-8 text. */
   text(): string | null;
@@ -60,7 +64,7 @@ async function placeOf(context: Context, route: Route, options: StateOptions, op
   return { shard, needs, members: { entity_key: key } };
 }
 
-/** @throws {OffsetMismatchError} the shard's next offset is another one */
+/** @throws {OffsetMismatchError} the shard's next offset differs from `expectedOffset` */
 export async function commit(
   context: Context,
   route: Route,

@@ -218,7 +218,7 @@ class Producer implements IdempotentProducer, ShardHost {
     return this.close();
   }
 
-  // ShardHost
+  // Implements `ShardHost`: fetches a new producer id.
 
   async newId(): Promise<bigint> {
     return this.#id = await this.#host.newId();

@@ -20,9 +20,9 @@ export interface BatchContent extends FrameContent {
 export class ProducerBatch implements BudgetWaiter {
   readonly content: BatchContent;
   readonly promise: Promise<PublishResult>;
-  /** Its sequence number on its shard; `null` until it is first sent. */
+  /** The batch's sequence number on its shard; `null` until it is first sent. */
   sequence: bigint | null = null;
-  /** Its request id on the current stream. */
+  /** The batch's request id on the current stream. */
   requestId = 0;
   attempts = 0;
   /** Whether the outcome of any attempt is unknown. */
@@ -35,7 +35,10 @@ export class ProducerBatch implements BudgetWaiter {
   #resolve!: (result: PublishResult) => void;
   #reject!: (error: unknown) => void;
 
-  /** `on.admitted` is called when it gets its budget, `on.givenUp` on a timeout or abort. */
+  /**
+   * `on.admitted` is called when the batch is granted byte budget, `on.givenUp` on a timeout or
+   * abort.
+   */
   constructor(
     content: BatchContent,
     options: CallOptions,
@@ -60,7 +63,7 @@ export class ProducerBatch implements BudgetWaiter {
     );
   }
 
-  /** Bytes of the budget that it holds until it is known to be written. */
+  /** Bytes of the budget that the batch holds until it is known to be written. */
   get budgetBytes(): number {
     return this.content.budgetBytes;
   }

@@ -32,7 +32,7 @@ type Interference = "lose_answer" | "drop" | "hold" | RefusedReason | { error: s
 /** A broker that supports producers; `next` lists the faults for the next batches. */
 class World implements Script {
   readonly memory: MemoryBroker;
-  /** `producer/shard/sequence` of every batch that came. */
+  /** `producer/shard/sequence` of every batch received. */
   readonly came: string[] = [];
   readonly next: (Interference | null)[] = [];
   readonly held: (() => void)[] = [];
@@ -253,7 +253,7 @@ for (
   });
 }
 
-networkTest("a forgotten producer reinitialises if configured to", async () => {
+networkTest("a producer unknown to the shard reinitialises if configured to", async () => {
   const world = new World();
   await using broker = await world.start();
   await using client = await connectTo(broker);
@@ -283,7 +283,7 @@ networkTest("a producer follows a redirect to the leader", async () => {
   assertEquals(world.memory.texts("orders"), ["a", "b"]);
 });
 
-networkTest("brokers that take no binary batches get JSON", async () => {
+networkTest("a broker without binary batch support receives JSON", async () => {
   const world = new World();
   const got: string[] = [];
   world.message = (stream, message) => {
@@ -343,7 +343,7 @@ networkTest("close waits for in-flight batches, then rejects new ones", async ()
   await lost;
 });
 
-networkTest("an unreachable leader fails a producer with advice on the fix", async () => {
+networkTest("the error for an unreachable leader explains how to fix it", async () => {
   const world = new World();
   await using entry = await world.start();
   const gone = await world.start();

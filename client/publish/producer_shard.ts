@@ -58,7 +58,10 @@ export class ProducerShard implements RetryState {
   readonly #shard: number;
   #producerId: bigint;
   #nextSequence = 0n;
-  /** Sequence numbers after a dropped batch were used, so a new producer id is needed. */
+  /**
+   * Whether a new producer id is needed, because sequence numbers after a dropped batch were
+   * already used.
+   */
   #isSpent = false;
   /** Batches with sequence numbers, oldest first; the stream's `unanswered` is a prefix. */
   readonly #numbered: ProducerBatch[] = [];
@@ -259,7 +262,9 @@ export class ProducerShard implements RetryState {
     else this.#drop(error);
   }
 
-  /** The oldest batch may be written: retain the numbered batches, to be resent first. */
+  /**
+   * The oldest batch may have been written, so retain all sequenced batches and resend them first.
+   */
   #keep(error: FelixError): void {
     const { counters } = this.#host.core;
     for (const batch of this.#numbered) {
@@ -279,8 +284,8 @@ export class ProducerShard implements RetryState {
   }
 
   /**
-   * The oldest batch was not written, so no later one was: a shard accepts numbers only in order.
-   * Retains only the batches already reported as possibly written.
+   * The oldest batch was not written, so neither was any later one: a shard accepts sequence
+   * numbers only in order. Retains only the batches already reported as possibly written.
    */
   #drop(error: FelixError): void {
     const batches = this.#numbered.splice(0);
@@ -323,7 +328,7 @@ export class ProducerShard implements RetryState {
       }
       const batch = this.#numbered[at]!;
       const error = stream.unserved(batch);
-      // Reject it in order, as a broker would: after all earlier batches are answered.
+      // Reject the batch in order, as a broker would: after all earlier batches are answered.
       if (error !== null) return at === 0 ? this.#giveUp(error) : undefined;
       stream.send(batch, this.#producerId);
     }

@@ -27,11 +27,11 @@ export interface ProducerStreamUser {
 
 /** A producer's stream to one shard. */
 export class ProducerStream implements ChannelUser {
-  /** Address of its broker. */
+  /** Address of the stream's broker. */
   readonly broker: string;
-  /** Batches that may be unanswered. */
+  /** Maximum unacknowledged batches. */
   readonly window: number;
-  /** Sent and not answered, in order. */
+  /** Batches that were sent and not yet acknowledged, in order. */
   readonly unanswered: ProducerBatch[] = [];
   readonly #channel: Channel;
   readonly #scope: PublishScope;

@@ -10,8 +10,8 @@ export interface ProducerOptions extends CallOptions {
   /** Batches in flight per shard, at least 1; default and maximum 64. */
   readonly window?: number;
   /**
-   * If a shard no longer knows the producer, as when retention removed all its batches: fail
-   * (default), or continue with a new id provided that no batch is in doubt.
+   * What to do if a shard no longer knows the producer, for example because retention removed all
+   * its batches: fail (default), or continue with a new id provided that no batch is in doubt.
    */
   readonly onUnknownProducer?: "throw" | "reinitialise";
 }

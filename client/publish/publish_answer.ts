@@ -10,11 +10,11 @@ import { refusalOf } from "../connection/refusal.ts";
 
 /** An answer to one publish. */
 export interface PublishAnswer {
-  /** Number of the publish on its stream. */
+  /** The publish's request id on its stream. */
   readonly id: number;
-  /** Offset of its first record; `null` if not reported. */
+  /** Offset of the publish's first record; `null` if not reported. */
   readonly offset: bigint | null;
-  /** Why it was refused. */
+  /** Why the broker rejected the publish. */
   readonly refusal?: BrokerRefusal;
   /** Why a producer's batch was refused; `refusal` holds the message. */
   readonly refused?: RefusedReason;

@@ -23,7 +23,7 @@ function ofMessage(message: Message): PublishAnswer {
   return readAnswer(flags, payload, "h:1");
 }
 
-Deno.test("successes with and without an offset", () => {
+Deno.test("successful acks are parsed with and without an offset", () => {
   const offset = fc.option(fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }));
   const id = fc.integer({ min: 0, max: Number.MAX_SAFE_INTEGER });
   fc.assert(fc.property(id, offset, (n, at) => {
@@ -32,12 +32,12 @@ Deno.test("successes with and without an offset", () => {
   }));
 });
 
-Deno.test("a forwarded batch names its owner", () => {
+Deno.test("the ack of a forwarded batch names the shard's owner", () => {
   const owner = { nodeId: "n2", addr: "h:1", generation: 4n };
   assertEquals(ofAck({ requestId: 5n, offset: 7n, owner }), { id: 5, offset: 7n, owner });
 });
 
-Deno.test("refusals with and without a code", () => {
+Deno.test("rejections are parsed with and without an error code", () => {
   const error = {
     message: "nope",
     code: "shard_unavailable",
@@ -50,7 +50,7 @@ Deno.test("refusals with and without a code", () => {
   assertEquals(ofAck({ requestId: 5n, error: { message: "nope" } }).refusal?.code, undefined);
 });
 
-Deno.test("JSON answers are read too", () => {
+Deno.test("JSON responses are parsed too", () => {
   assertEquals(ofMessage({ type: "publish_ok", request_id: 3n, offset: 9n }), {
     id: 3,
     offset: 9n,
@@ -66,7 +66,7 @@ Deno.test("JSON answers are read too", () => {
   assertEquals(refused.refusal?.retryAfterMs, 10);
 });
 
-Deno.test("any other frame breaks the stream", () => {
+Deno.test("a frame that is not a publish response fails the stream", () => {
   assertThrows(() => ofMessage({ type: "cache_ok", request_id: 1n }), ProtocolError);
   assertThrows(() => ofMessage({ type: "error", message: "no" }), FelixError);
   assertThrows(() => readAnswer(0x0004, new Uint8Array(8), "h:1"), ProtocolError);

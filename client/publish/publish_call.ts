@@ -10,24 +10,24 @@ import type { StreamScope } from "./stream_scope.ts";
 
 const HEADER_BYTES = 12;
 
-/** The ordered path of calls to one shard; implemented by `PublishLane`. */
+/** An ordered queue of the publishes to one shard; implemented by `PublishLane`. */
 export interface CallLane {
-  /** The last refusal for a quota, and the monotonic time until which nothing is sent. */
+  /** The last quota rejection, and the monotonic time until which nothing is sent. */
   overQuota: { readonly error: FelixError; readonly untilMs: number } | null;
   readonly scope: PublishScope;
   /** `null` if the stream's shard count is unknown. */
   readonly shard: number | null;
-  /** Whether its writer is connected to a cached shard owner. */
+  /** Whether the lane's writer is connected to a cached shard owner. */
   readonly viaOwner: boolean;
   /** Calls that wait for a writer. */
   readonly waiting: Iterable<PublishCall>;
-  /** Takes a call. */
+  /** Sends a call, or queues it until there is a writer. */
   enqueue(call: PublishCall): void;
   /** Takes back calls that a writer never sent, in order. */
   requeue(calls: readonly PublishCall[]): void;
-  /** A writer has settled (or given back) a call. */
+  /** Called when a writer has settled or returned a call. */
   released(): void;
-  /** Its writer is gone. */
+  /** Called when the lane's writer has ended. */
   writerEnded(writer: object): void;
   /** Fails the waiting calls. */
   close(error: FelixError): void;
@@ -59,13 +59,13 @@ export class PublishWork implements CallWork, BudgetWaiter {
   readonly reads = false;
   readonly idempotent: boolean;
   readonly retrySafe: boolean;
-  /** Its lane; set once its shard is known. */
+  /** The publish's lane; set once its shard is known. */
   lane: CallLane | null = null;
-  /** Whether it holds its bytes of the budget. */
+  /** Whether the publish currently holds its share of the byte budget. */
   holdsBytes = false;
   readonly #admitted: (work: PublishWork) => void;
 
-  /** `admitted` is called when it gets its byte budget after waiting. */
+  /** `admitted` is called when the publish is granted byte budget after waiting. */
   constructor(
     readonly scope: PublishScope,
     readonly payloads: readonly Uint8Array[],

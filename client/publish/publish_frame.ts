@@ -28,7 +28,7 @@ export interface FrameContent {
   blocks: RecordBlocks | null;
 }
 
-/** Bytes of the frame's payload; of one in JSON, an upper bound. */
+/** Size of the frame's payload in bytes; for a JSON frame, an upper bound. */
 export function framePayloadBytes(content: FrameContent): number {
   let bytes = content.scope.bytes.length + 4;
   if (content.shard !== 0) {
@@ -57,13 +57,13 @@ export function unserved(content: FrameContent, channel: Channel): UnsupportedEr
   return new UnsupportedError({ message: `${broker} does not serve ${feature}`, ...about });
 }
 
-/** The blocks that go out on `channel`. */
+/** The key and header blocks to send on `channel`; a trace context alone may be omitted. */
 export function blocksFor(
   { blocks, scope, ack }: FrameContent,
   channel: Channel,
 ): readonly Uint8Array[] | undefined {
   if (blocks === null || !blocks.isTraceOnly) return blocks?.each;
-  // A broker that cannot store headers silently drops an unacked publish that has any.
+  // A broker that cannot store headers silently drops an unacked publish that has headers.
   const isSafe = ack !== 0 && !scope.refusedHeaders && serves(channel.negotiated!, "recordHeaders");
   return isSafe ? blocks.each : undefined;
 }
@@ -76,7 +76,7 @@ export function shedTrace(content: FrameContent, { reason }: BrokerRefusal): boo
   return true;
 }
 
-/** Appends one whole frame. `requestId` is for acked ones. */
+/** Appends one whole frame. `requestId` is used only if the publish is acked. */
 export function appendPublish(channel: Channel, content: FrameContent, requestId: number): void {
   const { scope, payloads, key, shard, ack } = content;
   if (shard === 0) {

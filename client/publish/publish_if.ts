@@ -1,5 +1,6 @@
-// Conditional publishes, written at the expected offset or not at all. Each uses its own stream,
-// unordered with other publishes: a caller that knows the offset has already seen their responses.
+// Conditional publishes, written at the expected offset or not at all. Each uses its own stream and
+// is not ordered with other publishes; a caller that knows the offset has already received their
+// acks.
 
 import type { PublishRefusedMessage } from "@felix/wire";
 import type { FailureContext } from "../errors/broker_failure.ts";

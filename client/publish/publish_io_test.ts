@@ -96,7 +96,7 @@ networkTest("an acked mode waits for the ack [ack.per_message_means_accepted]", 
   assertEquals((await sent[1]!).offset, 6n);
 });
 
-networkTest("order is kept, answers may come in any order", async () => {
+networkTest("publishes are sent in order, and acks may arrive in any order", async () => {
   const held = new Held();
   await using broker = await ScriptedBroker.start(held);
   await using client = await connectTo(broker);
@@ -155,7 +155,7 @@ networkTest("in-flight bytes are bounded; an oversized frame is sent alone", asy
   assertEquals(client.metrics().publish.inflightBytes, 0);
 });
 
-networkTest("keys pick shards, each on a stream of its own", async () => {
+networkTest("keys select shards, and each shard has its own stream", async () => {
   const memory = new MemoryBroker({ wide: 8 });
   memory.mapping = "jump_hash";
   const streams = new Map<string, Set<BrokerStream>>();
@@ -323,7 +323,7 @@ networkTest("an error without a code is final and retires the connection", async
   assertEquals(broker.connections.length, 2);
 });
 
-networkTest("no answer in time: outcome unknown, a late answer does no harm", async () => {
+networkTest("a timeout gives an unknown outcome, and a late ack is harmless", async () => {
   const held = new Held();
   await using broker = await ScriptedBroker.start(held);
   await using client = await connectTo(broker);

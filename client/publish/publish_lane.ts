@@ -29,9 +29,9 @@ export class PublishLane implements CallLane {
   readonly shard: number | null;
   /** Which of several writers to use when publishes go round robin. */
   readonly turn: number;
-  /** Whether its writer is connected to a cached shard owner. */
+  /** Whether the lane's writer is connected to a cached shard owner. */
   viaOwner = false;
-  /** Calls given to the writer and not settled by it. */
+  /** Number of calls handed to the writer that it has not settled yet. */
   outstanding = 0;
   overQuota: CallLane["overQuota"] = null;
   readonly #host: LaneHost;
@@ -62,7 +62,7 @@ export class PublishLane implements CallLane {
     this.#advance();
   }
 
-  /** Calls that the writer never sent, in order; they go first. */
+  /** Puts calls that the writer never sent back at the front of the queue, in order. */
   requeue(calls: readonly PublishCall[]): void {
     const later = this.#queue.takeAll();
     for (const call of [...calls, ...later]) this.#queue.push(call);
@@ -72,13 +72,13 @@ export class PublishLane implements CallLane {
     else this.#advance();
   }
 
-  /** The writer has settled (or given back) a call. */
+  /** Called when the writer has settled or returned a call. */
   released(): void {
     this.outstanding--;
     if (this.#queue.size > 0 && this.outstanding === 0 && !this.#draining) this.#advance();
   }
 
-  /** Its writer is gone. */
+  /** Called when the lane's writer has ended. */
   writerEnded(writer: PublishWriter): void {
     if (this.#writer === writer) this.#writer = null;
   }

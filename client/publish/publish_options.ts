@@ -7,9 +7,12 @@ import type { ShardChoice } from "../routing/shard_choice.ts";
 import type { AckMode, CallOptions, Offset } from "../types.ts";
 import type { RecordFields } from "./record_blocks.ts";
 
-/** Settings of `publish` and `publishBatch`; `recordKey` and `headers` go to every record. */
+/** Settings of `publish` and `publishBatch`; `recordKey` and `headers` apply to every record. */
 export interface PublishOptions extends CallOptions, ShardChoice, RecordFields {
-  /** When it resolves; default `perMessage` for one record, `perBatch` for a batch. */
+  /**
+   * The ack mode, which decides when the call resolves; default `perMessage` for one record,
+   * `perBatch` for a batch.
+   */
   readonly ack?: AckMode;
   /**
    * `report` (default) never resends a frame whose outcome is unknown. `atLeastOnce` resends it
@@ -40,17 +43,17 @@ export interface PublishResult {
   readonly count: number;
   /** The target shard; `null` if the stream's shard count is unknown. */
   readonly shard: number | null;
-  /** Address of the broker that took it. */
+  /** Address of the broker that received the publish. */
   readonly broker: string;
-  /** The broker relayed it to the shard's owner. */
+  /** Whether that broker forwarded the publish to the shard's owner. */
   readonly forwarded: boolean;
-  /** How often it was sent. */
+  /** Number of times the publish was sent. */
   readonly attempts: number;
-  /** True only after it was sent again with the outcome of an earlier attempt unknown. */
+  /** True only if the publish was resent after an attempt with an unknown outcome. */
   readonly mayBeDuplicated: boolean;
 }
 
-/** Ack modes as the wire numbers them (spec/wire.md §5.3); 0 = no ack prefix. */
+/** Wire encoding of the ack modes (spec/wire.md §5.3); 0 = no ack prefix. */
 export const ACK_BYTE = { none: 0, perMessage: 1, perBatch: 2 } as const satisfies Record<
   AckMode,
   0 | 1 | 2

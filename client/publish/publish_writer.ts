@@ -18,7 +18,7 @@ import { appendPublish, DeclaredShardCount, unserved } from "./publish_frame.ts"
 /** Buffered bytes at which further frames wait. */
 const HIGH_WATER_BYTES = 128 * 1024;
 
-/** Unanswered publishes: of one stream, or of all streams of a connection. */
+/** The window of unacknowledged publishes, for one stream or for all streams of a connection. */
 export interface Window {
   used: number;
   readonly limit: number;
@@ -34,9 +34,9 @@ export interface WriterHost {
   unsent(call: PublishCall, error: FelixError): void;
   /** The outcome of a frame is unknown. */
   lost(call: PublishCall, cause: unknown, writer: PublishWriter): void;
-  /** The transport has taken unacked frames. */
+  /** The transport has accepted frames with ack mode `none`. */
   unackedTaken(bytes: number): void;
-  /** Unacked frames were not taken before the stream ended. */
+  /** The stream ended before the transport accepted frames with ack mode `none`. */
   unackedLost(broker: string, frames: number, bytes: number): void;
   /** The stream has ended. */
   ended(writer: PublishWriter): void;
@@ -46,9 +46,9 @@ export interface WriterHost {
 
 /** One stream that carries publishes. */
 export class PublishWriter implements ChannelUser {
-  /** Address of its broker. */
+  /** Address of the stream's broker. */
   readonly broker: string;
-  /** Lanes that use it. */
+  /** The lanes that use this writer. */
   readonly lanes: Set<CallLane> = new Set();
   readonly #host: WriterHost;
   readonly #link: Link;
@@ -73,7 +73,7 @@ export class PublishWriter implements ChannelUser {
     channel.user = this;
   }
 
-  /** Whether new calls may be given to it. */
+  /** Whether the writer accepts new calls. */
   get usable(): boolean {
     return this.#channel.usable && this.#link.open;
   }
@@ -94,13 +94,19 @@ export class PublishWriter implements ChannelUser {
     this.#channel.abandon(cause);
   }
 
-  /** Ends our side; resolves once the broker has ended its own, so it has read everything. */
+  /**
+   * Closes the sending side; resolves once the broker has closed its side, which shows that it has
+   * read everything.
+   */
   async finish(): Promise<void> {
     await this.#channel.finish();
     await this.#channel.whenEnded;
   }
 
-  /** Resolves when a successor with a newer token cannot overtake its unacked publishes. */
+  /**
+   * Resolves once a replacement stream with a newer token can no longer overtake this stream's
+   * unacked publishes.
+   */
   async handOver(): Promise<void> {
     if (this.#channel.isSuperseded && this.#link.open && this.#isIdle) await this.finish();
   }

@@ -27,7 +27,7 @@ import { StreamScope } from "./stream_scope.ts";
 
 /** Minimum time without a response before a stream is abandoned. */
 const STALL_MS = 30_000;
-/** Longest time for which a refusal for a quota also applies to later publishes to its shard. */
+/** Maximum time for which a quota rejection also fails later publishes to the same shard. */
 const MAX_HOLD_MS = 1000;
 
 /** All publishes of one client. */
@@ -36,7 +36,7 @@ export class Publisher implements LaneHost, WriterHost {
   readonly #core: ClientCore;
   readonly #fleet: BrokerSet;
   readonly #routes: Routes;
-  /** Bytes that all publishes of the client share. */
+  /** The in-flight byte budget that all publishes of the client share. */
   readonly budget: ByteBudget;
   readonly #waitingForBytes = new Map<PublishWork, PublishCall>();
   readonly #backingOff = new Set<PublishCall>();
@@ -151,7 +151,7 @@ export class Publisher implements LaneHost, WriterHost {
     for (const writer of writers) writer.close(error);
   }
 
-  // WriterHost
+  // Implements `WriterHost`: settles or retries a publish after its response.
 
   answered(call: PublishCall, answer: PublishAnswer | null, writer: PublishWriter): void {
     const { broker } = writer;
@@ -198,7 +198,7 @@ export class Publisher implements LaneHost, WriterHost {
     for (const writers of this.#writers.values()) writers.remove(writer);
   }
 
-  // LaneHost
+  // Implements `LaneHost`: the address of the shard's cached owner, if any.
 
   ownerAddress(lane: PublishLane): string | undefined {
     if (lane.shard === null) return undefined;
@@ -291,7 +291,8 @@ export class Publisher implements LaneHost, WriterHost {
       lane.overQuota = null;
       return lane.enqueue(call);
     }
-    // The broker would refuse it too, at the expense of its other clients.
+    // Fail locally: the broker would reject this publish too, wasting capacity that its other
+    // clients need.
     call.attempts++;
     microtask(() => call.state !== "done" && this.#failed(call, overQuota.error));
   }

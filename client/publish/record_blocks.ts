@@ -32,9 +32,9 @@ export type KeyedRecord =
 
 /** The encoded keys and headers of a batch. */
 export interface RecordBlocks {
-  /** One for each payload. */
+  /** One encoded block per payload. */
   readonly each: readonly Uint8Array[];
-  /** They hold nothing but the trace context. */
+  /** Whether the blocks hold nothing but the trace context. */
   readonly isTraceOnly: boolean;
 }
 
@@ -102,7 +102,7 @@ export function blocksOf(
   return isTraceOnly && trace === undefined ? null : { each, isTraceOnly };
 }
 
-/** The `blocks` member of a JSON publish, which a trace context alone does not get. */
+/** The `blocks` member of a JSON publish; omitted if the blocks hold only the trace context. */
 export function blocksMember(blocks: RecordBlocks | null): { blocks?: readonly Uint8Array[] } {
   return blocks === null || blocks.isTraceOnly ? {} : { blocks: blocks.each };
 }

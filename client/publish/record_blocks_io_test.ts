@@ -12,7 +12,7 @@ import { open, scripted } from "../testing/turns.ts";
 
 const utf8 = (text: string) => new TextEncoder().encode(text);
 
-/** A broker that notes the block of each record that it takes, as `key name=value …`. */
+/** A broker that records the key and headers of each record it accepts, as `key name=value …`. */
 function noting(seen: string[], headers: "kept" | "unknown" | "refused" = "kept") {
   return ScriptedBroker.start({
     message(stream, message) {
@@ -132,7 +132,7 @@ networkTest("a trace context never makes a publish fail", async () => {
   }
 });
 
-networkTest("an event has its key, its headers and its publisher's span", async () => {
+networkTest("an event carries its key, its headers and its publisher's span", async () => {
   using spans = telemetry("reader");
   const headers = ["first", "last"].map((text) => ({ name: "traceparent", value: utf8(text) }));
   const blocks = [utf8(""), wire.encodeRecordBlock({ key: utf8("k"), headers })];

@@ -112,7 +112,7 @@ networkTest("other brokers are asked for the leader before a lost one is rediall
   assertEquals((await orders.publish("y", { timeoutMs: 20_000 })).attempts <= 2, true);
 });
 
-networkTest("an owner that refuses for a quota is asked again, not bypassed", async () => {
+networkTest("after a quota rejection, the retry goes to the same owner", async () => {
   const memory = new MemoryBroker();
   const features = (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS | FEATURE_TOPOLOGY) >>> 0;
   let refusals = 0;
@@ -180,7 +180,7 @@ networkTest("round robin spreads over all pooled streams", async () => {
   assertEquals(broker.memory.shard("orders").records.length, 12);
 });
 
-networkTest("a window of the connection is shared by its streams", async () => {
+networkTest("a per-connection publish window is shared by all its streams", async () => {
   const memory = new MemoryBroker({ wide: 2 });
   const held: (() => void)[] = [];
   await using broker = await ScriptedBroker.start({

@@ -88,7 +88,7 @@ networkTest("records with mixed keys reach their shards and fail independently",
   );
 });
 
-networkTest("a shard count is declared again after that of another stream", async () => {
+networkTest("a shard count is declared again after another stream's count", async () => {
   await using broker = await answering([]);
   const pools = { publish: { connections: 1, streamsPerConnection: 1, shardStreams: 0 } };
   await using client = await connectTo(broker, { pools });
@@ -111,7 +111,7 @@ networkTest("a producer declares its shard count, and stops when it is stale", a
   assertEquals([producer.state, broker.of("publish_width").length], ["stopped", 1]);
 });
 
-networkTest("a commit is sent once, and its state is read", async () => {
+networkTest("a commit is never resent, and the state it wrote can be read", async () => {
   const value = { type: "state_value", value: utf8("1"), version: 5n, as_of: 6n };
   await using broker = await answering([
     { type: "commit_ok", offset: 5n },
@@ -135,7 +135,7 @@ networkTest("a commit is sent once, and its state is read", async () => {
   assertEquals(broker.of("state_get").map(({ shard }) => shard), [2, 2]);
 });
 
-networkTest("a trim is sent once, and its refusals keep their codes", async () => {
+networkTest("a trim is never resent, and rejections keep their error codes", async () => {
   const refusal = {
     type: "publish_error",
     message: "",

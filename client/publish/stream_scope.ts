@@ -12,7 +12,7 @@ export class StreamScope<Call, Lane> {
   readonly stream: string;
   /** `namespace/stream`. */
   readonly resource: string;
-  /** Encoded names. */
+  /** The tenant, namespace and stream names, encoded for binary frames. */
   readonly bytes: Uint8Array;
   readonly route: Route;
   /** Calls that wait for the route. */
@@ -33,7 +33,7 @@ export class StreamScope<Call, Lane> {
     this.route = route;
   }
 
-  /** The lane of a shard (`null`: unknown) and turn (0 unless publishes go round robin). */
+  /** The lane for a shard (`null` if unknown) and a round-robin index `turn` (otherwise 0). */
   lane(shard: number | null, turn: number, make: () => Lane): Lane {
     const key = ((shard ?? -1) + 1) * 256 + turn;
     let lane = this.#lanes.get(key);

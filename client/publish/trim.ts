@@ -11,7 +11,7 @@ import { conditionError } from "./publish_if.ts";
 
 /** Settings of `StreamHandle.trim`. */
 export interface TrimOptions extends CallOptions {
-  /** Default 0. */
+  /** The shard to trim; default 0. */
   readonly shard?: number;
   /** The shard's next offset; if it differs, nothing is trimmed. */
   readonly expectedOffset: Offset;
@@ -21,7 +21,7 @@ export interface TrimOptions extends CallOptions {
 
 /** The result of a trim. */
 export interface TrimResult {
-  /** The offset that the trim itself took; `null`: there was nothing to trim. */
+  /** The offset of the trim's own log entry; `null` if there was nothing to trim. */
   readonly offset: Offset | null;
   /** The oldest readable offset after the trim. */
   readonly oldest: Offset;

@@ -48,7 +48,7 @@ export interface LeaderRequest<T> {
   ask(broker: Broker): Promise<T | Redirect>;
 }
 
-/** Asks the leader of a shard: one attempt, whatever redirects it takes. */
+/** Sends a request to a shard's leader: one attempt, including any redirects. */
 export async function askLeader<T>(
   context: LeaderContext,
   request: LeaderRequest<T>,
@@ -97,7 +97,7 @@ class Search<T> {
       const answer = await this.#request.ask(broker);
       return answer instanceof Redirect ? { to: this.#follow(broker, answer.message) } : { answer };
     } catch (error) {
-      // A redirect target that cannot serve yet sends the request back to the entry, once.
+      // If a redirect target cannot serve yet, go back to the entry broker, but only once.
       if (this.#hops === 0 || this.#returned || !isNotReady(error)) throw error;
       this.#returned = true;
       this.#request.route.forget(this.#request.shard, broker.address.text);
@@ -113,7 +113,8 @@ class Search<T> {
       addr: message.addr ?? null,
       generation: message.generation,
     };
-    // Trust an owner's own denial at any generation: the stream may have been recreated.
+    // Believe a broker that denies being the owner, whatever its generation: the stream may have
+    // been recreated.
     route.forget(shard, from.address.text);
     const known = route.owner(shard);
     const address = known !== undefined && known.generation > message.generation

@@ -35,11 +35,11 @@ export interface ShardRequest<T extends Message["type"]> {
   readonly operation: string;
   /** The feature that the broker must support. */
   readonly feature: FeatureName;
-  /** Further required features, without which the broker would ignore unknown fields. */
+  /** Further required features; a broker without them would silently ignore some fields. */
   readonly alsoNeeds?: readonly FeatureName[];
   /** Features to offer on top of the client's; default none. */
   readonly offers?: number;
-  /** Types of the answer. */
+  /** The accepted response types. */
   readonly answers: readonly T[];
   /** Whether the request is safe to send twice. */
   readonly idempotent: boolean;

@@ -16,7 +16,7 @@ const INTERVAL_MS = 200;
 
 /** The searches for one route. */
 export class LeaderSearch {
-  /** Brokers that have yet to answer; they are not asked again meanwhile. */
+  /** Brokers with a query in flight; they are not queried again until they respond. */
   readonly #pending = new Set<Broker>();
   #startedMs = -Infinity;
 

@@ -113,7 +113,7 @@ export class Queries {
     return owners.map(shardOwner);
   }
 
-  /** A page of the groups of a stream at `broker`: those whose names come after `after`. */
+  /** Fetches from `broker` one page of a stream's groups, starting after the name `after`. */
   async groups(
     broker: Broker,
     namespace: string,
@@ -182,7 +182,10 @@ export class Queries {
     return { tenant_id: this.#core.settings.tenant, namespace, request_id };
   }
 
-  /** Asks `whom`, or the entry broker, for an answer of `type`. @throws {UnsupportedError} */
+  /**
+   * Sends a query to `whom`, or to the entry broker, and expects a response of `type`. @throws
+   * {UnsupportedError}
+   */
   async ask<Type extends Numbered["type"]>(
     feature: FeatureName,
     type: Type,

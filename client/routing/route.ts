@@ -7,7 +7,9 @@ import { monotonicMs } from "../runtime/runtime.ts";
 import type { StreamRouting } from "../types.ts";
 
 const encoder = new TextEncoder();
-/** Reused, because allocating the bytes of a key costs more than the rest of routing a request. */
+/**
+ * A reusable buffer: allocating a key's bytes would cost more than the rest of routing a request.
+ */
 const keyBytes = new Uint8Array(3 * 1024);
 
 /** A shard's last reported owner. */
@@ -15,7 +17,7 @@ export interface KnownOwner {
   readonly nodeId: string;
   readonly address: BrokerAddress;
   readonly generation: bigint;
-  /** When it was reported, on the monotonic clock. */
+  /** When the owner was reported, on the monotonic clock. */
   readonly reportedMs: number;
 }
 
@@ -29,7 +31,7 @@ export class Route {
   width: number | null = null;
   /** How keys pick a shard. */
   mapping: StreamRouting["mapping"] = "modulo";
-  /** Whether owners were asked for, with or without an answer. */
+  /** Whether the owners were requested, even if no response arrived. */
   ownersLoaded = false;
   /** When owners were last asked for, on the monotonic clock. */
   ownersAskedMs = -Infinity;
@@ -37,7 +39,9 @@ export class Route {
   shardCountAskedMs = -Infinity;
   /** The lookup in flight. */
   loading: Promise<void> | null = null;
-  /** Creates it if it is missing; set by the first handle with `{ create: true }`. */
+  /**
+   * Creates the stream or cache if it is missing; set by the first handle with `{ create: true }`.
+   */
   ensure: (() => Promise<void>) | null = null;
   /** Whether `ensure` has succeeded. */
   isEnsured = false;
@@ -55,7 +59,7 @@ export class Route {
     return `${this.namespace}/${this.name}`;
   }
 
-  /** Stores a stream's shard count and mapping; a change means that it was recreated. */
+  /** Stores a stream's shard count and mapping; a change means that the stream was recreated. */
   learnRouting({ shards, mapping }: StreamRouting): void {
     if (this.width !== null && (this.width !== shards || this.mapping !== mapping)) this.reset();
     this.width = shards;
@@ -94,7 +98,7 @@ export class Route {
     return [...this.#owners.values()].some((owner) => owner.address.text === address);
   }
 
-  /** Remembers an owner; false when a newer one is known. */
+  /** Caches a shard's owner; returns false if an owner of a newer generation is already known. */
   learn(shard: number, owner: KnownOwner): boolean {
     const known = this.#owners.get(shard);
     if (known !== undefined && known.generation > owner.generation) return false;
@@ -102,7 +106,7 @@ export class Route {
     return true;
   }
 
-  /** Forgets the owner of a shard, or only if it is `address`. */
+  /** Forgets a shard's owner. If `address` is given, does so only if the owner has that address. */
   forget(shard: number, address?: string): void {
     if (address !== undefined && this.#owners.get(shard)?.address.text !== address) return;
     this.#owners.delete(shard);
@@ -134,5 +138,5 @@ export class Route {
   }
 }
 
-/** A creation step that calls wait for until it has succeeded once. */
+/** A one-time creation step; calls wait until it has succeeded. */
 export type Creation = Pick<Route, "ensure" | "isEnsured">;

@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import { shardForKey } from "@felix/wire";
 import { Route } from "./route.ts";
 
-Deno.test("a text key has the shard of its bytes", () => {
+Deno.test("a text key maps to the same shard as its UTF-8 bytes", () => {
   const route = new Route("cache", "ns", "values");
   assertEquals(route.shardOfText("key"), 0);
   for (const width of [1, 7, 1024]) {

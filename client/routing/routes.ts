@@ -18,7 +18,9 @@ import { Route } from "./route.ts";
 const LOOK_UP_MS = 2000;
 /** Minimum interval between owner lookups for one resource. */
 const ASK_AGAIN_MS = 5000;
-/** Pause between background dials of an unreached leader, in dial timeouts. */
+/**
+ * Interval between background dials of a never-reached leader, as a multiple of the dial timeout.
+ */
 const PROBE_PAUSE_DIALS = 2;
 
 /** All routes of one client. */
@@ -29,14 +31,14 @@ export class Routes {
   readonly #routes = new Map<string, Route>();
   readonly #searches = new Map<Route, LeaderSearch>();
 
-  /** Fills routes by `queries`. */
+  /** Creates an empty cache that looks up routes with `queries`. */
   constructor(core: ClientCore, fleet: BrokerSet, queries: Queries) {
     this.#core = core;
     this.#fleet = fleet;
     this.#queries = queries;
   }
 
-  /** The route of a resource, filled or not. */
+  /** The cached route of a resource; creates an empty one if there is none. */
   route(kind: "stream" | "cache", namespace: string, name: string): Route {
     const key = JSON.stringify([kind, namespace, name]);
     let route = this.#routes.get(key);
@@ -50,7 +52,7 @@ export class Routes {
    */
   prepare(route: Route, needsShardCount: boolean): Promise<void> | null {
     if (route.ensure !== null && !route.isEnsured) {
-      // After a failure the request goes out, and the broker refuses it.
+      // If the creation fails, send the request anyway; the broker will reject it.
       const load = () => this.#loadOnce(route);
       return route.ensure().then(load, load);
     }
@@ -69,17 +71,21 @@ export class Routes {
   }
 
   /**
-   * The broker for a shard: its cached owner, or `null` for the entry broker. A disconnected or
-   * draining owner may have been replaced, which other brokers report sooner than a dial fails.
-   * If they report no owner, it is tried again, since it may be back. An unreachable owner
-   * may be the entry itself, under its advertised address.
+   * The broker for a shard: its cached owner, or `null` to use the entry broker. An owner that
+   * disconnected or is draining is skipped, because other brokers report a successor sooner than a
+   * dial fails. If they report none, the old owner is tried again, since it may be back. An
+   * unreachable owner is skipped too: it may be the entry broker itself, under its advertised
+   * address.
    */
   ownerOf(route: Route, shard: number | null): Broker | null {
     const owner = this.#knownOwner(route, shard);
     return owner?.isOutOfReach ? null : owner;
   }
 
-  /** `ownerOf` for a request that the entry can forward, which waits for no unreached broker. */
+  /**
+   * Like `ownerOf`, but skips an owner that was never reached. For requests that the entry broker
+   * can forward.
+   */
   reachedOwnerOf(route: Route, shard: number | null): Broker | null {
     const owner = this.#knownOwner(route, shard);
     return owner?.isUnreached ? null : owner;
@@ -135,7 +141,10 @@ export class Routes {
     }
   }
 
-  /** Looks for successors of leaders that do not accept connections; probes unreached ones. */
+  /**
+   * Searches for new leaders where the cached leader does not accept connections, and probes
+   * leaders that were never reached.
+   */
   sweep(): void {
     for (const broker of this.#fleet.brokers) {
       if (broker.isUnreached && this.#leadsAny(broker)) {

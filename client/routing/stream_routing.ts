@@ -10,7 +10,8 @@ import type { Queries } from "./queries.ts";
 import type { Route } from "./route.ts";
 
 /**
- * How long to trust a shard count that no broker checks; the stream may be recreated with another.
+ * How long a cached shard count is trusted when no broker validates it; the stream may be recreated
+ * with another count.
  */
 const SHARD_COUNT_TTL_MS = 5000;
 

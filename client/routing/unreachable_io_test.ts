@@ -59,7 +59,7 @@ networkTest("an unreachable leader is waited for once, and used when it answers"
   assertEquals((await orders.publish("e")).broker, ADVERTISED);
 });
 
-networkTest("a call that needs an unreachable leader fails with advice on the fix", async () => {
+networkTest("the error for an unreachable leader explains how to fix it", async () => {
   const target = await deadAddress();
   await using entry = await startEntry();
   await using client = await connectTo(entry, {
@@ -91,7 +91,7 @@ networkTest("mapAddress translates advertised addresses, but not the seeds", asy
   assertEquals([...asked], [ADVERTISED]);
 });
 
-networkTest("a put that no broker received has no unknown outcome", async () => {
+networkTest("a put that no broker received does not report an unknown outcome", async () => {
   const broker = await ScriptedBroker.start();
   const reconnect = { attempts: 2, backoffMs: 1 };
   await using client = await connectTo(broker, { dialTimeoutMs: 300, reconnect });

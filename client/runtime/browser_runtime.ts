@@ -8,7 +8,7 @@ import { startTimeout } from "../internal/timeout.ts";
 import type { Dialer } from "./fallback.ts";
 import type { AsyncContext, TransportName } from "./runtime.ts";
 
-/** Whether this is a web page. */
+/** Whether the client runs in a browser. */
 export const IS_BROWSER: boolean = true;
 
 function unsupported(feature: string, advice: string): UnsupportedError {
@@ -32,7 +32,7 @@ export function readTextFileSync(_path: string | URL): string {
   throw unsupported("files", "pass the token as a string or a function, and leave out tls.caFile");
 }
 
-/** No variable is set. */
+/** Always `undefined`: browsers have no environment variables. */
 export function environmentVariable(_name: string): string | undefined {
   return undefined;
 }
@@ -42,12 +42,12 @@ export function monotonicMs(): number {
   return performance.now();
 }
 
-/** Calls `run` once after `delayMs`; returns how to stop it. */
+/** Calls `run` once after `delayMs`; returns a cancel function. */
 export function backgroundTimeout(run: () => void, delayMs: number): () => void {
   return startTimeout(run, delayMs);
 }
 
-/** Calls `run` every `periodMs`; returns how to stop it. */
+/** Calls `run` every `periodMs`; returns a cancel function. */
 export function backgroundInterval(run: () => void, periodMs: number): () => void {
   const id = setInterval(run, periodMs);
   return () => clearInterval(id);
@@ -58,7 +58,10 @@ export function afterWrites(run: () => void): void {
   microtask(run);
 }
 
-/** A new context. Browsers have no `AsyncLocalStorage`, so its value ends at the first await. */
+/**
+ * Creates an async context. Browsers have no `AsyncLocalStorage`, so the value is lost at the first
+ * await.
+ */
 export function asyncContext<Value>(): AsyncContext<Value> {
   let current: Value | undefined;
   return {

@@ -1,4 +1,4 @@
-// Files as Windows saves them, through each of the ways in which the client reads one.
+// Reads files in the encodings that Windows tools write, through each of the client's file readers.
 
 import { assertEquals } from "@std/assert";
 import { Buffer } from "node:buffer";

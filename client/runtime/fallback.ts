@@ -1,28 +1,32 @@
-// `transport: "auto"`: dials with the runtime's preferred engine, then with the other if that fails
-// or is slow (spec/client.md §1). The first connection wins; the other dial is aborted.
+// Implements `transport: "auto"`: dials with the runtime's preferred transport, then with the other
+// if that fails or is slow (spec/client.md §1). The first connection wins; the other dial is
+// aborted.
 
 import { TransportError } from "@felix/transport";
 import type { Connection, ConnectOptions, Transport } from "@felix/transport";
 
-/** The part of an engine that a client uses. */
+/** The part of a transport that a client uses. */
 export type Dialer = Pick<Transport, "connect">;
 
-/** How long each engine is tried alone. */
+/** How long the preferred transport is tried before the other one starts. */
 const QUIC_ALONE_MS = 1000;
 const TCP_ALONE_MS = 250;
-/** How long QUIC gets once TCP has shown that the broker is up. */
+/** Timeout for a second QUIC attempt once TCP has shown that the broker is up. */
 const QUIC_RECHECK_MS = 500;
-/** How long an address is dialled over TCP only: after a connection, and after a TLS failure. */
+/**
+ * How long an address is dialled over TCP only, after a successful TCP fallback and after a TLS
+ * failure respectively.
+ */
 const TCP_ONLY_MS = 60_000;
 const TCP_ONLY_AFTER_FAILURE_MS = 2000;
 
-/** TCP, then QUIC for ports without a TCP listener: older brokers and the ALPN port. */
+/** Tries TCP first, then QUIC for ports without a TCP listener: older brokers and the ALPN port. */
 export function tcpFirst(tcp: Dialer, quic: Dialer): Dialer {
   // No failure is final, because the TCP port may belong to another program.
   return { connect: (options) => race(options, tcp, quic, TCP_ALONE_MS, () => false) };
 }
 
-/** QUIC, then TCP where UDP does not get through. */
+/** Tries QUIC first, then TCP if UDP is blocked. */
 export function quicFirst(
   quic: Dialer,
   tcp: Dialer,
@@ -32,7 +36,8 @@ export function quicFirst(
   const tcpOnlyUntilMs = new Map<string, number>();
   const addressOf = ({ hostname, port }: ConnectOptions) => `${hostname}:${port}`;
 
-  // QUIC is also silent while a broker restarts, which is no reason to switch to TCP.
+  // Dials TCP, then tries QUIC once more: QUIC is also silent while a broker restarts, which is no
+  // reason to switch to TCP.
   async function fallBack(options: ConnectOptions): Promise<Connection> {
     const dialling = tcp.connect(options);
     const overTcp = await dialling.catch((error) => isRejection(error) ? null : dialling);

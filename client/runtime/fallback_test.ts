@@ -1,4 +1,4 @@
-// Which engine `transport: "auto"` ends up with, and which failure it reports.
+// Which transport `transport: "auto"` selects, and which failure it reports.
 
 import { type Connection, TransportError, type TransportErrorCode } from "@felix/transport";
 import { assertEquals, assertRejects } from "@std/assert";
@@ -6,7 +6,7 @@ import { type Dialer, quicFirst, tcpFirst } from "./fallback.ts";
 
 const TARGET = { hostname: "127.0.0.1", port: 1 };
 
-/** An engine whose dials go as listed. */
+/** A fake transport whose dials have the listed outcomes. */
 function scripted(name: string, ...outcomes: (TransportErrorCode | "ok" | "silent")[]) {
   const engine = {
     closes: 0,
@@ -44,7 +44,7 @@ Deno.test("a failed QUIC handshake is final", async () => {
   await assertRejects(() => winner(auto), TransportError, "quic");
 });
 
-Deno.test("a closed, filtered or foreign TCP port falls back to QUIC", async () => {
+Deno.test("a closed, filtered or non-Felix TCP port falls back to QUIC", async () => {
   for (const outcome of ["dial_failed", "silent", "handshake_failed"] as const) {
     assertEquals(await winner(tcpFirst(scripted("tcp", outcome), scripted("quic", "ok"))), "quic");
   }

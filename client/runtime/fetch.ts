@@ -32,23 +32,27 @@ export function readLocalFile(path: string | URL): string {
 }
 
 /**
- * A `fetch` that trusts these certificates, in PEM, beside the usual ones.
+ * A `fetch` that trusts these PEM certificates in addition to the default roots.
  * @throws {UnsupportedError} `runtime_unsupported` in browsers
  */
 export function fetchTrusting(caCerts: readonly string[]): TrustingFetch {
   if (!("Deno" in globalThis)) return fetchOverHttps(caCerts);
   const client = Deno.createHttpClient({ caCerts: [...caCerts] });
   return {
-    // Not a literal: the console checks this file with the DOM's types, which have no `client`.
+    // Avoid an object literal: the console type-checks this file with DOM types, which lack
+    // `client`.
     fetch: (input, init) => fetch(input, Object.assign({}, init, { client })),
     close: () => client.close(),
   };
 }
 
-/** The last TLS context, since Node would parse all built-in roots again for every request. */
+/**
+ * The most recent TLS context, cached because Node would otherwise parse all built-in roots for
+ * every request.
+ */
 let latest: { pem: string; context: import("node:tls").SecureContext } | undefined;
 
-/** As much of `fetch` as the control plane's API needs: text bodies, and no redirects. */
+/** A minimal `fetch` for the control plane's API: text bodies only, and no redirects. */
 function fetchOverHttps(caCerts: readonly string[]): TrustingFetch {
   const advice = "leave out the CA certificates, or pass a fetch of your own";
   const https = builtin("node:https", advice);

@@ -23,10 +23,14 @@ import { decodeFile } from "./decode_file.ts";
 /** How a client reaches brokers: over QUIC, TLS and TCP, WebSocket, or whichever works. */
 export type TransportName = "auto" | "quic" | "tcp" | "websocket";
 
-/** Whether this is a web page, which may be offline for long and should open few sockets. */
+/**
+ * Whether the client runs in a browser, which may be offline for long and should open few sockets.
+ */
 export const IS_BROWSER: boolean = false;
 
-/** Whether this is Deno, whose own functions know its permissions. */
+/**
+ * Whether the runtime is Deno, where the `Deno` APIs are used because they respect its permissions.
+ */
 const isDeno: boolean = "Deno" in globalThis;
 
 /** quiche has no platform trust store, so it is given the runtime's root certificates. */
@@ -40,8 +44,9 @@ const everywhereElse: Transport = {
 };
 
 /**
- * The engine for a value of the `transport` option. QUIC is Deno's own, elsewhere quiche.
- * @throws {UnsupportedError} `runtime_unsupported` for `quic` where Deno runs without its QUIC
+ * The dialer for a value of the `transport` option. QUIC is built into Deno; other runtimes use
+ * quiche.
+ * @throws {UnsupportedError} `runtime_unsupported` for `quic` if Deno's QUIC is not enabled
  */
 export function dialerFor(name: TransportName): Dialer {
   if (name === "tcp") return tcpTransport;
@@ -81,12 +86,14 @@ export function monotonicMs(): number {
   return performance.now();
 }
 
-/** Calls `run` once after `delayMs` without keeping the process alive; returns how to stop it. */
+/**
+ * Calls `run` once after `delayMs` without keeping the process alive; returns a cancel function.
+ */
 export function backgroundTimeout(run: () => void, delayMs: number): () => void {
   return startTimeout(run, delayMs, unref);
 }
 
-/** Calls `run` every `periodMs` without keeping the process alive; returns how to stop it. */
+/** Calls `run` every `periodMs` without keeping the process alive; returns a cancel function. */
 export function backgroundInterval(run: () => void, periodMs: number): () => void {
   const id = setInterval(run, periodMs);
   unref(id);
@@ -99,9 +106,10 @@ function unref(timer: number | { unref(): unknown }): void {
   else if (isDeno) Deno.unrefTimer(timer);
 }
 
-/** Calls `run` once transports have had their turn to send what was written in this one. */
+/** Calls `run` after the transports have sent the data written in the current event loop turn. */
 export function afterWrites(run: () => void): void {
-  // The TCP engine sends in an immediate that may be queued after the first of these.
+  // Nest two immediates: the TCP transport sends in an immediate that may be queued after the
+  // first.
   setImmediate(() => setImmediate(run));
 }
 

@@ -30,7 +30,7 @@ function registered(): Registered | undefined {
   return (globalThis as { [REGISTRY]?: Registered })[REGISTRY];
 }
 
-/** The headers that name the active span; `undefined` without one. */
+/** The trace headers of the active span; `undefined` if there is no active span. */
 export function activeTrace(): Pairs | undefined {
   const api = registered();
   if (api?.context === undefined) return undefined;
@@ -39,7 +39,7 @@ export function activeTrace(): Pairs | undefined {
   return headers.length === 0 ? undefined : headers;
 }
 
-/** Runs `run` with the span that the headers name as the active one. */
+/** Runs `run` with the span from the trace headers as the active span. */
 export function withTrace<T>(header: Lookup, run: () => T): T {
   const { context, propagation } = registered() ?? {};
   if (context === undefined || propagation === undefined) return run();

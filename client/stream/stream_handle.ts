@@ -51,12 +51,12 @@ import type {
 
 /** A stream. */
 export interface StreamHandle {
-  /** Its namespace. */
+  /** The stream's namespace. */
   readonly namespace: string;
-  /** Its name. */
+  /** The stream's name. */
   readonly name: string;
   /**
-   * Publishes one record. The bytes must not change until it is settled.
+   * Publishes one record. The bytes must not change until the promise settles.
    *
    * @example
    * ```ts
@@ -67,7 +67,7 @@ export interface StreamHandle {
    *   return result.offset;
    * }
    * ```
-   * @throws {OutcomeUnknownError} it may have been written; it was not sent again
+   * @throws {OutcomeUnknownError} the record may have been written; it was not resent
    */
   publish(payload: BytesLike, options?: PublishOptions): Promise<PublishResult>;
   /**
@@ -80,7 +80,7 @@ export interface StreamHandle {
     time: Date,
     options?: CallOptions & { readonly shard?: number },
   ): Promise<Offset | null>;
-  /** Publishes records as one frame: they get offsets without a gap, or all fail. */
+  /** Publishes records as one frame: they get consecutive offsets, or all fail. */
   publishBatch(payloads: readonly RecordLike[], options?: PublishOptions): Promise<PublishResult>;
   /**
    * Publishes records with individual routing keys. Records with the same key stay in order and
@@ -91,9 +91,9 @@ export interface StreamHandle {
     options?: PublishManyOptions,
   ): Promise<PromiseSettledResult<PublishResult>[]>;
   /**
-   * Writes an event and changes to the shard's state, both or neither; durable streams only.
-   * @throws {OffsetMismatchError} `expectedOffset` did not hold
-   * @throws {OutcomeUnknownError} it may have been written; it was not sent again
+   * Atomically writes an event and changes to the shard's state; durable streams only.
+   * @throws {OffsetMismatchError} `expectedOffset` did not match
+   * @throws {OutcomeUnknownError} the commit may have been written; it was not retried
    */
   commit(event: BytesLike, options?: CommitOptions): Promise<CommitResult>;
   /** Reads a state value; pass the `key` or `shard` of the commit that wrote it. */
@@ -112,7 +112,7 @@ export interface StreamHandle {
   /** Publishes what is written to a web stream. */
   writable(options?: BatcherOptions): WritableStream<WritableRecord>;
   /**
-   * Subscribes to it: all shards, or the one that `shard` names.
+   * Subscribes to all shards of the stream, or only to `shard`.
    *
    * @example
    * ```ts

@@ -13,35 +13,39 @@ import type { CallOptions, Offset } from "../types.ts";
 
 /** Options of `StreamHandle.read`. */
 export interface ReadOptions extends CallOptions {
-  /** Default 0. */
+  /** The shard to read; default 0. */
   readonly shard?: number;
   /** First offset to read; default: the oldest record. */
   readonly from?: Offset;
   /** End offset, exclusive. */
   readonly end?: Offset;
-  /** Records at most; default: as many as the broker puts into a page. */
+  /** Maximum number of records; default: as many as the broker puts into a page. */
   readonly maxRecords?: number;
-  /** Bytes of payloads, keys and headers at most; the first record comes whatever its size. */
+  /**
+   * Maximum bytes of payloads, keys and headers; the first record is returned whatever its size.
+   */
   readonly maxBytes?: number;
 }
 
 /** A record of a stream. */
 export interface StoredRecord {
-  /** Its position in the shard's log. */
+  /** The record's position in the shard's log. */
   readonly offset: Offset;
-  /** Its bytes. */
+  /** The record's payload. */
   readonly payload: Uint8Array;
-  /** When it was appended, if the broker knows. */
+  /** When the record was appended, if the broker knows. */
   readonly time?: Date | undefined;
-  /** The timestamp that a Kafka producer gave it. */
+  /** The timestamp that a Kafka producer set on the record. */
   readonly producerTime?: Date | undefined;
   /** Whether a Kafka producer sent a null value, in which case `payload` is empty. */
   readonly isNull?: boolean | undefined;
   /** The publisher's identity, if the broker stored it. */
   readonly publisher?: string;
-  /** The key stored with it. Brokers before 0.3.0 send none in pages, and no headers. */
+  /**
+   * The key stored with the record. Brokers before 0.3.0 return neither keys nor headers in pages.
+   */
   readonly recordKey: Uint8Array | undefined;
-  /** Its headers in their order, in a form that `publish` takes; a name may repeat. */
+  /** The record's headers in order, in a form that `publish` accepts; a name may repeat. */
   readonly headers: readonly (readonly [name: string, value: Uint8Array])[];
   /** The last header of that name as UTF-8 text. */
   header(name: string): string | undefined;
@@ -53,7 +57,7 @@ export interface StoredRecord {
 
 /** A page of consecutive records. */
 export interface StreamPage {
-  /** Empty at the end of the log. */
+  /** The page's records; empty at the end of the log. */
   readonly records: readonly StoredRecord[];
   /** Where the next page begins. */
   readonly next: Offset;

@@ -39,7 +39,7 @@ networkTest("`shard` selects one shard, and an offset applies to one shard", asy
   assertEquals(broker.of("subscribe").length, 2);
 });
 
-networkTest("the shards share the buffer", async () => {
+networkTest("the shards of a subscription share one buffer limit", async () => {
   await using broker = await ScriptedBroker.start({}, { memory: wide(4, 50) });
   await using client = await connectTo(broker);
   const buffer = { maxEvents: 8 };

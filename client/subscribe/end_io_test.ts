@@ -107,7 +107,7 @@ networkTest("closing ends reads, resumes and `caughtUp`", async () => {
   assertInstanceOf(await caughtUp, ClosedError);
 });
 
-networkTest("with an end offset, it resumes until the broker confirms the end", async () => {
+networkTest("a bounded subscription resumes until the broker confirms its end", async () => {
   const { broker, starts } = await scripted((events) => {
     events.texts(["a"], 0);
     events.finish();

@@ -15,7 +15,7 @@ export interface FelixEvent {
   readonly stream: string;
   /** Shard that the record is in. */
   readonly shard: number;
-  /** The bytes: a view that the receiver may keep; the client never writes to it again. */
+  /** The payload bytes. The application may retain this view; the client never overwrites it. */
   readonly payload: Uint8Array;
   /** Position in the shard; `null` on a stream without a log. */
   readonly offset: Offset | null;
@@ -27,17 +27,17 @@ export interface FelixEvent {
   readonly publisher?: string;
   /** The append time, if the broker knows it; needs the connect option `times`. */
   readonly time?: Date | undefined;
-  /** The timestamp that a Kafka producer gave it. */
+  /** The timestamp that a Kafka producer set on the record. */
   readonly producerTime?: Date | undefined;
   /** Whether a Kafka producer sent a null value, in which case `payload` is empty. */
   readonly isNull?: boolean | undefined;
   /** The record key; routing keys are not stored. */
   readonly recordKey: Uint8Array | undefined;
-  /** Its headers in their order, in a form that `publish` takes; a name may repeat. */
+  /** The record's headers in order, in a form that `publish` accepts; a name may repeat. */
   readonly headers: readonly (readonly [name: string, value: Uint8Array])[];
   /** The last header of that name as UTF-8 text. */
   header(name: string): string | undefined;
-  /** Calls `run` with the publisher's span as the active one, where there is OpenTelemetry. */
+  /** Calls `run` with the publisher's span as the active span, if OpenTelemetry is registered. */
   traced<T>(run: () => T): T;
   /** The bytes as UTF-8 text. */
   text(): string;
@@ -53,12 +53,15 @@ export interface EventOrigin {
   readonly shard: number;
 }
 
-/** A batch's events, contiguous; each follows a `prefixBytes` prefix that ends in its length. */
+/**
+ * The events of a batch in one buffer. Each is preceded by `prefixBytes` bytes, the last four of
+ * which hold its length.
+ */
 export interface EventRun {
   readonly records: Uint8Array;
   readonly prefixBytes: number;
   readonly count: number;
-  /** Bytes of the events alone. */
+  /** Total bytes of the payloads, without prefixes. */
   readonly payloadBytes: number;
   /** Key and headers of each event; absent if none has any. */
   readonly eventBlocks?: readonly Uint8Array[];
@@ -97,7 +100,7 @@ export class ReceivedEvent implements FelixEvent {
   readonly #origin: EventOrigin;
   readonly #batch: QueuedBatch;
   readonly #index: number;
-  /** Its prefix begins here in the batch's run. */
+  /** Byte offset of this event's prefix in the batch's run. */
   readonly #at: number;
   #payload: Uint8Array | null = null;
 

@@ -98,12 +98,12 @@ export class EventFeed implements EventSink {
     return `${this.#route.resource}/${this.#options.shard}`;
   }
 
-  /** Whether nothing more will come in. */
+  /** Whether the feed has ended, so that no more events will arrive. */
   get ended(): boolean {
     return this.#ended;
   }
 
-  /** Opens it for the first time. @throws {FelixError} */
+  /** Opens the subscription for the first time. @throws {FelixError} */
   async start(guard: CallGuard): Promise<void> {
     const open = await this.#openAt(this.#options.start, null, guard);
     this.startOffset = open.startOffset;
@@ -144,7 +144,7 @@ export class EventFeed implements EventSink {
     this.resumeReading();
   }
 
-  // EventSink
+  // Implements `EventSink`: buffers a batch; returns false to stop reading.
 
   take(incoming: IncomingBatch): boolean {
     if (this.#ended) return false;

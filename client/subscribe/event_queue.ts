@@ -22,22 +22,22 @@ export class EventQueue {
     this.#maxBytes = maxBytes;
   }
 
-  /** Events in it. */
+  /** Number of buffered events. */
   get size(): number {
     return this.#events;
   }
 
-  /** Bytes of the payloads, keys and headers in it. */
+  /** Bytes of the buffered payloads, keys and headers. */
   get bytes(): number {
     return this.#bytes;
   }
 
-  /** Whether nothing more should be put in. */
+  /** Whether the queue has reached its event or byte limit. */
   get full(): boolean {
     return this.#events >= this.#maxEvents || this.#bytes >= this.#maxBytes;
   }
 
-  /** Whether it has drained enough to resume reading. */
+  /** Whether the queue has drained enough to resume reading. */
   get roomy(): boolean {
     return this.#events * 2 <= this.#maxEvents && this.#bytes * 2 <= this.#maxBytes;
   }
@@ -78,7 +78,7 @@ export class EventQueue {
     return batch.base + BigInt(batch.next);
   }
 
-  /** Forgets everything. */
+  /** Discards all buffered events. */
   clear(): void {
     this.#batches.takeAll();
     this.#current = null;

@@ -15,7 +15,7 @@ import { PayloadSlab } from "./payload_slab.ts";
 import { breach, endOf, logIdIn, readEventStream } from "./read_event_stream.ts";
 import type { StreamContext, StreamEnd } from "./read_event_stream.ts";
 
-/** A batch as it came in. */
+/** A batch as received from the broker. */
 export interface IncomingBatch {
   readonly run: EventRun;
   readonly base: bigint | null;

@@ -4,7 +4,7 @@
 import type { ReceivedEvent } from "./event.ts";
 import type { EventFeed, FeedStats } from "./event_feed.ts";
 
-/** Feeds read as one. */
+/** Several shard feeds merged into one source of events. */
 export class EventSource {
   /** Called when events arrive or a feed ends. */
   onChange: () => void = () => undefined;
@@ -13,7 +13,7 @@ export class EventSource {
   readonly #feeds: readonly EventFeed[];
   #turn = 0;
 
-  /** Reads feeds that were started; there is at least one. `end`: where they stop. */
+  /** Merges one or more started feeds. `end` is the offset at which they stop, if any. */
   constructor(feeds: readonly EventFeed[], readonly end?: bigint) {
     this.#feeds = feeds;
     this.only = feeds.length === 1 ? feeds[0]! : null;
@@ -33,7 +33,7 @@ export class EventSource {
     return size;
   }
 
-  /** Whether nothing more will come in. */
+  /** Whether all feeds have ended, so that no more events will arrive. */
   get ended(): boolean {
     return this.#feeds.every((feed) => feed.ended);
   }
@@ -50,7 +50,7 @@ export class EventSource {
     return sum;
   }
 
-  /** The shards with history to deliver, and the offset at which it ends. */
+  /** The shards that have history to replay, each with the offset at which its history ends. */
   behind(): Map<number, bigint> {
     const behind = new Map<number, bigint>();
     for (const { origin, startOffset, liveOffset } of this.#feeds) {

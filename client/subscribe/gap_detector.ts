@@ -3,12 +3,12 @@
 
 /** The result of checking a batch's offsets. */
 export type BatchVerdict =
-  /** Take it, without its first `duplicates` events; `dropped` records are missing before it. */
+  /** Skip the batch's first `duplicates` events; `dropped` records are missing before the batch. */
   { readonly duplicates: number; readonly dropped: bigint };
 
 const FINE: BatchVerdict = { duplicates: 0, dropped: 0n };
 
-/** Follows the offsets of one shard. */
+/** Tracks the offsets received from one shard. */
 export class GapDetector {
   #expected: bigint | null = null;
   /** Offsets below this are duplicates. */
@@ -20,7 +20,9 @@ export class GapDetector {
     return this.#expected ?? this.#floor;
   }
 
-  /** Looks at a batch of `count` events from `base` on, `skipped` empty offsets before it. */
+  /**
+   * Checks a batch of `count` events that starts at `base`, after `skipped` offsets without events.
+   */
   see(base: bigint, count: number, skipped: bigint): BatchVerdict {
     const expected = this.next ?? 0n;
     const end = base + BigInt(count);

@@ -1,11 +1,11 @@
-// The state machine of spec/client.md §7.2. Every offset is delivered, dropped, skipped or
-// repeated: the property adds them up.
+// Tests the state machine of spec/client.md §7.2. A property test checks that every offset is
+// counted as delivered, dropped, skipped or duplicate.
 
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { GapDetector } from "./gap_detector.ts";
 
-Deno.test("the first batch is taken wherever it begins", () => {
+Deno.test("the first batch is accepted at any offset", () => {
   const gaps = new GapDetector();
   assertEquals(gaps.next, null);
   assertEquals(gaps.see(40n, 2, 0n), { duplicates: 0, dropped: 0n });
@@ -28,7 +28,7 @@ Deno.test("offsets already seen are duplicates, in whole or partial batches", ()
   assertEquals(gaps.next, 12n);
 });
 
-Deno.test("after a resume nothing below its start is taken", () => {
+Deno.test("after a resume, offsets below the resume point are duplicates", () => {
   const gaps = new GapDetector();
   gaps.see(0n, 10, 0n);
   gaps.resume(7n);
@@ -40,14 +40,14 @@ Deno.test("after a resume nothing below its start is taken", () => {
   assertEquals(gaps.next, null);
 });
 
-Deno.test("offsets above 2^53 count exactly", () => {
+Deno.test("offsets above 2^53 are counted exactly", () => {
   const gaps = new GapDetector();
   const base = 2n ** 60n + 1n;
   gaps.see(base, 3, 0n);
   assertEquals(gaps.see(base + 4n, 1, 0n).dropped, 1n);
 });
 
-Deno.test("delivered, dropped and skipped make up every offset", () => {
+Deno.test("every offset is counted as delivered, dropped or skipped", () => {
   const step = fc.record({
     lost: fc.nat(3),
     skipped: fc.nat(2),

@@ -42,7 +42,7 @@ export interface EventStreamRequest<T extends StartedType> {
   /** Operation name in errors and hooks. */
   readonly operation: string;
   readonly message: Readonly<Message>;
-  /** Type of the answer that accepts it. */
+  /** Type of the response that accepts the request. */
   readonly accepted: T;
   readonly route: Route;
   readonly shard: number;
@@ -57,8 +57,8 @@ export interface EventStreamRequest<T extends StartedType> {
 
 /**
  * Opens an event stream.
- * @throws {CursorError} the start cannot be read
- * @throws {FelixError} refused, or no broker could be reached
+ * @throws {CursorError} the start offset cannot be read
+ * @throws {FelixError} the request was rejected, or no broker could be reached
  */
 export async function openEventStream<T extends StartedType>(
   context: LeaderContext,
