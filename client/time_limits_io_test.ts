@@ -54,7 +54,7 @@ interface Phase {
 
 const never = <Value>(): Promise<Value> => new Promise(() => undefined);
 
-/** Phases that begin when `isOn` returns true. */
+/** The faults by name; each takes effect once `isOn` returns true. */
 function phases(isOn: () => boolean): Record<string, Phase> {
   const refuse: Script["message"] = (stream) => {
     if (isOn()) stream.refuse("overloaded", "retry_after");
@@ -88,7 +88,7 @@ function phases(isOn: () => boolean): Record<string, Phase> {
 }
 
 for (const name of Object.keys(phases(() => false))) {
-  networkTest(`a call that waits for ${name} ends by its own limit`, async () => {
+  networkTest(`a call that waits for ${name} ends at its own timeout`, async () => {
     let isOn = false;
     const { script = {}, transport, token } = phases(() => isOn)[name]!;
     await using broker = await ScriptedBroker.start(script, { features: FEATURES });
@@ -164,7 +164,7 @@ class Silence implements Disposable {
   }
 }
 
-networkTest("connect times out by its own limit and reports each broker's failure", async () => {
+networkTest("connect obeys its own timeout and reports each broker's failure", async () => {
   using first = new Silence();
   using second = new Silence();
   await using broker = await ScriptedBroker.start();
@@ -189,7 +189,7 @@ networkTest("connect times out by its own limit and reports each broker's failur
   assertEquals(failed.retryable, true);
 });
 
-networkTest("a silent broker does not keep a client from the next one", async () => {
+networkTest("a silent broker does not stop the client from trying the next one", async () => {
   using silent = new Silence();
   await using broker = await ScriptedBroker.start();
   const addresses = [silent.address, broker.address];

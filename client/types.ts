@@ -1,14 +1,14 @@
 // Types shared across the public API. Offsets are 64-bit, so they are always `bigint`.
 
-/** Bytes as the caller has them; a string is encoded as UTF-8. */
+/** Binary data in any accepted form; a string is encoded as UTF-8. */
 export type BytesLike = Uint8Array | ArrayBuffer | string;
 
 /** Position in a shard's log. */
 export type Offset = bigint;
 
 /**
- * When a publish resolves: `none`, once the client's queue took it; `perMessage` and `perBatch`,
- * once the broker acknowledged the frame (spec/client.md §5.1).
+ * When a publish resolves: `none`, once the client has queued it; `perMessage` and `perBatch`, once
+ * the broker acknowledged the frame (spec/client.md §5.1).
  */
 export type AckMode = "none" | "perMessage" | "perBatch";
 
@@ -37,7 +37,7 @@ export interface ShardOwner {
   readonly shard: number;
   /** Name of the owning node; empty if no broker can serve the shard. */
   readonly nodeId: string;
-  /** Its client address; `null` if not reported. */
+  /** The owner's client address; `null` if not reported. */
   readonly addr: string | null;
   /** Generation of the assignment. */
   readonly generation: bigint;
@@ -52,7 +52,7 @@ export interface ConnectionInfo {
   readonly broker: string;
   /** The connection's purpose. */
   readonly role: ConnectionRole;
-  /** Streams and subscriptions it carries. */
+  /** Number of streams and subscriptions on the connection. */
   readonly streams: number;
   /** `draining`: finishes its open streams and accepts no new ones. */
   readonly state: "open" | "draining" | "closed";
@@ -64,7 +64,7 @@ export interface ConnectionInfo {
 export interface StreamRouting {
   /** Number of shards. */
   readonly shards: number;
-  /** How a key picks one. */
+  /** How a routing key is mapped to a shard. */
   readonly mapping: "modulo" | "jumpHash";
 }
 

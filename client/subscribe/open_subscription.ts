@@ -28,8 +28,8 @@ export interface OpenRequest
 
 /**
  * Opens a subscription.
- * @throws {CursorError} the start cannot be read
- * @throws {FelixError} refused, or no broker could be reached
+ * @throws {CursorError} the start offset cannot be read
+ * @throws {FelixError} the request was rejected, or no broker could be reached
  */
 export async function openSubscription(
   context: LeaderContext,

@@ -1,4 +1,5 @@
-// Memory for delivered payloads. A slab is never overwritten, and is collected with its last view.
+// Memory for delivered payloads. A slab is never overwritten, and is garbage-collected once no
+// payload refers to it.
 
 const SLAB_BYTES = 256 * 1024;
 
@@ -14,7 +15,7 @@ export class PayloadSlab {
     // Unlike `slice`, the constructor does not zero the memory first.
     if (length * 4 > SLAB_BYTES) return new Uint8Array(bytes);
     if (this.#used + length > this.#slab.length) {
-      // The first slabs are small: a quiet subscription should not hold much.
+      // The first slabs are small, so that a low-traffic subscription holds little memory.
       this.#slab = new Uint8Array(Math.max(this.#slabBytes, length));
       this.#slabBytes = Math.min(SLAB_BYTES, this.#slabBytes * 2);
       this.#used = 0;

@@ -15,9 +15,9 @@ export type StreamEnd =
   | { readonly kind: "deleted" }
   | { readonly kind: "moved"; readonly message: ShardMovedMessage }
   | { readonly kind: "lagged"; readonly resumeFrom: bigint }
-  /** The broker gave a reason that is final. */
+  /** The broker ended the stream with a non-retryable error. */
   | { readonly kind: "refused"; readonly error: FelixError }
-  /** Reset, lost, or unreadable. */
+  /** The stream was reset, its connection was lost, or a frame could not be decoded. */
   | { readonly kind: "lost"; readonly cause: unknown }
   /** The receiver stopped reading. */
   | { readonly kind: "stopped" };
@@ -88,7 +88,7 @@ export function endOf(message: Message, context: StreamContext): StreamEnd {
       return { kind: "deleted" };
     case "error": {
       const error = errorFromRefusal(refusalOf(message), context);
-      // After `revoked`, resume with a new token; without one the resume is refused.
+      // After `revoked`, resume with a new token; if there is no new token, the resume is rejected.
       const mayResume = error.code === "revoked" || error.retryable;
       return mayResume ? { kind: "lost", cause: error } : { kind: "refused", error };
     }

@@ -40,7 +40,7 @@ networkTest("buffered events are not requested again", async () => {
   assertEquals(starts, ["earliest", { offset: 3n }]);
 });
 
-networkTest("with no events yet, a resume uses the original start or first tail", async () => {
+networkTest("before any event, a resume uses the original start or original tail", async () => {
   for (const [start, again] of [["earliest", "earliest"], [0n, { offset: 0n }]] as const) {
     const { broker, starts } = await scripted(() => undefined, (events) => events.texts(["x"], 0));
     await using _broker = broker;
@@ -172,7 +172,7 @@ networkTest(
   },
 );
 
-networkTest("a gap is read again before any later event is delivered", async () => {
+networkTest("missing records are read again before any later event is delivered", async () => {
   const { broker, starts } = await scripted(
     (events) => {
       events.texts(["a"], 0);
@@ -204,7 +204,7 @@ networkTest("a permanent gap does not cause an endless loop", async () => {
   assertEquals(starts.length, 2);
 });
 
-networkTest("onGap report: the next event says how many are missing", async () => {
+networkTest("with onGap report, the next event has the number of missing records", async () => {
   const { broker, starts } = await scripted((events) => {
     events.texts(["a"], 0);
     events.texts(["d"], 3);
@@ -231,7 +231,7 @@ networkTest("onGap report: the next event says how many are missing", async () =
   ]);
 });
 
-networkTest("onGap throw: the next read rejects, then it has ended", async () => {
+networkTest("with onGap throw, the next read rejects and the subscription ends", async () => {
   const lagged: Turn = (events) => {
     events.texts(["a"], 0);
     events.send({ type: "subscription_lagged", subscription_id: 1n, resume_from: 7n });

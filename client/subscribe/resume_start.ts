@@ -9,7 +9,7 @@ export interface ResumePoint {
   readonly next: bigint | null;
   /** The originally requested start. */
   readonly start: StartPosition;
-  /** The tail when it first joined; `null` on a stream without a log. */
+  /** The shard's tail when the subscription first opened; `null` on a stream without a log. */
   readonly liveOffset: bigint | null;
   /** After a move: the first offset that the old owner did not deliver. */
   readonly movedFrom: bigint | undefined;

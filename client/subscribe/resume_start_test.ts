@@ -18,7 +18,7 @@ Deno.test("resumes after the last event or at a move's offset, if that is later"
   assertEquals(resumeStart({ ...nothing, next: 8n, movedFrom: 9n }), 9n);
 });
 
-Deno.test("with nothing received the original start holds", () => {
+Deno.test("if nothing was received, a resume uses the original start", () => {
   assertEquals(resumeStart({ ...nothing, start: "earliest" }), "earliest");
   assertEquals(resumeStart({ ...nothing, start: 12n }), 12n);
   assertEquals(resumeStart({ ...nothing, liveOffset: 30n }), 30n, "latest, as of the first time");

@@ -1,5 +1,5 @@
-// Subscriptions to several shards (spec/client.md §8; `sharded.*` of §22, trap 9 of §23). A stream
-// of several shards in memory stands behind the broker.
+// Subscriptions to several shards (spec/client.md §8; `sharded.*` of §22, trap 9 of §23). The
+// broker serves an in-memory stream with several shards.
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { InvalidArgumentError, NotFoundError } from "../errors/classes.ts";
@@ -53,7 +53,7 @@ networkTest("a subset of shards can be read, and as plain events", async () => {
   await assertRejects(() => stream.subscribeSharded({ shards: [] }), InvalidArgumentError);
 });
 
-networkTest("an unknown stream has no shards, not one (trap 9)", async () => {
+networkTest("an unknown stream is not treated as having one shard (trap 9)", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker, { reconnect: { attempts: 1 } });
   await assertRejects(() => client.stream("none").subscribeSharded(), NotFoundError);
@@ -105,7 +105,7 @@ networkTest("a lost shard is reported, recovers [sharded.a_lost_shard_is_surface
   assertEquals(texts(await take(all, 1)), ["to shard 0"]);
 });
 
-networkTest("moves and ends are reported; it ends when all shards have ended", async () => {
+networkTest("moves and ends are reported; iteration ends with the last shard", async () => {
   const script = accepting((events, { shard }, subscription_id) => {
     if (shard === 1 && subscription_id <= 2n) {
       events.send({ type: "shard_moved", subscription_id, generation: 9n });

@@ -33,7 +33,7 @@ const MAX_RECOVERY_DELAY_MS = 30_000;
 
 interface Shard {
   readonly number: number;
-  /** `null` while it is lost or after it has ended. */
+  /** The shard's subscription; `null` while the shard is lost or after it has ended. */
   subscription: EventSubscription | null;
   ended: boolean;
   /** Resume offset; `null` on a stream without a log. */

@@ -11,7 +11,7 @@ export type ShardPositions = ReadonlyMap<number, Offset> | Readonly<Record<strin
 
 /** The next offset to read per shard, serializable as JSON. */
 export interface StreamCheckpoint {
-  /** Version of this form. */
+  /** Version of the checkpoint format. */
   readonly v: 1;
   /** Name of the stream. */
   readonly stream: string;
@@ -43,16 +43,16 @@ export type ShardItem =
 
 /** Events of several shards: in order within a shard, round robin between them. */
 export interface ShardedSubscription extends AsyncIterable<ShardItem>, AsyncDisposable {
-  /** Shards that are read. */
+  /** Number of shards that are read. */
   readonly shards: number;
-  /** The next item; `null` once all shards have ended or it was closed. */
+  /** The next item; `null` once all shards have ended or the subscription was closed. */
   next(options?: CallOptions): Promise<ShardItem | null>;
-  /** The events alone; rejects when a shard is lost. */
+  /** Yields only the events, without status items; rejects when a shard is lost. */
   events(): AsyncIterable<FelixEvent>;
   /** Last offset delivered, for each shard that has delivered an event. */
   positions(): Map<number, Offset>;
   /** The resume position of every shard, including those that have delivered nothing. */
   checkpoint(): StreamCheckpoint;
-  /** Ends it. Never throws. */
+  /** Ends the subscription. Never throws. */
   close(): Promise<void>;
 }

@@ -20,12 +20,12 @@ export interface StartRequest {
   readonly route: Route;
   readonly options: ShardOptions;
   readonly start: StartPosition;
-  /** The log that `start` refers to; empty if unknown. */
+  /** Id of the log that the offset in `start` belongs to; empty if unknown. */
   readonly logId: string;
   /** The shard's reported new address; tried first. */
   readonly hint: BrokerAddress | null;
   readonly guard: CallGuard;
-  /** Default: the client's. */
+  /** Retry policy; defaults to the client's. */
   readonly policy?: ResolvedPolicy;
   /** Called when `onCursorError` changes the start position. */
   readonly moved: (error: CursorError) => void;

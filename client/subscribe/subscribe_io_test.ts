@@ -43,7 +43,7 @@ function manual(offsets: { start_offset?: bigint; live_offset?: bigint } = {}) {
 
 const texts = (events: readonly FelixEvent[]): string[] => events.map((event) => event.text());
 
-networkTest("earliest: history, then live, in order [pubsub.*]", async () => {
+networkTest("start earliest delivers history, then live events, in order [pubsub.*]", async () => {
   await using broker = await ScriptedBroker.start({}, { memory: filled(["a", "b", "c"]) });
   await using client = await connectTo(broker);
   const orders = client.stream("orders");
@@ -198,7 +198,7 @@ networkTest("a full buffer stops reading and loses nothing (block)", async () =>
   assertEquals(subscription.stats.dropped, 0n);
 });
 
-networkTest("bytes bound the buffer as well", async () => {
+networkTest("the buffer is limited in bytes as well as in events", async () => {
   const { script, opened } = manual();
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -211,7 +211,7 @@ networkTest("bytes bound the buffer as well", async () => {
   for (let n = 0; n < 5; n++) assertEquals((await subscription.next())?.offset, BigInt(n));
 });
 
-networkTest("dropNew and dropOld lose live events and say how many", async () => {
+networkTest("dropNew and dropOld drop live events and report how many", async () => {
   const expected = {
     dropNew: ["0", "1", "2", "last"],
     dropOld: ["6", "7", "8", "last"],
@@ -270,7 +270,7 @@ networkTest("150 subscriptions on one connection all deliver (trap 1)", async ()
   assertEquals(client.metrics().subscribe.active, 0);
 });
 
-networkTest("the answer may come before the event stream", async () => {
+networkTest("the subscribe response may arrive before the event stream", async () => {
   await using broker = await ScriptedBroker.start({
     async message(stream, message) {
       if (message.type !== "subscribe") return false;
@@ -298,7 +298,7 @@ networkTest("an event stream that never opens fails at the call's timeout", asyn
   assertEquals(client.metrics().subscribe.active, 0);
 });
 
-networkTest("a start that cannot be read is typed [error.bad_offset_is_typed]", async () => {
+networkTest("an unreadable start offset is typed [error.bad_offset_is_typed]", async () => {
   const memory = filled(["a", "b", "c", "d"]);
   memory.shard("orders").oldest = 2;
   await using broker = await ScriptedBroker.start({}, { memory });

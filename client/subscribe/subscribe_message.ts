@@ -1,5 +1,5 @@
-// The `subscribe` request (spec/wire.md §4.5). It is built once per start position and then only
-// sent, by every retry and every redirect hop alike.
+// The `subscribe` request (spec/wire.md §4.5). It is built once per start position and reused by
+// every retry and redirect.
 
 import type { SubscribeMessage } from "@felix/wire";
 import { serves } from "../config/features.ts";

@@ -19,7 +19,7 @@ export interface SubscribeOptions extends CallOptions {
   /** Asks the broker for a queue of this many batches. */
   readonly queueCapacity?: number;
   /**
-   * The client's buffer: at most `maxEvents` (256) and `maxBytes` (8 MiB), shared out among the
+   * The client's buffer: at most `maxEvents` (256) and `maxBytes` (8 MiB), divided among the
    * shards. When it is full, `block` (the default) stops reading, `dropNew` and `dropOld` lose
    * events and count them.
    */
@@ -37,15 +37,15 @@ export interface SubscribeOptions extends CallOptions {
   readonly onCursorError?: "throw" | "nearest" | "earliest" | "latest";
   /** Resume after moves and lost connections; default true. */
   readonly follow?: boolean;
-  /** Milliseconds that a resume may take, or `Infinity`; default 30 000, in browsers none. */
+  /** Timeout for resuming in milliseconds, or `Infinity`; default 30 000, unlimited in browsers. */
   readonly resumeDeadlineMs?: number;
 }
 
-/** Options checked and completed. */
+/** Validated subscribe options with defaults applied. */
 export interface ResolvedSubscribe {
   readonly start: StartPosition;
   readonly end: Offset | undefined;
-  /** `null` = all. */
+  /** The shard to read; `null` = all shards. */
   readonly shard: number | null;
   readonly queueCapacity: number | undefined;
   readonly maxEvents: number;

@@ -15,37 +15,40 @@ export interface SubscriptionStats {
   readonly delivered: bigint;
   /** Records that were lost. */
   readonly dropped: bigint;
-  /** Events that came twice and were thrown away. */
+  /** Duplicate events that were discarded. */
   readonly duplicatesDiscarded: bigint;
-  /** Times it was opened again after a fault. */
+  /** Times the subscription was reopened after a fault. */
   readonly resumes: number;
-  /** Times its shard moved to another broker. */
+  /** Times a subscribed shard moved to another broker. */
   readonly moves: number;
   /** Events in the client's buffer. */
   readonly buffered: number;
 }
 
 /**
- * Events of a stream: in order within a shard, in turn between shards. Iterate it, or call `next`
- * or `readBatch`; concurrent reads are served in the order they came. Over several shards its own
- * offsets are `null`: each event names its shard and offset.
+ * Events of a stream: in order within a shard, round robin between shards. Iterate it, or call
+ * `next` or `readBatch`; concurrent reads are served in call order. With several shards, the
+ * subscription's offset properties are `null`; each event has its own shard and offset.
  */
 export interface Subscription extends AsyncIterable<FelixEvent>, AsyncDisposable {
   /** Name of the stream. */
   readonly stream: string;
   /** Shard that is read; -1 = several. */
   readonly shard: number;
-  /** First offset that it delivers; `null` on a stream without a log and over several shards. */
+  /** First offset to be delivered; `null` on a stream without a log, or with several shards. */
   readonly startOffset: Offset | null;
   /** The shard's tail on subscribing; `null` on a stream without a log and over several shards. */
   readonly liveOffset: Offset | null;
-  /** Resolves once all records present on subscribing are delivered; rejects if it ends first. */
+  /**
+   * Resolves once all records that existed on subscribing are delivered; rejects if the
+   * subscription ends first.
+   */
   readonly caughtUp: Promise<void>;
   /** Last offset delivered; `null` over several shards. */
   readonly position: Offset | null;
   /** Counters. */
   readonly stats: SubscriptionStats;
-  /** Whether it was closed or has ended. */
+  /** Whether the subscription was closed or has ended. */
   readonly closed: boolean;
   /** The next event; `null` once the subscription has ended. A timeout or abort loses no event. */
   next(options?: CallOptions): Promise<FelixEvent | null>;
@@ -157,7 +160,7 @@ export class EventSubscription implements Subscription {
     }, { highWaterMark: 0 });
   }
 
-  /** The next event if it is here already. */
+  /** The next event if one is buffered; never waits. */
   poll(): FelixEvent | undefined {
     return this.#take();
   }
@@ -184,7 +187,7 @@ export class EventSubscription implements Subscription {
     return {
       next: () => {
         const event = this.#waiters.size === 0 ? this.#take() : undefined;
-        // The usual case: nothing but one promise for an event that is here already.
+        // Fast path: a buffered event costs only one promise.
         if (event !== undefined) return Promise.resolve({ done: false, value: event });
         return this.#wait(1, undefined).then((events) => wrap(events[0] ?? null));
       },

@@ -65,7 +65,7 @@ export class Subscriptions {
     for (const feed of [...this.#feeds]) feed.close();
   }
 
-  /** Starts all or none. */
+  /** Starts all feeds; if one fails, closes the others. */
   async #start(feeds: readonly EventFeed[], guard: CallGuard): Promise<void> {
     const started = await Promise.allSettled(feeds.map(async (feed) => {
       await feed.start(guard);

@@ -7,7 +7,7 @@ import type { ByteStream, Connection, SendStream } from "@felix/transport";
 import { encodeEventBatch } from "@felix/wire";
 import type { EventBatchInput } from "@felix/wire";
 
-/** Appends frames and sends them, each call one write, in order. */
+/** Sends frames in order, with one write per call. */
 export class FrameSender {
   readonly #stream: SendStream;
 
@@ -28,7 +28,7 @@ export class FrameSender {
     this.#stream.write(bytes).catch(() => undefined);
   }
 
-  /** Ends our side. */
+  /** Closes the sending side. */
   finish(): void {
     this.#stream.finish().catch(() => undefined);
   }
@@ -74,12 +74,12 @@ export class EventSender {
     this.batch({ payloads, ...(base === undefined ? {} : { baseOffset: BigInt(base) }) });
   }
 
-  /** Sends a change of a cache; `null` = removed. */
+  /** Sends a cache change event; a `null` value means that the key was removed. */
   change(key: string, value: string | null, offset: number, expiresMs = 0): void {
     this.#sender.send(cacheEvent(key, value, offset, expiresMs));
   }
 
-  /** Sends a change of a cache and waits until the transport took it. */
+  /** Sends a cache change event and waits until the transport has accepted it. */
   async changed(key: string, value: string | null, offset: number): Promise<void> {
     const out = new ByteWriter();
     encodeMessage(cacheEvent(key, value, offset, 0), out);
@@ -103,7 +103,7 @@ export class EventSender {
     this.#sender.raw(bytes);
   }
 
-  /** Ends it. */
+  /** Ends the event stream. */
   finish(): void {
     this.#sender.finish();
   }
@@ -111,7 +111,7 @@ export class EventSender {
 
 /** One stream that the client opened. */
 export class BrokerStream {
-  /** Its `auth` message; `null` until authenticated. */
+  /** The stream's `auth` message; `null` until authenticated. */
   auth: AuthMessage | null = null;
   /** Whether the client has ended its side. */
   finished = false;
@@ -127,7 +127,7 @@ export class BrokerStream {
     this.#sender = new FrameSender(stream);
   }
 
-  /** The next bytes; false at the end. */
+  /** Reads more bytes into `reader`; returns false at the end of the stream. */
   async fill(): Promise<boolean> {
     const view = await this.#stream.read(this.reader.space()).catch(() => null);
     if (view === null) return false;
@@ -178,7 +178,7 @@ export class BrokerStream {
     });
   }
 
-  /** Ends our side. */
+  /** Closes the sending side. */
   finish(): void {
     this.#sender.finish();
   }
@@ -192,9 +192,9 @@ export class BrokerStream {
 
 /** One connection of a client. */
 export class BrokerConnection {
-  /** Streams in the order they came. */
+  /** The client's streams, in the order they were opened. */
   readonly streams: BrokerStream[] = [];
-  /** Set once it has ended. */
+  /** Set once the connection has ended. */
   ended = false;
   readonly connection: Connection;
 
@@ -211,7 +211,7 @@ export class BrokerConnection {
     return events;
   }
 
-  /** Closes it. */
+  /** Closes the connection. */
   close(code = 0, reason = "broker shutting down"): void {
     this.connection.close(code, reason);
   }

@@ -33,7 +33,7 @@ export async function until(condition: () => boolean, what = "the condition"): P
   }
 }
 
-/** A test with input and output: leaks fail it. */
+/** Defines a test that does I/O; leaked resources fail it. */
 export function networkTest(name: string, fn: () => Promise<void>): void {
   Deno.test({ name, fn });
 }

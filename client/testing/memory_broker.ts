@@ -43,7 +43,7 @@ export class MemoryBroker {
     for (const name of caches) this.caches.set(name, new Map());
   }
 
-  /** A shard that exists. */
+  /** Returns a shard, which must exist. */
   shard(stream: string, shard = 0): MemoryShard {
     return this.streams.get(stream)![shard]!;
   }
@@ -130,9 +130,9 @@ export class MemoryBroker {
     }
   }
 
-  /** Nothing more comes on a stream. */
+  /** Called when the client has ended a stream. */
   streamEnded(_stream: BrokerStream): void {
-    // Event streams live on their own; there is nothing to clean up.
+    // Event streams are independent of the request stream, so there is nothing to clean up.
   }
 
   #cache(

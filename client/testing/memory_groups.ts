@@ -25,11 +25,11 @@ interface Standing {
 
 /** One shard of a group. */
 export class MemoryGroup {
-  /** Everything below is finished. */
+  /** All records below this offset are finished. */
   committed = 0;
-  /** Whether its start position has been set. */
+  /** Whether the group's start position has been set. */
   placed = false;
-  /** Deliveries of unfinished records. */
+  /** Delivery count of each unfinished record, by offset. */
   readonly attempts: Map<number, number> = new Map();
   /** Claims and delayed nacks by offset. */
   readonly standing: Map<number, Standing> = new Map();
@@ -40,7 +40,7 @@ export class MemoryGroup {
   /** Redriven records, delivered again although the cursor is past them. */
   readonly redriven: Set<number> = new Set();
 
-  /** Lets every claim lapse now. */
+  /** Expires every claim immediately. */
   lapse(): void {
     for (const claim of this.standing.values()) claim.untilMs = 0;
   }
@@ -73,7 +73,7 @@ export class MemoryGroup {
 
 /** All groups. */
 export class MemoryGroups {
-  /** Milliseconds that claims hold when a poll does not say. */
+  /** Claim duration in milliseconds if a poll does not specify one. */
   visibilityMs = 30_000;
   /** Upper limit of a claim's duration, in milliseconds. */
   maxVisibilityMs = Infinity;
@@ -82,7 +82,7 @@ export class MemoryGroups {
   readonly #groups = new Map<string, MemoryGroup>();
   readonly #records: (stream: string, shard: number) => readonly Uint8Array[] | undefined;
 
-  /** Groups on streams whose shards `records` finds. */
+  /** `records` looks up the records of a stream's shard. */
   constructor(records: (stream: string, shard: number) => readonly Uint8Array[] | undefined) {
     this.#records = records;
   }
@@ -182,7 +182,7 @@ export class MemoryGroups {
     group: MemoryGroup,
     tail: number,
   ): number[] {
-    // A client that is gone claims nothing.
+    // A disconnected client claims nothing.
     if (stream.connection.ended) return [];
     const wantedMs = Number(message.visibility_ms) || this.visibilityMs;
     const holdMs = Math.min(wantedMs, this.maxVisibilityMs);
@@ -250,7 +250,7 @@ export class MemoryGroups {
   }
 }
 
-/** Waits a little, less when the client goes away. */
+/** Waits for `delayMs`, or until the client disconnects. */
 async function pause(stream: BrokerStream, delayMs: number): Promise<void> {
   let timer: ReturnType<typeof setTimeout> | undefined;
   const passed = new Promise<void>((resolve) => timer = setTimeout(resolve, delayMs));

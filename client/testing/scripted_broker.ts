@@ -41,7 +41,7 @@ export interface Script {
   auth?(stream: BrokerStream, message: AuthMessage): boolean | Promise<boolean>;
   /** Called for each message after `auth`. */
   message?(stream: BrokerStream, message: Message): boolean | Promise<boolean>;
-  /** Called for each publish; views live until it returns. */
+  /** Called for each publish; the frame's buffers are valid only until this returns. */
   publish?(stream: BrokerStream, frame: PublishFrame): boolean | Promise<boolean>;
 }
 
@@ -54,7 +54,7 @@ export interface Advertised {
   listenerPorts?: readonly number[];
 }
 
-/** Everything that the memory broker behind the script serves. */
+/** The features that `MemoryBroker` implements. */
 export const DEFAULT_FEATURES: number = (FEATURE_CACHE_DELETE | FEATURE_STREAM_SHARDS |
   FEATURE_CACHE_SHARDS | FEATURE_ERROR_CODES | FEATURE_SHARD_MOVED | FEATURE_UNSUPPORTED |
   FEATURE_PUBLISH_PIPELINE | FEATURE_STREAM_PUBLISH_WINDOW | FEATURE_SUBSCRIPTION_LAGGED |
@@ -65,13 +65,13 @@ export const DEFAULT_FEATURES: number = (FEATURE_CACHE_DELETE | FEATURE_STREAM_S
 
 /** A broker for tests. */
 export class ScriptedBroker implements AsyncDisposable {
-  /** Where it listens. */
+  /** The broker's listen address. */
   readonly address: string;
-  /** CA that it can be verified with. */
+  /** The CA certificate that verifies the broker. */
   readonly ca: string;
   /** The test's overrides. */
   readonly script: Script;
-  /** The features that it advertises. */
+  /** The features that the broker advertises. */
   readonly advertised: Advertised;
   /** Serves the requests that the script does not handle. */
   readonly memory: MemoryBroker;
@@ -99,7 +99,7 @@ export class ScriptedBroker implements AsyncDisposable {
     void this.#accept();
   }
 
-  /** Starts one; `port` 0 takes any. */
+  /** Starts a broker; `port` 0 picks a free port. */
   static async start(
     script: Script = {},
     options: Partial<Advertised> & { port?: number; memory?: MemoryBroker; alpn?: string[] } = {},
@@ -123,7 +123,7 @@ export class ScriptedBroker implements AsyncDisposable {
     return new ScriptedBroker(listener, ca, script, advertised, memory);
   }
 
-  /** UDP port that it listens on. */
+  /** UDP port that the broker listens on. */
   get port(): number {
     return this.#listener.port;
   }
@@ -146,7 +146,7 @@ export class ScriptedBroker implements AsyncDisposable {
     for (const connection of this.open) connection.close(code, reason);
   }
 
-  /** Stops. */
+  /** Closes all connections and stops listening. */
   async stop(): Promise<void> {
     this.drop();
     await this.#listener.close();

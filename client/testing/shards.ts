@@ -1,11 +1,11 @@
-// Streams of several shards, for subscriptions to more than one of them.
+// Helpers for tests of subscriptions to several shards.
 
 import type { SubscribeMessage } from "@felix/wire";
 import type { EventSender } from "./broker_stream.ts";
 import { MemoryBroker } from "./memory_broker.ts";
 import type { Script } from "./scripted_broker.ts";
 
-/** A stream `wide`, whose records say their shard and offset: `1/0`, `1/1`. */
+/** Creates a stream `wide`, whose payloads are their shard and offset: `1/0`, `1/1`. */
 export function wide(shards: number, records: number): MemoryBroker {
   const memory = new MemoryBroker({ wide: shards });
   for (let shard = 0; shard < shards; shard++) {

@@ -1,5 +1,6 @@
-// A scripted broker for interrupted subscriptions: each `subscribe` gets the next turn, and the
-// starts that were asked for are noted. After the last turn the memory broker serves.
+// A scripted broker for interrupted subscriptions. Each `subscribe` is handled by the next script
+// (a turn), and its start position is recorded. After the last turn, `MemoryBroker` serves
+// requests.
 
 import type { Message, SubscribeMessage } from "@felix/wire";
 import type { FelixClient } from "../client_types.ts";
@@ -12,7 +13,7 @@ import { ScriptedBroker } from "./scripted_broker.ts";
 /** The script for one `subscribe`. */
 export type Turn = (events: EventSender, stream: BrokerStream, message: SubscribeMessage) => void;
 
-/** A broker that plays one turn per subscribe, then refuses. */
+/** Starts a broker that plays one turn per subscribe, then serves from memory. */
 export async function scripted(
   ...turns: Turn[]
 ): Promise<{ broker: ScriptedBroker; starts: unknown[] }> {

@@ -12,9 +12,9 @@ import type { Advertised } from "./scripted_broker.ts";
 export interface WatchTurn {
   /** Offset that live changes begin at; default 0. */
   readonly at?: number;
-  /** How many current values are announced; default 0 when they were asked for. */
+  /** Number of snapshot values to announce if a snapshot was requested; default 0. */
   readonly retained?: number;
-  /** Whether the broker starts from current values although it was asked for changes. */
+  /** Whether the broker starts with a snapshot although only changes were requested. */
   readonly resnapshot?: boolean;
   /** Runs after the watch is accepted. */
   play?(events: EventSender, stream: BrokerStream): void;
@@ -23,12 +23,12 @@ export interface WatchTurn {
 /** Returns the script for the watch with this index; `undefined` refuses it. */
 export type WatchPlayer = (message: CacheWatchMessage, index: number) => WatchTurn | undefined;
 
-/** Turns in the order of the watches. */
+/** Plays the given turns in order, one per watch. */
 export function inTurn(...turns: WatchTurn[]): WatchPlayer {
   return (_message, index) => turns[index];
 }
 
-/** A broker that plays watches. */
+/** Starts a broker whose watches are scripted by `player`. */
 export async function watchBroker(
   player: WatchPlayer,
   options: Partial<Advertised> = {},
@@ -72,7 +72,10 @@ export async function watch(
 
 const decoder = new TextDecoder();
 
-/** An item in short: `k=v@3`, `k-@4` for a removal, `*` before a current value, else its type. */
+/**
+ * Formats an item briefly: `k=v@3`, `k-@4` for a removal, with `*` before a snapshot value; other
+ * items as their type.
+ */
 export function brief(item: WatchItem | null): string {
   if (item === null) return "end";
   switch (item.type) {
@@ -93,7 +96,7 @@ export function brief(item: WatchItem | null): string {
   }
 }
 
-/** The next `count` items in short. */
+/** Reads the next `count` items and formats them with `brief`. */
 export async function items(from: CacheWatch, count: number): Promise<string[]> {
   const texts: string[] = [];
   while (texts.length < count) texts.push(brief(await from.next({ timeoutMs: 20_000 })));

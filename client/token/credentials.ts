@@ -13,7 +13,7 @@ import type { TokenProvider } from "./token_provider.ts";
 export interface Credentials {
   /** Name of the credential. */
   readonly name: string;
-  /** The tenant that it belongs to. */
+  /** The tenant that the credential belongs to. */
   readonly tenant: string;
   /** Default namespace. */
   readonly namespace?: string;
@@ -33,7 +33,10 @@ export interface Credentials {
 export type CredentialsSource = string | URL | Credentials;
 
 const MEMBER_TIMEOUT_MS = 3000;
-/** Pauses between rounds over all members, until the first token: the cluster may be starting. */
+/**
+ * Pauses between rounds of attempts on all control plane members. They apply only until the first
+ * token is obtained, because the cluster may still be starting.
+ */
 const FIRST_PAUSES_MS = [250, 500, 1000, 2000];
 
 function refuse(problem: string): never {
@@ -44,7 +47,7 @@ function refuse(problem: string): never {
 /** Reads and checks credentials. @throws {InvalidArgumentError} */
 export function readCredentials(source: CredentialsSource): Credentials {
   if (typeof source !== "string" && !(source instanceof URL)) return checked(source, "credentials");
-  // Contents passed in place of a path must not be repeated in the error.
+  // If the file's contents were passed instead of its path, do not echo them in an error.
   if (/^\s*(\{|felix_[0-9a-f]{64})/.test(String(source))) {
     refuse("credentials is a path or a parsed object, not the text of the file or its secret");
   }
@@ -59,7 +62,7 @@ export function readCredentials(source: CredentialsSource): Credentials {
   try {
     return checked(JSON.parse(text), String(source));
   } catch (error) {
-    // The parser's message quotes the text.
+    // Replace the parser's message, which would quote the secret contents.
     if (error instanceof SyntaxError) refuse(`${source} is not JSON`);
     throw error;
   }
@@ -103,7 +106,7 @@ export function credentialTokens(
   audience: "felix-broker" | "felix-controlplane",
   send?: typeof fetch,
 ): TokenProvider {
-  /** Index of the member that answered last. */
+  /** Index of the control plane member that responded last. */
   const member = { at: 0 };
   let pauses = FIRST_PAUSES_MS;
   const provider = refreshingToken({
@@ -138,7 +141,10 @@ interface Exchange {
   readonly send: typeof fetch | undefined;
 }
 
-/** Asks each member once. An exchange changes nothing, so it is safe to repeat. */
+/**
+ * Exchanges the secret for a token, trying each control plane member once. An exchange changes no
+ * state, so it is safe to retry.
+ */
 async function exchange(
   { name, secret, tenant, controlPlanes, ca }: Credentials,
   { audience, member, signal, send }: Exchange,

@@ -1,14 +1,14 @@
 // The root certificates of a client whose credentials file can be replaced while it runs
-// (spec/client.md §14). Rule: a CA that is added to the file counts from the next connection on.
+// (spec/client.md §14). A CA that is added to the file is trusted from the next connection on.
 
 import { fetchTrusting } from "../runtime/fetch.ts";
 import type { TrustingFetch } from "../runtime/fetch.ts";
 import type { TokenProvider } from "./token_provider.ts";
 
-/** Returns the roots to trust, in PEM; the array is the same one while they do not change. */
+/** Returns the roots to trust, in PEM. The same array is returned until the roots change. */
 export type CurrentRoots = () => readonly string[];
 
-/** `fixed`, and the CA that the source of `token` names at the time of each call. */
+/** Returns the `fixed` roots plus the token provider's current CA, looked up at each call. */
 export function currentRoots(
   fixed: readonly string[],
   token: TokenProvider | string | (() => unknown),
@@ -24,7 +24,7 @@ export function currentRoots(
 /** A `fetch` that trusts what `roots` returns at the time of each request. */
 export function fetchFollowing(roots: CurrentRoots): TrustingFetch {
   let trusted = roots();
-  // Earlier ones may have requests in flight, so they are closed only at the end.
+  // Earlier fetch clients may have requests in flight, so they stay open until `close`.
   const opened = [fetchTrusting(trusted)];
   return {
     fetch: (input, init) => {

@@ -17,7 +17,7 @@ export interface Development extends Readonly<Record<typeof MEMBERS[number], str
   readonly admin?: { readonly urls: readonly string[]; readonly tokenFile: string };
 }
 
-/** Whether a URL leads to this machine. */
+/** Whether a URL points to this machine. */
 export function isLocalUrl(url: string): boolean {
   return URL.canParse(url) && isLocal(new URL(url).hostname.replace(/^\[|\]$/g, ""));
 }
@@ -28,7 +28,7 @@ export function parseDevelopment(text: string, path: string = DEVELOPMENT_FILE):
   try {
     file = JSON.parse(text);
   } catch {
-    // Refused below.
+    // An invalid file is rejected below.
   }
   if (!MEMBERS.every((name) => typeof file?.[name] === "string")) {
     const message = `${path} is not what \`deno task dev\` writes: start it again`;
@@ -49,7 +49,7 @@ export function readDevelopment(path: string = DEVELOPMENT_FILE): Development | 
   }
 }
 
-/** A token that is read from its file for every request. */
+/** A provider that reads the token from its file for every request. */
 export function tokenInFile(path: string): TokenProvider {
   return { token: () => Promise.resolve().then(() => readLocalFile(path).trim()) };
 }

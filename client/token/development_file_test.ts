@@ -1,4 +1,4 @@
-// A development file leads only to this machine.
+// A development file is used only for addresses on this machine.
 
 import { assertEquals, assertThrows } from "@std/assert";
 import { ambientAdminOptions } from "../admin/ambient_options.ts";

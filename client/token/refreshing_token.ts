@@ -30,7 +30,10 @@ interface Fetching {
   waiting: number;
 }
 
-/** An error page or a missing field is a failed fetch: a broker would refuse it permanently. */
+/**
+ * Validates a fetched token. An error page or a missing field counts as a failed fetch, because a
+ * broker would reject it permanently.
+ */
 function checkedToken(fetched: unknown): string {
   const token = typeof fetched === "string" ? fetched.trim() : "";
   if (/^[^\s<{"]+$/.test(token)) return token;
@@ -67,7 +70,7 @@ class RefreshingToken implements TokenProvider {
     try {
       return await new Promise((resolve, reject) => {
         this.#fetch(options.signal).then(resolve, reject);
-        // The fetch continues, and its token is held when it arrives.
+        // Stop waiting and use the current token; the fetch continues and caches its result.
         const giveUp = (): unknown => isValid() && reject();
         if (isValid()) stopTimer = backgroundTimeout(giveUp, SLOW_FETCH_MS);
       });

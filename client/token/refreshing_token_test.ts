@@ -1,5 +1,5 @@
-// When tokens are fetched, shared, kept and dropped (spec/client.md §14). The clock is the test's
-// own; nothing here waits.
+// When tokens are fetched, shared, cached and discarded (spec/client.md §14). The tests use a fake
+// clock and never wait.
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { refreshingToken } from "./refreshing_token.ts";

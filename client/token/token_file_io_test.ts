@@ -1,5 +1,5 @@
-// Tokens from a file that is rotated (spec/client.md §14). The clock is the test's own; the files
-// lie in a directory that goes away with the test.
+// Tokens from a file that is rotated (spec/client.md §14). The tests use a fake clock and a
+// temporary directory.
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { join } from "@std/path";
@@ -33,7 +33,7 @@ Deno.test("the file is reread periodically and after a rejection", async () => {
   }
 });
 
-Deno.test("a clock that is set back does not keep the file from being read again", async () => {
+Deno.test("setting the clock back does not prevent rereading the file", async () => {
   const path = await Deno.makeTempFile();
   const { now } = Date;
   try {

@@ -1,6 +1,6 @@
 // Reads a token's claims without verifying them; they only shape requests and schedule refreshes.
 
-/** Life of a token in milliseconds since the Unix epoch. */
+/** A token's validity period, in milliseconds since the Unix epoch. */
 export interface TokenLife {
   /** `iat`, if the token has it. */
   readonly issuedMs: number | undefined;
@@ -20,7 +20,7 @@ export function claimsOf(token: string): Readonly<Record<string, unknown>> | nul
   }
 }
 
-/** The life that a JWT claims; `null` when its `exp` cannot be read. */
+/** The validity period in a JWT's claims; `null` if its `exp` cannot be read. */
 export function tokenLife(token: string): TokenLife | null {
   const { exp, iat } = claimsOf(token) ?? {};
   if (typeof exp !== "number" || !Number.isFinite(exp)) return null;
@@ -37,7 +37,7 @@ export function remainingMs({ issuedMs, expiresMs }: TokenLife, nowMs: number): 
   return Math.max(0, expiresMs - (isClockWrong ? issuedMs : nowMs));
 }
 
-/** When to replace a token held since `heldSinceMs`: after two thirds of what was left of it. */
+/** When to refresh a token held since `heldSinceMs`: after two thirds of its remaining lifetime. */
 export function refreshAtMs(life: TokenLife, heldSinceMs: number): number {
   return heldSinceMs + remainingMs(life, heldSinceMs) * (2 / 3);
 }

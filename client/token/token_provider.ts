@@ -1,7 +1,7 @@
 // Sources of access tokens. A token is requested for every stream, so providers cache it. Tokens
 // never appear in logs, errors or hooks.
 
-/** Gives the access token of a stream that authenticates. */
+/** Supplies the access token with which each stream authenticates. */
 export interface TokenProvider {
   /** The token to present; called for every stream, so providers cache. */
   token(options?: { signal?: AbortSignal }): Promise<string>;

@@ -6,7 +6,7 @@ import { backgroundTimeout, monotonicMs } from "../runtime/runtime.ts";
 import type { TokenProvider } from "./token_provider.ts";
 
 const TIMEOUT_MS = 30_000;
-/** The pause after a failure doubles from the first value to the second. */
+/** The backoff after a failure doubles from `MIN_PAUSE_MS` up to `MAX_PAUSE_MS`. */
 const MIN_PAUSE_MS = 25;
 const MAX_PAUSE_MS = 2000;
 
@@ -53,7 +53,7 @@ export class TokenRequests {
       if (pauseMs > 0) {
         await Promise.race([new Promise((end) => pause = setTimeout(end, pauseMs)), cancelled]);
       }
-      // A request that waited for the same pause has already failed.
+      // Another request that waited out the same backoff has already failed, so share its error.
       if (this.#failure !== failure && this.#failure !== null) throw this.#failure.cause;
       const token = await Promise.race([this.#provider.token({ signal: abort.signal }), cancelled]);
       if (typeof token !== "string") throw new TypeError("a token is a string");

@@ -11,7 +11,7 @@ function failingSource() {
   return { source, requests: new TokenRequests(refreshingToken({ fetch })) };
 }
 
-Deno.test("streams that retry without a pause share one growing back-off", async () => {
+Deno.test("streams that retry immediately share one exponential backoff", async () => {
   const { source, requests } = failingSource();
   const began = performance.now();
   await Promise.all(Array.from({ length: 20 }, async () => {
@@ -33,7 +33,7 @@ Deno.test("closing the client ends a request that waits for the back-off", async
   assertEquals([(cause as Error).message, requests.isPending], ["the client is closed", false]);
 });
 
-Deno.test("a result that is not a token is retried, and never shown", async () => {
+Deno.test("a result that is not a token is retried and never appears in errors", async () => {
   for (const wrong of [undefined, null, "", "<html>secret</html>", '{"token":"secret"}', "a b"]) {
     const { source, requests } = failingSource();
     source.next = () => wrong;
@@ -44,7 +44,7 @@ Deno.test("a result that is not a token is retried, and never shown", async () =
   }
 });
 
-Deno.test("an AuthError with only a message is a final refusal", async () => {
+Deno.test("an AuthError with only a message is not retried", async () => {
   const { source, requests } = failingSource();
   source.next = () => Promise.reject(new AuthError("signed out"));
   const { code, retryable } = await assertRejects(() => requests.get(), AuthError, "signed out");

@@ -6,7 +6,7 @@ import type { CallOptions } from "../types.ts";
 
 /** Options of `FelixClient.createToken`. */
 export interface CreateTokenOptions extends CallOptions {
-  /** The user's id. Brokers know the bearer as `user:SUBJECT`. */
+  /** The user's id. Brokers identify the token's bearer as `user:SUBJECT`. */
   readonly subject: string;
   /**
    * Permissions, each of which the client must have itself: `ACTION:NAME` for a stream or cache of
@@ -14,14 +14,14 @@ export interface CreateTokenOptions extends CallOptions {
    * A name or key that ends with `*` is a prefix. Separate several actions with commas.
    */
   readonly allow: readonly string[];
-  /** Its lifetime: 15 minutes by default, and at most an hour. */
+  /** The token's lifetime in milliseconds: 15 minutes by default, and at most an hour. */
   readonly ttlMs?: number;
 }
 
 const operation = "createToken";
 const MAX_TTL_MS = 3_600_000;
 
-/** Spells one entry of `allow` in full. @throws {InvalidArgumentError} */
+/** Expands one entry of `allow` to a fully qualified permission. @throws {InvalidArgumentError} */
 export function fullPermission(allow: string, tenant: string, namespace: string): string {
   const [, action, object] = /^([^:]+):(.+)$/s.exec(allow) ?? [];
   if (action === undefined || object === undefined) {
@@ -36,7 +36,7 @@ export function fullPermission(allow: string, tenant: string, namespace: string)
   }:${tenant}/${namespace}/${object}`;
 }
 
-/** Spells an entry such as `stream.read,stream.append:room-7` as one permission per action. */
+/** Expands an entry such as `stream.read,stream.append:room-7` to one permission per action. */
 function fullPermissions(allow: string, tenant: string, namespace: string): string[] {
   const [, actions = "", object = allow] = /^([^:]+)(:.+)$/s.exec(allow) ?? [];
   return actions.split(",").map((action) => fullPermission(action + object, tenant, namespace));
