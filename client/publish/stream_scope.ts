@@ -35,7 +35,7 @@ export class StreamScope<Call, Lane> {
 
   /** The lane for a shard (`null` if unknown) and a round-robin index `turn` (otherwise 0). */
   lane(shard: number | null, turn: number, make: () => Lane): Lane {
-    const key = ((shard ?? -1) + 1) * 256 + turn;
+    const key = turn * 2 ** 32 + (shard ?? -1) + 1;
     let lane = this.#lanes.get(key);
     if (lane === undefined) this.#lanes.set(key, lane = make());
     return lane;
