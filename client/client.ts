@@ -340,7 +340,7 @@ export class Client implements FelixClient {
     core.hooks.optionNames.check(operation, options, known.CREATE_TOKEN);
     if (this.closed) throw new ClosedError({ message: "the client is closed", operation });
     if (this.#access === undefined) {
-      const message = "this client knows no control plane to create tokens: " +
+      const message = "creating a token needs a control plane: " +
         "connect with credentials, without arguments, or with controlPlane";
       throw new InvalidArgumentError({ message, operation });
     }

@@ -66,9 +66,9 @@ export class FileKeySource implements KeySource {
     return this.#loading;
   }
 
-  refresh(tenant: string, known: KeySet): Promise<KeySet> {
+  refresh(tenant: string, _known: KeySet): Promise<KeySet> {
     const current = this.current(tenant);
-    return current === null ? this.load(tenant) : Promise.resolve(current ?? known);
+    return current === null ? this.load(tenant) : Promise.resolve(current);
   }
 
   async #read(): Promise<KeySet> {

@@ -146,7 +146,7 @@ export class EventRouter {
 
   #lost(): ConnectionError {
     return new ConnectionError("request", {
-      message: "the connection ended before the event stream was there",
+      message: "the connection ended before the event stream was opened",
       operation: "subscribe",
       broker: this.#broker,
     });

@@ -77,7 +77,7 @@ export function limitsOf(
     refuse(`unknown setting ${name}${didYouMean(name, Object.keys(settingsOf([{}])))}`, OPERATION);
   }
   if (![undefined, "leader", "durable"].includes(claims)) {
-    refuse("claims is leader or durable", OPERATION);
+    refuse('claims must be "leader" or "durable"', OPERATION);
   }
   const count = (value: number | null, name: string, most = 2 ** 32 - 1): number =>
     value === null ? 0 : whole(value, name, 1, most, OPERATION);

@@ -50,7 +50,8 @@ networkTest("a subset of shards can be read, and as plain events", async () => {
   assertEquals(seen.toSorted(), ["1/0", "3/0"]);
   assertEquals(await two.next(), null, "leaving the loop closes it");
   await assertRejects(() => stream.subscribeSharded({ shards: [4] }), InvalidArgumentError);
-  await assertRejects(() => stream.subscribeSharded({ shards: [] }), InvalidArgumentError);
+  const none = () => stream.subscribeSharded({ shards: [] });
+  await assertRejects(none, InvalidArgumentError, "must not be empty");
 });
 
 networkTest("an unknown stream is not treated as having one shard (trap 9)", async () => {

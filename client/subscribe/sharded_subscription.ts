@@ -74,7 +74,9 @@ export async function openSharded(
   const wrong = wanted.find((shard) => !all.includes(shard));
   if (wrong !== undefined || wanted.length === 0) {
     throw new InvalidArgumentError({
-      message: `shard ${wrong} is not one of the ${shards} of ${context.stream}`,
+      message: wrong === undefined
+        ? "shards must not be empty"
+        : `${context.stream} has no shard ${wrong}; its shards are 0 to ${shards - 1}`,
       operation: "subscribeSharded",
     });
   }

@@ -31,7 +31,7 @@ export function parseDevelopment(text: string, path: string = DEVELOPMENT_FILE):
     // An invalid file is rejected below.
   }
   if (!MEMBERS.every((name) => typeof file?.[name] === "string")) {
-    const message = `${path} is not what \`deno task dev\` writes: start it again`;
+    const message = `${path} is not a file of \`felix dev\`: start it again`;
     throw new InvalidArgumentError({ message, operation: "configure" });
   }
   const { controlplanes: urls, operatorTokenFile: tokenFile, admin: _, ...rest } = file!;

@@ -193,7 +193,7 @@ export class MetadataSync {
     if (refused.length === this.#refused) return;
     this.#refused = refused.length;
     const { log } = this.#options;
-    if (refused.length === 0) return log.info("no shard is refused any more");
+    if (refused.length === 0) return log.info("all shards are in this data directory again");
     log.error("shards are refused: their records are in another data directory", {
       code: "wrong_data_directory",
       shards: refused.slice(0, 10).map(shardText).join(", "),

@@ -37,11 +37,11 @@ const REFUSED: readonly (readonly [string, { kind: number; body: Uint8Array }])[
   ["a text that is longer than the body", bent("Hello node broker-a", { 11: 200 })],
   ["a text above its bound", bent("Hello node broker-a", { 10: 255 })],
   ["a text that is not UTF-8", bent("Hello node broker-a", { 12: 0xff })],
-  ["a commit offset that is said not to be there", bent(UNCOMMITTED, { [-37]: 1 })],
-  ["records of a mark that is not known", bent(LABELLED, { [-48]: 6 })],
-  ["a presence that is neither yes nor no", bent("ForwardCacheOk miss", { [-1]: 2 })],
-  ["a log before the first", bent("Fence log 1", { [-1]: 0 })],
-  ["a log behind the last", bent("Fence log 1", { [-1]: 6 })],
+  ["a commit offset that is flagged as absent", bent(UNCOMMITTED, { [-37]: 1 })],
+  ["records of an unknown kind", bent(LABELLED, { [-48]: 6 })],
+  ["a presence flag other than 0 or 1", bent("ForwardCacheOk miss", { [-1]: 2 })],
+  ["a log number below the valid range", bent("Fence log 1", { [-1]: 0 })],
+  ["a log number above the valid range", bent("Fence log 1", { [-1]: 6 })],
   [
     "a condition that does not exist",
     bent('ConditionalForwardCacheOp Put k=v "tok", absent', { [-1]: 3 }),
@@ -54,12 +54,12 @@ const REFUSED: readonly (readonly [string, { kind: number; body: Uint8Array }])[
     bent("HelloCapableOk node broker-b bits 0x0800, not registered yet", { [-3]: 4 }),
   ],
   [
-    "an incarnation that neither is there nor is not",
+    "an incarnation whose presence flag is invalid",
     bent("HelloCapableOk node broker-b bits 0x0800, not registered yet", { [-1]: 2 }),
   ],
   ["an envelope around another request", bent(FENCE, { 25: 1 })],
-  ["an error code before the first", bent('ForwardPublishError Unauthorized "no"', { 9: 0 })],
-  ["an error code behind the last", bent('ForwardPublishError Unauthorized "no"', { 9: 13 })],
+  ["an error code below the range", bent('ForwardPublishError Unauthorized "no"', { 9: 0 })],
+  ["an error code above the range", bent('ForwardPublishError Unauthorized "no"', { 9: 13 })],
   ["generations out of order", bent(LABELLED, { [-9]: 0, [-25]: 9 })],
 ];
 

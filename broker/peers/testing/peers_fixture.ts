@@ -75,7 +75,7 @@ export class TestCluster implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(this.#brokers.map(({ peers }) => peers.close()));
-    if (this.#timers.size > 0) throw new Error(`${this.#timers.size} timers were not called off`);
+    if (this.#timers.size > 0) throw new Error(`${this.#timers.size} timers were not cancelled`);
   }
 
   #later(delayMs: number, run: () => void): () => void {

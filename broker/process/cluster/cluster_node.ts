@@ -378,7 +378,7 @@ function memoryFile(host: BrokerHost, path: string, log: Logger): CacheFile {
   };
   return {
     read: () => unless("read", () => host.readText(path)),
-    write: (text) => void unless("written down", () => host.replaceText(path, text)),
+    write: (text) => void unless("written", () => host.replaceText(path, text)),
   };
 }
 
