@@ -182,11 +182,11 @@ export class Client implements FelixClient {
       );
       if (settings.pools.eager) await guard.wait(this.#openAll());
     } catch (error) {
-      const { troubles } = this.#fleet;
+      const { lastErrors } = this.#fleet;
       await this.close({ drainMs: 0 });
       if (!(error instanceof TimeoutError)) throw error;
       throw new TimeoutError(error.timeoutMs, {
-        message: [error.message, ...troubles].join("; "),
+        message: [error.message, ...lastErrors].join("; "),
         operation: "connect",
         cause: error,
         retryable: true,

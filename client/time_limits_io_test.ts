@@ -15,7 +15,7 @@ import type { TokenProvider } from "./token/token_provider.ts";
 import type { CallOptions } from "./types.ts";
 
 const MINUTES = 300_000;
-const PATIENCE_MS = 30_000;
+const DEADLINE_MS = 30_000;
 const SLOW: Partial<ConnectOptions> = { dialTimeoutMs: MINUTES, requestTimeoutMs: MINUTES };
 const FEATURES = (DEFAULT_FEATURES | FEATURE_IDEMPOTENT_PRODUCER | FEATURE_SHARD_OWNERS |
   FEATURE_TOPOLOGY) >>> 0;
@@ -110,8 +110,8 @@ for (const name of Object.keys(phases(() => false))) {
       late.delete(call);
     });
     let timer: ReturnType<typeof setTimeout> | undefined;
-    const patience = new Promise((resolve) => timer = setTimeout(resolve, PATIENCE_MS));
-    await Promise.race([Promise.all(ending), patience]);
+    const deadline = new Promise((resolve) => timer = setTimeout(resolve, DEADLINE_MS));
+    await Promise.race([Promise.all(ending), deadline]);
     clearTimeout(timer);
     assertEquals([...late], []);
     assert(
@@ -193,7 +193,7 @@ networkTest("a silent broker does not stop the client from trying the next one",
   using silent = new Silence();
   await using broker = await ScriptedBroker.start();
   const addresses = [silent.address, broker.address];
-  await using client = await connectTo(broker, { addresses, ...SLOW, timeoutMs: PATIENCE_MS });
+  await using client = await connectTo(broker, { addresses, ...SLOW, timeoutMs: DEADLINE_MS });
   assertEquals((await client.stream("orders").publish("x")).broker, broker.address);
 });
 

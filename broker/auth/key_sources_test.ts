@@ -78,7 +78,7 @@ Deno.test("at most eight fetches at once, and every waiter gets its turn", async
   await settle();
   for (const answer of answers) answer();
   assertEquals(new Set(await Promise.all(verifying)), new Set(["ok"]));
-  assertEquals(lab.server.mostOpen, 8);
+  assertEquals(lab.server.maxOpen, 8);
 });
 
 Deno.test("expired keys stay in use during an outage, and are replaced after it", async () => {
@@ -151,11 +151,11 @@ Deno.test("an unknown key id triggers at most one refetch every 30 seconds", asy
   lab.clock.seconds += 30;
   assertEquals(await outcome(lab, staged), "ok");
   assertEquals(lab.server.asked.length, 2);
-  const nobody = await labToken(await labKey("k9"), LONG);
-  assertEquals(await outcome(lab, nobody), "bad_signature");
+  const unknownKey = await labToken(await labKey("k9"), LONG);
+  assertEquals(await outcome(lab, unknownKey), "bad_signature");
   assertEquals(lab.server.asked.length, 2);
   lab.clock.seconds += 30;
-  await Promise.all(Array.from({ length: 10 }, () => outcome(lab, nobody)));
+  await Promise.all(Array.from({ length: 10 }, () => outcome(lab, unknownKey)));
   assertEquals(lab.server.asked.length, 3, "shared");
 });
 

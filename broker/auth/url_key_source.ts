@@ -87,11 +87,11 @@ export class UrlKeySource implements KeySource {
       return await this.#fetchShared(tenant);
     } catch (error) {
       // The fetch has already removed the keys if the server said that they are gone.
-      const kept = this.#cached.get(tenant);
-      if (kept === undefined) throw error;
+      const cached = this.#cached.get(tenant);
+      if (cached === undefined) throw error;
       const later = this.#options.clock.monotonicMs();
-      if (later - kept.fetchedMs >= LIFE_MS && !this.#mayServeStale(kept, later)) throw error;
-      return kept.keys;
+      if (later - cached.fetchedMs >= LIFE_MS && !this.#mayServeStale(cached, later)) throw error;
+      return cached.keys;
     }
   }
 
@@ -126,12 +126,12 @@ export class UrlKeySource implements KeySource {
       const keys = await this.#request(tenant);
       const now = clock.monotonicMs();
       // Reuse the object for an unchanged document, so cached verdicts stay valid.
-      const kept = cached?.keys.fingerprint === keys.fingerprint ? cached.keys : keys;
-      if (kept === keys) metrics.malformedKeys += keys.malformed;
+      const previous = cached?.keys.fingerprint === keys.fingerprint ? cached.keys : keys;
+      if (previous === keys) metrics.malformedKeys += keys.malformed;
       metrics.keySetLoads++;
       this.#failures.delete(tenant);
-      remember(this.#cached, tenant, { keys: kept, fetchedMs: now, attemptedMs: now });
-      return kept;
+      remember(this.#cached, tenant, { keys: previous, fetchedMs: now, attemptedMs: now });
+      return previous;
     } catch (error) {
       throw this.#failed(tenant, error);
     } finally {

@@ -13,7 +13,7 @@ export interface DurableCachesOptions {
   /** Memory and compaction budgets shared by all cache logs. */
   readonly logs: CacheEnvironment;
   /** Whether replication, rather than the catalog, opens and closes a shard's logs. */
-  readonly isCopied: (shard: ShardKey) => boolean;
+  readonly isReplicated: (shard: ShardKey) => boolean;
 }
 
 /** The logs of one cache shard on this broker. */
@@ -108,8 +108,8 @@ export class CacheShardLogs implements CacheOnLogs {
   leave(isLeft: boolean): Promise<void> {
     return this.#inTurn(async () => {
       await this.#end();
-      const { store, isCopied } = this.#options;
-      if (!isLeft || isCopied(this.#key)) return;
+      const { store, isReplicated } = this.#options;
+      if (!isLeft || isReplicated(this.#key)) return;
       await store.closeLog("caches", this.#key);
       await store.closeLog("counters", this.#key);
     });

@@ -8,9 +8,14 @@ Deno.test("a cache is not served while a newer generation start is pending", asy
   const disk = new SimulatedDisk();
   const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });
   const key = { tenant: "t", namespace: "n", name: "c", shard: 0 };
-  const pace = new Throttle(0, () => 0, () => Promise.resolve());
-  const logs = { values: new ValueMemory(0), nowMs: () => 0, pace, onCompactionFailed() {} };
-  const shard = new CacheShardLogs({ store, logs, isCopied: () => true }, key);
+  const throttle = new Throttle(0, () => 0, () => Promise.resolve());
+  const logs = {
+    values: new ValueMemory(0),
+    nowMs: () => 0,
+    pace: throttle,
+    onCompactionFailed() {},
+  };
+  const shard = new CacheShardLogs({ store, logs, isReplicated: () => true }, key);
   const lead = { isStalled: false, within: <T>(work: T) => work, confirm: () => Promise.resolve() };
   const led = async (kind: "caches" | "counters") => {
     const log = await store.openLog(kind, key);

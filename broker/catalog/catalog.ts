@@ -371,7 +371,7 @@ function withKafkaGroups(file: CatalogFile): CatalogFile {
 
 function durableParts(
   store: LogStore,
-  isCopied: (shard: CatalogShard) => boolean,
+  isReplicated: (shard: CatalogShard) => boolean,
   options: CatalogOptions,
 ): { caches: DurableCaches; groups: DurableGroups } {
   const { cacheEnvironment: logs, groupEnvironment: groups } = options;
@@ -382,7 +382,7 @@ function durableParts(
     caches: new DurableCaches({
       store,
       logs,
-      isCopied: (shard) => isCopied({ kind: "cache", ...shard }),
+      isReplicated: (shard) => isReplicated({ kind: "cache", ...shard }),
     }),
     groups: new DurableGroups({
       store,
@@ -394,7 +394,7 @@ function durableParts(
       },
       mayConvert: options.mayConvertJournals ?? (() => true),
       mayRecord: options.mayRecordJobs ?? (() => true),
-      isCopied: (shard) => isCopied({ kind: "stream", ...shard }),
+      isCopied: (shard) => isReplicated({ kind: "stream", ...shard }),
     }),
   };
 }

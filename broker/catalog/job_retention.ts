@@ -38,7 +38,11 @@ export function guardJobs({ store, after, isReplicated, groupsOf }: JobRetention
     return { ...policy, maxAgeMicros };
   };
 
-  const makeRoom = async (key: ShardKey, until: number, maxBytes: number): Promise<void> => {
+  const moveBlockingJobs = async (
+    key: ShardKey,
+    until: number,
+    maxBytes: number,
+  ): Promise<void> => {
     const moving = groupsOf(key)?.jobs.makeRoom(until, maxBytes).catch((error) => {
       // The jobs stay where they are, and the next pass tries again.
       if (!(error instanceof StorageError)) throw error;
@@ -50,7 +54,7 @@ export function guardJobs({ store, after, isReplicated, groupsOf }: JobRetention
   };
 
   store.guardOf = (key, log, { maxBytes = Infinity } = {}) => async (until, hasHeaders) => {
-    await makeRoom(key, until, maxBytes);
+    await moveBlockingJobs(key, until, maxBytes);
     const journal = store.find("groups", key);
     if (journal === null && store.has("groups", key)) return 0;
     const floor = journal && await floorIn(journal);

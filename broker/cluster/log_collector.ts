@@ -8,7 +8,7 @@ import type { LogStore } from "@felix/storage";
 import type { CatalogShard } from "../catalog/catalog.ts";
 import { LOGS_ON_DISK as KINDS } from "../catalog/shard_keys.ts";
 import { labelOf } from "../replication/mod.ts";
-import type { AssignedCopies, AssignedShard } from "../replication/mod.ts";
+import type { AssignedShard, ShardAssignment } from "../replication/mod.ts";
 import type { Assignment } from "./metadata/assignment.ts";
 import type { ClusterMap } from "./metadata/cluster_map.ts";
 import { ControlPlaneError } from "./control_plane/control_plane_client.ts";
@@ -144,7 +144,7 @@ export class LogCollector {
 
   async #collectLeft(): Promise<void> {
     const { map, ask } = this.#options;
-    const snapshot: FeedSnapshot<Assignment & AssignedCopies> = await ask(
+    const snapshot: FeedSnapshot<Assignment & ShardAssignment> = await ask(
       "/v1/shard-assignments/snapshot",
     );
     const assignments = new Map(snapshot.items.map((item) => [
@@ -166,12 +166,12 @@ export class LogCollector {
   }
 
   /** Whether the members of `listed` hold every committed record of this broker's log. */
-  async #isContinued(shard: CatalogShard, listed: Assignment & AssignedCopies): Promise<boolean> {
+  async #isContinued(shard: CatalogShard, listed: Assignment & ShardAssignment): Promise<boolean> {
     const { store, map } = this.#options;
     const kind = `${shard.kind}s` as const;
     // Earlier releases kept no replica registry and did not record abandoned shards, so assume not.
     if (!store.replicas.has(store.directoryOf(kind, shard))) return false;
-    if (map.copies?.inspect(shard)?.failure) return false;
+    if (map.replicas?.inspect(shard)?.failure) return false;
     try {
       const { history, accepted, commit } = (await store.openLog(kind, shard)).generations;
       const written = history.at(-1)?.generation ?? 0;

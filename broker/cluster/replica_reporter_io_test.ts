@@ -73,11 +73,11 @@ function play() {
 }
 
 Deno.test("replica reporter: a report has the form that the control plane reads", async () => {
-  await using told = play();
+  await using reporter = play();
   const halted = [{ node: "c", reason: "diverged" }] as const;
-  told.state.reports = [report(0, { halted, leaderOffset: null })];
-  await told.reportAll();
-  assertEquals(told.heard, [{
+  reporter.state.reports = [report(0, { halted, leaderOffset: null })];
+  await reporter.reportAll();
+  assertEquals(reporter.heard, [{
     path: "/v1/nodes/broker%2F1/replica-status",
     shards: [{
       tenant_id: "t1",
@@ -98,22 +98,22 @@ Deno.test("replica reporter: a report has the form that the control plane reads"
 });
 
 Deno.test("replica reporter: an unchanged report is repeated after ten seconds", async () => {
-  await using told = play();
-  told.state.reports = [report(0), report(1)];
-  await told.reportAll();
-  assertEquals(told.shards(), [[0, 1]]);
-  told.state.reports = [report(0), report(1, { leaderOffset: 8 })];
-  await told.reportAll();
-  assertEquals(told.shards(), [[1]]);
-  told.state.nowMs = 10_000;
-  await told.reportAll();
-  assertEquals(told.shards(), [[0, 1]]);
+  await using reporter = play();
+  reporter.state.reports = [report(0), report(1)];
+  await reporter.reportAll();
+  assertEquals(reporter.shards(), [[0, 1]]);
+  reporter.state.reports = [report(0), report(1, { leaderOffset: 8 })];
+  await reporter.reportAll();
+  assertEquals(reporter.shards(), [[1]]);
+  reporter.state.nowMs = 10_000;
+  await reporter.reportAll();
+  assertEquals(reporter.shards(), [[0, 1]]);
 });
 
 Deno.test("replica reporter: a report stays fresh under any expiry timeout", async () => {
   for (const expiryTimeoutMs of [600, 4000, 15_000]) {
-    await using told = play();
-    const { state, heard } = told;
+    await using reporter = play();
+    const { state, heard } = reporter;
     Object.assign(state, { expiryTimeoutMs, reports: [report(0)] });
     const stop = new AbortController();
     let [count, sentMs] = [0, 0];
@@ -124,35 +124,35 @@ Deno.test("replica reporter: a report stays fresh under any expiry timeout", asy
       assert(lookedMs - sentMs <= 2 * expiryTimeoutMs, `stale at ${lookedMs}`);
       if (count === 3) stop.abort();
     };
-    await told.reporter.run(stop.signal);
+    await reporter.reporter.run(stop.signal);
   }
 });
 
 Deno.test("replica reporter: only urgent changes are sent before the next tick", async () => {
-  await using told = play();
-  const { state } = told;
+  await using reporter = play();
+  const { state } = reporter;
   for (const changes of [{}, { leaderOffset: 9 }, { isDrained: true }, { generation: 4 }]) {
     state.changed = [report(0, changes)];
-    await told.reportUrgent();
+    await reporter.reportUrgent();
   }
-  assertEquals(told.shards(), [[0], [0], [0]]);
+  assertEquals(reporter.shards(), [[0], [0], [0]]);
 });
 
 Deno.test("replica reporter: many shards go in several requests", async () => {
-  await using told = play();
-  told.state.reports = Array.from({ length: 300 }, (_, shard) => report(shard));
-  await told.reportAll();
-  assertEquals(told.shards().map(({ length }) => length), [256, 44]);
+  await using reporter = play();
+  reporter.state.reports = Array.from({ length: 300 }, (_, shard) => report(shard));
+  await reporter.reportAll();
+  assertEquals(reporter.shards().map(({ length }) => length), [256, 44]);
 });
 
 Deno.test("replica reporter: a failed report is sent again, a refused one is not", async () => {
-  await using told = play();
-  told.state.reports = [report(0)];
+  await using reporter = play();
+  reporter.state.reports = [report(0)];
   for (const status of [500, 409, 200]) {
-    told.state.status = status;
-    await told.reportAll();
+    reporter.state.status = status;
+    await reporter.reportAll();
   }
-  assertEquals(told.shards(), [[0], [0]]);
+  assertEquals(reporter.shards(), [[0], [0]]);
 });
 
 Deno.test("replica reporter: it reports at every tick, and when it is woken", async () => {

@@ -29,7 +29,9 @@ Deno.test("an unreachable control plane: the log line names the cause", async ()
     [`https://localhost:${https}`, 'not valid for name "localhost"', trusting],
     ["http://nowhere.invalid", "no such host"],
   ];
-  for (const [url, said, client] of cases) assertStringIncludes(await failureOf(url, client), said);
+  for (const [url, expected, client] of cases) {
+    assertStringIncludes(await failureOf(url, client), expected);
+  }
   await plain.shutdown();
   assertStringIncludes(await failureOf(`http://127.0.0.1:${http}`), "Connection refused");
 });
@@ -44,6 +46,6 @@ Deno.test("an expired control plane certificate is reported in the log", async (
   const options = { hostname: "127.0.0.1", port: 0, cert, key, onListen: () => {} };
   await using server = Deno.serve(options, () => new Response("here"));
   using trusting = Deno.createHttpClient({ caCerts: [authority.cert] });
-  const said = await failureOf(`https://127.0.0.1:${server.addr.port}`, trusting);
-  assertStringIncludes(said, "its certificate has expired");
+  const expected = await failureOf(`https://127.0.0.1:${server.addr.port}`, trusting);
+  assertStringIncludes(expected, "its certificate has expired");
 });

@@ -61,9 +61,9 @@ export function loadConfig({ args, env, readFile }: LoadInput): LoadOutcome {
   const { mode, configPath: flag, sets } = parseArguments(args);
   if (mode === "help" || mode === "version") return { mode };
   const named = flag ?? (env["FELIX_BROKER_CONFIG"] || null);
-  const saidBy = flag === null ? "FELIX_BROKER_CONFIG" : "--config";
+  const source = flag === null ? "FELIX_BROKER_CONFIG" : "--config";
   const path = named ?? DEFAULT_CONFIG_PATH;
-  const file = readSettingsFile(SETTINGS, path, named === null ? null : saidBy, readFile);
+  const file = readSettingsFile(SETTINGS, path, named === null ? null : source, readFile);
   const resolved = resolveSettings(SETTINGS.all, { flags: sets, read: (name) => env[name], file });
   checkCombinations(resolved);
   const warnings = combinationWarnings(resolved);

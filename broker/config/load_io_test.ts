@@ -114,8 +114,8 @@ Deno.test("the pre-auth frame limit is capped; dev mode binds loopback", () => {
   const { settings } = load({ env });
   assertEquals(settings.preauthMaxFrameBytes, 65_536);
   assertEquals(settings.metricsBind, { hostname: "127.0.0.1", port: 8080 });
-  const told = load({ env: { ...env, FELIX_BROKER_METRICS_BIND: "0.0.0.0:9" } });
-  assertEquals(told.settings.metricsBind, { hostname: "0.0.0.0", port: 9 });
+  const configured = load({ env: { ...env, FELIX_BROKER_METRICS_BIND: "0.0.0.0:9" } });
+  assertEquals(configured.settings.metricsBind, { hostname: "0.0.0.0", port: 9 });
 });
 
 Deno.test("RUST_LOG is mapped to a log level, and applies only if FELIX_LOG is unset", () => {

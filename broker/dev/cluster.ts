@@ -73,7 +73,7 @@ async function startCluster(
     replaceFile(devFile, `${JSON.stringify(file, null, 2)}\n`, 0o644);
   };
   const watch = {
-    say: (line: string) => err(`dev: ${line}\n`),
+    print: (line: string) => err(`dev: ${line}\n`),
     isBack(broker: RunningBroker) {
       brokers.set(broker.id, broker);
       describe();

@@ -41,7 +41,7 @@ export interface RunningBroker {
 /** Callbacks and options for broker restarts. */
 export interface BrokerWatch {
   /** Prints a status line for the user. */
-  readonly say: (line: string) => void;
+  readonly print: (line: string) => void;
   /** Called when a restarted broker is serving again. */
   readonly isBack: (broker: RunningBroker) => void;
   /** Restart delay; default 10 s. */
@@ -72,19 +72,19 @@ async function restartBroker(
   plan: BrokerPlan,
   first: Child,
   processes: Supervisor,
-  { say, isBack, awayMs = AWAY_MS }: BrokerWatch,
+  { print, isBack, awayMs = AWAY_MS }: BrokerWatch,
 ): Promise<void> {
   for (let child = first;;) {
     const { code, signal } = await child.status;
     if (processes.stopping.aborted) return;
     const how = signal === null ? `exit code ${code}` : signal;
-    say(`${plan.id} exited (${how}); restarting in ${awayMs / 1000} s`);
+    print(`${plan.id} exited (${how}); restarting in ${awayMs / 1000} s`);
     await processes.pause(awayMs);
     if (processes.stopping.aborted) return;
     child = startBroker(plan, processes);
     const running = await servingBroker(plan, child);
     if (running === null || processes.stopping.aborted) continue;
-    say(`${plan.id} is back`);
+    print(`${plan.id} is back`);
     isBack(running);
   }
 }
@@ -100,9 +100,9 @@ async function servingBroker(
   { id, file }: BrokerPlan,
   child: Child,
 ): Promise<RunningBroker | null> {
-  const said = await child.read<RunningBrokerInfo>(file);
-  if (said === null) return null;
-  const { broker: addr, metrics, webSocket, kafka } = said;
+  const info = await child.read<RunningBrokerInfo>(file);
+  if (info === null) return null;
+  const { broker: addr, metrics, webSocket, kafka } = info;
   return {
     id,
     addr,

@@ -22,14 +22,14 @@ function plan(id: string, code: string): BrokerPlan {
   return { id, args: ["eval", code], env: { FILE: file }, file };
 }
 
-const unwatched = { say: () => {}, isBack: () => {} };
+const unwatched = { print: () => {}, isBack: () => {} };
 
 Deno.test("a dead broker restarts on its ports while the others keep running", async () => {
   const processes = new Supervisor();
-  const said: string[] = [];
+  const printed: string[] = [];
   const back: RunningBroker[] = [];
   const watch = {
-    say: (line: string) => void said.push(line),
+    print: (line: string) => void printed.push(line),
     isBack: (broker: RunningBroker) => void back.push(broker),
     awayMs: 100,
   };
@@ -41,7 +41,7 @@ Deno.test("a dead broker restarts on its ports while the others keep running", a
   assertEquals(again, first);
   assertNotEquals(next, pid);
   const lines = ["b1 exited (SIGKILL); restarting in 0.1 s", "b1 is back"];
-  assertEquals(said, lines);
+  assertEquals(printed, lines);
   assertEquals(await Promise.race([processes.ended, Promise.resolve("running")]), "running");
   processes.stop();
   assertEquals(await processes.ended, 0);
@@ -49,14 +49,14 @@ Deno.test("a dead broker restarts on its ports while the others keep running", a
 
 Deno.test("no broker is restarted during shutdown", async () => {
   const processes = new Supervisor();
-  const said: string[] = [];
-  const watch = { ...unwatched, say: (line: string) => void said.push(line) };
+  const printed: string[] = [];
+  const watch = { ...unwatched, print: (line: string) => void printed.push(line) };
   const { pid } = await keepBroker(plan("b1", SERVES), processes, watch);
   Deno.kill(pid, "SIGKILL");
-  await eventually("its end", () => said[0] ?? null);
+  await eventually("its end", () => printed[0] ?? null);
   processes.stop();
   assertEquals(await processes.ended, 0);
-  assertEquals(said.length, 1);
+  assertEquals(printed.length, 1);
 });
 
 Deno.test("a broker that never serves ends the launch with its code", async () => {

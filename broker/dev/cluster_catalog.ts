@@ -6,10 +6,10 @@ import { builtInCatalog, NAMESPACE, TENANT } from "./state.ts";
 const POLL_MS = 50;
 
 /** Replicated on every broker; a write is acknowledged once two of them have it. */
-const COPIED = { consistency: "Quorum", replication_factor: 3 };
-const LEDGER = { name: "ledger", shards: 4, ...COPIED };
+const REPLICATED = { consistency: "Quorum", replication_factor: 3 };
+const LEDGER = { name: "ledger", shards: 4, ...REPLICATED };
 /** The name of the built-in cache that is replicated. */
-const COPIED_CACHE = "sessions";
+const REPLICATED_CACHE = "sessions";
 
 /** Waits for `brokers` live brokers, creates the missing resources, and returns all names. */
 export async function createCatalog(
@@ -54,8 +54,8 @@ export async function createCatalog(
     });
   }
   for (const { name, shards } of caches) {
-    const copies = durable && name === COPIED_CACHE ? COPIED : {};
-    await post(`/${NAMESPACE}/caches`, { cache: name, shards, ...copies });
+    const replication = durable && name === REPLICATED_CACHE ? REPLICATED : {};
+    await post(`/${NAMESPACE}/caches`, { cache: name, shards, ...replication });
   }
   const names = (list: readonly { readonly name: string }[]) => list.map(({ name }) => name);
   return { streams: names(streams), caches: names(caches) };

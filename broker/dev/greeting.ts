@@ -46,9 +46,9 @@ export function greeting(
   const browsers = webSocket === undefined ? "" : `  browsers  ${webSocket}\n`;
   const elsewhere = alpnBroker === undefined ? "" : `  ALPN port ${alpnBroker}\n`;
   const topics = kafka === undefined ? "" : `  Kafka     ${kafka}\n`;
-  const kept = dataDirectory === null ? "data in memory" : `data in ${dataDirectory}`;
+  const storage = dataDirectory === null ? "data in memory" : `data in ${dataDirectory}`;
   return `
-Felix broker for development, ${kept}
+Felix broker for development, ${storage}
 
   console   ${consoleLink}
   broker    ${running.broker}

@@ -152,7 +152,7 @@ export class KafkaConnection implements SocketReceiver, Link {
     if (this.#isHandling) return;
     this.#isHandling = true;
     try {
-      while (this.#state === "open" && this.#hasRoom) {
+      while (this.#state === "open" && this.#hasCapacity) {
         const frame = this.#frames.shift();
         if (frame === undefined) break;
         this.#updateReading();
@@ -165,7 +165,7 @@ export class KafkaConnection implements SocketReceiver, Link {
     if (this.#isInputEnded) this.close();
   }
 
-  get #hasRoom(): boolean {
+  get #hasCapacity(): boolean {
     return this.#isInputEnded ||
       (this.#owed.length < MAX_OWED && this.#unsentBytes < MAX_UNSENT_BYTES);
   }

@@ -4,7 +4,7 @@
 import { ErrorCode } from "@felix/kafka";
 import type { Request, Response } from "@felix/kafka";
 import type { Call } from "./call.ts";
-import { PartitionRead, type Room, type Wanted } from "./partition_read.ts";
+import { PartitionRead, type ResponseBudget, type Wanted } from "./partition_read.ts";
 import { findPartition, findTopic, topicNames, UNKNOWN_ID } from "./topics.ts";
 
 /** Once the listener buffers this many response bytes, new fetches are limited to `SMALL_BYTES`. */
@@ -22,7 +22,7 @@ export async function fetch(request: Request<"Fetch">, call: Call): Promise<Resp
   const deadlineMs = broker.nowMs() + request.maxWaitMs;
   const ownBytes = kafka.responseBytes < SHARED_BYTES ? broker.settings.maxFrameBytes : SMALL_BYTES;
   const maxBytes = Math.min(request.maxBytes, ownBytes);
-  const room: Room = { bytes: maxBytes, isEmpty: true };
+  const budget: ResponseBudget = { bytes: maxBytes, isEmpty: true };
   const prepared = await readAhead.take();
   const nameOf = topicNames(call);
   const topics = request.topics.map(({ topic, topicId, partitions }) => {
@@ -30,20 +30,20 @@ export async function fetch(request: Request<"Fetch">, call: Call): Promise<Resp
     const found = name === undefined ? UNKNOWN_ID : findTopic(call, "stream.read", name);
     const readOf = (wanted: Wanted) => {
       const read = new PartitionRead(wanted, findPartition(call, found, wanted.partition));
-      return prepared(read, room) ?? read;
+      return prepared(read, budget) ?? read;
     };
     return { topic, topicId, reads: partitions.map(readOf) };
   });
   const reads = topics.flatMap((each) => each.reads);
-  let heldBytes = maxBytes - room.bytes;
+  let heldBytes = maxBytes - budget.bytes;
   kafka.responseBytes += heldBytes;
   try {
     for (;;) {
       for (const read of reads) {
         if (!read.isDue) continue;
-        await read.fill(room, broker);
-        kafka.responseBytes += maxBytes - room.bytes - heldBytes;
-        heldBytes = maxBytes - room.bytes;
+        await read.fill(budget, broker);
+        kafka.responseBytes += maxBytes - budget.bytes - heldBytes;
+        heldBytes = maxBytes - budget.bytes;
       }
       const leftMs = deadlineMs - broker.nowMs();
       if (heldBytes >= request.minBytes || leftMs <= 0 || waits.isEnding) break;

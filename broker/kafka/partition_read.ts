@@ -27,7 +27,7 @@ export interface Wanted {
 }
 
 /** The bytes that a fetch response may still include, and whether it has any record yet. */
-export interface Room {
+export interface ResponseBudget {
   bytes: number;
   isEmpty: boolean;
 }
@@ -76,7 +76,7 @@ export class PartitionRead {
   }
 
   /** Adds the available records that fit the limits, or sets the error code. */
-  async fill(room: Room, broker: BrokerContext): Promise<void> {
+  async fill(budget: ResponseBudget, broker: BrokerContext): Promise<void> {
     const { shard, log, start, end } = this.partition!;
     try {
       if (shard.active && (this.#next < start || this.#next > log.tail)) {
@@ -85,7 +85,7 @@ export class PartitionRead {
         await log.confirm();
         this.#errorCode = ErrorCode.OFFSET_OUT_OF_RANGE;
       }
-      while (shard.active && !this.isFinal && this.#next < end) await this.#addPage(room, end);
+      while (shard.active && !this.isFinal && this.#next < end) await this.#addPage(budget, end);
     } catch (error) {
       if (error instanceof TrimmedError) this.#errorCode = ErrorCode.OFFSET_OUT_OF_RANGE;
       else if (error instanceof CommitUnknownError) {
@@ -115,36 +115,41 @@ export class PartitionRead {
     };
   }
 
-  async #addPage(room: Room, end: number): Promise<void> {
+  async #addPage(budget: ResponseBudget, end: number): Promise<void> {
     const { shard, log } = this.partition!;
-    const leftBytes = Math.min(room.bytes, this.#maxBytes - this.sizeBytes);
+    const leftBytes = Math.min(budget.bytes, this.#maxBytes - this.sizeBytes);
     // A small remainder is not worth another read of the log.
     const isWorthIt = leftBytes > (this.count > 0 ? this.#maxBytes / 2 : 0);
-    if (this.#next >= shard.oldest && (leftBytes > 0 || room.isEmpty)) {
+    if (this.#next >= shard.oldest && (leftBytes > 0 || budget.isEmpty)) {
       const deliveries = shard.recentFrom(this.#next, end);
-      if (deliveries.length > 0) return this.#addAll(deliveries, room, end, end);
+      if (deliveries.length > 0) return this.#addAll(deliveries, budget, end, end);
     }
-    if (!isWorthIt && !room.isEmpty) return void (this.#isFull = true);
+    if (!isWorthIt && !budget.isEmpty) return void (this.#isFull = true);
     const pageBytes = Math.max(1, Math.min(leftBytes, PAGE_BYTES));
     const { envelopes, next } = await log.read(this.#next, end, true, pageBytes);
     // After a change of leader the log may already hold other records.
     if (!shard.active) return;
     if (next <= this.#next) this.#isFull = true;
-    else this.#addAll(envelopes, room, end, next);
+    else this.#addAll(envelopes, budget, end, next);
   }
 
   /** Adds records below `end`. If all fit, the read continues at `next`. */
-  #addAll(deliveries: readonly Delivery[], room: Room, end: number, next: number): void {
+  #addAll(
+    deliveries: readonly Delivery[],
+    budget: ResponseBudget,
+    end: number,
+    next: number,
+  ): void {
     const bytes = deliveries.reduce((sum, { payloadBytes, count, blocks }) => {
       return sum + payloadBytes + (blocks?.length ?? 16 * count);
     }, OVERHEAD_BYTES);
     const out = this.#out ??= new BatchWriter(Math.max(0, Math.min(bytes, this.#maxBytes)));
     const before = out.sizeBytes;
-    const limitBytes = Math.min(this.#maxBytes, before + room.bytes) - OVERHEAD_BYTES;
+    const limitBytes = Math.min(this.#maxBytes, before + budget.bytes) - OVERHEAD_BYTES;
     for (const delivery of deliveries) {
-      this.#isFull ||= !addDelivery(out, delivery, end, limitBytes, room);
+      this.#isFull ||= !addDelivery(out, delivery, end, limitBytes, budget);
     }
-    room.bytes -= out.sizeBytes - before;
+    budget.bytes -= out.sizeBytes - before;
     this.#next = next;
   }
 }
@@ -155,7 +160,7 @@ function addDelivery(
   { envelope: { storage, timestampMicros }, bodyStart, base, count, blocks }: Delivery,
   end: number,
   limitBytes: number,
-  room: Room,
+  budget: ResponseBudget,
 ): boolean {
   const appendedMs = Math.floor(timestampMicros / 1000);
   let at = bodyStart;
@@ -163,11 +168,11 @@ function addDelivery(
   for (let offset = base, last = Math.min(end, base + count); offset < last; offset++) {
     const next = skipRecords(storage, at, 1);
     const blockEnd = blocks === null ? 0 : skipRecords(blocks, block, 1);
-    if (out.sizeBytes + next - at + blockEnd - block > limitBytes && !room.isEmpty) return false;
+    if (out.sizeBytes + next - at + blockEnd - block > limitBytes && !budget.isEmpty) return false;
     const payload = storage.subarray(at + RECORD_PREFIX_BYTES, next);
     const blockStart = blocks === null ? 0 : block + RECORD_PREFIX_BYTES;
     addStored(out, offset, appendedMs, payload, blocks ?? NO_BLOCK, blockStart, blockEnd);
-    room.isEmpty = false;
+    budget.isEmpty = false;
     at = next;
     block = blockEnd;
   }

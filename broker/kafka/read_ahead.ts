@@ -5,15 +5,15 @@
 
 import type { BrokerContext } from "../server/context.ts";
 import type { Partition } from "./partition.ts";
-import { PartitionRead, type Room } from "./partition_read.ts";
+import { PartitionRead, type ResponseBudget } from "./partition_read.ts";
 
 const MAX_CONNECTION_BYTES = 4 * 1024 * 1024;
 /** Nothing is read ahead while the listener holds this much in responses. */
 const MAX_LISTENER_BYTES = 64 * 1024 * 1024;
 const KEEP_MS = 2000;
 
-/** Returns a matching prefetched read, if one fits in `room`, and deducts its size from `room`. */
-export type Prepared = (read: PartitionRead, room: Room) => PartitionRead | undefined;
+/** Returns a matching prefetched read, if one fits in `budget`, and deducts its size from `budget`. */
+export type Prepared = (read: PartitionRead, budget: ResponseBudget) => PartitionRead | undefined;
 
 /** What all connections of a listener share. */
 interface Listener {
@@ -70,16 +70,16 @@ export class ReadAhead {
     this.#planned = [];
     await this.#filling;
     this.discard();
-    return ({ partition, wanted }, room) => {
+    return ({ partition, wanted }, budget) => {
       const read = reads.get(partition);
       reads.delete(partition);
-      const isUsable = read !== undefined && read.count > 0 && read.sizeBytes <= room.bytes &&
+      const isUsable = read !== undefined && read.count > 0 && read.sizeBytes <= budget.bytes &&
         read.wanted.fetchOffset === wanted.fetchOffset &&
         read.wanted.partitionMaxBytes === wanted.partitionMaxBytes &&
         wanted.fetchOffset >= partition!.start;
       if (!isUsable) return undefined;
-      room.bytes -= read.sizeBytes;
-      room.isEmpty = false;
+      budget.bytes -= read.sizeBytes;
+      budget.isEmpty = false;
       return read;
     };
   }

@@ -106,12 +106,12 @@ async function main(args: readonly string[]): Promise<number> {
     lineWriter(Deno.stdout)(USAGE);
     return EXIT.clean;
   }
-  const say = (line: string) => err(`server: ${line}\n`);
+  const print = (line: string) => err(`server: ${line}\n`);
   try {
-    return await supervise(await machineOf(args), Deno.env.toObject(), say);
+    return await supervise(await machineOf(args), Deno.env.toObject(), print);
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
-    say(error.message);
+    print(error.message);
     return EXIT.configuration;
   }
 }

@@ -29,7 +29,7 @@ export interface Retirement {
   readonly start: (worker: number) => SurplusProcess;
   /** Resolves to false if the server is stopping. */
   readonly pause: (ms: number) => Promise<boolean>;
-  readonly say: (line: string) => void;
+  readonly print: (line: string) => void;
 }
 
 /** Requests to the control plane with the machine's credential. */
@@ -88,10 +88,10 @@ async function registeredSurplus({ machine, ask, pause }: Retirement): Promise<n
 }
 
 async function retire(retirement: Retirement, worker: number): Promise<void> {
-  const { machine, ask, start, pause, say } = retirement;
+  const { machine, ask, start, pause, print } = retirement;
   const id = workerId(machineName(machine.cluster), worker);
   const path = `/v1/nodes/${id}`;
-  say(`${id} is surplus, and runs until its shards have moved`);
+  print(`${id} is surplus, and runs until its shards have moved`);
   let child: SurplusProcess | undefined;
   while (await pause(0)) {
     if (child === undefined || child.hasExited) child = start(worker);
@@ -108,9 +108,9 @@ async function retire(retirement: Retirement, worker: number): Promise<void> {
     }
     const directory = join(machine.dataDirectory, workerDirectory(worker));
     const aside = join(machine.dataDirectory, `retired-${workerDirectory(worker)}-${Date.now()}`);
-    if (!existsSync(directory)) return say(`${id} is retired`);
+    if (!existsSync(directory)) return print(`${id} is retired`);
     renameSync(directory, aside);
-    return say(`${id} is retired; delete ${aside} once felix cluster status finds no faults`);
+    return print(`${id} is retired; delete ${aside} once felix cluster status finds no faults`);
   }
 }
 

@@ -24,7 +24,7 @@ const PERMISSIONS = ["net", "read", "write", "env"].map((name) => `--allow-${nam
 export async function supervise(
   machine: Machine,
   env: Readonly<Record<string, string>>,
-  say: (line: string) => void,
+  print: (line: string) => void,
 ): Promise<number> {
   const requests = new ProcessRequests(/^(1|true|yes)$/i.test(env["FELIX_STOP_WITH_STDIN"] ?? ""));
   const supervisor = new Supervisor(true);
@@ -33,12 +33,12 @@ export async function supervise(
     const own = program === "controlplane" ? BUILD_PERMISSIONS : ["--allow-sys=statfs"];
     const flags = ["--quiet", "--no-prompt", "--unstable-net", ...PERMISSIONS, ...own];
     const child = supervisor.start(["run", ...flags, ...programArguments(program)], variables);
-    say(`started the ${program}, pid ${child.process.pid}`);
+    print(`started the ${program}, pid ${child.process.pid}`);
     return child;
   };
   const start = (program: "broker" | "controlplane", variables: Record<string, string>) => {
     void spawn(program, variables).status.then(({ code }) => {
-      if (!stopping.aborted) say(`the ${program} exited with code ${code}; see its log`);
+      if (!stopping.aborted) print(`the ${program} exited with code ${code}; see its log`);
       supervisor.stop(code || 1);
     });
   };
@@ -48,13 +48,13 @@ export async function supervise(
     if (stopping.aborted) return;
     const reason = await whyRemoved(machine, stopping);
     if (reason === null || stopping.aborted) return;
-    say(reason);
+    print(reason);
     supervisor.stop(EXIT.configuration);
   };
   await stopIfRemoved();
   const removalCheck = setInterval(stopIfRemoved, REMOVAL_CHECK_MS);
   if (!stopping.aborted) start("controlplane", member);
-  const ready = (bind: string, waiting: string) => untilReady(bind, stopping, () => say(waiting));
+  const ready = (bind: string, waiting: string) => untilReady(bind, stopping, () => print(waiting));
   const others = machine.cluster.machines.map(({ host }) => host)
     .filter((host) => host !== ownHost(machine.cluster)).join(", ");
   // Later starts do not wait: a broker can serve from cached metadata without a control plane.
@@ -62,7 +62,9 @@ export async function supervise(
     const waiting = `waiting for ${
       others || "the control plane"
     }: a first start needs every server`;
-    if (await ready(member["FELIX_CONTROLPLANE_METRICS_BIND"]!, waiting)) endFounding(machine, say);
+    if (await ready(member["FELIX_CONTROLPLANE_METRICS_BIND"]!, waiting)) {
+      endFounding(machine, print);
+    }
   }
   if (!stopping.aborted) {
     const serve = async (worker: number): Promise<void> => {
@@ -70,7 +72,9 @@ export async function supervise(
       start("broker", broker);
       const waiting = `not ready yet; see \`felix cluster status\``;
       if (!await ready(broker["FELIX_BROKER_METRICS_BIND"]!, waiting)) return;
-      say(`${broker["FELIX_NODE_ID"]} serves clients at ${broker["FELIX_CLIENT_ADVERTISE_ADDR"]}`);
+      print(
+        `${broker["FELIX_NODE_ID"]} serves clients at ${broker["FELIX_CLIENT_ADVERTISE_ADDR"]}`,
+      );
     };
     const retire = async (): Promise<void> => {
       const caFile = join(machine.directory, "ca.pem");
@@ -80,30 +84,30 @@ export async function supervise(
         ask: askAsMachine(machine, trusting.fetch, stopping),
         start: (worker) => spawn("broker", brokerVariables(machine, env, worker)),
         pause: (ms) => supervisor.pause(ms),
-        say,
+        print,
       });
     };
     await Promise.all([
       ...Array.from({ length: machine.workers }, (_, at) => serve(at + 1)),
       retire().catch((error) => {
         if (stopping.aborted) return;
-        say(`surplus workers cannot be retired: ${error.message}; correct that, and restart`);
+        print(`surplus workers cannot be retired: ${error.message}; correct that, and restart`);
       }),
     ]);
   }
   const code = await supervisor.ended;
   clearInterval(removalCheck);
   requests.close();
-  say("stopped");
+  print("stopped");
   return code;
 }
 
-function endFounding({ directory }: Machine, say: (line: string) => void): void {
+function endFounding({ directory }: Machine, print: (line: string) => void): void {
   const path = join(directory, FOUNDING_FILE);
   try {
     rmSync(path, { force: true });
   } catch (error) {
-    say(`remove ${path}, which only the first start needs: ${(error as Error).message}`);
+    print(`remove ${path}, which only the first start needs: ${(error as Error).message}`);
   }
 }
 

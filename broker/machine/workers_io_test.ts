@@ -42,7 +42,7 @@ async function retire(directory: string): Promise<string[]> {
       return child;
     },
     pause: () => Promise.resolve(true),
-    say: () => {},
+    print: () => {},
   });
   return events;
 }

@@ -21,14 +21,14 @@ export interface ReplicationReadings extends Pick<ReplicationCounters, "shipped"
   /** Follower replicas that this broker is rebuilding. */
   readonly rebuilding: number;
   /** This broker's unhealthy replicas, by reason. */
-  readonly ailments: Readonly<Record<string, number>>;
+  readonly unhealthy: Readonly<Record<string, number>>;
 }
 
 /** The sources of the inter-broker metrics. */
 export interface PeerReadings {
   readonly counters: PeerCounters;
   /** `null` if the broker holds no replicas. */
-  readonly copies: ReplicationReadings | null;
+  readonly replication: ReplicationReadings | null;
 }
 
 /** Zero counters, for a broker without peer connections. */
@@ -41,7 +41,7 @@ const NO_REPLICAS: ReplicationReadings = {
   opened: 0,
   phases: { opening: 0, fencing: 0, active: 0, draining: 0, failed: 0 },
   rebuilding: 0,
-  ailments: { damaged: 0, storage_error: 0, unverified: 0 },
+  unhealthy: { damaged: 0, storage_error: 0, unverified: 0 },
 };
 
 /** Builds the inter-broker families; `read` returns `null` while there is no peer listener. */
@@ -98,69 +98,69 @@ export function peerFamilies(read: () => PeerReadings | null): Family[] {
       "reason",
       () => Object.entries(counters().rejected),
     ),
-    ...replicationFamilies(() => read()?.copies ?? NO_REPLICAS),
+    ...replicationFamilies(() => read()?.replication ?? NO_REPLICAS),
   ];
 }
 
-function replicationFamilies(copies: () => ReplicationReadings): Family[] {
+function replicationFamilies(replication: () => ReplicationReadings): Family[] {
   return [
     labelled(
       "felix_broker_replication_shipped_total",
       "Replication requests sent to followers, by response",
       "outcome",
-      () => Object.entries(copies().shipped),
+      () => Object.entries(replication().shipped),
     ),
     labelled(
       "felix_broker_replicated_total",
       "Replication requests received from leaders, by outcome",
       "outcome",
-      () => Object.entries(copies().replicated),
+      () => Object.entries(replication().replicated),
     ),
     labelled(
       "felix_broker_promotions_opened_total",
       "Replicated shards that this broker started to serve as leader",
       "path",
-      () => [["fenced", copies().opened]],
+      () => [["fenced", replication().opened]],
     ),
     labelled(
       "felix_broker_publish_quorum_failed_total",
       "Publish writes not confirmed by a quorum; their outcome is unknown",
       "reason",
-      () => Object.entries(copies().failed),
+      () => Object.entries(replication().failed),
     ),
     labelled(
       "felix_broker_cache_quorum_reads_total",
       "Reads of replicated caches, by whether a lease or a round to the followers confirmed them",
       "path",
-      () => Object.entries(copies().cacheReads),
+      () => Object.entries(replication().cacheReads),
     ),
     gauge(
       "felix_broker_replication_lag_records",
       "Lag in records of the slowest follower of this broker's shards",
-      () => copies().followers.lagRecords,
+      () => replication().followers.lagRecords,
     ),
     gauge(
       "felix_broker_replication_halted",
       "Followers of this broker's shards whose replication has halted",
-      () => copies().followers.halted,
+      () => replication().followers.halted,
     ),
     gauge(
       "felix_broker_replication_rebuilding",
       "Followers of this broker's shards that are being rebuilt",
-      () => copies().rebuilding,
+      () => replication().rebuilding,
     ),
     labelled(
       "felix_broker_replicas_unhealthy",
       "Replicas on this broker that are damaged, cannot use their disk or may lack records",
       "reason",
-      () => Object.entries(copies().ailments),
+      () => Object.entries(replication().unhealthy),
       "gauge",
     ),
     labelled(
       "felix_broker_shard_phase",
       "Replicated shards assigned to this broker as leader, by phase",
       "phase",
-      () => Object.entries(copies().phases),
+      () => Object.entries(replication().phases),
       "gauge",
     ),
   ];

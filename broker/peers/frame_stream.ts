@@ -50,7 +50,7 @@ export class FrameStream {
   }
 
   /** Resolves when the send buffer is at most half full, or the stream has ended. */
-  async room(): Promise<void> {
+  async capacity(): Promise<void> {
     while (!this.#hasEnded && this.#waitingBytes > MAX_WAITING_BYTES / 2) {
       await new Promise<void>((resolve) => this.#drained = resolve);
     }

@@ -62,7 +62,7 @@ export class Inbound {
   /** Serves the connection until it ends. */
   async serve(): Promise<void> {
     const { later, settings } = this.#setup;
-    const callOff = later(settings.handshakeTimeoutMs, () => {
+    const cancelTimeout = later(settings.handshakeTimeoutMs, () => {
       if (this.#node === null) this.#reject("peer authentication timed out");
     });
     for (;;) {
@@ -70,7 +70,7 @@ export class Inbound {
       if (stream === null) break;
       void this.#read(stream);
     }
-    callOff();
+    cancelTimeout();
   }
 
   #reject(reason: string): void {
@@ -87,7 +87,7 @@ export class Inbound {
       for (let frame = await stream.next(); frame !== null; frame = await stream.next()) {
         if (!this.#take(stream, frame, work)) break;
         await work.below(MAX_WORK_BYTES);
-        await stream.room();
+        await stream.capacity();
       }
       await work.below(1);
       await stream.end();

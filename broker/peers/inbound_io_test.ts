@@ -24,7 +24,7 @@ clusterTest("an authenticated peer gets a response to each frame [PT3]", async (
     node: "broker-b",
   });
 
-  const unknown = await stream.askBent({ kind: Kind.ping }, (frame) => frame[7] = 41);
+  const unknown = await stream.askCorrupted({ kind: Kind.ping }, (frame) => frame[7] = 41);
   assertEquals(unknown, { kind: 3, code: "unsupported_kind", detail: "kind 41" });
   const unserved = await stream.ask({ ...fence, kind: 31, from: 0, maxBytes: 1 } as PeerMessage);
   assert(unserved?.kind === Kind.replicateError && unserved.code === "unsupported_kind");
@@ -32,7 +32,7 @@ clusterTest("an authenticated peer gets a response to each frame [PT3]", async (
   const detail = "the disk is gone";
   assertEquals(await stream.ask(fence), { kind: 9, code: "storage_failed", expected: 0, detail });
 
-  const malformed = await stream.askBent(fence, (frame) => frame[frame.length - 1] = 9);
+  const malformed = await stream.askCorrupted(fence, (frame) => frame[frame.length - 1] = 9);
   assert(malformed?.kind === Kind.replicateError && malformed.code === "malformed");
   assertEquals(await stream.next(), null, "the stream ends, and the connection goes on");
   assertEquals(await raw.open().ask({ kind: Kind.ping }), { kind: Kind.pong });

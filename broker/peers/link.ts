@@ -162,7 +162,10 @@ export class Link {
     this.#reached.resolve(true);
     const challenge = await this.#challenged.promise;
     if (challenge === null) return false;
-    const proven = await this.#say({ kind: Kind.proof, proof: proofOf(challenge, this.#node) });
+    const proven = await this.#exchange({
+      kind: Kind.proof,
+      proof: proofOf(challenge, this.#node),
+    });
     return proven?.kind === Kind.proven;
   }
 
@@ -171,12 +174,12 @@ export class Link {
    */
   async #greet(): Promise<boolean> {
     const { node } = this.#setup;
-    const hello = await this.#say({ kind: Kind.helloCapable, node, bits: CAPABILITIES });
+    const hello = await this.#exchange({ kind: Kind.helloCapable, node, bits: CAPABILITIES });
     if (hello?.kind === Kind.helloCapableOk) this.#peerBits = hello.bits;
     return hello?.kind === Kind.helloCapableOk && hello.node === this.#node && !this.#hasEnded;
   }
 
-  async #say(message: PeerMessage): Promise<PeerMessage | null> {
+  async #exchange(message: PeerMessage): Promise<PeerMessage | null> {
     const answer = await this.ask(message, null, this.#setup.settings.handshakeTimeoutMs);
     return typeof answer === "string" ? null : answer;
   }

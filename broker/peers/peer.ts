@@ -25,7 +25,7 @@ export class Peer {
   /** Consecutive failed attempts, and the earliest time for the next one. */
   #failures = 0;
   #notBeforeMs = -Infinity;
-  #callOffIdle: (() => void) | null = null;
+  #cancelIdle: (() => void) | null = null;
   #cancelTcpRetry: (() => void) | null = null;
   /** Set while the connection drains; requests wait for it, which keeps them in order. */
   #draining: Promise<void> | null = null;
@@ -164,9 +164,9 @@ export class Peer {
   #lost(wasReady: boolean): void {
     const { settings, nowMs, random, counters } = this.#setup;
     this.#link = null;
-    if (this.#callOffIdle !== null) counters.dialled--;
-    this.#callOffIdle?.();
-    this.#callOffIdle = null;
+    if (this.#cancelIdle !== null) counters.dialled--;
+    this.#cancelIdle?.();
+    this.#cancelIdle = null;
     this.#cancelTcpRetry?.();
     // The connection was working, so the next request redials without back-off.
     if (wasReady) return;
@@ -179,6 +179,6 @@ export class Peer {
     const { idleTimeoutMs } = this.#setup.settings;
     const leftMs = link.usedMs + idleTimeoutMs - this.#setup.nowMs();
     if (leftMs <= 0 && link.inFlight === 0) return link.close("unused");
-    this.#callOffIdle = this.#setup.later(Math.max(leftMs, 1000), () => this.#closeWhenIdle(link));
+    this.#cancelIdle = this.#setup.later(Math.max(leftMs, 1000), () => this.#closeWhenIdle(link));
   }
 }

@@ -52,7 +52,7 @@ export function makeParts(
   store: LogStore | null,
   view: ClusterView | null,
   log: Logger,
-  isCopied: (shard: CatalogShard) => boolean = () => false,
+  isReplicated: (shard: CatalogShard) => boolean = () => false,
   clock: BrokerClock = SYSTEM_CLOCK,
 ): Parts {
   const metrics = createBrokerMetrics({ tenantMetricsMax: settings.tenantMetricsMax });
@@ -60,7 +60,7 @@ export function makeParts(
   const catalog = new ListedCatalog({
     store,
     ...(view === null ? {} : { serves: (shard) => view.serves(shard) }),
-    isCopied,
+    isCopied: isReplicated,
     retention: retentionOf(settings),
     streams: {
       ringRecords: settings.streamRingRecords,
@@ -85,14 +85,14 @@ function cacheEnvironment(
   log: Logger,
   clock: BrokerClock,
 ): CacheEnvironment {
-  const pace = new Throttle(
+  const throttle = new Throttle(
     settings.compactionBytesPerSecond / settings.workers,
     () => performance.now(),
     interruptibleSleep,
   );
   return {
     values: new ValueMemory(memoryBytes),
-    pace,
+    pace: throttle,
     nowMs: clock.nowMs,
     onCompactionFailed: (shard, error) => {
       const code = error instanceof StorageError ? error.code : "internal";

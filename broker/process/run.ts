@@ -51,8 +51,8 @@ export async function runBroker(
     onFailure: (code) => Deno.exit(code),
   });
   const view = cluster?.map ?? workers?.map ?? null;
-  const isCopied = (shard: CatalogShard): boolean => cluster?.map.copies?.has(shard) === true;
-  const parts = makeParts(settings, storage?.store ?? null, view, log, isCopied, clock);
+  const isReplicated = (shard: CatalogShard): boolean => cluster?.map.replicas?.has(shard) === true;
+  const parts = makeParts(settings, storage?.store ?? null, view, log, isReplicated, clock);
   const certificates = new CertificateWatch(log);
   const isListening = cluster === null ||
     await cluster.openPeers(prepared.peerTls, storage, parts.catalog);
@@ -215,7 +215,7 @@ async function stopped(
   const stop = (cause: string): void => {
     if (shutdown !== null) {
       log.warn("second stop request; forcing shutdown", { reason: cause });
-      return shutdown.hurry();
+      return shutdown.abortWaits();
     }
     shutdown = beginShutdown(cause, {
       predrainMs: settings.shutdownPredrainMs,

@@ -26,7 +26,7 @@ export interface Shutdown {
   /** Resolves when everything but the probes is closed. Never rejects. */
   readonly done: Promise<void>;
   /** Skips the remaining waits, which forces the shutdown. */
-  hurry(): void;
+  abortWaits(): void;
 }
 
 /** How long a drain may overrun its timeout before it is abandoned. */
@@ -34,19 +34,19 @@ const GRACE_MS = 2000;
 
 /** Starts to shut down. `cause` names the signal or event. */
 export function beginShutdown(cause: string, options: ShutdownOptions): Shutdown {
-  const hurried = new AbortController();
-  return { done: run(cause, options, hurried.signal), hurry: () => hurried.abort() };
+  const aborted = new AbortController();
+  return { done: run(cause, options, aborted.signal), abortWaits: () => aborted.abort() };
 }
 
-async function run(cause: string, options: ShutdownOptions, hurried: AbortSignal): Promise<void> {
+async function run(cause: string, options: ShutdownOptions, aborted: AbortSignal): Promise<void> {
   const { state, metrics, log, predrainMs, drainMs } = options;
   const started = options.nowMs();
   state.ready = "draining";
   metrics.ready = 0;
   log.info("shutdown requested", { reason: cause, predrain_ms: predrainMs, deadline_ms: drainMs });
-  if (predrainMs > 0) await options.sleep(predrainMs, hurried);
+  if (predrainMs > 0) await options.sleep(predrainMs, aborted);
   const drainStarted = options.nowMs();
-  const forced = await drained(options, hurried);
+  const forced = await drained(options, aborted);
   metrics.drainDurationMs = Math.round(options.nowMs() - drainStarted);
   for (const subsystem of forced) {
     metrics.drainForced[subsystem] = (metrics.drainForced[subsystem] ?? 0) + 1;
@@ -70,10 +70,10 @@ async function run(cause: string, options: ShutdownOptions, hurried: AbortSignal
 /** Drains and returns the subsystems that did not finish, also if the drain fails or hangs. */
 async function drained(
   options: ShutdownOptions,
-  hurried: AbortSignal,
+  aborted: AbortSignal,
 ): Promise<readonly string[]> {
   const over = new AbortController();
-  const giveUp = AbortSignal.any([hurried, over.signal]);
+  const giveUp = AbortSignal.any([aborted, over.signal]);
   const draining = options.drain(options.drainMs).then(
     ({ forced }) => forced,
     (error) => {

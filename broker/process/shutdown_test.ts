@@ -90,10 +90,10 @@ Deno.test("keeps serving for the predrain time; a second request skips it", asyn
   assertEquals(waits.steps.at(-1), "close");
 
   const cut = stage();
-  const hurried = cut.begin({ predrainMs: 500 });
+  const aborted = cut.begin({ predrainMs: 500 });
   await settle();
-  hurried.hurry();
-  await hurried.done;
+  aborted.abortWaits();
+  await aborted.done;
   assertEquals(cut.steps.includes("close"), true);
 });
 
@@ -134,7 +134,7 @@ Deno.test("a second stop request interrupts a running drain [SD5]", async () => 
     },
   });
   await settle();
-  shutdown.hurry();
+  shutdown.abortWaits();
   await shutdown.done;
   assertEquals(metrics.drainForced["connections"], 0, "nothing was under way");
   assertEquals(steps.filter((step) => step === "close").length, 2, "close is idempotent");

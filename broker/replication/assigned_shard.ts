@@ -5,7 +5,7 @@ import type { ShardKey } from "@felix/storage";
 import type { ReplicaSet } from "./rules/check_sender.ts";
 
 /** The fields of an assignment that replication uses. */
-export interface AssignedCopies {
+export interface ShardAssignment {
   readonly generation: number;
   readonly leader: string;
   readonly replicas: readonly string[];
@@ -34,7 +34,7 @@ export interface AssignedShard {
 /** An assignment of `shard`; `isQuorum`: a majority acknowledges its writes. */
 export function assignedShard(
   shard: ShardKey,
-  assignment: AssignedCopies,
+  assignment: ShardAssignment,
   isQuorum: boolean,
 ): AssignedShard {
   const { generation, leader, replicas, state, successor, joining, stores, copies } = assignment;

@@ -188,9 +188,9 @@ export class ReplicationDriver {
 
   /** Unhealthy replicas, by reason. */
   ailments(): Record<NonNullable<Replica["ailment"]>, number> {
-    const ailments = { damaged: 0, storage_error: 0, unverified: 0 };
-    for (const { ailment } of this.#replicas.values()) if (ailment !== null) ailments[ailment]++;
-    return ailments;
+    const unhealthy = { damaged: 0, storage_error: 0, unverified: 0 };
+    for (const { ailment } of this.#replicas.values()) if (ailment !== null) unhealthy[ailment]++;
+    return unhealthy;
   }
 
   /** Lag and halts of the followers of all shards that this broker leads. */

@@ -45,10 +45,10 @@ export async function elect(
       if (typeof ends === "string") return ends === "failed" ? "no_majority" : ends;
       if (ends.every(({ end }) => end === 0) && !logs.exists(name)) return null;
     }
-    const copy = logs.all.get(name) ?? await logs.open(name);
+    const replica = logs.all.get(name) ?? await logs.open(name);
     const options = { isUnverified, stragglers, needsRecord: isGroupLog(name) };
-    const taken = await takeLead(copy, leadership, voters, ask, options);
-    if (taken.kind === "leads") return { name, copy, start: taken.start };
+    const taken = await takeLead(replica, leadership, voters, ask, options);
+    if (taken.kind === "leads") return { name, copy: replica, start: taken.start };
     return taken.kind === "failed" ? "no_majority" : taken.kind;
   };
   const elections = LOGS_OF[shard.kind].map(electFor);
@@ -69,9 +69,9 @@ export async function startGroupLog(
   name: ShardLogName,
   { node, generation }: Leadership,
 ): Promise<StartedLog> {
-  const copy = await logs.open(name);
-  await copy.log.generations.accept(generation, node);
-  return { name, copy, start: await copy.log.beginGeneration(generation) };
+  const replica = await logs.open(name);
+  await replica.log.generations.accept(generation, node);
+  return { name, copy: replica, start: await replica.log.beginGeneration(generation) };
 }
 
 /**

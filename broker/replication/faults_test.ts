@@ -149,7 +149,7 @@ Deno.test("faults: a halted replica is reported, not as lag, and rebuilt [SH4 SH
   await expire(a);
   await write(a, "z");
   assertEquals(shown(), [{ lagRecords: 2, halted: 0 }, []]);
-  const endOther = a.pace.begin()!;
+  const endOther = a.throttle.begin()!;
   await pass();
   assertEquals(shown(), [{ lagRecords: 0, halted: 1 }, [{ node: "c", reason: "needs_bootstrap" }]]);
   endOther();
@@ -163,7 +163,7 @@ Deno.test("faults: a learner that waits for a rebuild slot is not reported as ha
   await write(a, "y");
   await expire(a);
   await brokers.assign({ generation: 2, joining: "c", joining_is_learner: true });
-  const endOther = a.pace.begin()!;
+  const endOther = a.throttle.begin()!;
   await pass();
   assertEquals([a.driver.standing().halted, a.report?.halted], [1, []]);
   endOther();
@@ -179,7 +179,7 @@ Deno.test("faults: a replica that has committed different records stays halted [
   for (let turn = 0; turn < 3; turn++) await pass();
   assertEquals(a.report?.halted, [{ node: "c", reason: "diverged" }]);
   const { tail } = await c.store.openLog("streams", SHARD);
-  assertEquals([tail, c.logged, a.pace.rebuilding], [2, ["replica_damaged"], 0]);
+  assertEquals([tail, c.logged, a.throttle.rebuilding], [2, ["replica_damaged"], 0]);
 });
 
 Deno.test("faults: retention waits for a majority only where writes do [SH6]", async () => {
@@ -266,7 +266,7 @@ Deno.test("faults: the rebuild of an empty log releases its slot", async () => {
   await write(a, "y");
   await expire(a);
   await pass();
-  assertEquals([logOf(c).base, a.pace.rebuilding], [2, 0]);
+  assertEquals([logOf(c).base, a.throttle.rebuilding], [2, 0]);
 });
 
 Deno.test("faults: a replica is not reported as halted while it is rebuilt", async () => {
@@ -276,7 +276,7 @@ Deno.test("faults: a replica is not reported as halted while it is rebuilt", asy
   await expire(a);
   c.disk.beforeSync = () => new Promise(() => {});
   await pass();
-  assertEquals([a.pace.rebuilding, a.report!.halted], [1, []]);
+  assertEquals([a.throttle.rebuilding, a.report!.halted], [1, []]);
 });
 
 Deno.test("faults: of two replicas, the shorter never leads over a damaged one", async () => {

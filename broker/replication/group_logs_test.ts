@@ -114,17 +114,17 @@ Deno.test("group logs: followers drop what the leader has compacted", async () =
   const { pass, a, b, c } = await three();
   const cursors = await a.leader!.open(CURSORS);
   await pass("c");
-  const copy = b.driver.logOf(SHARD, CURSORS)!;
+  const replica = b.driver.logOf(SHARD, CURSORS)!;
   for (let round = 0; round < 4; round++) {
     for (let at = 0; at < 10; at++) await a.write(record(`${round} ${at}`), CURSORS);
     const cut = await cursors.roll();
     await a.write(record("live"), CURSORS);
     await cursors.trimBefore(cut);
     await pass("c");
-    assertEquals([copy.tail, copy.base <= cursors.base], [cursors.tail, true]);
+    assertEquals([replica.tail, replica.base <= cursors.base], [cursors.tail, true]);
   }
   // The follower lags one compaction, because its segment boundaries differ.
-  assertEquals([cursors.base, copy.base], [44, 34]);
+  assertEquals([cursors.base, replica.base], [44, 34]);
   await pass();
   assertEquals(await cursorsOf(c), "live", "a replica that is too far behind is rebuilt");
 });

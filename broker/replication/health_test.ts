@@ -158,8 +158,8 @@ Deno.test("health: committed records that a leader contradicts are set aside", a
   await pass();
   await brokers.assign(B_LEARNS);
   await pass();
-  const [kept] = filesOf(b.disk, /set-aside.*log$/);
-  assertEquals(new TextDecoder().decode(b.disk.bytes(kept!)).includes("precious"), true);
+  const [setAside] = filesOf(b.disk, /set-aside.*log$/);
+  assertEquals(new TextDecoder().decode(b.disk.bytes(setAside!)).includes("precious"), true);
   assertEquals([await held(b), b.logged.includes("log_set_aside")], ["xy", true]);
 });
 

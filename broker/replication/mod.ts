@@ -2,7 +2,7 @@
 
 export { backoffMs } from "./backoff.ts";
 export { assignedShard } from "./assigned_shard.ts";
-export type { AssignedCopies, AssignedShard } from "./assigned_shard.ts";
+export type { AssignedShard, ShardAssignment } from "./assigned_shard.ts";
 export { ReplicaLog } from "./replica_log.ts";
 export { DEFAULT_REPLICATION_LIMITS, ReplicationThrottle } from "./replication_throttle.ts";
 export type { ReplicationLimits } from "./replication_throttle.ts";
@@ -52,3 +52,5 @@ export { logCommitter as logKeeper } from "./leading/commit_tracker.ts";
 
 /** @deprecated Use `ReplicationRefusal`. */
 export type { ReplicationRefusal as Refusal } from "./messages.ts";
+/** @deprecated Use `ShardAssignment`. */
+export type { ShardAssignment as AssignedCopies } from "./assigned_shard.ts";

@@ -36,25 +36,25 @@ export interface TakeOptions {
  * @throws {StorageError} this broker's own log cannot be written
  */
 export async function takeLead(
-  copy: ReplicaLog,
+  replica: ReplicaLog,
   self: Leadership,
   voters: readonly string[],
   ask: AskReplica,
   { isUnverified = false, stragglers, needsRecord = false }: TakeOptions = {},
 ): Promise<TakenLead> {
-  const { log } = copy;
+  const { log } = replica;
   // A newer leader may store records here at any await, and those must not be cut.
   const isCurrent = (): boolean => log.generations.accepts(self.generation, self.node);
   try {
     await log.generations.accept(self.generation, self.node);
-    await copy.settled();
-    const own = { node: self.node, ...copy.end, isUnverified };
+    await replica.settled();
+    const own = { node: self.node, ...replica.end, isUnverified };
     const logs = await fenceMajority(own, voters, neededOf(voters.length + 1), ask, stragglers);
     if (logs === "superseded" || !isCurrent()) return { kind: "superseded" };
     if (logs === "failed") return { kind: "failed", reason: "too few replicas answered" };
     const best = furthest(logs);
     if (best !== undefined && best.node !== self.node) {
-      const failure = await takeOver(copy, self, best, ask);
+      const failure = await takeOver(replica, self, best, ask);
       if (failure !== null) return { kind: "failed", reason: failure };
     }
     if (!isCurrent()) return { kind: "superseded" };
@@ -62,7 +62,7 @@ export async function takeLead(
     const torn = log.producers?.openBatch(log.tail)?.first ?? -1;
     if (logs.every(({ commit }) => commit <= torn)) await log.truncate(torn);
     if (!isCurrent()) return { kind: "superseded" };
-    return { kind: "leads", start: await beginGeneration(copy, self, needsRecord) };
+    return { kind: "leads", start: await beginGeneration(replica, self, needsRecord) };
   } catch (error) {
     const isStale = error instanceof StorageError && error.code === "stale_generation";
     if (isStale) return { kind: "superseded" };
@@ -72,12 +72,12 @@ export async function takeLead(
 
 /** Makes the local log equal to `best`; returns why that failed, or `null`. */
 async function takeOver(
-  copy: ReplicaLog,
+  replica: ReplicaLog,
   self: Leadership,
   best: Fenced,
   ask: AskReplica,
 ): Promise<string | null> {
-  const { log } = copy;
+  const { log } = replica;
   const { end } = best;
   // Records after the end of a newer generation's log were never acknowledged.
   if (log.tail > end) await log.truncate(end);
@@ -95,7 +95,7 @@ async function takeOver(
     const isTrimmed = answer?.kind === "refused" && answer.code === "log_gap";
     if (answer?.kind !== "fetched" && !isTrimmed) return `${best.node} did not send its log`;
     if (answer.kind === "fetched" && answer.batch.records.length === 0) break;
-    const stored = await copy.answer(
+    const stored = await replica.answer(
       self,
       answer.kind === "fetched"
         ? { kind: "records", batch: answer.batch }

@@ -562,8 +562,8 @@ async function answerUnderMainBallot(
     if (promise.kind !== "fenced") return promise;
     if (!logs.all.has(name)) return EMPTY_LOG;
   }
-  const copy = logs.all.get(name) ?? await logs.open(name);
-  const answer = isObeyed() ? await copy.answer(sender, request) : null;
+  const replica = logs.all.get(name) ?? await logs.open(name);
+  const answer = isObeyed() ? await replica.answer(sender, request) : null;
   if (answer !== null && isObeyed()) return answer;
   // The sender's own next generation may have overtaken this request on another log.
   return logs.main.log.generations.leader === sender.node

@@ -8,18 +8,18 @@ Deno.test("a response confirms nothing beyond its batch", async () => {
   const disk = new SimulatedDisk();
   const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });
   const key = { tenant: "t", namespace: "n", name: "s", shard: 0 };
-  const copy = new ReplicaLog(await store.openLog("streams", key));
+  const replica = new ReplicaLog(await store.openLog("streams", key));
   const leader = { node: "a", generation: 1 };
   const epochs = [{ generation: 1, start: 0 }];
   const payloads = Array.from({ length: 5 }, (_, at) => ({ payload: new Uint8Array([at]) }));
   const records = RecordRun.of(payloads);
   const batch = { first: 0, records, commit: 0, epochs };
-  assertEquals(await copy.answer(leader, { kind: "records", batch }), {
+  assertEquals(await replica.answer(leader, { kind: "records", batch }), {
     kind: "stored",
     durable: 5,
   });
   const again = { first: 1, records: RecordRun.of(payloads.slice(1, 3)), commit: 0, epochs };
-  assertEquals(await copy.answer(leader, { kind: "records", batch: again }), {
+  assertEquals(await replica.answer(leader, { kind: "records", batch: again }), {
     kind: "stored",
     durable: 3,
   });

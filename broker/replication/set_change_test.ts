@@ -4,13 +4,13 @@ import { assertEquals } from "@std/assert";
 import { assignedShard } from "./assigned_shard.ts";
 import { assignmentOf, SHARD, TestDrivers } from "./testing/driver_fixture.ts";
 
-/** The committed offset after one write, when only `told` knows that `joining` is a learner. */
-async function keptWhenOnly(told: "a" | "b", joining = "c"): Promise<number> {
+/** The committed offset after one write, when only `informed` knows that `joining` is a learner. */
+async function committedWhenOnly(informed: "a" | "b", joining = "c"): Promise<number> {
   const brokers = new TestDrivers();
   const started = { a: await brokers.start("a"), b: await brokers.start("b") };
   await brokers.assign({ replicas: ["b"] });
   const next = assignmentOf({ generation: 2, joining, joining_is_learner: true });
-  await started[told].assign(assignedShard(SHARD, next, true));
+  await started[informed].assign(assignedShard(SHARD, next, true));
   await brokers.elapse();
   void started.a.write([{ payload: new Uint8Array(1) }]);
   await brokers.elapse();
@@ -18,9 +18,9 @@ async function keptWhenOnly(told: "a" | "b", joining = "c"): Promise<number> {
 }
 
 Deno.test("a changed set: writes continue whichever replica learns of it first", async () => {
-  assertEquals([await keptWhenOnly("a"), await keptWhenOnly("b")], [1, 1]);
+  assertEquals([await committedWhenOnly("a"), await committedWhenOnly("b")], [1, 1]);
 });
 
 Deno.test("a changed set: a learner does not count under an older assignment", async () => {
-  assertEquals(await keptWhenOnly("b", "b"), 0);
+  assertEquals(await committedWhenOnly("b", "b"), 0);
 });

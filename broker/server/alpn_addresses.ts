@@ -8,8 +8,8 @@ import type { BrokerContext } from "./context.ts";
  */
 export function atDistance(context: BrokerContext, distance: number): BrokerContext {
   const { cluster, advertisedAddress } = context;
-  const shifted = <Told extends { readonly addr?: string | undefined }>(told: Told): Told =>
-    told.addr === undefined ? told : { ...told, addr: shift(told.addr, distance) };
+  const shifted = <Told extends { readonly addr?: string | undefined }>(entry: Told): Told =>
+    entry.addr === undefined ? entry : { ...entry, addr: shift(entry.addr, distance) };
   return {
     ...context,
     advertisedAddress: advertisedAddress === null ? null : shift(advertisedAddress, distance),

@@ -240,7 +240,7 @@ export class ClientConnection {
   }
 
   /** At the subscription limit, probes the readers to free the subscriptions that they closed. */
-  makeRoom({ grants }: ClientInfo): Promise<void> | null {
+  awaitCapacity({ grants }: ClientInfo): Promise<void> | null {
     const quota = this.#context.quotas?.of(grants);
     const isFull = (): boolean => this.#isFull || quota?.isFull("maxSubscriptions") === true;
     if (!isFull()) return null;

@@ -31,7 +31,7 @@ export interface JournalCall extends Call {
   /** Number of the client's connection; newer ones have higher numbers. */
   readonly connection: number;
   /** Aborted when long polls must complete at once, because the client has stopped sending. */
-  readonly hurry: AbortSignal;
+  readonly stopWaiting: AbortSignal;
   /** Aborted when the client will read no more responses. */
   readonly gone: AbortSignal;
 }

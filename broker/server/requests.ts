@@ -41,8 +41,8 @@ export class Requests {
    * Returns a promise that resolves when another request may be read, or `null` if one may be read
    * now.
    */
-  room(): Promise<void> | null {
-    return this.#answers?.full ? this.#answers.room() : null;
+  capacity(): Promise<void> | null {
+    return this.#answers?.full ? this.#answers.capacity() : null;
   }
 
   /** Resolves when no response is pending. */
@@ -57,8 +57,8 @@ export class Requests {
   }
 
   /** Completes the client's long polls immediately. Called when it will send no more requests. */
-  hurry(): void {
-    this.#groups?.hurry();
+  abortWaits(): void {
+    this.#groups?.abortWaits();
   }
 
   /** Stops claiming records for the client. Called when it has disconnected. */

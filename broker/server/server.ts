@@ -180,7 +180,7 @@ class BrokerServer implements RunningBroker {
     this.#kafka = await this.#options.startKafka?.({
       context: this.#context,
       admit: (host) => {
-        if (!this.#hasRoom() || !this.#enter(host)) return null;
+        if (!this.#hasCapacity() || !this.#enter(host)) return null;
         this.#kafkaConnections++;
         return () => {
           this.#kafkaConnections--;
@@ -278,13 +278,13 @@ class BrokerServer implements RunningBroker {
     for (;;) {
       const incoming = await listener.accept();
       if (incoming === null) return;
-      if (this.#hasRoom()) this.#admit(incoming, context);
+      if (this.#hasCapacity()) this.#admit(incoming, context);
       else incoming.refuse();
     }
   }
 
   /** Whether another connection may begin; counts and logs a refusal. */
-  #hasRoom(): boolean {
+  #hasCapacity(): boolean {
     const open = this.#connections.size + this.#handshakes + this.#kafkaConnections;
     if (!this.#draining && open < this.#options.settings.maxClientConnections) return true;
     this.#options.metrics.connections.refusedLimit++;

@@ -139,18 +139,18 @@ export class Session implements SessionControl {
 
   /** Backpressure: a promise to wait for before reading another request, or `null`. */
   #pressure(): Promise<void> | null {
-    if (this.#publisher?.full) return this.#publisher.room();
-    const room = this.#requests.room();
-    if (room !== null) return room;
+    if (this.#publisher?.full) return this.#publisher.capacity();
+    const ready = this.#requests.capacity();
+    if (ready !== null) return ready;
     const tooMuch = this.#outbox.queuedBytes > MAX_ANSWER_BYTES;
     return tooMuch ? this.#unlessSlow(this.#outbox.drained()) : null;
   }
 
   /**
-   * Waits for `room`, and ends the stream if the client leaves its responses unread for too long.
+   * Waits for `ready`, and ends the stream if the client leaves its responses unread for too long.
    */
-  async #unlessSlow(room: Promise<void>): Promise<void> {
-    if (!await within(room, SLOW_READER_MS)) this.#ended = true;
+  async #unlessSlow(ready: Promise<void>): Promise<void> {
+    if (!await within(ready, SLOW_READER_MS)) this.#ended = true;
   }
 
   #frame({ flags, payload }: Frame): Promise<void> | null {
@@ -356,7 +356,7 @@ export class Session implements SessionControl {
 
   /** Completes long polls, and resolves when no response is pending. */
   async #allAnswered(): Promise<void> {
-    this.#requests.hurry();
+    this.#requests.abortWaits();
     if (this.#publisher !== null) await this.#publisher.allAnswered();
     await this.#requests.allAnswered();
   }

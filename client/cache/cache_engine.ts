@@ -9,7 +9,7 @@ import type { Broker } from "../connection/broker.ts";
 import type { ClientCore } from "../connection/client_core.ts";
 import type { BrokerSet } from "../connection/broker_set.ts";
 import { endedAtOnce } from "../connection/connection.ts";
-import { asFelixError, judge } from "../connection/retrier.ts";
+import { asFelixError, classify } from "../connection/retrier.ts";
 import { microtask } from "../internal/microtask.ts";
 import { PendingCall } from "../connection/pending_call.ts";
 import type { Routes } from "../routing/routes.ts";
@@ -105,7 +105,7 @@ export class CacheEngine implements CacheStreamHost {
     const mayBeApplied = call.state === "sent" && !call.work.reads &&
       (error.brokerCode === undefined || error.outcomeUnknown);
     this.#routes.failed(call.work.scope.route, error);
-    const decision = judge(this.#core, call, error, call.work.viaOwner);
+    const decision = classify(this.#core, call, error, call.work.viaOwner);
     if (decision.kind === "reject") return this.#reject(call, error);
     if (mayBeApplied) call.ambiguous = true;
     const { route } = call.work.scope;

@@ -71,14 +71,14 @@ function appendKey(out: ByteWriter, key: string): number {
 /** Maximum overhead around a key and value, in a request or a watch event. */
 const AROUND_BYTES = 4096;
 
-/** Whether a key and value fit in a frame of `most` bytes. */
+/** Whether a key and value fit in a frame of `max` bytes. */
 export function fitsFrame(
   pieces: CachePieces,
   key: string,
   value: Uint8Array | null,
-  most: number,
+  max: number,
 ): boolean {
-  const left = most - AROUND_BYTES - pieces.put.length - (value?.length ?? 0) * 4 / 3;
+  const left = max - AROUND_BYTES - pieces.put.length - (value?.length ?? 0) * 4 / 3;
   // No character takes more than six bytes in JSON.
   return key.length * 6 <= left || encoder.encode(JSON.stringify(key)).length <= left;
 }
@@ -155,7 +155,7 @@ export interface QuickAnswer {
 }
 
 /** Classifies a response without decoding it; the caller reuses `into`. */
-export function glance(payload: Uint8Array, into: QuickAnswer): QuickAnswer {
+export function readQuickly(payload: Uint8Array, into: QuickAnswer): QuickAnswer {
   if (payload[0] === 0 && payload.length >= RAW_HEADER_BYTES) {
     into.kind = "raw";
     into.id = 0;

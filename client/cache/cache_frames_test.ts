@@ -9,9 +9,9 @@ import {
   appendKeyRequest,
   appendPut,
   CachePieces,
-  glance,
   quickValue,
   rawValue,
+  readQuickly,
 } from "./cache_frames.ts";
 import type { QuickAnswer } from "./cache_frames.ts";
 
@@ -67,7 +67,7 @@ Deno.test("the fast path decodes responses exactly as the general codec does", (
         request_id: BigInt(n),
       };
       const { payload } = decodeFrame(frame(message));
-      const answer = glance(payload, { kind: "other", id: 0, position: 0 });
+      const answer = readQuickly(payload, { kind: "other", id: 0, position: 0 });
       assertEquals([answer.kind, answer.id], ["value", n]);
       const read = quickValue(
         payload,
@@ -91,7 +91,7 @@ Deno.test("a get that accepts a raw value matches the codec, and the value is de
     out.u8(0);
     out.u64n(n);
     out.bytes(bytes);
-    const answer = glance(out.written(), { kind: "other", id: 0, position: 0 });
+    const answer = readQuickly(out.written(), { kind: "other", id: 0, position: 0 });
     assertEquals([answer.kind, answer.id], ["raw", n]);
     assertEquals(rawValue(out.written(), new ValueSlab()), bytes);
   }));
@@ -99,7 +99,7 @@ Deno.test("a get that accepts a raw value matches the codec, and the value is de
 
 Deno.test("cache_ok is recognised, everything else is left to the codec", () => {
   const look = (json: string): QuickAnswer =>
-    glance(new TextEncoder().encode(json), { kind: "other", id: 0, position: 0 });
+    readQuickly(new TextEncoder().encode(json), { kind: "other", id: 0, position: 0 });
   assertEquals(look('{"type":"cache_ok","request_id":77}').kind, "ok");
   assertEquals(look('{"type":"cache_ok","request_id":77}').id, 77);
   const others = [
@@ -120,7 +120,7 @@ Deno.test("a response with an unexpected layout is not misread", () => {
     '{"type":"cache_value","key":"k","tenant_id":"t","namespace":"n","cache":"c","x":1,' +
     '"value":"dg==","request_id":5}';
   const payload = new TextEncoder().encode(json);
-  const answer = glance(payload, { kind: "other", id: 0, position: 0 });
+  const answer = readQuickly(payload, { kind: "other", id: 0, position: 0 });
   assertEquals(answer.kind, "value");
   const pieces = new CachePieces("t", "n", "c");
   assertEquals(
@@ -133,7 +133,7 @@ Deno.test("a response with an unexpected layout is not misread", () => {
     '{"type":"cache_value","tenant_id":"t","namespace":"n","cache":"c","key":"k",' +
       '"value":"d===","request_id":5}',
   );
-  const seen = glance(bad, { kind: "other", id: 0, position: 0 });
+  const seen = readQuickly(bad, { kind: "other", id: 0, position: 0 });
   assertEquals(
     quickValue(bad, pieces.valuePrefixBytes + 3, seen.position, new ValueSlab()),
     undefined,

@@ -25,11 +25,11 @@ export interface KeyPage {
   readonly next: string | undefined;
 }
 
-/** Queries all `width` shards and merges their keys. */
+/** Queries all `shardCount` shards and merges their keys. */
 export async function listKeys(
   context: LeaderContext,
   route: Route,
-  width: number,
+  shardCount: number,
   options: KeysOptions,
 ): Promise<KeyPage> {
   const operation = "cache.keys";
@@ -39,7 +39,7 @@ export async function listKeys(
     ...options.after !== undefined && { after: requireText(options.after, "after", operation) },
     limit: checkNumber(options.limit, "limit", 1000, range, operation),
   };
-  const pages = await Promise.all(Array.from({ length: width }, async (_, shard) => {
+  const pages = await Promise.all(Array.from({ length: shardCount }, async (_, shard) => {
     const { answer } = await askShard(context, route, shard, {
       operation,
       feature: "unsupported",

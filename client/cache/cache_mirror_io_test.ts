@@ -92,17 +92,17 @@ function put(key: string, value: string | null, offset: number, expiresMs?: numb
   };
 }
 
-function make(): { source: TestSource; clock: TestClock; mirror: LiveMirror; told: string[] } {
+function make(): { source: TestSource; clock: TestClock; mirror: LiveMirror; reported: string[] } {
   const source = new TestSource();
   const clock = new TestClock();
   const mirror = new LiveMirror(source, clock);
-  const told: string[] = [];
-  collect(mirror, told).catch(() => undefined);
-  return { source, clock, mirror, told };
+  const reported: string[] = [];
+  collect(mirror, reported).catch(() => undefined);
+  return { source, clock, mirror, reported };
 }
 
-async function collect(mirror: CacheMirror, told: string[]): Promise<void> {
-  for await (const change of mirror.changes()) told.push(brief(change));
+async function collect(mirror: CacheMirror, reported: string[]): Promise<void> {
+  for await (const change of mirror.changes()) reported.push(brief(change));
 }
 
 function brief({ key, value, previous }: CacheChange): string {
@@ -116,7 +116,7 @@ function contents(mirror: CacheMirror): string[] {
 }
 
 Deno.test("values are added, updated and removed", async () => {
-  const { source, mirror, told } = make();
+  const { source, mirror, reported } = make();
   await source.bring(put("a", "1", 1), put("b", "", 2));
   let ready = false;
   void mirror.ready.then(() => ready = true);
@@ -126,14 +126,14 @@ Deno.test("values are added, updated and removed", async () => {
   assertEquals([ready, mirror.size, contents(mirror)], [true, 2, ["a=1", "b="]]);
   await source.bring(put("a", "2", 5), put("b", null, 6), put("never", null, 7));
   assertEquals([mirror.has("b"), mirror.get("b"), mirror.has("a")], [false, undefined, true]);
-  assertEquals(told, ["a:->1", "b:->", "a:1>2", "b:>-"]);
+  assertEquals(reported, ["a:->1", "b:->", "a:1>2", "b:>-"]);
   await mirror.close();
   await mirror.close();
   assertEquals([mirror.failure, contents(mirror)], [null, ["a=2"]]);
 });
 
 Deno.test("an entry expires locally without an event from the broker", async () => {
-  const { source, clock, mirror, told } = make();
+  const { source, clock, mirror, reported } = make();
   await source.bring(put("a", "1", 1, 2000), put("b", "1", 2, 3000), put("c", "1", 3));
   assertEquals(clock.timers, [2000]);
   clock.to(1999);
@@ -141,7 +141,11 @@ Deno.test("an entry expires locally without an event from the broker", async () 
   clock.to(2000);
   assertEquals([contents(mirror), clock.timers], [["b=1", "c=1"], [3000]]);
   await source.bring(put("a", null, 9));
-  assertEquals(told, ["a:->1", "b:->1", "c:->1", "a:1>-"], "the removal that comes late is old");
+  assertEquals(
+    reported,
+    ["a:->1", "b:->1", "c:->1", "a:1>-"],
+    "the removal that comes late is old",
+  );
   await mirror.close();
   assertEquals(clock.timers, [], "no timer outlives it");
 });
@@ -158,14 +162,14 @@ Deno.test("a newer write extends or removes an entry's expiry [CA6, CA7]", async
 });
 
 Deno.test("an expired entry is not returned, even if the timer is late", async () => {
-  const { source, clock, mirror, told } = make();
+  const { source, clock, mirror, reported } = make();
   await source.bring(put("a", "1", 1, 2000), put("old", "1", 2, 900));
   assertEquals(contents(mirror), ["a=1"]);
   clock.nowMs = 2000;
   assertEquals([mirror.get("a"), mirror.has("a"), mirror.size], [undefined, false, 0]);
   clock.to(2001);
   await source.bring();
-  assertEquals(told, ["a:->1", "a:1>-"]);
+  assertEquals(reported, ["a:->1", "a:1>-"]);
   await mirror.close();
 });
 
@@ -181,14 +185,14 @@ Deno.test("a wall clock change does not affect an expiry", async () => {
 });
 
 Deno.test("a new snapshot removes the keys that it omits", async () => {
-  const { source, mirror, told } = make();
+  const { source, mirror, reported } = make();
   await source.bring(put("a", "1", 1), put("b", "1", 2), put("c", "1", 3));
   await source.bring({ ...put("far", "1", 4), shard: 1 } as FeedItem);
   await source.bring({ type: "resnapshot", shard: 0 }, put("a", "1", 1), put("c", "2", 8));
   assertEquals(mirror.size, 4, "doubtful entries stay until all is here");
   await source.bring({ type: "snapshotEnd", shard: 0 });
   assertEquals(contents(mirror), ["a=1", "c=2", "far=1"]);
-  assertEquals(told.slice(4), ["c:1>2", "b:1>-"], "what stayed the same is no change");
+  assertEquals(reported.slice(4), ["c:1>2", "b:1>-"], "what stayed the same is no change");
   await source.bring({ type: "lagged", shard: 0, resumeFrom: 9n });
   await source.bring({ type: "shardMoved", shard: 0, addr: null });
   assertEquals(mirror.failure, null);

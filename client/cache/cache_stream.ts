@@ -11,7 +11,7 @@ import type { Channel, ChannelUser } from "../connection/channel.ts";
 import type { Link } from "../connection/connection.ts";
 import { Unanswered } from "../connection/unanswered.ts";
 import type { CacheAnswer, CacheCall, CacheKind } from "./cache_call.ts";
-import { appendKeyRequest, appendPut, glance, quickValue, rawValue } from "./cache_frames.ts";
+import { appendKeyRequest, appendPut, quickValue, rawValue, readQuickly } from "./cache_frames.ts";
 import type { QuickAnswer } from "./cache_frames.ts";
 
 /** Expected response type of each request kind. */
@@ -91,7 +91,7 @@ export class CacheStream implements ChannelUser {
   }
 
   onFrame(flags: number, payload: Uint8Array): void {
-    const answer = glance(payload, this.#answer);
+    const answer = readQuickly(payload, this.#answer);
     if (flags !== 0 || answer.kind === "other") return this.#readOther(flags, payload);
     const call = this.#pending.take(answer.id);
     if (call.state === "done") return;

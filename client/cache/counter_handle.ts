@@ -15,7 +15,7 @@ import type { CacheEngine } from "./cache_engine.ts";
 import { wholeTtl } from "./cache_handle.ts";
 
 const LEAST = -(2n ** 63n);
-const MOST = 2n ** 63n - 1n;
+const MAX_COUNTER = 2n ** 63n - 1n;
 
 /** Settings of an add. */
 export interface CounterAddOptions extends CallOptions {
@@ -186,7 +186,7 @@ export class FelixCounters implements CounterHandle {
 
 function checkedDelta(delta: bigint | number): bigint {
   const fits = typeof delta === "bigint"
-    ? delta >= LEAST && delta <= MOST
+    ? delta >= LEAST && delta <= MAX_COUNTER
     : Number.isSafeInteger(delta);
   if (fits) return BigInt(delta);
   throw new InvalidArgumentError({

@@ -48,10 +48,10 @@ export class ExpiryQueue {
   }
 
   #rebuild(): void {
-    const kept = new Map<string, Expiry>();
-    for (const expiry of this.#heap) if (this.#counts(expiry)) kept.set(expiry.key, expiry);
+    const live = new Map<string, Expiry>();
+    for (const expiry of this.#heap) if (this.#counts(expiry)) live.set(expiry.key, expiry);
     // A sorted array is a valid heap.
-    this.#heap = [...kept.values()].sort((a, b) => a.atMs - b.atMs);
+    this.#heap = [...live.values()].sort((a, b) => a.atMs - b.atMs);
   }
 
   #removeFirst(): void {

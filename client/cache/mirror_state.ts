@@ -27,7 +27,7 @@ export class MirrorState {
   readonly #changed: (change: CacheChange) => void;
   readonly #entries = new Map<string, Entry>();
   /** Per shard, the keys that its new snapshot has not confirmed yet. */
-  readonly #doubtful = new Map<number, Set<string>>();
+  readonly #unconfirmed = new Map<number, Set<string>>();
   readonly #expiries: ExpiryQueue;
   /** Number of entries that have an expiry. */
   #expiring = 0;
@@ -61,7 +61,7 @@ export class MirrorState {
   /** Applies a change; its entry expires at `expiresMs` on the mirror's clock. */
   apply(item: CacheChangeItem, expiresMs: number | null, nowMs: number): void {
     const { key, value, offset, shard } = item;
-    this.#doubtful.get(shard)?.delete(key);
+    this.#unconfirmed.get(shard)?.delete(key);
     if (value === null || (expiresMs !== null && expiresMs <= nowMs)) return this.#remove(key);
     const before = this.#entries.get(key);
     if (before?.offset === offset) return;
@@ -72,13 +72,13 @@ export class MirrorState {
   /** Starts a new snapshot of a shard. */
   restart(shard: number): void {
     const keys = [...this.#entries].filter(([, entry]) => entry.shard === shard);
-    this.#doubtful.set(shard, new Set(keys.map(([key]) => key)));
+    this.#unconfirmed.set(shard, new Set(keys.map(([key]) => key)));
   }
 
   /** Ends a shard's snapshot and removes the keys that it did not contain. */
   complete(shard: number): void {
-    const gone = this.#doubtful.get(shard) ?? [];
-    this.#doubtful.delete(shard);
+    const gone = this.#unconfirmed.get(shard) ?? [];
+    this.#unconfirmed.delete(shard);
     for (const key of gone) this.#remove(key);
   }
 

@@ -37,13 +37,13 @@ function item(write: Write, offset: number, nowMs: number): CacheChangeItem {
 
 Deno.test("reported changes reproduce the entries, and no expired entry remains", () => {
   fc.assert(fc.property(fc.array(write, { maxLength: 100 }), (writes) => {
-    const told = new Map<string, Uint8Array>();
+    const applied = new Map<string, Uint8Array>();
     const model = new Map<string, { value: Uint8Array; expiresMs: number }>();
     const state = new MirrorState(({ key, value, previous }) => {
-      assertEquals(previous, told.get(key), "every change begins where the last one ended");
+      assertEquals(previous, applied.get(key), "every change begins where the last one ended");
       assert(value !== null || previous !== undefined, "nothing became nothing");
-      if (value === null) told.delete(key);
-      else told.set(key, value);
+      if (value === null) applied.delete(key);
+      else applied.set(key, value);
     });
     let nowMs = 1000;
     for (const [offset, next] of writes.entries()) {
@@ -62,7 +62,7 @@ Deno.test("reported changes reproduce the entries, and no expired entry remains"
     }
     const expected = [...model].map(([key, { value }]) => [key, value]);
     assertEquals(new Map(state.entries()), new Map(expected as [string, Uint8Array][]));
-    assertEquals(told, new Map(state.entries()));
+    assertEquals(applied, new Map(state.entries()));
   }));
 });
 

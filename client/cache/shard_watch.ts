@@ -13,7 +13,7 @@ import type { FelixError } from "../errors/felix_error.ts";
 import { asFelixError } from "../connection/retrier.ts";
 import { backoffDelayMs } from "../call/retry_policy.ts";
 import type { ResolvedPolicy } from "../call/retry_policy.ts";
-import { breach, endOf, logIdIn, readEventStream } from "../subscribe/read_event_stream.ts";
+import { endOf, logIdIn, readEventStream, violation } from "../subscribe/read_event_stream.ts";
 import type { FrameReceiver, StreamContext, StreamEnd } from "../subscribe/read_event_stream.ts";
 import { ChangeItem } from "./change_item.ts";
 import { WatchPosition } from "./watch_position.ts";
@@ -63,7 +63,7 @@ export class ShardWatch implements FrameReceiver {
   #resuming: CallGuard | null = null;
   #resumeReading: (() => void) | null = null;
   /** Consecutive reopens that delivered no change. */
-  #fruitless = 0;
+  #failedResumes = 0;
   /** Whether a change was ever put into the buffer. */
   #changed = false;
 
@@ -124,7 +124,7 @@ export class ShardWatch implements FrameReceiver {
   frame(flags: number, payload: Uint8Array): StreamEnd | null {
     if (this.#ended) return { kind: "stopped" };
     const context = this.#streamContext();
-    if (flags !== 0) throw breach(context, `frame flags ${flags} on a watch`);
+    if (flags !== 0) throw violation(context, `frame flags ${flags} on a watch`);
     const message = decodeMessage(payload);
     const logId = logIdIn(message);
     if (logId !== null) this.#logId = logId;
@@ -133,7 +133,7 @@ export class ShardWatch implements FrameReceiver {
     return null;
   }
 
-  room(): Promise<void> | null {
+  capacity(): Promise<void> | null {
     if (this.#ended || this.#bytes < this.#setup.maxBytes) return null;
     return new Promise((resolve) => this.#resumeReading = resolve);
   }
@@ -142,7 +142,7 @@ export class ShardWatch implements FrameReceiver {
     const { key, value, offset } = message;
     const kind = this.#position.see(offset);
     if (kind === "known") return;
-    this.#fruitless = 0;
+    this.#failedResumes = 0;
     this.#changed = true;
     const item = new ChangeItem(message, this.shard, kind !== "news");
     this.#push(item, ITEM_BYTES + key.length * 2 + (value?.length ?? 0));
@@ -235,7 +235,7 @@ export class ShardWatch implements FrameReceiver {
     this.#resuming = guard;
     try {
       // Retry at once the first time; back off if the broker keeps accepting and disconnecting.
-      const rests = this.#fruitless++;
+      const rests = this.#failedResumes++;
       if (rests > 0) await guard.delay(backoffDelayMs(policy, rests - 1, core.random()));
       const { asked, open } = await this.#askAgain(hint, guard, policy);
       if (this.#ended) return open;

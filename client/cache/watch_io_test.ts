@@ -149,7 +149,7 @@ networkTest("a watch of all shards yields stateComplete once [CA24 is never aske
     },
   }));
   await using _broker = broker;
-  broker.memory.cacheWidth = 3;
+  broker.memory.cacheShardCount = 3;
   await using client = await connectTo(broker);
   await using watched = await watch(client, { prefix: "k", retained: true });
   assertEquals(asked.map(({ shard }) => shard).sort(), [0, 1, 2]);
@@ -165,7 +165,7 @@ networkTest("a watch opens only the named shard, or the key's shard", async () =
     play: (events) => index === 1 && events.change("customer-1", "v", 0),
   }));
   await using _broker = broker;
-  broker.memory.cacheWidth = 8;
+  broker.memory.cacheShardCount = 8;
   await using client = await connectTo(broker);
   await using one = await watch(client, { prefix: "", shard: 5 });
   assertEquals(asked.map(({ shard }) => shard), [5]);
@@ -247,7 +247,7 @@ networkTest("an unreadable start offset and refusals fail with typed errors", as
 networkTest("if one shard cannot be opened, the watch fails and closes the others", async () => {
   const { broker, asked } = await watchBroker(({ shard }) => shard === 1 ? undefined : {});
   await using _broker = broker;
-  broker.memory.cacheWidth = 2;
+  broker.memory.cacheShardCount = 2;
   await using client = await connectTo(broker, { reconnect: { attempts: 2, backoffMs: 1 } });
   const error = await assertRejects(() => watch(client));
   assertEquals((error as { code?: string }).code, "shard_unavailable");

@@ -181,15 +181,15 @@ networkTest("a moved shard is followed to its new address", async () => {
     },
   }));
   await using _broker = broker;
-  const told: unknown[] = [];
+  const reported: unknown[] = [];
   await using client = await connectTo(broker, {
-    hooks: { onShardMoved: (info) => told.push(info) },
+    hooks: { onShardMoved: (info) => reported.push(info) },
   });
   await using watched = await watch(client);
   assertEquals(await items(watched, 3), ["a=1@6", "shardMoved 0", "a=2@12"]);
   assertEquals([asked.length, starts(other.asked)], [1, [11n]]);
   const { address: addr } = other.broker;
-  assertEquals(told, [{ resource: "default/sessions/0", shard: 0, addr, generation: 2n }]);
+  assertEquals(reported, [{ resource: "default/sessions/0", shard: 0, addr, generation: 2n }]);
 });
 
 networkTest("a move without an offset resumes after the last change", async () => {
@@ -239,7 +239,7 @@ networkTest("a permanent shard failure yields an item; other shards continue", a
     },
   }));
   await using _broker = broker;
-  broker.memory.cacheWidth = 3;
+  broker.memory.cacheShardCount = 3;
   await using client = await connectTo(broker);
   await using watched = await watch(client);
   const failures = new Map<number, unknown>();

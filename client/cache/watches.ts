@@ -109,20 +109,20 @@ export class Watches {
     await guard.wait(this.#context.routes.prepare(route, false) ?? Promise.resolve());
     if (options.shard !== null) return [options.shard];
     if (key === null) {
-      const width = await this.#width(route, guard);
-      return Array.from({ length: width }, (_, shard) => shard);
+      const shardCount = await this.#shardCount(route, guard);
+      return Array.from({ length: shardCount }, (_, shard) => shard);
     }
-    if (route.width === null && this.#queries.canAsk("cacheShards")) {
-      await this.#width(route, guard);
+    if (route.shardCount === null && this.#queries.canAsk("cacheShards")) {
+      await this.#shardCount(route, guard);
     }
     return [route.shardOfText(key)];
   }
 
-  async #width(route: Route, guard: CallGuard): Promise<number> {
+  async #shardCount(route: Route, guard: CallGuard): Promise<number> {
     const { resource } = route;
     const call = { operation: WATCH_OPERATION, resource, guard };
     const ask = (): Promise<number> => this.#queries.cacheShards(route.namespace, route.name);
-    return route.width = await withRetries(this.#context.core, call, ask);
+    return route.shardCount = await withRetries(this.#context.core, call, ask);
   }
 
   #closed(): ClosedError {

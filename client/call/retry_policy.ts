@@ -99,12 +99,12 @@ export type RetryDecision =
 const REJECT: RetryDecision = { kind: "reject" };
 
 function retryAfterMs(error: FelixError): number {
-  const told = error.detail?.retry_after_ms;
-  return typeof told === "number" && told > 0 ? told : 0;
+  const retryAfterMs = error.detail?.retry_after_ms;
+  return typeof retryAfterMs === "number" && retryAfterMs > 0 ? retryAfterMs : 0;
 }
 
 /** Whether the connection is suspect. Any broker error code but `draining` shows it is healthy. */
-function isConnectionTrouble(error: FelixError): boolean {
+function isConnectionFailure(error: FelixError): boolean {
   return error.brokerCode === undefined || error.brokerCode === "draining";
 }
 
@@ -135,5 +135,5 @@ export function decideRetry(
   const isTooLate = delayMs + ANSWER_MARGIN_MS > (failed.remainingMs ?? Infinity);
   const isOverQuota = error.detail?.reason === "tenant_quota";
   if ((error.code === "not_found" || isOverQuota) && isTooLate) return REJECT;
-  return { kind: "again", delayMs, elsewhere: isConnectionTrouble(error) };
+  return { kind: "again", delayMs, elsewhere: isConnectionFailure(error) };
 }

@@ -46,7 +46,7 @@ export class Broker {
    */
   replacedMs = -Infinity;
   /** Why the last connection attempt failed; `null` after a success or before the first attempt. */
-  trouble: string | null = null;
+  lastError: string | null = null;
   /** Whether this broker was never connected, and a dial failed while another one was connected. */
   isUnreached = false;
   readonly #core: ClientCore;
@@ -145,7 +145,7 @@ export class Broker {
   /** The error for a call that needs this broker while its address seems unroutable. */
   outOfReachError(): ConnectionError {
     this.probe(0);
-    const message = `${this.trouble}. ${OUT_OF_REACH}`;
+    const message = `${this.lastError}. ${OUT_OF_REACH}`;
     const broker = this.address.text;
     return new ConnectionError("dial", { message, operation: "connect", broker });
   }
@@ -173,7 +173,7 @@ export class Broker {
 
   async #dialNow(role: ConnectionRole, signal: AbortSignal): Promise<Link> {
     const { dialTimeoutMs } = this.#core.settings;
-    this.trouble ??= `${this.address.text} has not answered yet`;
+    this.lastError ??= `${this.address.text} has not answered yet`;
     try {
       // A lost broker is probably down, not slow, and its shards may have moved.
       const timeoutMs = this.#isLost ? Math.min(REDIAL_MS, dialTimeoutMs) : dialTimeoutMs;
@@ -187,10 +187,10 @@ export class Broker {
       this.negotiated = link.negotiated;
       this.suspect = false;
       this.isUnreached = false;
-      this.trouble = this.#failingSinceMs = null;
+      this.lastError = this.#failingSinceMs = null;
       return link;
     } catch (error) {
-      this.trouble = error instanceof Error ? error.message : String(error);
+      this.lastError = error instanceof Error ? error.message : String(error);
       if (error instanceof ConnectionError) {
         this.suspect = true;
         this.#dialFailedMs = monotonicMs();

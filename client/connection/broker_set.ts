@@ -105,8 +105,8 @@ export class BrokerSet {
   }
 
   /** Human-readable failure of each broker that was tried. */
-  get troubles(): string[] {
-    return [...this.#brokers.values()].flatMap(({ trouble }) => trouble ?? []);
+  get lastErrors(): string[] {
+    return [...this.#brokers.values()].flatMap(({ lastError }) => lastError ?? []);
   }
 
   async #reachAny(): Promise<Broker> {
@@ -123,7 +123,7 @@ export class BrokerSet {
     } catch (error) {
       if (!(error instanceof ConnectionError) || order.length === 1) throw error;
       throw new ConnectionError(error.phase, {
-        message: `no broker could be reached: ${this.troubles.join("; ")}`,
+        message: `no broker could be reached: ${this.lastErrors.join("; ")}`,
         operation: "connect",
         cause: error,
       });

@@ -201,11 +201,11 @@ networkTest("a redirect is followed with the same request [redirect.*] [RO9]", a
 });
 
 networkTest("endless or unusable redirects fail with NotLeaderError", async () => {
-  const told: { addr?: string } = {};
+  const advertised: { addr?: string } = {};
   const script: Script = {
     message(stream, message) {
       if (message.type !== "subscribe") return false;
-      stream.send({ type: "not_leader", node_id: "n9", ...told, generation: 3n });
+      stream.send({ type: "not_leader", node_id: "n9", ...advertised, generation: 3n });
       stream.finish();
       return true;
     },
@@ -216,7 +216,7 @@ networkTest("endless or unusable redirects fail with NotLeaderError", async () =
   const nowhere = await assertRejects(subscribe, NotLeaderError);
   assertEquals([nowhere.code, nowhere.nodeId, nowhere.addr], ["not_leader", "n9", null]);
   assert(nowhere.retryable);
-  told.addr = broker.address;
+  advertised.addr = broker.address;
   const loop = await assertRejects(subscribe, NotLeaderError);
   assertEquals([loop.generation, loop.addr], [3n, broker.address]);
   assertEquals(broker.of("subscribe").length, 4, "two attempts each, and no hop in a loop");

@@ -28,7 +28,7 @@ export interface ChannelUser {
   onEnd(cause: unknown): void;
 }
 
-const NOBODY: ChannelUser = {
+const NO_USER: ChannelUser = {
   onFrame: () => {
     throw new ProtocolError({ message: "an unsolicited frame", operation: "read" });
   },
@@ -53,7 +53,7 @@ export class Channel {
   readonly #maxFrameBytes: number;
   readonly #reader: FrameReader;
   readonly #closed: (channel: Channel) => void;
-  #user: ChannelUser = NOBODY;
+  #user: ChannelUser = NO_USER;
   #filling = new ByteWriter(1024);
   #writing: ByteWriter | null = null;
   #spare: ByteWriter | null = null;

@@ -23,9 +23,9 @@ export function endpointFor(
 ): Omit<BrokerAddress, "text"> {
   if (broker.webSocket !== undefined) return broker;
   const isGiven = addresses.some(({ text }) => text === broker.text);
-  const told = { host: broker.host, port: listenerPort };
-  const mapped = isGiven ? undefined : mapAddress?.(told);
-  const { host, port } = mapped === undefined ? told : parseHostAndPort(mapped);
+  const advertised = { host: broker.host, port: listenerPort };
+  const mapped = isGiven ? undefined : mapAddress?.(advertised);
+  const { host, port } = mapped === undefined ? advertised : parseHostAndPort(mapped);
   if (webSocketUrl !== undefined) return parseWebSocketUrl(webSocketUrl({ host, port }));
   const seed = addresses.find(({ webSocket }) => webSocket !== undefined)?.webSocket;
   if (seed === undefined) return { host, port };

@@ -30,14 +30,14 @@ class HandMadeStream implements ReceiveStream {
   }
 }
 
-function saying(message: Message): HandMadeStream {
+function streamWith(message: Message): HandMadeStream {
   const out = new ByteWriter();
   encodeMessage(message, out);
   return new HandMadeStream(out.take());
 }
 
 function hello(id: bigint): HandMadeStream {
-  return saying({ type: "event_stream_hello", subscription_id: id });
+  return streamWith({ type: "event_stream_hello", subscription_id: id });
 }
 
 function router(maxPending = 10): { router: EventRouter; dropped: string[] } {
@@ -65,7 +65,7 @@ Deno.test("a stream is paired with its subscriber in either arrival order", asyn
 
 Deno.test("a stream with a missing or invalid hello is cancelled", async () => {
   const { router: events, dropped } = router();
-  const wrong = saying({ type: "ok" });
+  const wrong = streamWith({ type: "ok" });
   await events.accept(wrong);
   const first = hello(7n);
   const again = hello(7n);

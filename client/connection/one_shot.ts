@@ -102,7 +102,7 @@ export async function exchange(
 
 /**
  * An `exchange` on a new stream. With `finish`, the sending side closes right after the request (as
- * for `subscribe`), else after the response. `more`: additional features to offer. `hurry` closes
+ * for `subscribe`), else after the response. `more`: additional features to offer. `stopWaiting` closes
  * the sending side early, so that a long poll returns immediately.
  */
 export async function oneShot(
@@ -111,11 +111,11 @@ export async function oneShot(
   context: OneShotContext,
   finish: boolean,
   more = 0,
-  hurry?: AbortSignal,
+  stopWaiting?: AbortSignal,
 ): Promise<{ message: Message; channel: Channel }> {
   const channel = await link.openChannel(more);
-  const answer = exchange(channel, request, context, hurry);
-  if (finish || hurry?.aborted) void channel.finish();
+  const answer = exchange(channel, request, context, stopWaiting);
+  if (finish || stopWaiting?.aborted) void channel.finish();
   const message = await answer;
   if (!finish) void channel.finish();
   return { message, channel };

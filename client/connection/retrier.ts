@@ -1,5 +1,5 @@
 // Applies the retry policy to failed calls, updates counters and calls hooks. Hot paths hold their
-// own state and call `judge` on failure; all other calls use `withRetries`.
+// own state and call `classify` on failure; all other calls use `withRetries`.
 
 import type { CallGuard } from "../call/call_guard.ts";
 import { ConnectionError } from "../errors/classes.ts";
@@ -28,7 +28,7 @@ export interface RetryState {
 }
 
 /** Decides whether to retry a failed attempt, and records the retry. */
-export function judge(
+export function classify(
   core: ClientCore,
   state: RetryState,
   error: FelixError,
@@ -139,7 +139,7 @@ export async function withRetries<T>(
     } catch (thrown) {
       guard.check();
       const error = asFelixError(thrown, operation);
-      const decision = judge(core, state, error, attempt.forgetOwner !== null, call.policy);
+      const decision = classify(core, state, error, attempt.forgetOwner !== null, call.policy);
       // Forget a cached owner that did not serve this call, so that the next call does not try it.
       if (decision.kind !== "reject" || error.retryable) attempt.forgetOwner?.();
       if (decision.kind === "reject") throw afterRetries(error, state);

@@ -6,12 +6,12 @@ import { type Transport, webSocketTransport } from "@felix/transport";
 import { connect } from "../connect.ts";
 
 Deno.test("no second dial starts while a WebSocket handshake is pending", async () => {
-  let [pending, mostPending] = [0, 0];
+  let [pending, maxPending] = [0, 0];
   const transport: Transport = {
     ...webSocketTransport,
     connect: ({ signal }) =>
       new Promise((_, reject) => {
-        mostPending = Math.max(mostPending, ++pending);
+        maxPending = Math.max(maxPending, ++pending);
         signal!.addEventListener("abort", () => {
           pending--;
           reject(signal!.reason);
@@ -20,5 +20,5 @@ Deno.test("no second dial starts while a WebSocket handshake is pending", async 
   };
   const options = { addresses: "ws://localhost:1", tenant: "t1", token: "token", transport };
   await assertRejects(() => connect({ ...options, dialTimeoutMs: 1200 }));
-  assertEquals(mostPending, 1);
+  assertEquals(maxPending, 1);
 });

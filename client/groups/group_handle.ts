@@ -44,7 +44,7 @@ const ROUND_MS = 500;
 const ONCE: ResolvedPolicy = { attempts: 1, backoffMs: 0, maxBackoffMs: 0, deadlineMs: Infinity };
 
 /** Timeout of the check for a deleted group; polled records are held back until it finishes. */
-const LOOK_MS = 5000;
+const POLL_MS = 5000;
 const DESCRIBE: GroupRequest<"group_info"> = {
   operation: "group.describe",
   feature: "groupAdmin",
@@ -281,7 +281,7 @@ export class FelixGroup implements GroupHandle {
     const removals = new RemovalWatch(
       `${this.#scope.route.resource}/${this.name}`,
       async (shard) => {
-        const [state] = await this.#askAll(DESCRIBE, { timeoutMs: LOOK_MS }, [shard]);
+        const [state] = await this.#askAll(DESCRIBE, { timeoutMs: POLL_MS }, [shard]);
         return { position: state!.answer.committed ?? null, broker: state!.broker };
       },
     );
@@ -317,12 +317,12 @@ export class FelixGroup implements GroupHandle {
    * Fails the worker if its stream was recreated with another shard count, because it would miss
    * shards or poll nonexistent ones.
    */
-  #refuseIfResharded(width: number, operation: string): Promise<never> | null {
+  #refuseIfResharded(shardCount: number, operation: string): Promise<never> | null {
     const { route, route: { resource } } = this.#scope;
     if (this.#shards !== "all") return null;
     refreshRouting(this.#groups, route);
-    if ((route.width ?? width) === width) return null;
-    const message = `${resource} was recreated with ${route.width} shards: start a new worker`;
+    if ((route.shardCount ?? shardCount) === shardCount) return null;
+    const message = `${resource} was recreated with ${route.shardCount} shards: start a new worker`;
     return Promise.reject(new FelixError("stale_width", { message, operation, resource }));
   }
 
@@ -366,9 +366,9 @@ export class FelixGroup implements GroupHandle {
 
   #knownShards(): number[] | null {
     if (this.#shards !== "all") return [this.#shards];
-    const { width } = this.#scope.route;
-    if (width === 1) return [0];
-    return width === null ? null : Array.from({ length: width }, (_, shard) => shard);
+    const { shardCount } = this.#scope.route;
+    if (shardCount === 1) return [0];
+    return shardCount === null ? null : Array.from({ length: shardCount }, (_, shard) => shard);
   }
 
   async #allShards(options: CallOptions & { policy?: ResolvedPolicy }): Promise<number[]> {

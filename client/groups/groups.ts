@@ -12,7 +12,7 @@ import type { ClaimWorker } from "./worker/worker.ts";
 import type { GroupWorker } from "./worker/worker_types.ts";
 
 /** Fraction of the client's drain time that handlers may use. */
-const PATIENCE = 0.8;
+const TIMEOUT_SHARE = 0.8;
 
 /** State shared by all groups of a client. */
 export class Groups {
@@ -62,7 +62,7 @@ export class Groups {
    * most of `drainMs` are abandoned, which leaves time to return their records.
    */
   async drained(drainMs: number): Promise<void> {
-    const stop = backgroundTimeout(() => this.#hurry(), drainMs * PATIENCE);
+    const stop = backgroundTimeout(() => this.#hurry(), drainMs * TIMEOUT_SHARE);
     try {
       await Promise.all([...this.#workers].map((worker) => worker.stop()));
       await this.settles.drained();

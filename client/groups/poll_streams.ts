@@ -22,9 +22,9 @@ export class PollStreams {
   /** An idle stream from the pool, or a new one. */
   async take(broker: Broker): Promise<PollStream> {
     const idle = this.#idle.get(broker);
-    for (let kept = idle?.pop(); kept !== undefined; kept = idle?.pop()) {
-      if (usable(kept)) return kept;
-      void kept.channel.finish();
+    for (let stream = idle?.pop(); stream !== undefined; stream = idle?.pop()) {
+      if (usable(stream)) return stream;
+      void stream.channel.finish();
     }
     const link = await broker.pool("event").acquire();
     return { link, channel: await link.openChannel() };

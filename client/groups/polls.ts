@@ -78,7 +78,7 @@ export class Polls {
   readonly #streams = new PollStreams();
   readonly #shared: GroupStreams;
   /** Whether the last poll of a shard returned records; absent before its first response. */
-  readonly #brought = new WeakMap<GroupScope, Map<number, boolean>>();
+  readonly #hadRecords = new WeakMap<GroupScope, Map<number, boolean>>();
   /**
    * Polls that are not overdue yet. They are swept, because a timer per poll would add a tenth to
    * its cost.
@@ -152,8 +152,8 @@ export class Polls {
    */
   async #askAtOnce(request: PollRequest): Promise<PollAnswer | null> {
     const { scope, shard, waitMs } = request;
-    const brought = this.#brought.get(scope)?.get(shard);
-    if (brought === undefined || (!brought && waitMs > 0)) return null;
+    const hadRecords = this.#hadRecords.get(scope)?.get(shard);
+    if (hadRecords === undefined || (!hadRecords && waitMs > 0)) return null;
     const broker = this.#shared.brokerOf(scope, shard);
     if (broker === null) return null;
     try {
@@ -182,8 +182,8 @@ export class Polls {
   }
 
   #note({ scope, shard }: PollRequest, { records }: PollAnswer): void {
-    let shards = this.#brought.get(scope);
-    if (shards === undefined) this.#brought.set(scope, shards = new Map());
+    let shards = this.#hadRecords.get(scope);
+    if (shards === undefined) this.#hadRecords.set(scope, shards = new Map());
     shards.set(shard, records.length > 0);
   }
 

@@ -39,7 +39,7 @@ export function inspectorOf(
   queries: Queries,
   guarded: Guarded,
 ): Inspector {
-  const whom = ({ broker }: InspectOptions) =>
+  const target = ({ broker }: InspectOptions) =>
     broker === undefined ? fleet.reach() : fleet.broker(parseAddress(broker));
   const numbered = () => ({ request_id: BigInt(core.nextRequestId()) });
   return {
@@ -48,7 +48,7 @@ export function inspectorOf(
         const context = { operation, resource: "broker" };
         const wanted = options.connections && { with_connections: true };
         const request = { type: "deno.broker_stats", ...wanted, ...numbered() } as const;
-        const broker = await whom(options);
+        const broker = await target(options);
         return brokerOf(
           await queries.ask("unsupported", "deno.broker_stats_info", context, request, broker),
         );
@@ -61,9 +61,15 @@ export function inspectorOf(
         const context = { operation, resource: `${namespace}/${name}` };
         const names = { tenant_id: tenant, namespace, name, kind, shard };
         const request = { type: "shard_inspect", ...names, ...numbered() } as const;
-        const broker = await whom(options);
-        const told = await queries.ask("inspect", "shard_inspect_info", context, request, broker);
-        return shardOf(told.view);
+        const broker = await target(options);
+        const response = await queries.ask(
+          "inspect",
+          "shard_inspect_info",
+          context,
+          request,
+          broker,
+        );
+        return shardOf(response.view);
       }),
     subscriptions: (options = {}) =>
       guarded(operation, options.stream, options, async () => {
@@ -73,7 +79,7 @@ export function inspectorOf(
           .filter(([, value]) => value !== undefined);
         const filter = { ...Object.fromEntries(given), dropping: options.dropping ?? false };
         const context = { operation, resource: "subscriptions" };
-        const broker = await whom(options);
+        const broker = await target(options);
         const all: InspectedSubscription[] = [];
         let cursor: SubscriptionCursor | undefined;
         do {
@@ -153,20 +159,20 @@ function shardOf(view: ShardView): InspectedShard {
   };
 }
 
-function subscriptionOf(told: SubscriptionInfo): InspectedSubscription {
+function subscriptionOf(response: SubscriptionInfo): InspectedSubscription {
   return {
-    tenant: told.tenant_id,
-    namespace: told.namespace,
-    stream: told.stream,
-    shard: told.shard,
-    principal: told.principal ?? null,
-    address: told.peer ?? null,
-    policy: told.policy,
-    depth: Number(told.depth),
-    capacity: Number(told.capacity),
-    dropped: told.dropped,
-    position: told.position ?? null,
-    tail: told.tail,
-    ageMs: Number(told.age_ms),
+    tenant: response.tenant_id,
+    namespace: response.namespace,
+    stream: response.stream,
+    shard: response.shard,
+    principal: response.principal ?? null,
+    address: response.peer ?? null,
+    policy: response.policy,
+    depth: Number(response.depth),
+    capacity: Number(response.capacity),
+    dropped: response.dropped,
+    position: response.position ?? null,
+    tail: response.tail,
+    ageMs: Number(response.age_ms),
   };
 }

@@ -139,13 +139,13 @@ async function add(call: ChildrenCall, planned: ChildSet | undefined): Promise<"
 
 async function plan({ jobs: all, scope }: QueueLink, jobs: RoutedJob[]): Promise<ChildSet> {
   const { route, group } = scope;
-  const width = await all.currentShardCount(route);
-  const first = Math.floor(all.groups.context.core.random() * width);
+  const shardCount = await all.currentShardCount(route);
+  const first = Math.floor(all.groups.context.core.random() * shardCount);
   const shards = jobs.map(({ to }, index) =>
-    to instanceof Uint8Array ? route.shardOf(to) ?? 0 : (first + index) % width
+    to instanceof Uint8Array ? route.shardOf(to) ?? 0 : (first + index) % shardCount
   );
   const place = { namespace: route.namespace, queue: route.name, group };
-  return { ...place, nonce: randomName(), count: jobs.length, ...width > 1 && { shards } };
+  return { ...place, nonce: randomName(), count: jobs.length, ...shardCount > 1 && { shards } };
 }
 
 async function isCancelled({ link, job: { claim } }: ChildrenCall["parent"]): Promise<boolean> {

@@ -27,10 +27,10 @@ export function whole(
   value: number,
   name: string,
   least: number,
-  most: number,
+  max: number,
   operation: string,
 ): number {
-  return checkNumber(value ?? NaN, name, 0, { least, most, whole: true }, operation);
+  return checkNumber(value ?? NaN, name, 0, { least, most: max, whole: true }, operation);
 }
 
 /** An id or a key as text; an integer becomes its digits. @throws {InvalidArgumentError} */

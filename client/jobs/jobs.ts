@@ -34,7 +34,7 @@ export class Jobs {
   readonly groups: Groups;
   readonly results: ResultWaits = new ResultWaits();
   readonly #producers = new WeakMap<Route, Map<string, JobProducer[]>>();
-  readonly #widths = new Map<Route, Promise<number>>();
+  readonly #shardCounts = new Map<Route, Promise<number>>();
   readonly #refreshes = new Map<Route, Promise<number>>();
   /** Bytes of the adds that have no outcome yet. Every job counts, even an empty one. */
   #pendingBytes = 0;
@@ -51,20 +51,22 @@ export class Jobs {
   readonly newId = (): string => (this.#idPrefix ??= randomName()) + (this.#ids++).toString(36);
 
   /** The shard count. Concurrent callers resume in the order in which they called. */
-  width(route: Route): Promise<number> {
-    let asked = this.#widths.get(route);
-    if (asked !== undefined || route.width !== null) return asked ?? Promise.resolve(route.width!);
+  shardCount(route: Route): Promise<number> {
+    let asked = this.#shardCounts.get(route);
+    if (asked !== undefined || route.shardCount !== null) {
+      return asked ?? Promise.resolve(route.shardCount!);
+    }
     const { context: { core }, queries } = this.groups;
     asked = askRouting({ core, queries }, route).then(({ shards }) => shards);
-    this.#widths.set(route, asked);
-    const forget = (): boolean => this.#widths.delete(route);
+    this.#shardCounts.set(route, asked);
+    const forget = (): boolean => this.#shardCounts.delete(route);
     asked.then(forget, forget);
     return asked;
   }
 
   /** The number of shards as a broker reports it now: the stream may have been recreated. */
   currentShardCount(route: Route): Promise<number> {
-    if (route.width === null) return this.width(route);
+    if (route.shardCount === null) return this.shardCount(route);
     const { context: { core }, queries } = this.groups;
     const asked = this.#refreshes.get(route) ?? askRouting({ core, queries }, route)
       .then(({ shards }) => shards).finally(() => this.#refreshes.delete(route));
@@ -112,8 +114,8 @@ export class Jobs {
     const stopWatching = watchCall(options, giveUp, expire);
     const bytes = jobs.reduce((sum, { job }) => sum + sizeOf(job), 0);
     this.#pendingBytes += bytes;
-    this.width(scope.route).then((width) => {
-      const routing = { shards: width, mapping: scope.route.mapping };
+    this.shardCount(scope.route).then((shardCount) => {
+      const routing = { shards: shardCount, mapping: scope.route.mapping };
       const producers = this.#producersOf(scope, routing);
       jobs.forEach(({ job, to }, index) => {
         const shard = shards[index] = this.#shardOf(routing, to);
@@ -138,11 +140,13 @@ export class Jobs {
     if (this.#pendingBytes > 0) await new Promise<void>((resolve) => this.#onDrained = resolve);
   }
 
-  #shardOf({ shards: width, mapping }: StreamRouting, to: RoutedJob["to"]): number {
+  #shardOf({ shards: shardCount, mapping }: StreamRouting, to: RoutedJob["to"]): number {
     if (typeof to === "number") return to;
-    if (to !== null) return shardForKey(to, width, mapping === "jumpHash" ? "jump_hash" : "modulo");
-    this.#turn ??= Math.floor(this.groups.context.core.random() * width);
-    return width === 1 ? 0 : this.#turn++ % width;
+    if (to !== null) {
+      return shardForKey(to, shardCount, mapping === "jumpHash" ? "jump_hash" : "modulo");
+    }
+    this.#turn ??= Math.floor(this.groups.context.core.random() * shardCount);
+    return shardCount === 1 ? 0 : this.#turn++ % shardCount;
   }
 
   #producersOf({ route, group }: GroupScope, { shards, mapping }: StreamRouting): JobProducer[] {

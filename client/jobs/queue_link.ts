@@ -45,8 +45,8 @@ export class QueueLink implements WaitLink {
   readonly waitForOne: WaitLink["waitForOne"] = (shard, body, options) =>
     this.ask(shard, "deno.job_get", body, options);
 
-  readonly waitForAny: WaitLink["waitForAny"] = (shard, body, options, hurry) =>
-    this.ask(shard, "deno.job_wait", body, options, hurry);
+  readonly waitForAny: WaitLink["waitForAny"] = (shard, body, options, stopWaiting) =>
+    this.ask(shard, "deno.job_wait", body, options, stopWaiting);
 
   /** The numbers of all shards. */
   async shards(options: CallOptions): Promise<number[]> {
@@ -58,13 +58,13 @@ export class QueueLink implements WaitLink {
     return Array.from({ length }, (_, shard) => shard);
   }
 
-  /** Sends a request to one shard; `hurry` makes a long-polling request return early. */
+  /** Sends a request to one shard; `stopWaiting` makes a long-polling request return early. */
   async ask<T extends Type>(
     shard: number,
     type: T,
     body: Body<T>,
     options: CallOptions,
-    hurry?: AbortSignal,
+    stopWaiting?: AbortSignal,
   ): Promise<ShardAnswer<typeof ANSWERS[T]>> {
     const { jobs: { groups }, scope: { route, group } } = this;
     const operation = type.slice("deno.".length).replace("_", ".");
@@ -74,7 +74,7 @@ export class QueueLink implements WaitLink {
       feature: "consumerGroup",
       answers: [ANSWERS[type]],
       idempotent: true,
-      hurry,
+      stopWaiting,
       message: (fields) => ({ type, ...fields, group, ...body }) as Message,
     }, options);
     return answer;

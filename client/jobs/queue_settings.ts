@@ -51,11 +51,11 @@ export async function configure(
   return settingsOf(answers);
 }
 
-/** The settings for one of `width` shards. @throws {InvalidArgumentError} */
+/** The settings for one of `shardCount` shards. @throws {InvalidArgumentError} */
 export function limitsOf(
   settings: Partial<QueueSettings>,
   shard: number,
-  width: number,
+  shardCount: number,
 ): GroupLimits {
   const {
     concurrency,
@@ -79,16 +79,19 @@ export function limitsOf(
   if (![undefined, "leader", "durable"].includes(claims)) {
     refuse('claims must be "leader" or "durable"', OPERATION);
   }
-  const count = (value: number | null, name: string, most = 2 ** 32 - 1): number =>
-    value === null ? 0 : whole(value, name, 1, most, OPERATION);
+  const count = (value: number | null, name: string, max = 2 ** 32 - 1): number =>
+    value === null ? 0 : whole(value, name, 1, max, OPERATION);
   const time = (value: number | null, name: string): bigint =>
     BigInt(count(value, name, JOB_LIMITS.timeMs));
   const share = (value: number | null, name: string): number => {
     const total = count(value, name);
-    if (total > 0 && total < width) {
-      refuse(`${name} is divided among ${width} shards, so it must be at least that`, OPERATION);
+    if (total > 0 && total < shardCount) {
+      refuse(
+        `${name} is divided among ${shardCount} shards, so it must be at least that`,
+        OPERATION,
+      );
     }
-    return Math.floor((total + shard) / width);
+    return Math.floor((total + shard) / shardCount);
   };
   return {
     ...paused !== undefined && { paused: Boolean(paused) },

@@ -39,7 +39,7 @@ export interface WaitLink {
     shard: number,
     body: { offsets: bigint[]; ids: string[]; nonces: number[]; wait_ms: number },
     options: CallOptions,
-    hurry?: AbortSignal,
+    stopWaiting?: AbortSignal,
   ): Promise<JobWaitedMessage>;
 }
 

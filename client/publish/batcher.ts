@@ -72,7 +72,7 @@ export class RecordBatcher implements Batcher {
   readonly #maxDelayMs: number;
   readonly #groups = new Map<string | number, Group>();
   readonly #unsettled = new Set<Promise<unknown>>();
-  #width: number | null = null;
+  #shardCount: number | null = null;
   #stopTimer: (() => void) | undefined;
   #pendingBytes = 0;
   #closed = false;
@@ -136,11 +136,11 @@ export class RecordBatcher implements Batcher {
   }
 
   #groupFor(key: Uint8Array | null, bytes: number): Group {
-    const { width } = this.#scope.route;
+    const { shardCount } = this.#scope.route;
     // Records are batched by key until the shard count is known, and then by shard. Mixing the two
     // would reorder records, so flush when the count changes.
-    if (width !== this.#width) this.#sendAll();
-    this.#width = width;
+    if (shardCount !== this.#shardCount) this.#sendAll();
+    this.#shardCount = shardCount;
     const shard = this.#scope.route.shardOf(key);
     const place = shard ?? latin1.decode(key!);
     let group = this.#groups.get(place);
@@ -163,13 +163,13 @@ export class RecordBatcher implements Batcher {
 
   #send(group: Group): void {
     const { route } = this.#scope;
-    const width = this.#width;
+    const shardCount = this.#shardCount;
     const key = group.keys[0] ?? null;
     const request = {
       operation: "publishBatch",
       key,
       staysTogether: () =>
-        route.width === width ||
+        route.shardCount === shardCount ||
         group.keys.every((each) => route.shardOf(each) === route.shardOf(key)),
       shard: 0,
       blocks: blocksOfGroup(group),

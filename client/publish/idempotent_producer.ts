@@ -75,7 +75,7 @@ export class Producers {
         { operation, resource, guard },
         () => queries.streamRouting(scope.namespace, scope.stream),
       );
-      scope.route.width = routing.shards;
+      scope.route.shardCount = routing.shards;
       scope.route.mapping = routing.mapping;
       const id = await withRetries(
         core,

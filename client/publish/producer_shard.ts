@@ -15,7 +15,7 @@ import {
 import type { FelixError } from "../errors/felix_error.ts";
 import type { ClientCore } from "../connection/client_core.ts";
 import type { BrokerSet } from "../connection/broker_set.ts";
-import { asFelixError, judge } from "../connection/retrier.ts";
+import { asFelixError, classify } from "../connection/retrier.ts";
 import type { RetryState } from "../connection/retrier.ts";
 import type { Routes } from "../routing/routes.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
@@ -221,8 +221,8 @@ export class ProducerShard implements RetryState {
   ): void {
     const { route } = this.#scope;
     const generation = route.owner(this.#shard)?.generation ?? 0n;
-    const told = { nodeId: leader.node_id, addr: leader.addr, generation };
-    const known = this.#host.routes.learn(route, this.#shard, told);
+    const advertised = { nodeId: leader.node_id, addr: leader.addr, generation };
+    const known = this.#host.routes.learn(route, this.#shard, advertised);
     const next = known ? this.#host.fleet.broker(route.owner(this.#shard)!.address) : null;
     if (next?.isOutOfReach) {
       this.#viaOwner = false;
@@ -240,7 +240,7 @@ export class ProducerShard implements RetryState {
     const { core } = this.#host;
     if (this.attempts++ === 0) this.startedMs = monotonicMs();
     this.#host.routes.failed(this.#scope.route, error);
-    const decision = judge(core, this, error, this.#viaOwner);
+    const decision = classify(core, this, error, this.#viaOwner);
     if (this.#viaOwner) this.#scope.route.forget(this.#shard, error.broker);
     if (decision.kind === "reject") return this.#giveUp(error);
     const delayMs = decision.kind === "again" ? decision.delayMs : 0;

@@ -38,7 +38,7 @@ export class ProducerStream implements ChannelUser {
   readonly #user: ProducerStreamUser;
   readonly #stallMs: number;
   readonly #binary: boolean;
-  readonly #width: DeclaredShardCount | null;
+  readonly #shardCount: DeclaredShardCount | null;
   #nextId = 1;
   #progressMs = 0;
   #stopStallTimer: (() => void) | null = null;
@@ -67,7 +67,7 @@ export class ProducerStream implements ChannelUser {
     this.#user = user;
     this.#stallMs = limits.stallMs;
     this.#binary = serves(negotiated, "binaryIdempotent");
-    this.#width = serves(negotiated, "publishWidth") ? new DeclaredShardCount() : null;
+    this.#shardCount = serves(negotiated, "publishWidth") ? new DeclaredShardCount() : null;
     const granted = serves(negotiated, "publishPipeline") ? negotiated.publishWindow : 0;
     this.window = Math.max(1, Math.min(limits.window, granted, MAX_WINDOW));
     channel.user = this;
@@ -90,7 +90,7 @@ export class ProducerStream implements ChannelUser {
     const sequence = batch.sequence!;
     batch.attempts++;
     batch.requestId = this.#nextId++;
-    if (key !== null) this.#width?.declare(out, this.#scope);
+    if (key !== null) this.#shardCount?.declare(out, this.#scope);
     if (this.#binary && shard === 0) {
       const blocks = blocksFor(batch.content, this.#channel);
       const requestId = batch.requestId;

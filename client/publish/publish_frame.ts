@@ -96,21 +96,22 @@ export function appendPublish(channel: Channel, content: FrameContent, requestId
 /** The last shard count declared on a stream; brokers remember only one (spec/wire.md §4.4). */
 export class DeclaredShardCount {
   #scope: Scope | null = null;
-  #width = 0;
+  #shardCount = 0;
   #mapping = "";
 
   /** Declares the shard count used to route the next keyed batch, unless it is unchanged. */
   declare(out: ByteWriter, scope: Scope): void {
-    const { width, mapping } = scope.route;
-    const stands = scope === this.#scope && width === this.#width && mapping === this.#mapping;
-    if (width === null || stands) return;
+    const { shardCount, mapping } = scope.route;
+    const stands = scope === this.#scope && shardCount === this.#shardCount &&
+      mapping === this.#mapping;
+    if (shardCount === null || stands) return;
     this.#scope = scope;
-    this.#width = width;
+    this.#shardCount = shardCount;
     this.#mapping = mapping;
     encodeMessage({
       type: "publish_width",
       ...namesOf(scope),
-      shards: width,
+      shards: shardCount,
       ...(mapping === "jumpHash" ? { routing: "jump_hash" } : {}),
     }, out);
   }

@@ -19,7 +19,7 @@ export interface LaneHost {
     lane: PublishLane,
     calls: readonly PublishCall[],
     error: unknown,
-  ): { kept: PublishCall[]; delayMs: number };
+  ): { retried: PublishCall[]; delayMs: number };
 }
 
 /** The publishes to one shard. */
@@ -127,10 +127,10 @@ export class PublishLane implements CallLane {
       this.#drainTo(writer);
     } catch (error) {
       const waiting = this.#queue.takeAll().filter((call) => call.state !== "done");
-      const { kept, delayMs } = this.#host.bindFailed(this, waiting, error);
-      for (const call of kept) this.#queue.push(call);
+      const { retried, delayMs } = this.#host.bindFailed(this, waiting, error);
+      for (const call of retried) this.#queue.push(call);
       if (this.#closedWith !== null) this.#failQueued(this.#closedWith);
-      if (this.#closedWith !== null || kept.length === 0) this.#binding = false;
+      if (this.#closedWith !== null || retried.length === 0) this.#binding = false;
       else this.#stopRetry = startTimeout(() => this.#bindAgain(), delayMs);
     }
   }

@@ -54,7 +54,7 @@ export class PublishWriter implements ChannelUser {
   readonly #link: Link;
   readonly #channel: Channel;
   readonly #window: Window;
-  readonly #width: DeclaredShardCount | null;
+  readonly #shardCount: DeclaredShardCount | null;
   readonly #queue: Deque<PublishCall> = new Deque();
   readonly #pending = new NumberedQueue<PublishCall>();
   readonly #pump = (): void => this.#sendQueued();
@@ -68,7 +68,9 @@ export class PublishWriter implements ChannelUser {
     this.#channel = channel;
     this.#window = window;
     this.broker = channel.broker;
-    this.#width = serves(channel.negotiated!, "publishWidth") ? new DeclaredShardCount() : null;
+    this.#shardCount = serves(channel.negotiated!, "publishWidth")
+      ? new DeclaredShardCount()
+      : null;
     window.pumps.add(this.#pump);
     channel.user = this;
   }
@@ -227,7 +229,7 @@ export class PublishWriter implements ChannelUser {
     }
     call.attempts++;
     call.state = "sent";
-    if (call.work.key !== null) this.#width?.declare(channel.out, call.work.scope);
+    if (call.work.key !== null) this.#shardCount?.declare(channel.out, call.work.scope);
     if (call.work.ack === 0) {
       appendPublish(channel, call.work, 0);
       this.#unacked.frames++;

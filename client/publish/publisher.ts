@@ -9,7 +9,7 @@ import type { FelixError } from "../errors/felix_error.ts";
 import type { Broker } from "../connection/broker.ts";
 import type { ClientCore } from "../connection/client_core.ts";
 import type { BrokerSet } from "../connection/broker_set.ts";
-import { asFelixError, judge } from "../connection/retrier.ts";
+import { asFelixError, classify } from "../connection/retrier.ts";
 import { microtask } from "../internal/microtask.ts";
 import { PendingCall } from "../connection/pending_call.ts";
 import type { Routes } from "../routing/routes.ts";
@@ -234,22 +234,22 @@ export class Publisher implements LaneHost, WriterHost {
     lane: PublishLane,
     calls: readonly PublishCall[],
     thrown: unknown,
-  ): { kept: PublishCall[]; delayMs: number } {
+  ): { retried: PublishCall[]; delayMs: number } {
     const error = asFelixError(thrown, "publish");
     this.#routes.failed(lane.scope.route, error);
-    const kept: PublishCall[] = [];
+    const retried: PublishCall[] = [];
     let delayMs = 0;
     for (const call of calls) {
       call.attempts++;
-      const decision = judge(this.#core, call, error, false);
+      const decision = classify(this.#core, call, error, false);
       if (decision.kind !== "again") {
         this.#reject(call, error);
         continue;
       }
-      if (kept.length === 0) delayMs = decision.delayMs;
-      kept.push(call);
+      if (retried.length === 0) delayMs = decision.delayMs;
+      retried.push(call);
     }
-    return { kept, delayMs };
+    return { retried, delayMs };
   }
 
   #start(call: PublishCall): void {
@@ -300,7 +300,7 @@ export class Publisher implements LaneHost, WriterHost {
   #failed(call: PublishCall, error: FelixError): void {
     const lane = call.work.lane!;
     this.#routes.failed(lane.scope.route, error);
-    const decision = judge(this.#core, call, error, lane.viaOwner);
+    const decision = classify(this.#core, call, error, lane.viaOwner);
     if (decision.kind === "reject") return this.#reject(call, error);
     if (error.outcomeUnknown) call.ambiguous = true;
     const { route } = lane.scope;

@@ -108,7 +108,7 @@ class Search<T> {
   #follow(from: Broker, message: NotLeaderMessage): Broker {
     const { core, fleet, routes } = this.#context;
     const { route, shard, operation, resource } = this.#request;
-    const told = {
+    const advertised = {
       nodeId: message.node_id,
       addr: message.addr ?? null,
       generation: message.generation,
@@ -131,11 +131,11 @@ class Search<T> {
         operation,
         resource,
         broker: from.address.text,
-        ...told,
+        ...advertised,
       });
     }
     this.#hops++;
-    routes.learn(route, shard, told);
+    routes.learn(route, shard, advertised);
     core.counters.redirects++;
     core.hooks.call("onRedirect", {
       operation,

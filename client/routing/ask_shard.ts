@@ -44,7 +44,7 @@ export interface ShardRequest<T extends Message["type"]> {
   /** Whether the request is safe to send twice. */
   readonly idempotent: boolean;
   /** Makes the broker answer a long poll immediately. */
-  readonly hurry?: AbortSignal | undefined;
+  readonly stopWaiting?: AbortSignal | undefined;
   /** Builds the message. */
   message(fields: ShardFields): Message;
 }
@@ -113,7 +113,7 @@ async function askBroker<T extends Message["type"]>(
       feature,
     });
   }
-  const asked = oneShot(link, message, about, false, request.offers, request.hurry);
+  const asked = oneShot(link, message, about, false, request.offers, request.stopWaiting);
   const { message: answer } = await asked.catch((error: unknown) => {
     const lost = error instanceof ConnectionError && error.brokerCode === undefined;
     if (request.idempotent || !lost) throw error;

@@ -53,7 +53,7 @@ export class LeaderSearch {
     this.#pending.add(broker);
     try {
       const owners = await queries.shardOwners(kind, namespace, name, broker);
-      if (kind === "cache" && owners.length > 0) this.route.width = owners.length;
+      if (kind === "cache" && owners.length > 0) this.route.shardCount = owners.length;
       for (const owner of owners) this.onOwner(owner);
       return owners;
     } catch (error) {

@@ -183,7 +183,7 @@ export class Queries {
   }
 
   /**
-   * Sends a query to `whom`, or to the entry broker, and expects a response of `type`. @throws
+   * Sends a query to `target`, or to the entry broker, and expects a response of `type`. @throws
    * {UnsupportedError}
    */
   async ask<Type extends Numbered["type"]>(
@@ -191,9 +191,9 @@ export class Queries {
     type: Type,
     context: { operation: string; resource: string },
     request: Message & { readonly request_id?: bigint },
-    whom?: Broker,
+    target?: Broker,
   ): Promise<Extract<Numbered, { type: Type }>> {
-    const broker = whom ?? await this.#fleet.reach();
+    const broker = target ?? await this.#fleet.reach();
     const link = await broker.anyLink();
     if (broker.negotiated === null || !serves(broker.negotiated, feature)) {
       throw new UnsupportedError({

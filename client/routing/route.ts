@@ -28,7 +28,7 @@ export class Route {
   readonly namespace: string;
   readonly name: string;
   /** Number of shards; `null` = not known. */
-  width: number | null = null;
+  shardCount: number | null = null;
   /** How keys pick a shard. */
   mapping: StreamRouting["mapping"] = "modulo";
   /** Whether the owners were requested, even if no response arrived. */
@@ -61,8 +61,10 @@ export class Route {
 
   /** Stores a stream's shard count and mapping; a change means that the stream was recreated. */
   learnRouting({ shards, mapping }: StreamRouting): void {
-    if (this.width !== null && (this.width !== shards || this.mapping !== mapping)) this.reset();
-    this.width = shards;
+    if (this.shardCount !== null && (this.shardCount !== shards || this.mapping !== mapping)) {
+      this.reset();
+    }
+    this.shardCount = shards;
     this.mapping = mapping;
     this.shardCountAskedMs = monotonicMs();
   }
@@ -70,13 +72,13 @@ export class Route {
   /** The shard of a key; 0 without a key, `null` if the shard count is unknown. */
   shardOf(key: Uint8Array | null): number | null {
     if (key === null) return 0;
-    if (this.width === null) return null;
-    return shardForKey(key, this.width, this.mapping === "jumpHash" ? "jump_hash" : "modulo");
+    if (this.shardCount === null) return null;
+    return shardForKey(key, this.shardCount, this.mapping === "jumpHash" ? "jump_hash" : "modulo");
   }
 
   /** The shard of a cache key; 0 if the shard count is unknown. */
   shardOfText(key: string): number {
-    if (this.width === null || this.width === 1) return 0;
+    if (this.shardCount === null || this.shardCount === 1) return 0;
     const bytes = key.length * 3 <= keyBytes.length
       ? keyBytes.subarray(0, encoder.encodeInto(key, keyBytes).written)
       : encoder.encode(key);
@@ -121,7 +123,7 @@ export class Route {
     for (const [shard, owner] of this.#owners) this.#owners.set(shard, { ...owner, reportedMs });
     this.ownersLoaded = false;
     this.ownersAskedMs = -Infinity;
-    if (this.width === null) this.shardCountAskedMs = -Infinity;
+    if (this.shardCount === null) this.shardCountAskedMs = -Infinity;
   }
 
   /** Forgets everything: the stream or cache was recreated. */
@@ -133,7 +135,7 @@ export class Route {
 
   /** Invalidates the cached shard count. */
   forgetShardCount(): void {
-    this.width = null;
+    this.shardCount = null;
     this.shardCountAskedMs = -Infinity;
   }
 }

@@ -58,7 +58,8 @@ export class Routes {
     }
     // The broker's features are unknown before the first connection, so connect first.
     if (this.#fleet.entry.negotiated === null) return this.#loadOnce(route);
-    const wantsShardCount = needsShardCount && route.width === null && route.kind === "stream" &&
+    const wantsShardCount = needsShardCount && route.shardCount === null &&
+      route.kind === "stream" &&
       this.#queries.canAsk("streamShards");
     const wantsOwners = !(route.hasOwners && route.ownersLoaded) &&
       this.#hasKnownOwners;
@@ -201,12 +202,12 @@ export class Routes {
   }
 
   async #loadShardCount(route: Route): Promise<void> {
-    const asks = route.kind === "stream" && route.width === null &&
+    const asks = route.kind === "stream" && route.shardCount === null &&
       this.#queries.canAsk("streamShards");
     if (!asks) return;
     route.shardCountAskedMs = monotonicMs();
     const routing = await this.#queries.streamRouting(route.namespace, route.name);
-    route.width = routing.shards;
+    route.shardCount = routing.shards;
     route.mapping = routing.mapping;
   }
 
@@ -215,7 +216,7 @@ export class Routes {
     route.ownersAskedMs = monotonicMs();
     route.ownersLoaded = true;
     const owners = await this.#queries.shardOwners(route.kind, route.namespace, route.name);
-    if (route.kind === "cache" && owners.length > 0) route.width = owners.length;
+    if (route.kind === "cache" && owners.length > 0) route.shardCount = owners.length;
     for (const owner of owners) this.learn(route, owner.shard, owner);
   }
 

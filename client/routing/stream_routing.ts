@@ -62,7 +62,7 @@ export async function shardOfKey(
   key: Uint8Array,
   options: CallOptions,
 ): Promise<number> {
-  if (route.width === null || isOld(route)) await askRouting(parts, route, options);
+  if (route.shardCount === null || isOld(route)) await askRouting(parts, route, options);
   return route.shardOf(key) ?? 0;
 }
 

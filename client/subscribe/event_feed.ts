@@ -69,7 +69,7 @@ export class EventFeed implements EventSink {
   #receivedAny = false;
   #lastBase: bigint | null = null;
   /** Records dropped from the buffer and not yet reported in `droppedBefore`. */
-  #untold = 0n;
+  #unreportedDrops = 0n;
   /** Set when reading stopped at a gap. */
   #gapped = false;
 
@@ -170,10 +170,10 @@ export class EventFeed implements EventSink {
       next,
       at: placeOf(run, next),
       skippedBefore: next === 0 ? incoming.skippedBefore + this.#gaps.takePassed() : 0n,
-      droppedBefore: dropped + this.#untold,
+      droppedBefore: dropped + this.#unreportedDrops,
       publisher: incoming.publisher,
     });
-    this.#untold = 0n;
+    this.#unreportedDrops = 0n;
     this.#lastBase = base;
     counters.subscribe.events += run.count - next;
     counters.subscribe.bytes += bytes;
@@ -181,7 +181,7 @@ export class EventFeed implements EventSink {
     return true;
   }
 
-  room(): Promise<void> | null {
+  capacity(): Promise<void> | null {
     if (!this.queue.full || this.#ended) return null;
     const { overflow } = this.#options;
     const keeps = overflow === "block" ||
@@ -201,14 +201,14 @@ export class EventFeed implements EventSink {
     if (overflow === "block" || !this.queue.full || this.#inHistory(base)) return false;
     if (overflow === "dropNew") {
       this.#countDropped(BigInt(count), base);
-      this.#untold += BigInt(count);
+      this.#unreportedDrops += BigInt(count);
       return true;
     }
     while (this.queue.full && !this.#inHistory(this.queue.headOffset)) {
       const oldest = this.queue.take();
       if (oldest === undefined) break;
       this.#countDropped(1n, oldest.offset);
-      this.#untold += 1n + oldest.droppedBefore;
+      this.#unreportedDrops += 1n + oldest.droppedBefore;
     }
     return false;
   }

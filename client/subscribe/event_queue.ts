@@ -38,7 +38,7 @@ export class EventQueue {
   }
 
   /** Whether the queue has drained enough to resume reading. */
-  get roomy(): boolean {
+  get hasCapacity(): boolean {
     return this.#events * 2 <= this.#maxEvents && this.#bytes * 2 <= this.#maxBytes;
   }
 

@@ -12,7 +12,7 @@ import {
 import type { EventStream } from "../connection/event_router.ts";
 import type { EventRun } from "./event.ts";
 import { PayloadSlab } from "./payload_slab.ts";
-import { breach, endOf, logIdIn, readEventStream } from "./read_event_stream.ts";
+import { endOf, logIdIn, readEventStream, violation } from "./read_event_stream.ts";
 import type { StreamContext, StreamEnd } from "./read_event_stream.ts";
 
 /** A batch as received from the broker. */
@@ -30,7 +30,7 @@ export interface EventSink {
   /** Takes a batch; false = read no further. */
   take(batch: IncomingBatch): boolean;
   /** A promise to await before reading more; `null` if there is no backpressure. */
-  room(): Promise<void> | null;
+  capacity(): Promise<void> | null;
 }
 
 /** Reads one event stream. */
@@ -54,12 +54,12 @@ export class EventReader {
   async run(sink: EventSink): Promise<StreamEnd> {
     const end = await readEventStream(this.#source, this.#context, {
       frame: (flags, payload) => this.#frame(flags, payload, sink),
-      room: () => sink.room(),
+      capacity: () => sink.capacity(),
     });
     if (end.kind !== "finished" || !this.#owesEnd) return end;
     return {
       kind: "lost",
-      cause: breach(this.#context, "the stream ended before the requested end offset"),
+      cause: violation(this.#context, "the stream ended before the requested end offset"),
     };
   }
 
@@ -70,12 +70,12 @@ export class EventReader {
 
   #frame(flags: number, payload: Uint8Array, sink: EventSink): StreamEnd | null {
     if ((flags & (FLAG_BINARY_EVENT_BATCH | FLAG_BINARY_EVENT_BATCH_SHARED)) === 0) {
-      if (flags !== 0) throw breach(this.#context, `frame flags ${flags} on an event stream`);
+      if (flags !== 0) throw violation(this.#context, `frame flags ${flags} on an event stream`);
       return this.#message(payload, sink);
     }
     const batch = decodeEventRecords(flags, this.#slab.copy(payload));
     if (batch.subscriptionId !== undefined && batch.subscriptionId !== this.#id) {
-      throw breach(
+      throw violation(
         this.#context,
         `a batch of subscription ${batch.subscriptionId}, not ${this.#id}`,
       );

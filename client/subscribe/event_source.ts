@@ -69,7 +69,7 @@ export class EventSource {
       this.#turn = (this.#turn + 1) % length;
       const event = feed.queue.take();
       if (event === undefined) continue;
-      if (feed.paused && feed.queue.roomy) feed.resumeReading();
+      if (feed.paused && feed.queue.hasCapacity) feed.resumeReading();
       return event;
     }
     return undefined;

@@ -33,7 +33,7 @@ export interface FrameReceiver {
   /** Handles a frame; `payload` is valid until it returns. Non-null stops reading. May throw. */
   frame(flags: number, payload: Uint8Array): StreamEnd | null;
   /** A promise to await before reading more; `null` if there is no backpressure. */
-  room(): Promise<void> | null;
+  capacity(): Promise<void> | null;
 }
 
 /** Reads to the end. Never rejects; cancels the stream unless it ended by itself. */
@@ -53,14 +53,14 @@ export async function readEventStream(
         assertKnownFlags(frame.flags);
         const end = receiver.frame(frame.flags, frame.payload);
         if (end !== null) return stop(end);
-        const room = receiver.room();
-        if (room !== null) await room;
+        const ready = receiver.capacity();
+        if (ready !== null) await ready;
       }
       const view = await stream.read(reader.space());
       if (view === null) {
         return reader.inHeader
           ? { kind: "finished" }
-          : { kind: "lost", cause: breach(context, "the stream ended inside a frame") };
+          : { kind: "lost", cause: violation(context, "the stream ended inside a frame") };
       }
       reader.filled(view);
     }
@@ -68,7 +68,7 @@ export async function readEventStream(
     const known = error instanceof Error && error.name === "TransportError";
     const cause = known || error instanceof ProtocolError
       ? error
-      : breach(context, `unreadable event stream: ${String(error)}`, error);
+      : violation(context, `unreadable event stream: ${String(error)}`, error);
     return stop({ kind: "lost", cause });
   }
 }
@@ -93,7 +93,7 @@ export function endOf(message: Message, context: StreamContext): StreamEnd {
       return mayResume ? { kind: "lost", cause: error } : { kind: "refused", error };
     }
     default:
-      throw breach(context, `${message.type} on an event stream`);
+      throw violation(context, `${message.type} on an event stream`);
   }
 }
 
@@ -103,6 +103,6 @@ export function logIdIn(message: Message): string | null {
 }
 
 /** Builds a `ProtocolError`. */
-export function breach(context: StreamContext, message: string, cause?: unknown): ProtocolError {
+export function violation(context: StreamContext, message: string, cause?: unknown): ProtocolError {
   return new ProtocolError({ message, ...context, cause });
 }

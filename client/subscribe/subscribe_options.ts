@@ -67,7 +67,7 @@ export function optionsOfShards(
   options: ResolvedSubscribe,
   shards: readonly number[],
 ): ShardOptions[] {
-  const share = (most: number): number => Math.max(1, Math.floor(most / shards.length));
+  const share = (max: number): number => Math.max(1, Math.floor(max / shards.length));
   const maxEvents = share(options.maxEvents);
   const maxBytes = share(options.maxBytes);
   return shards.map((shard) => ({ ...options, shard, maxEvents, maxBytes }));

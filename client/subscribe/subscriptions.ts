@@ -81,14 +81,18 @@ export class Subscriptions {
   async #allShards(route: Route, guard: CallGuard): Promise<number[]> {
     const { core, fleet } = this.#context;
     const { namespace, name, resource } = route;
-    const width = await withRetries(core, { operation: "subscribe", resource, guard }, async () => {
-      await fleet.reach();
-      if (!this.#queries.canAsk("streamShards")) return 1;
-      const known = await this.#queries.streamRouting(namespace, name, "subscribe");
-      route.mapping = known.mapping;
-      return route.width = known.shards;
-    });
-    return Array.from({ length: width }, (_, shard) => shard);
+    const shardCount = await withRetries(
+      core,
+      { operation: "subscribe", resource, guard },
+      async () => {
+        await fleet.reach();
+        if (!this.#queries.canAsk("streamShards")) return 1;
+        const known = await this.#queries.streamRouting(namespace, name, "subscribe");
+        route.mapping = known.mapping;
+        return route.shardCount = known.shards;
+      },
+    );
+    return Array.from({ length: shardCount }, (_, shard) => shard);
   }
 
   #closed(): ClosedError {

@@ -21,7 +21,7 @@ export class MemoryBroker {
   /** Values by cache and key. */
   readonly caches: Map<string, Map<string, Uint8Array>> = new Map();
   /** Shard count reported for every cache. */
-  cacheWidth = 1;
+  cacheShardCount = 1;
   /** Sums by cache and key. */
   readonly counters: Map<string, bigint> = new Map();
   /** Consumer groups on the streams. */
@@ -106,7 +106,7 @@ export class MemoryBroker {
         });
       }
       case "cache_shards": {
-        const shards = this.caches.has(message.cache) ? this.cacheWidth : 0;
+        const shards = this.caches.has(message.cache) ? this.cacheShardCount : 0;
         return stream.send({
           type: "cache_shards_view",
           shards,

@@ -15,7 +15,7 @@ export function isGroupMessage(message: Message): message is GroupMessage {
   return "group" in message && /^group_(?!configure)/.test(message.type);
 }
 
-interface Standing {
+interface RecordState {
   untilMs: number;
   /** False for a delayed nack. */
   readonly claimed: boolean;
@@ -32,7 +32,7 @@ export class MemoryGroup {
   /** Delivery count of each unfinished record, by offset. */
   readonly attempts: Map<number, number> = new Map();
   /** Claims and delayed nacks by offset. */
-  readonly standing: Map<number, Standing> = new Map();
+  readonly states: Map<number, RecordState> = new Map();
   /** Finished records at or above `committed`. */
   readonly ahead: Set<number> = new Set();
   /** Dead-lettered records. */
@@ -42,7 +42,7 @@ export class MemoryGroup {
 
   /** Expires every claim immediately. */
   lapse(): void {
-    for (const claim of this.standing.values()) claim.untilMs = 0;
+    for (const claim of this.states.values()) claim.untilMs = 0;
   }
 
   /** Whether a record is finished. */
@@ -52,7 +52,7 @@ export class MemoryGroup {
 
   /** Finishes a record. */
   finish(offset: number): void {
-    this.standing.delete(offset);
+    this.states.delete(offset);
     this.attempts.delete(offset);
     this.redriven.delete(offset);
     if (offset >= this.committed) this.ahead.add(offset);
@@ -66,7 +66,7 @@ export class MemoryGroup {
     for (let offset = this.committed; offset < tail; offset++) offsets.push(offset);
     for (const offset of offsets) {
       if (this.isFinished(offset)) continue;
-      if ((this.standing.get(offset)?.untilMs ?? 0) <= nowMs) yield offset;
+      if ((this.states.get(offset)?.untilMs ?? 0) <= nowMs) yield offset;
     }
   }
 }
@@ -118,7 +118,7 @@ export class MemoryGroups {
             : start === "latest"
             ? records.length
             : Number(start.offset);
-          for (const part of [group.standing, group.attempts, group.ahead]) part.clear();
+          for (const part of [group.states, group.attempts, group.ahead]) part.clear();
         }
         const offset = BigInt(group.committed);
         return stream.send({ type: "group_position", offset, moved, request_id });
@@ -128,8 +128,8 @@ export class MemoryGroups {
           type: "group_info",
           ...(group.committed === 0 && !group.placed ? {} : { committed: BigInt(group.committed) }),
           tail: BigInt(records.length),
-          in_flight: BigInt(group.standing.size),
-          owed: BigInt(group.attempts.size - group.standing.size),
+          in_flight: BigInt(group.states.size),
+          owed: BigInt(group.attempts.size - group.states.size),
           dead_letters: BigInt(group.dead.size),
           request_id,
         });
@@ -151,7 +151,7 @@ export class MemoryGroups {
     const { request_id, consumer } = message;
     const endMs = performance.now() + Number(message.wait_ms);
     if (message.reclaim) {
-      for (const claim of group.standing.values()) {
+      for (const claim of group.states.values()) {
         const older = claim.stream?.connection !== stream.connection;
         if (claim.claimed && older && claim.consumer === consumer) claim.untilMs = 0;
       }
@@ -197,7 +197,7 @@ export class MemoryGroups {
       }
       group.attempts.set(offset, attempts + 1);
       const untilMs = performance.now() + holdMs;
-      group.standing.set(offset, { untilMs, claimed: true, consumer: message.consumer, stream });
+      group.states.set(offset, { untilMs, claimed: true, consumer: message.consumer, stream });
       claimed.push(offset);
     }
     return claimed;
@@ -211,7 +211,7 @@ export class MemoryGroups {
   ): void {
     const { request_id } = message;
     const offset = Number(message.offset);
-    const claim = group.standing.get(offset);
+    const claim = group.states.get(offset);
     const named = "attempts" in message ? message.attempts : 0;
     const stands = claim !== undefined && claim.claimed && claim.untilMs > performance.now() &&
       group.attempts.get(offset) === named;
@@ -225,7 +225,7 @@ export class MemoryGroups {
         if (group.isFinished(offset)) break;
         if (named !== 0 && !stands) return stream.refuse("stale_claim", "fatal");
         const untilMs = performance.now() + Number(message.delay_ms);
-        group.standing.set(offset, { untilMs, claimed: false, consumer: undefined, stream: null });
+        group.states.set(offset, { untilMs, claimed: false, consumer: undefined, stream: null });
         break;
       }
       case "group_extend": {

@@ -87,14 +87,14 @@ export class LabKeyServer {
   /** Requests that have not been answered. */
   open = 0;
   /** Most requests open at once. */
-  mostOpen = 0;
+  maxOpen = 0;
 
   /** A replacement for the runtime's `fetch`. */
   readonly fetch = async (input: RequestInfo | URL): Promise<Response> => {
     const url = String(input);
     this.asked.push(url);
     this.open++;
-    this.mostOpen = Math.max(this.mostOpen, this.open);
+    this.maxOpen = Math.max(this.maxOpen, this.open);
     try {
       return await this.answer(url);
     } finally {

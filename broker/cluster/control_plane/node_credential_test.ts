@@ -6,11 +6,11 @@ import { ControlPlane } from "./control_plane_client.ts";
 import { claimsOf, NodeCredential } from "./node_credential.ts";
 
 /** A token for tenant `t 1` that expires at `exp` seconds. */
-function tokenUntil(exp: number, mark = ""): string {
+function tokenUntil(exp: number, suffix = ""): string {
   const part = (value: object) =>
     new TextEncoder().encode(JSON.stringify(value)).toBase64({ alphabet: "base64url" })
       .replaceAll("=", "");
-  return `${part({ alg: "EdDSA" })}.${part({ tid: "t 1", exp, iat: exp - 900, mark })}.AA`;
+  return `${part({ alg: "EdDSA" })}.${part({ tid: "t 1", exp, iat: exp - 900, mark: suffix })}.AA`;
 }
 
 type Answer = "ok" | "refused" | "away";

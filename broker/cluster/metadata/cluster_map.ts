@@ -111,7 +111,7 @@ export class ClusterMap implements ClusterView {
   readonly revocations = new CatalogTable<{ readonly id: string }>("revocation");
   readonly assignments = new AssignmentTable();
   /** The local replicas; `null` if this broker does not replicate. */
-  copies: LocalReplicas | null = null;
+  replicas: LocalReplicas | null = null;
   features: ReadonlySet<string> = new Set();
   awaitsFeatures = false;
   clusterId: string | undefined;
@@ -175,8 +175,8 @@ export class ClusterMap implements ClusterView {
   /** A replicated shard is served once a majority follows this broker. */
   #isReady(shard: NamedShard, { replicas }: Assignment): boolean {
     if (this.replicasOf(shard) === null) return true;
-    const isReplicated = replicas.length > 0 || this.copies?.has(shard) === true;
-    return !isReplicated || this.copies?.isServing(shard) === true;
+    const isReplicated = replicas.length > 0 || this.replicas?.has(shard) === true;
+    return !isReplicated || this.replicas?.isServing(shard) === true;
   }
 
   /** The leader and generation of a shard, and the incarnation of its stream or cache. */
@@ -237,7 +237,7 @@ export class ClusterMap implements ClusterView {
       assignment,
       isHeld: this.#holds(assignment),
       isServed: this.serves(shard),
-      copy: this.copies?.inspect(shard) ?? null,
+      replica: this.replicas?.inspect(shard) ?? null,
       leaseMs: this.leaseMs(),
     });
   }

@@ -13,7 +13,7 @@ export interface KnownShard {
   readonly isHeld: boolean;
   readonly isServed: boolean;
   /** The status of this broker's replica; `null` if it has none. */
-  readonly copy: ReplicaStatus | null;
+  readonly replica: ReplicaStatus | null;
   /** The time left of the broker's lease; 0: it has lapsed. */
   readonly leaseMs: number;
 }
@@ -22,10 +22,10 @@ type Lead = NonNullable<ReplicaStatus["lead"]>;
 
 /** Builds the fields of a `ShardView` that come from the cluster rather than the catalog. */
 export function shardView(known: KnownShard): Partial<ShardView> {
-  const { assignment: { leader, replicas, state, successor }, copy, leaseMs } = known;
+  const { assignment: { leader, replicas, state, successor }, replica, leaseMs } = known;
   const generation = BigInt(known.assignment.generation);
   const next = successor === undefined ? {} : { successor };
-  const { lead = null, ends = null } = copy ?? {};
+  const { lead = null, ends = null } = replica ?? {};
   return {
     ...roleOf(known),
     generation: lead === null ? generation : BigInt(lead.generation),
@@ -41,8 +41,8 @@ export function shardView(known: KnownShard): Partial<ShardView> {
 }
 
 function roleOf(known: KnownShard): Partial<ShardView> {
-  const { self, assignment: { leader, replicas }, isHeld, isServed, copy, leaseMs } = known;
-  const failure = copy?.failure ?? null;
+  const { self, assignment: { leader, replicas }, isHeld, isServed, replica, leaseMs } = known;
+  const failure = replica?.failure ?? null;
   if (leader !== self) {
     const role = replicas.includes(self) ? "follower" : "none";
     const phase = failure === null ? { phase: "unassigned" } : { phase: "failed", detail: failure };
@@ -51,9 +51,9 @@ function roleOf(known: KnownShard): Partial<ShardView> {
   const role = "leader";
   const detail = isHeld ? failure : "its records are in another data directory";
   if (detail !== null) return { role, phase: "failed", reason: "failed", detail };
-  const phase = copy?.phase ?? "opening";
+  const phase = replica?.phase ?? "opening";
   if (isServed && phase !== "draining") return { role };
-  if (phase === "fencing" && copy?.lead && leaseMs === 0) {
+  if (phase === "fencing" && replica?.lead && leaseMs === 0) {
     return { role, phase: "active", reason: "lease_lapsed" };
   }
   // An active leader that does not serve yet is still loading a cache.

@@ -13,13 +13,13 @@ const KNOWN: KnownShard = {
   },
   isHeld: true,
   isServed: false,
-  copy: null,
+  replica: null,
   leaseMs: 100,
 };
 const LEAD = { generation: 3, isDraining: false, isQuiesced: false, kept: 9, mark: 4 };
 
-const copy = (given: Partial<ReplicaStatus>) => ({
-  copy: { phase: null, failure: null, lead: null, ends: null, ...given },
+const replica = (given: Partial<ReplicaStatus>) => ({
+  replica: { phase: null, failure: null, lead: null, ends: null, ...given },
 });
 
 Deno.test("a shard view reports role, phase and reason", () => {
@@ -28,17 +28,17 @@ Deno.test("a shard view reports role, phase and reason", () => {
     [{ isServed: true }, "leader"],
     [{}, "leader opening opening"],
     [{ self: "b" }, "follower unassigned not_assigned_here"],
-    [{ self: "b", ...copy({ failure: "damaged" }) }, "follower failed not_assigned_here"],
+    [{ self: "b", ...replica({ failure: "damaged" }) }, "follower failed not_assigned_here"],
     [{ self: "c" }, "none unassigned not_assigned_here"],
     [{ isHeld: false }, "leader failed failed"],
-    [copy({ phase: "failed", failure: "damaged" }), "leader failed failed"],
-    [copy({ phase: "fencing" }), "leader fencing fencing"],
-    [{ isServed: true, ...copy({ phase: "draining" }) }, "leader draining draining"],
-    [{ leaseMs: 0, ...copy({ phase: "fencing", lead }) }, "leader active lease_lapsed"],
+    [replica({ phase: "failed", failure: "damaged" }), "leader failed failed"],
+    [replica({ phase: "fencing" }), "leader fencing fencing"],
+    [{ isServed: true, ...replica({ phase: "draining" }) }, "leader draining draining"],
+    [{ leaseMs: 0, ...replica({ phase: "fencing", lead }) }, "leader active lease_lapsed"],
   ];
-  for (const [given, said] of rows) {
+  for (const [given, expected] of rows) {
     const { role, phase, reason } = shardView({ ...KNOWN, ...given });
-    assertEquals([role, phase, reason].join(" ").trim(), said);
+    assertEquals([role, phase, reason].join(" ").trim(), expected);
   }
 });
 
@@ -48,7 +48,7 @@ Deno.test("a view distinguishes learners and halted replicas from followers", ()
     { node: "b", isVoter: false, isReached: true, cursor },
     { node: "c", isVoter: true, isReached: true, cursor: { ...cursor, halted: "diverged" } },
   ] as const;
-  const { replicas } = shardView({ ...KNOWN, ...copy({ lead: { ...LEAD, followers } }) });
+  const { replicas } = shardView({ ...KNOWN, ...replica({ lead: { ...LEAD, followers } }) });
   assertEquals(replicas!.map(({ role, state, lag, halted }) => [role, state, lag, halted]), [
     ["learner", "copying", 5n, undefined],
     ["follower", "halted", 5n, "diverged"],

@@ -8,7 +8,7 @@ import type { ConnectionBudget } from "./publish_job.ts";
 import { WAITING } from "./queued_publish.ts";
 import type { QueuedPublish } from "./queued_publish.ts";
 
-/** `room` if a publish is admitted, otherwise the budget that is exhausted. */
+/** `admission` if a publish is admitted, otherwise the budget that is exhausted. */
 export type AdmissionResult = "room" | "connection_bytes" | "process_bytes" | "queue";
 
 /** The budgets of one pipeline and the publishes that wait for them. */
@@ -109,14 +109,14 @@ export class Admission {
     let admitted = 0;
     for (const each of waiters) {
       if (each.state !== WAITING) continue;
-      const room = this.enter(each);
-      if (room === "room") {
+      const admission = this.enter(each);
+      if (admission === "room") {
         this.waiting--;
         admitted++;
         admit(each);
       } else {
         this.#waiters.push(each);
-        this.#note(each, room);
+        this.#note(each, admission);
       }
     }
     return admitted;

@@ -196,9 +196,9 @@ Deno.test("after a failed fsync, the outcome of the batch's duplicate is unknown
   assertEquals(await Promise.all(outcomes), ["unsure", "unsure"]);
   assertEquals(await send(7, 1, "lost"), "unsure");
   assertEquals(await send(7, 0, "kept"), "at 0", "what is kept is known to be");
-  const kept = await durable(disk.afterCrash({ names: "kept", data: "kept" }));
-  assertEquals(await kept.send(7, 1, "lost"), "at 1");
+  const reopened = await durable(disk.afterCrash({ names: "kept", data: "kept" }));
+  assertEquals(await reopened.send(7, 1, "lost"), "at 1");
   const gone = await durable(disk.afterCrash({ names: "kept", data: "lost" }));
   assertEquals(await gone.send(7, 1, "lost"), "at 1");
-  assertEquals([kept.shard.tail, gone.shard.tail], [2, 2]);
+  assertEquals([reopened.shard.tail, gone.shard.tail], [2, 2]);
 });

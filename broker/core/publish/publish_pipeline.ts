@@ -115,17 +115,17 @@ export class PublishPipeline {
     const waitMs = shard.log?.moveHoldMs ?? this.#settings.ackWaitMs;
     const deadlineMs = job.acked ? nowMs + waitMs : Infinity;
     const publish = new QueuedPublish(job, this.#lanes.of(shard, job.tenant), deadlineMs);
-    let room = this.admission.enter(publish);
-    if (room !== "room" && !this.#pumping) {
+    let admission = this.admission.enter(publish);
+    if (admission !== "room" && !this.#pumping) {
       // Run what is queued before refusing: a burst within one read is not a backlog.
       this.#run();
-      room = this.admission.enter(publish);
+      admission = this.admission.enter(publish);
     }
     let submitted: Submitted = "queued";
-    if (room === "room") {
+    if (admission === "room") {
       this.#enqueue(publish);
       this.#recent.push(publish);
-    } else submitted = this.#waitOrRefuse(publish, room, nowMs);
+    } else submitted = this.#waitOrRefuse(publish, admission, nowMs);
     this.#raiseFault();
     return submitted;
   }

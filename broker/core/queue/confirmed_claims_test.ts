@@ -6,7 +6,7 @@ import { CommitUnknownError } from "../committer.ts";
 import { GroupWorld, settled } from "./testing/group_fixture.ts";
 
 /** A shard of one record whose leadership is confirmed when a test says so. */
-async function withCopies() {
+async function replicatedShard() {
   const world = await GroupWorld.open(1, { maxAttempts: 2 });
   const asked: PromiseWithResolvers<void>[] = [];
   world.shard.log!.setCommitter({
@@ -23,7 +23,7 @@ async function withCopies() {
 }
 
 Deno.test("a record that was never delivered uses no attempts", async () => {
-  const { world, asked } = await withCopies();
+  const { world, asked } = await replicatedShard();
   for (let attempt = 0; attempt < 3; attempt++) {
     const refused = assertRejects(() => world.poll(1, { visibilityMs: 100 }), CommitUnknownError);
     await settled();
@@ -40,7 +40,7 @@ Deno.test("a record that was never delivered uses no attempts", async () => {
 });
 
 Deno.test("a claim's timeout starts when the leadership is confirmed", async () => {
-  const { world, asked } = await withCopies();
+  const { world, asked } = await replicatedShard();
   const first = world.poll(1, { visibilityMs: 100 });
   await settled();
   await world.time.pass(1000);

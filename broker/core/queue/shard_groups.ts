@@ -184,7 +184,7 @@ export class ShardGroups {
     const slot = known ?? { group: new Group(name, this.#on), touchedMs };
     slot.touchedMs = touchedMs;
     this.#slots.set(name, this.#newest = slot);
-    if (this.#slots.size > MAX_GROUPS) this.#makeRoom();
+    if (this.#slots.size > MAX_GROUPS) this.#evictIdle();
     if (touchedMs - this.#sweptMs >= SWEEP_MS) this.#sweep(touchedMs);
     return slot.group;
   }
@@ -279,11 +279,11 @@ export class ShardGroups {
     this.#oldest = oldest;
   }
 
-  #makeRoom(): void {
-    let looks = 0;
+  #evictIdle(): void {
+    let examined = 0;
     for (const [name, { group }] of this.#slots) {
       if (group.idle) this.#slots.delete(name);
-      if (++looks === MAX_EVICTION_CHECKS || this.#slots.size <= MAX_GROUPS) return;
+      if (++examined === MAX_EVICTION_CHECKS || this.#slots.size <= MAX_GROUPS) return;
     }
   }
 

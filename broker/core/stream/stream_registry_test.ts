@@ -66,12 +66,12 @@ Deno.test("removal notifies listeners once; subscribers keep their queued events
   const shard = stream.shards[0]!;
   const subscriber = subscribed(shard);
   shard.append([batchOf("a")]);
-  const told: string[] = [];
-  shard.onGone.add(() => told.push("first"));
-  shard.onGone.add(() => told.push("second"));
+  const notified: string[] = [];
+  shard.onGone.add(() => notified.push("first"));
+  shard.onGone.add(() => notified.push("second"));
   registry.remove("acme", "main", "events");
   assertEquals(registry.remove("acme", "main", "events"), undefined);
-  assertEquals(told, ["first", "second"]);
+  assertEquals(notified, ["first", "second"]);
   assertEquals([stream.active, shard.active], [false, false]);
   assertEquals(drain(subscriber), ["0:a"]);
   assertEquals(shard.ringBytes, 0);
@@ -82,10 +82,10 @@ Deno.test("a shard that moved away refuses late publishes, and is reset on retur
   const stream = streamIn(registry, "events", { shards: 2 });
   const [left, stays] = stream.shards as [StreamShard, StreamShard];
   left.append([batchOf("a")]);
-  let told = 0;
-  left.onGone.add(() => told++);
+  let notified = 0;
+  left.onGone.add(() => notified++);
   registry.leave(left);
-  assertEquals([told, left.active, stays.active, stream.active], [1, false, true, true]);
+  assertEquals([notified, left.active, stays.active, stream.active], [1, false, true, true]);
   const back = registry.take(left, null);
   assertEquals([back.active, back.tail, left.active, stream.shards[0] === back], [
     true,

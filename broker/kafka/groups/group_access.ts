@@ -65,6 +65,8 @@ export function ensureGroup(
   const known = shard.find(caller.namespace, name);
   if (known !== undefined) return known;
   const quota = kafka.broker.quotas?.of(caller.grants);
-  if (!shard.hasRoom(true) || quota?.countGroup(quotaIdOf(caller, name), () => false)) return null;
+  if (!shard.hasCapacity(true) || quota?.countGroup(quotaIdOf(caller, name), () => false)) {
+    return null;
+  }
   return shard.ensure(caller.namespace, name);
 }

@@ -63,7 +63,7 @@ export class GroupShard {
   }
 
   /** Whether the size limit allows a write. Updates have twice the limit of new entries. */
-  hasRoom(isNew: boolean): boolean {
+  hasCapacity(isNew: boolean): boolean {
     return this.#bytes < (isNew ? MAX_BYTES : 2 * MAX_BYTES);
   }
 

@@ -47,7 +47,7 @@ export async function joinGroup(
   const shard = await shardFor(call, "group.consume", groupId);
   if (typeof shard === "number") return refuse(shard);
   const isNew = memberId === "";
-  if (!shard.hasRoom(isNew)) return refuse(ErrorCode.GROUP_MAX_SIZE_REACHED);
+  if (!shard.hasCapacity(isNew)) return refuse(ErrorCode.GROUP_MAX_SIZE_REACHED);
   const group = isNew ? ensureGroup(call, shard, groupId) : shard.find(caller.namespace, groupId);
   if (!group) return refuse(isNew ? ErrorCode.GROUP_MAX_SIZE_REACHED : ErrorCode.UNKNOWN_MEMBER_ID);
   return await new Promise((respond) => {

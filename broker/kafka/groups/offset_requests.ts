@@ -69,7 +69,7 @@ function commit(
   const metadata = committedMetadata ?? "";
   if (metadata.length > MAX_METADATA_LENGTH) return ErrorCode.OFFSET_METADATA_TOO_LARGE;
   const isNew = !group.offsets.get(topic)?.has(partitionIndex);
-  if (!shard.hasRoom(isNew)) return ErrorCode.INVALID_COMMIT_OFFSET_SIZE;
+  if (!shard.hasCapacity(isNew)) return ErrorCode.INVALID_COMMIT_OFFSET_SIZE;
   return shard.setOffset(group, topic, partitionIndex, {
     offset: committedOffset,
     leaderEpoch: committedLeaderEpoch,

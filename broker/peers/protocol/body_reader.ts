@@ -96,19 +96,21 @@ export class BodyReader {
     return this.raw(this.u32());
   }
 
-  /** Reads length-prefixed UTF-8 text of `least` to `most` bytes. */
-  text(most: number = MAX_TEXT_BYTES, least = 0): string {
+  /** Reads length-prefixed UTF-8 text of `least` to `maxBytes` bytes. */
+  text(maxBytes: number = MAX_TEXT_BYTES, least = 0): string {
     const length = this.u32();
-    if (length < least || length > most) throw malformed(`invalid string length ${length}`);
+    if (length < least || length > maxBytes) throw malformed(`invalid string length ${length}`);
     const text = decodeUtf8(this.raw(length));
     if (text === null) throw malformed("a string is not valid UTF-8");
     return text;
   }
 
-  /** Reads a count of at most `most` items, each taking at least `bytes` bytes. */
-  count(most: number, bytes: number): number {
+  /** Reads a count of at most `maxBytes` items, each taking at least `bytes` bytes. */
+  count(maxBytes: number, bytes: number): number {
     const count = this.u32();
-    if (count > most || count * bytes > this.left) throw malformed(`invalid item count ${count}`);
+    if (count > maxBytes || count * bytes > this.left) {
+      throw malformed(`invalid item count ${count}`);
+    }
     return count;
   }
 

@@ -14,12 +14,12 @@ export interface BodyCodec<Message> {
   write(out: ByteWriter, message: Message): void;
 }
 
-/** Writes length-prefixed text of at most `most` bytes. */
-export function writeText(out: ByteWriter, text: string, most: number = MAX_TEXT_BYTES): void {
+/** Writes length-prefixed text of at most `maxBytes` bytes. */
+export function writeText(out: ByteWriter, text: string, maxBytes: number = MAX_TEXT_BYTES): void {
   const at = out.length;
   out.u32(0);
   const bytes = out.utf8(text);
-  if (bytes > most) {
+  if (bytes > maxBytes) {
     throw new ProtocolError("not_sendable", `a string of ${bytes} bytes is too long`);
   }
   out.u32At(at, bytes);

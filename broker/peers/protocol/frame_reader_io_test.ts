@@ -7,12 +7,12 @@ import { PeerFrameReader } from "./frame_reader.ts";
 import { ProtocolError } from "./protocol_error.ts";
 import { vector, VECTORS } from "./testing/vectors_fixture.ts";
 
-/** Feeds `bytes` in reads of at most `most`, transferring the buffer as QUIC engines do. */
-function* read(reader: PeerFrameReader, bytes: Uint8Array, most: number, inPlace = false) {
+/** Feeds `bytes` in reads of at most `chunkBytes`, transferring the buffer as QUIC engines do. */
+function* read(reader: PeerFrameReader, bytes: Uint8Array, chunkBytes: number, inPlace = false) {
   for (let at = 0; at < bytes.length;) {
     const space = reader.space();
     const { byteOffset } = space;
-    const count = Math.min(space.length, most, bytes.length - at);
+    const count = Math.min(space.length, chunkBytes, bytes.length - at);
     const memory = inPlace ? space.buffer : space.buffer.transfer();
     const view = new Uint8Array(memory, byteOffset, count);
     view.set(bytes.subarray(at, at + count));
@@ -30,15 +30,15 @@ function frameOf(body: Uint8Array): Uint8Array {
   return frame;
 }
 
-/** Reads `frames` in chunks of at most `most` bytes, and checks them all at the end. */
-function assertWhole(frames: readonly Uint8Array[], most: number, inPlace: boolean): void {
+/** Reads `frames` in chunks of at most `chunkBytes` bytes, and checks them all at the end. */
+function assertWhole(frames: readonly Uint8Array[], chunkBytes: number, inPlace: boolean): void {
   const bytes = new Uint8Array(frames.reduce((sum, { length }) => sum + length, 0));
   let end = 0;
   for (const frame of frames) {
     bytes.set(frame, end);
     end += frame.length;
   }
-  const found = [...read(new PeerFrameReader(undefined, inPlace), bytes, most, inPlace)];
+  const found = [...read(new PeerFrameReader(undefined, inPlace), bytes, chunkBytes, inPlace)];
   assertEquals(found.length, frames.length);
   assert(found.every(({ kind, body }, at) => {
     const frame = frames[at]!;
@@ -50,12 +50,12 @@ function assertWhole(frames: readonly Uint8Array[], most: number, inPlace: boole
 Deno.test("frames are reassembled and stay intact however the input is split", () => {
   const small = VECTORS.map(({ frame }) => frame);
   const large = frameOf(new Uint8Array(300_000).map((_, at) => at * 7));
-  for (const most of [1, 11, 12, 13, 100]) {
-    for (const inPlace of [false, true]) assertWhole(small, most, inPlace);
+  for (const chunkBytes of [1, 11, 12, 13, 100]) {
+    for (const inPlace of [false, true]) assertWhole(small, chunkBytes, inPlace);
   }
   const pieces = fc.integer({ min: 5000, max: 700_000 });
-  const check = (most: number, inPlace: boolean) =>
-    assertWhole([...small, large, large, ...small], most, inPlace);
+  const check = (chunkBytes: number, inPlace: boolean) =>
+    assertWhole([...small, large, large, ...small], chunkBytes, inPlace);
   fc.assert(fc.property(pieces, fc.boolean(), check), { numRuns: 20 });
 });
 

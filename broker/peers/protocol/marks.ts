@@ -27,8 +27,8 @@ const KINDS = [
   undefined, // Reserved by another implementation.
   RecordKind.trim,
 ];
-const NOBODY: Publishers = new Map();
-const NO_MARKS: Marks = { kinds: null, tags: [], publishers: NOBODY };
+const NO_PUBLISHERS: Publishers = new Map();
+const NO_MARKS: Marks = { kinds: null, tags: [], publishers: NO_PUBLISHERS };
 
 /**
  * Reads the marks of `count` records. If no record is marked, `kinds` is `null` and `publishers` is

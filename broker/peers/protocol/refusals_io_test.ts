@@ -17,7 +17,7 @@ const TIMED = "ReplicateTimedRecords, as 32 + times 1 700 000 000 000 000, …00
 const FENCE = "Incarnated (5) around Fence log 1";
 
 /** The test vector `what` with some bytes replaced. Offsets count from the body's start or end. */
-function bent(what: string, changes: Readonly<Record<number, number>> = {}, kind?: number) {
+function corrupted(what: string, changes: Readonly<Record<number, number>> = {}, kind?: number) {
   const frame = vector(what);
   const body = frame.subarray(12);
   for (const [at, byte] of Object.entries(changes)) {
@@ -26,41 +26,41 @@ function bent(what: string, changes: Readonly<Record<number, number>> = {}, kind
   return { kind: kind ?? (frame[6]! << 8 | frame[7]!), body };
 }
 
-const extended = bent("Ping").body;
+const extended = corrupted("Ping").body;
 const REFUSED: readonly (readonly [string, { kind: number; body: Uint8Array }])[] = [
-  ["a publish with a credential where none belongs", bent(AUTHORIZED, {}, 1)],
-  ["a publish without its credential", bent(PUBLISH, {}, 22)],
+  ["a publish with a credential where none belongs", corrupted(AUTHORIZED, {}, 1)],
+  ["a publish without its credential", corrupted(PUBLISH, {}, 22)],
   [
     "a count of payloads beyond what follows",
-    bent(PUBLISH, { 43: 255, 44: 255, 45: 255, 46: 255 }),
+    corrupted(PUBLISH, { 43: 255, 44: 255, 45: 255, 46: 255 }),
   ],
-  ["a text that is longer than the body", bent("Hello node broker-a", { 11: 200 })],
-  ["a text above its bound", bent("Hello node broker-a", { 10: 255 })],
-  ["a text that is not UTF-8", bent("Hello node broker-a", { 12: 0xff })],
-  ["a commit offset that is flagged as absent", bent(UNCOMMITTED, { [-37]: 1 })],
-  ["records of an unknown kind", bent(LABELLED, { [-48]: 6 })],
-  ["a presence flag other than 0 or 1", bent("ForwardCacheOk miss", { [-1]: 2 })],
-  ["a log number below the valid range", bent("Fence log 1", { [-1]: 0 })],
-  ["a log number above the valid range", bent("Fence log 1", { [-1]: 6 })],
+  ["a text that is longer than the body", corrupted("Hello node broker-a", { 11: 200 })],
+  ["a text above its bound", corrupted("Hello node broker-a", { 10: 255 })],
+  ["a text that is not UTF-8", corrupted("Hello node broker-a", { 12: 0xff })],
+  ["a commit offset that is flagged as absent", corrupted(UNCOMMITTED, { [-37]: 1 })],
+  ["records of an unknown kind", corrupted(LABELLED, { [-48]: 6 })],
+  ["a presence flag other than 0 or 1", corrupted("ForwardCacheOk miss", { [-1]: 2 })],
+  ["a log number below the valid range", corrupted("Fence log 1", { [-1]: 0 })],
+  ["a log number above the valid range", corrupted("Fence log 1", { [-1]: 6 })],
   [
     "a condition that does not exist",
-    bent('ConditionalForwardCacheOp Put k=v "tok", absent', { [-1]: 3 }),
+    corrupted('ConditionalForwardCacheOp Put k=v "tok", absent', { [-1]: 3 }),
   ],
   ["a byte too many", { kind: 38, body: Uint8Array.of(...extended, 0) }],
   ["a body without a correlation id", { kind: 38, body: extended.subarray(1) }],
-  ["an offset above 2^53", bent("ReplicateOk durable 102", { 8: 255 })],
+  ["an offset above 2^53", corrupted("ReplicateOk durable 102", { 8: 255 })],
   [
     "a storage identity that is cut short",
-    bent("HelloCapableOk node broker-b bits 0x0800, not registered yet", { [-3]: 4 }),
+    corrupted("HelloCapableOk node broker-b bits 0x0800, not registered yet", { [-3]: 4 }),
   ],
   [
     "an incarnation whose presence flag is invalid",
-    bent("HelloCapableOk node broker-b bits 0x0800, not registered yet", { [-1]: 2 }),
+    corrupted("HelloCapableOk node broker-b bits 0x0800, not registered yet", { [-1]: 2 }),
   ],
-  ["an envelope around another request", bent(FENCE, { 25: 1 })],
-  ["an error code below the range", bent('ForwardPublishError Unauthorized "no"', { 9: 0 })],
-  ["an error code above the range", bent('ForwardPublishError Unauthorized "no"', { 9: 13 })],
-  ["generations out of order", bent(LABELLED, { [-9]: 0, [-25]: 9 })],
+  ["an envelope around another request", corrupted(FENCE, { 25: 1 })],
+  ["an error code below the range", corrupted('ForwardPublishError Unauthorized "no"', { 9: 0 })],
+  ["an error code above the range", corrupted('ForwardPublishError Unauthorized "no"', { 9: 13 })],
+  ["generations out of order", corrupted(LABELLED, { [-9]: 0, [-25]: 9 })],
 ];
 
 for (const [what, frame] of REFUSED) {
@@ -72,7 +72,7 @@ for (const [what, frame] of REFUSED) {
 
 Deno.test("an envelope may wrap only a request for a shard", () => {
   for (const what of ["ReplicateOk durable 102", "FenceOk end 102 commit 101 lastgen 7", "Pong"]) {
-    const { kind, body } = bent(what);
+    const { kind, body } = corrupted(what);
     const wrapped = Uint8Array.of(
       ...body.subarray(0, 8),
       ...[0, 0, 0, 0, 0, 0, 0, 5],
@@ -84,7 +84,7 @@ Deno.test("an envelope may wrap only a request for a shard", () => {
   }
   for (const inner of [40, 42, 999]) {
     const error = assertThrows(
-      () => decodeFrame(bent(FENCE, { 16: inner >> 8, 17: inner & 255 })),
+      () => decodeFrame(corrupted(FENCE, { 16: inner >> 8, 17: inner & 255 })),
       ProtocolError,
     );
     assertEquals(error.message, `message kind ${inner} is not allowed in an envelope`);
@@ -93,14 +93,14 @@ Deno.test("an envelope may wrap only a request for a shard", () => {
 
 Deno.test("the checksum detects a corrupted payload or mark", () => {
   const marked = "ReplicateMarkedRecords, marks opens(5,1,2) continues";
-  for (const changed of [bent(TIMED, { 66: 98 }), bent(marked, { [-6]: 9 })]) {
+  for (const changed of [corrupted(TIMED, { 66: 98 }), corrupted(marked, { [-6]: 9 })]) {
     const error = assertThrows(() => decodeFrame(changed), ProtocolError);
     assertEquals(error.code, "checksum");
   }
 });
 
 Deno.test("a malformed request gets the matching error kind and correlation id", () => {
-  const fence = bent(FENCE, { [-1]: 0 });
+  const fence = corrupted(FENCE, { [-1]: 0 });
   assertEquals([correlationOf(fence), isKnownKind(40)], [42, true]);
   assertEquals(correlationOf({ kind: 999, body: new Uint8Array(7) }), null);
   assertEquals(correlationOf({ kind: 999, body: new Uint8Array(8).fill(255) }), null);

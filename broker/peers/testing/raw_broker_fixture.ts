@@ -92,7 +92,7 @@ export class RawStream {
   }
 
   /** Sends a message whose bytes `change` may corrupt; returns the response. */
-  async askBent(
+  async askCorrupted(
     message: PeerMessage,
     change: (frame: Uint8Array) => void,
   ): Promise<PeerMessage | null> {

@@ -44,7 +44,7 @@ import { VERSION } from "../version.ts";
 const COLLECT_MS = 2000;
 
 /** The features that a broker registers if it can replicate and hand over shards. */
-const COPIES = ["replicated_streams", "replicated_caches"];
+const REPLICATION_FEATURES = ["replicated_streams", "replicated_caches"];
 
 /** A `fetch` that trusts the operator's CAs. */
 export type Fetch = typeof fetch;
@@ -291,7 +291,7 @@ export class ClusterLink {
           "group_journal",
           KAFKA_FEATURE,
           ...RECORD_FORMS,
-          ...this.map.copies === null ? [] : COPIES,
+          ...this.map.replicas === null ? [] : REPLICATION_FEATURES,
         ],
         ...(nodeZone === null ? {} : { zone: nodeZone }),
         ...(storeId === null ? {} : { store_id: storeId }),
@@ -401,9 +401,9 @@ export function peerAddressOf(
   clientPort: number,
   peerPort: number | null,
 ): string {
-  const said = nodeAdvertiseAddr!;
-  const isOther = peerPort !== internal.bind.port || said.endsWith(`:${clientPort}`);
-  return peerPort !== null && isOther ? said.replace(/:\d+$/, `:${peerPort}`) : said;
+  const advertised = nodeAdvertiseAddr!;
+  const isOther = peerPort !== internal.bind.port || advertised.endsWith(`:${clientPort}`);
+  return peerPort !== null && isOther ? advertised.replace(/:\d+$/, `:${peerPort}`) : advertised;
 }
 
 function credentialOf(

@@ -31,7 +31,7 @@ async function linesOf(storeId: string | null): Promise<[level: string, hint: st
   );
   const { catalog } = makeParts(settings, null, link.map, log);
   assertEquals(await link.openPeers(null, null, catalog), true);
-  assertEquals(link.map.copies, null);
+  assertEquals(link.map.replicas, null);
   return lines.map((line) => JSON.parse(line)).map(({ level, hint }) => [level, hint]);
 }
 

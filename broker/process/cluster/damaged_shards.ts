@@ -12,7 +12,7 @@ export function damagedShards(map: ClusterMap, store: LogStore): ReportedShard[]
   return [...map.assignments.values()].flatMap((assignment) => {
     const { kind, tenant_id: tenant, namespace, stream: name, shard, leader } = assignment;
     const named = { kind, tenant, namespace, name, shard };
-    const only = leader === map.nodeId && !map.copies?.has(named) ? map.replicasOf(named) : null;
+    const only = leader === map.nodeId && !map.replicas?.has(named) ? map.replicasOf(named) : null;
     const isDamaged = only !== null && store.isDamaged(`${kind}s`, only.shard);
     return isDamaged ? [{ kind, report: reportOfLost(only) }] : [];
   });

@@ -17,7 +17,7 @@ import type {
 import { answerIn, answerMessage, forwardMessage, requestIn, shardIn } from "./forward_messages.ts";
 
 /** Poll interval while waiting for a newer assignment or for requests to finish. */
-const LOOK_MS = 20;
+const POLL_MS = 20;
 /** At shutdown: maximum wait for forwarded requests, and time for their responses to be sent. */
 const REST_MS = 1000;
 const LINGER_MS = 100;
@@ -34,7 +34,7 @@ export interface ForwardingOptions {
 }
 
 /** This broker's status for a shard that the sender believes it leads. */
-type Standing =
+type ShardStatus =
   | "serving"
   /** The sender has a newer assignment. */
   | "behind"
@@ -68,7 +68,7 @@ export class Forwarding implements ForwardLinks {
     const { nowMs, sleep } = this.#options;
     this.#serve = null;
     const endMs = nowMs() + REST_MS;
-    while (this.#serving > 0 && nowMs() < endMs) await sleep(LOOK_MS);
+    while (this.#serving > 0 && nowMs() < endMs) await sleep(POLL_MS);
     if (nowMs() - this.#servedMs < LINGER_MS) await sleep(LINGER_MS);
   }
 
@@ -106,14 +106,14 @@ export class Forwarding implements ForwardLinks {
     }
     const shard = shardIn(message);
     const { generation } = message.shard;
-    const standing = await this.#settled(shard, incarnation, generation);
-    if (standing === "behind") {
+    const status = await this.#settled(shard, incarnation, generation);
+    if (status === "behind") {
       return forwardError(message, "stale_route", "this broker does not have the assignment yet");
     }
-    if (standing === "opening" || this.#serve === null) {
+    if (status === "opening" || this.#serve === null) {
       return forwardError(message, "unavailable", "the shard is not open yet");
     }
-    if (standing !== "serving") return this.#notLeader(standing);
+    if (status !== "serving") return this.#notLeader(status);
     this.#serving++;
     const answer = await this.#serve(shard, message.credential, requestIn(message)).finally(() => {
       this.#serving--;
@@ -121,7 +121,7 @@ export class Forwarding implements ForwardLinks {
     });
     if (answer.kind === "refused" && answer.code === "stale_route") {
       // The shard may have moved while the request was queued.
-      const next = this.#standing(shard, incarnation, generation);
+      const next = this.#status(shard, incarnation, generation);
       if (typeof next === "object") return this.#notLeader(next);
     }
     return answerMessage(message, answer);
@@ -137,19 +137,19 @@ export class Forwarding implements ForwardLinks {
     shard: NamedShard,
     incarnation: number | null,
     generation: number,
-  ): Promise<Standing> {
+  ): Promise<ShardStatus> {
     const { nowMs, sleep, routeWaitMs } = this.#options;
-    let standing = this.#standing(shard, incarnation, generation);
-    if (standing !== "behind") return standing;
+    let status = this.#status(shard, incarnation, generation);
+    if (status !== "behind") return status;
     const endMs = nowMs() + routeWaitMs;
-    while (standing === "behind" && nowMs() < endMs) {
-      await sleep(LOOK_MS);
-      standing = this.#standing(shard, incarnation, generation);
+    while (status === "behind" && nowMs() < endMs) {
+      await sleep(POLL_MS);
+      status = this.#status(shard, incarnation, generation);
     }
-    return standing;
+    return status;
   }
 
-  #standing(shard: NamedShard, incarnation: number | null, generation: number): Standing {
+  #status(shard: NamedShard, incarnation: number | null, generation: number): ShardStatus {
     const { map } = this.#options;
     const known = map.leadershipOf(shard);
     if (known === null || known.incarnation !== incarnation) return "behind";

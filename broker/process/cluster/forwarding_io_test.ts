@@ -28,7 +28,7 @@ async function ackOf(stream: RawStream) {
 Deno.test("forwarding: records keep their order and get their offsets", async () => {
   const { all, brokers: [a, b] } = await LinkedBrokers.start(["a", "b"]);
   await using _ = all;
-  await all.tell({ a: "b", b: "b" });
+  await all.assignLeaders({ a: "b", b: "b" });
   const reader = subscribed(shardOf(b!), "latest", { capacityEnvelopes: 10_000 });
   await using client = await clientOf(a!);
   const stream = await client.stream();
@@ -49,7 +49,7 @@ Deno.test("forwarding: records keep their order and get their offsets", async ()
 Deno.test("forwarding: cache requests behave as they do on the leader", async () => {
   const { all, brokers: [a, b] } = await LinkedBrokers.start(["a", "b"]);
   await using _ = all;
-  await all.tell({ a: "b", b: "b" });
+  await all.assignLeaders({ a: "b", b: "b" });
   for (const { map } of [a!, b!]) map.features = new Set(["deno_counter_expiry"]);
   const requests = [
     { type: "cache_get" },
@@ -97,7 +97,7 @@ Deno.test("forwarding: cache requests behave as they do on the leader", async ()
 Deno.test("forwarding: counter expiry and delete require their fleet feature", async () => {
   const { all, brokers: [a, b] } = await LinkedBrokers.start(["a", "b"]);
   await using _ = all;
-  await all.tell({ a: "b", b: "b" });
+  await all.assignLeaders({ a: "b", b: "b" });
   const add = {
     type: "deno.counter_add_expiring",
     ...KEY,
@@ -127,7 +127,7 @@ Deno.test("forwarding: counter expiry and delete require their fleet feature", a
 Deno.test("forwarding: brokers without storage serve each other's caches, too", async () => {
   const { all, brokers: [a] } = await LinkedBrokers.start(["a", "b"], { memory: true });
   await using _ = all;
-  await all.tell({ a: "b", b: "b" });
+  await all.assignLeaders({ a: "b", b: "b" });
   await using client = await clientOf(a!);
   const stream = await client.stream(NO_OFFER);
   const put = { type: "cache_put", ...KEY, value: valueOf("1"), ttl_ms: null, request_id: 1 };
@@ -142,7 +142,7 @@ Deno.test("forwarding: brokers without storage serve each other's caches, too", 
 Deno.test("forwarding: the leader authorizes the client's token [RO6]", async () => {
   const { all, brokers: [a, b] } = await LinkedBrokers.start(["a", "b"]);
   await using _ = all;
-  await all.tell({ a: "b", b: "b" });
+  await all.assignLeaders({ a: "b", b: "b" });
   for (const token of ["cache.read", "late"]) {
     await using client = await clientOf(a!, token);
     const stream = await client.stream();
@@ -160,14 +160,14 @@ Deno.test("forwarding: the leader authorizes the client's token [RO6]", async ()
 Deno.test("forwarding: the leader enforces key-scoped permissions", async () => {
   const { all, brokers: [a] } = await LinkedBrokers.start(["a", "b"]);
   await using _ = all;
-  await all.tell({ a: "b", b: "b" });
+  await all.assignLeaders({ a: "b", b: "b" });
   await using client = await clientOf(a!, "keys");
   const stream = await client.stream();
   const value = valueOf("1");
-  for (const [key, told] of [["own:1", value], ["own:2", null], ["other", "forbidden"]]) {
+  for (const [key, expected] of [["own:1", value], ["own:2", null], ["other", "forbidden"]]) {
     await stream.ask({ type: "cache_put", ...KEY, key, value, ttl_ms: null, request_id: 1 });
     const answer = await stream.ask({ type: "cache_delete", ...KEY, key, request_id: 2 });
-    assertEquals(answer["code"] ?? answer["value"], told);
+    assertEquals(answer["code"] ?? answer["value"], expected);
   }
 });
 
@@ -176,7 +176,7 @@ Deno.test("forwarding: an unanswered write is never reported as failed [RO5]", a
   const env = { FELIX_PUBLISH_QUORUM_TIMEOUT_MS: "1" };
   const { all, brokers: [a, b] } = await LinkedBrokers.start(["a", "b"], { env });
   await using _ = all;
-  await all.tell({ a: "b", b: "b" });
+  await all.assignLeaders({ a: "b", b: "b" });
   b!.link.forwarding.serveWith(async (...request) => {
     await b!.serve(...request);
     // The write is applied, but the forwarding broker gets no response.
@@ -195,7 +195,7 @@ Deno.test("forwarding: an unanswered write is never reported as failed [RO5]", a
 Deno.test("forwarding: brokers that disagree do not cause a routing loop [RO4]", async () => {
   const { all, brokers: [a] } = await LinkedBrokers.start(["a", "b", "c"]);
   await using _ = all;
-  await all.tell({ a: "b", b: "c", c: "b" });
+  await all.assignLeaders({ a: "b", b: "c", c: "b" });
   await using client = await clientOf(a!);
   const stream = await client.stream();
   const get = { type: "cache_get", ...KEY, request_id: 1 };
@@ -203,11 +203,11 @@ Deno.test("forwarding: brokers that disagree do not cause a routing loop [RO4]",
   const { forwards, forwardRetries } = a!.link.counters;
   assertEquals([forwards.refused, forwardRetries], [1, 1]);
   // The newer assignment wins, and a broker with a stale one is redirected.
-  await all.tell({ a: "b", b: "c 2", c: "c 2" });
+  await all.assignLeaders({ a: "b", b: "c 2", c: "c 2" });
   assertEquals((await stream.ask(get))["type"], "cache_value");
-  await all.tell({ a: "c 3", b: "c 2", c: "c 2" });
+  await all.assignLeaders({ a: "c 3", b: "c 2", c: "c 2" });
   const waiting = stream.ask(get);
-  await all.tell({ a: "c 3", b: "c 2", c: "c 3" });
+  await all.assignLeaders({ a: "c 3", b: "c 2", c: "c 3" });
   assertEquals((await waiting)["type"], "cache_value");
 });
 
@@ -215,7 +215,7 @@ Deno.test("forwarding: nothing is written under an older or a newer generation [
   const env = { FELIX_SHARD_MOVE_HOLD_MS: "1" };
   const { all, brokers: [a] } = await LinkedBrokers.start(["a", "b"], { env });
   await using _ = all;
-  await all.tell({ a: "b 2", b: "b 2" });
+  await all.assignLeaders({ a: "b 2", b: "b 2" });
   const bodies = [Uint8Array.of(0, 0, 0, 1, 7)];
   const request = { kind: "publish", isAcked: true, count: 1, bodies } as const;
   const ask = (generation: number) =>
@@ -229,7 +229,7 @@ Deno.test("forwarding: nothing is written under an older or a newer generation [
 Deno.test("forwarding: readers get a redirect that they understand [RO9 RO10]", async () => {
   const { all, brokers: [a, b] } = await LinkedBrokers.start(["a", "b"]);
   await using _ = all;
-  await all.tell({ a: "b", b: "b" });
+  await all.assignLeaders({ a: "b", b: "b" });
   await using client = await clientOf(a!);
   const owner = { node_id: "b", addr: `127.0.0.1:${b!.link.port}`, generation: 1 };
   const client_features = (FULL_OFFER.client_features! & ~FEATURE_REDIRECT) >>> 0;
@@ -260,7 +260,7 @@ for (const isRequired of [false, true]) {
 Deno.test("forwarding: a request leaves its region only if a bridge allows it", async () => {
   const { all, brokers: [a] } = await LinkedBrokers.start(["a", "b"]);
   await using _ = all;
-  await all.tell({ a: "b", b: "b" });
+  await all.assignLeaders({ a: "b", b: "b" });
   await using client = await clientOf(a!);
   const stream = await client.stream();
   const [own, leader] = a!.map.save().brokers;

@@ -18,7 +18,7 @@ Deno.test("forwarding: only the client's broker counts a write against its rate"
   const env = { FELIX_PRINCIPAL_PUBLISH_BYTES_PER_SEC: "1" };
   const { all, brokers: [a, b] } = await LinkedBrokers.start(["a", "b"], { env });
   await using _ = all;
-  await all.tell({ a: "b", b: "b" });
+  await all.assignLeaders({ a: "b", b: "b" });
   await using atEntry = await clientOf(a!);
   await using atLeader = await clientOf(b!);
   const [forwarded, direct] = [await atEntry.stream(), await atLeader.stream()];
@@ -32,7 +32,7 @@ Deno.test("forwarding: the leader enforces the storage quota", async () => {
   const env = { FELIX_TENANT_MAX_STORED_BYTES: "1000" };
   const { all, brokers: [a] } = await LinkedBrokers.start(["a", "b"], { env });
   await using _ = all;
-  await all.tell({ a: "b", b: "b" });
+  await all.assignLeaders({ a: "b", b: "b" });
   await using client = await clientOf(a!);
   const stream = await client.stream();
   assertEquals((await send(stream, ["x".repeat(2000)])).ok, true);

@@ -18,15 +18,18 @@ const replicasOf = ({ link }: LinkedBroker) => link.replicas!;
 const shardOf = ({ catalog }: LinkedBroker) =>
   catalog.streams.find("t1", "ns", "orders")!.shards[0]!;
 
-async function three(copies: "Leader" | "Quorum", env = {}) {
-  const { all, brokers: [a, b, c] } = await LinkedBrokers.start(["a", "b", "c"], { copies, env });
+async function three(consistency: "Leader" | "Quorum", env = {}) {
+  const { all, brokers: [a, b, c] } = await LinkedBrokers.start(["a", "b", "c"], {
+    consistency,
+    env,
+  });
   await lead(all, a!, 1);
   return { all, a: a!, b: b!, c: c! };
 }
 
 async function lead(all: LinkedBrokers, { node, map }: LinkedBroker, generation: number) {
   const led = `${node} ${generation}`;
-  await all.tell({ a: led, b: led, c: led });
+  await all.assignLeaders({ a: led, b: led, c: led });
   await poll(() => map.serves(ORDERS) && map.serves(KV), { what: `${node} as the leader` });
 }
 
@@ -35,9 +38,9 @@ async function lead(all: LinkedBrokers, { node, map }: LinkedBroker, generation:
  */
 function holdUp(follower: LinkedBroker, from = 0): () => void {
   const { promise, resolve } = Promise.withResolvers<void>();
-  const copies = replicasOf(follower);
-  const answer = copies.answer.bind(copies);
-  copies.answer = async (sender, shard, request, log) => {
+  const consistency = replicasOf(follower);
+  const answer = consistency.answer.bind(consistency);
+  consistency.answer = async (sender, shard, request, log) => {
     const isHeld = sender.node === "a" && request.kind === "records" && request.batch.first >= from;
     if (isHeld) await promise;
     return await answer(sender, shard, request, log);

@@ -28,12 +28,12 @@ const PORTS_TRIED = 100;
 /** Interval between lease checks. */
 const HOLD_MS = 250;
 /** Pings per suspicion window. */
-const LOOKS = 4;
+const CHECKS_PER_PERIOD = 4;
 /**
  * Maximum ping interval. Pings also keep connections open, so that a dead broker is noticed by its
  * connection reset.
  */
-const MAX_LOOK_MS = 1000;
+const MAX_CHECK_MS = 1000;
 
 /** Options for `PeerLink.open`. */
 export interface PeerLinkOptions {
@@ -59,7 +59,7 @@ export class PeerLink {
   /** This broker's replicas; `null`: it has no storage. */
   readonly replicas: ReplicationDriver | null;
   /** Replication metrics. */
-  readonly copies: ReplicationReadings | null;
+  readonly replication: ReplicationReadings | null;
   readonly #reporter: ReplicaReporter | null;
   /** Client requests forwarded to and from other brokers. */
   readonly forwarding: Forwarding;
@@ -72,8 +72,8 @@ export class PeerLink {
     const { settings, storage, map, controlPlane, log } = options;
     this.#options = options;
     const replication = storage && this.#startReplication(storage);
-    this.replicas = map.copies = replication?.driver ?? null;
-    this.copies = replication?.readings ?? null;
+    this.replicas = map.replicas = replication?.driver ?? null;
+    this.replication = replication?.readings ?? null;
     this.forwarding = new Forwarding({
       map,
       peers: () => this.#peers!,
@@ -126,15 +126,15 @@ export class PeerLink {
     return this.#peers!.counters;
   }
 
-  /** Pings peers and passes the unreachable ones to `tell` each round, until `signal` aborts. */
-  async watchLeaders(signal: AbortSignal, tell: (nodes: string[]) => void): Promise<void> {
+  /** Pings peers and passes the unreachable ones to `report` each round, until `signal` aborts. */
+  async watchLeaders(signal: AbortSignal, report: (nodes: string[]) => void): Promise<void> {
     const { suspectAfterMs } = this.#options.settings.internal;
     if (this.replicas === null || suspectAfterMs === 0) return;
     const watch = new LeaderWatch(suspectAfterMs);
-    const lookMs = Math.min(suspectAfterMs / LOOKS, MAX_LOOK_MS);
+    const checkMs = Math.min(suspectAfterMs / CHECKS_PER_PERIOD, MAX_CHECK_MS);
     this.#onGone = (node) => {
       watch.gone(node);
-      tell(watch.suspects(performance.now()));
+      report(watch.suspects(performance.now()));
     };
     while (!signal.aborted) {
       const nodes = this.replicas.peers();
@@ -145,8 +145,8 @@ export class PeerLink {
           if (isThere) watch.heard(node, performance.now());
         });
       }
-      await interruptibleSleep(lookMs, signal);
-      tell(watch.suspects(performance.now()));
+      await interruptibleSleep(checkMs, signal);
+      report(watch.suspects(performance.now()));
     }
     this.#onGone = null;
   }

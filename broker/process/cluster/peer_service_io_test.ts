@@ -89,10 +89,10 @@ Deno.test("peer link: a leader's records are replicated and reported", async () 
   }
   const stopping = new AbortController();
   const reporting = brokers[0]!.link.report(stopping.signal);
-  await poll(() => caughtUp.length === 2, { what: "a report of two copies that are level" });
+  await poll(() => caughtUp.length === 2, { what: "a report of two replicas that are in sync" });
   const tails = brokers.map(({ store }) => store.logs[0]?.tail);
   assertEquals(tails, [2, 2, 2], "the record and the one that begins the generation");
-  assertEquals(brokers[0]!.link.copies?.followers, { lagRecords: 0, halted: 0 });
+  assertEquals(brokers[0]!.link.replication?.followers, { lagRecords: 0, halted: 0 });
   stopping.abort();
   await reporting;
   const alone = [assignmentOf("orders", { generation: 2, stores })];

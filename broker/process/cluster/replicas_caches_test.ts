@@ -30,7 +30,7 @@ async function read({ served }: CacheOnLogs, key: string): Promise<string | null
 
 Deno.test("caches: the next leader has every value and sum that was acknowledged", async () => {
   const { brokers, a, b } = await three();
-  await brokers.tell({ replicas: ["b", "c"] });
+  await brokers.assignLeaders({ replicas: ["b", "c"] });
   await leads(a);
   const before = shardOf(a);
   const version = await before.served!.put("oil", bytes("71"), null, 0);
@@ -38,7 +38,7 @@ Deno.test("caches: the next leader has every value and sum that was acknowledged
   assertEquals(await before.served!.delete("tin", 0), bytes("3"));
   assertEquals(await (await before.counters()).add("visits", 5n), 5n);
   assertEquals(await read(before, "oil"), "71");
-  await brokers.tell({ generation: 2, leader: "b", replicas: ["a", "c"] });
+  await brokers.assignLeaders({ generation: 2, leader: "b", replicas: ["a", "c"] });
   await leads(b);
   assertEquals([before.served, a.map.ownerOf(CACHE_SHARD).node_id], [null, "b"]);
   const after = shardOf(b);
@@ -46,7 +46,7 @@ Deno.test("caches: the next leader has every value and sum that was acknowledged
   const changed = await after.served!.putIf("oil", bytes("72"), null, { version }, 0);
   assertEquals(changed.applied, true, "versions are the same everywhere");
   assertEquals(await (await after.counters()).add("visits", 2n), 7n);
-  await brokers.tell({ generation: 3, leader: "a", replicas: ["b", "c"] });
+  await brokers.assignLeaders({ generation: 3, leader: "a", replicas: ["b", "c"] });
   await leads(a);
   assertEquals([await read(before, "oil"), await (await before.counters()).getInOrder("visits")], [
     "72",
@@ -57,14 +57,14 @@ Deno.test("caches: the next leader has every value and sum that was acknowledged
 
 Deno.test("caches: a partitioned leader does not serve possibly stale values", async () => {
   const { brokers, a, b } = await three();
-  await brokers.tell({ replicas: ["b", "c"] });
+  await brokers.assignLeaders({ replicas: ["b", "c"] });
   await leads(a);
   await shardOf(a).served!.put("oil", bytes("71"), null, 0);
   brokers.isSilent = true;
   const cutOff = assertRejects(() => shardOf(a).served!.get("oil", 0), NotReadyError);
   await new Promise((resolve) => setTimeout(resolve, 5));
   brokers.isSilent = false;
-  await brokers.tell({ generation: 2, leader: "b", replicas: ["a", "c"] });
+  await brokers.assignLeaders({ generation: 2, leader: "b", replicas: ["a", "c"] });
   await cutOff;
   await leads(b);
   await brokers.close();
@@ -72,7 +72,7 @@ Deno.test("caches: a partitioned leader does not serve possibly stale values", a
 
 Deno.test("CA32 caches: a put without a majority times out and is not readable", async () => {
   const { brokers, a } = await three();
-  await brokers.tell({ replicas: ["b", "c"] });
+  await brokers.assignLeaders({ replicas: ["b", "c"] });
   await leads(a);
   brokers.isSilent = true;
   const cache = shardOf(a).served!;
@@ -84,7 +84,7 @@ Deno.test("CA32 caches: a put without a majority times out and is not readable",
 
 Deno.test("caches: adding replicas during writes rejects no request", async () => {
   const { brokers, a, b } = await three();
-  await brokers.tell({});
+  await brokers.assignLeaders({});
   let written = 0;
   const errors: unknown[] = [];
   let isOver = false;
@@ -101,17 +101,17 @@ Deno.test("caches: adding replicas during writes rejects no request", async () =
   })();
   await poll(() => written > 5, { what: "values of one copy" });
   const joining = { joining: "b", joining_is_learner: true };
-  await brokers.tell({ generation: 2, replicas: ["b"], ...joining });
-  await poll(() => a.copies.replicaOf(CACHE_SHARD)?.leader?.isServing, {
-    what: "a leader of copies",
+  await brokers.assignLeaders({ generation: 2, replicas: ["b"], ...joining });
+  await poll(() => a.replicas.replicaOf(CACHE_SHARD)?.leader?.isServing, {
+    what: "the leader of the replicas",
   });
-  await brokers.tell({ generation: 3, replicas: ["b"] });
+  await brokers.assignLeaders({ generation: 3, replicas: ["b"] });
   const behind = written + 20;
   await poll(() => written > behind, { what: "values behind the last change" });
   isOver = true;
   await writing;
   assertEquals(errors, []);
-  await brokers.tell({ generation: 4, leader: "b", replicas: ["a"] });
+  await brokers.assignLeaders({ generation: 4, leader: "b", replicas: ["a"] });
   await leads(b);
   assertEquals(await read(shardOf(b), "count"), `${written - 1}`);
   assertEquals(await (await shardOf(b).counters()).getInOrder("count"), BigInt(written));
@@ -120,19 +120,19 @@ Deno.test("caches: adding replicas during writes rejects no request", async () =
 
 Deno.test("caches: compaction reaches every replica and loses no value", async () => {
   const { brokers, a, b, c } = await three("Leader");
-  await brokers.tell({ replicas: ["b", "c"] });
+  await brokers.assignLeaders({ replicas: ["b", "c"] });
   await leads(a);
   const value = new Uint8Array(16 * 1024);
   const put = (key: string) => shardOf(a).served!.put(key, value, null, 0);
   await put("kept");
-  const baseOf = (broker: Broker) => broker.copies.logOf(CACHE_SHARD)!.base;
+  const baseOf = (broker: Broker) => broker.replicas.logOf(CACHE_SHARD)!.base;
   // A follower rolls its own segments, and deletes one once the leader has compacted past its end.
   await poll(async () => {
     await Promise.all(Array.from({ length: 8 }, (_, at) => put(`${at}`)));
     return baseOf(a) > 0 && baseOf(b) > 0 && baseOf(c) > 0;
   }, { what: "shorter logs everywhere" });
   await put("last");
-  await brokers.tell({ generation: 2, leader: "b", replicas: ["a", "c"] });
+  await brokers.assignLeaders({ generation: 2, leader: "b", replicas: ["a", "c"] });
   await leads(b);
   for (const key of ["kept", "0", "7", "last"]) {
     assertEquals((await shardOf(b).served!.get(key, 0))?.value, value, key);
@@ -143,14 +143,14 @@ Deno.test("caches: compaction reaches every replica and loses no value", async (
 Deno.test("caches: a new leader needs both logs, and adopts the longest [FE10]", async () => {
   const { brokers, a, b } = await three();
   brokers.isLost = (node, log) => node === (log === "counters" ? "b" : "c");
-  await brokers.tell({ replicas: ["b", "c"] });
+  await brokers.assignLeaders({ replicas: ["b", "c"] });
   await leads(a);
   await shardOf(a).served!.put("oil", bytes("71"), null, 0);
   await (await shardOf(a).counters()).add("visits", 5n);
   brokers.isLost = (node, log) => node === "a" || log === "counters";
-  await brokers.tell({ generation: 2, leader: "b", replicas: ["a", "c"] });
-  await poll(() => b.copies.logOf(CACHE_SHARD)!.tail === 2, { what: "a leader of values" });
-  assertEquals([shardOf(b).served, b.copies.logOf(CACHE_SHARD, "counters")!.tail], [null, 0]);
+  await brokers.assignLeaders({ generation: 2, leader: "b", replicas: ["a", "c"] });
+  await poll(() => b.replicas.logOf(CACHE_SHARD)!.tail === 2, { what: "a leader of values" });
+  assertEquals([shardOf(b).served, b.replicas.logOf(CACHE_SHARD, "counters")!.tail], [null, 0]);
   brokers.isLost = (node) => node === "a";
   await leads(b);
   assertEquals(await read(shardOf(b), "oil"), "71");

@@ -74,25 +74,25 @@ async function three(holdMs: number) {
 Deno.test("clients: a write waits while the new leader is still fencing [FE9]", async () => {
   await using all = await three(60_000);
   all.brokers.isSilent = true;
-  await all.brokers.tell({ replicas: ["b", "c"] });
+  await all.brokers.assignLeaders({ replicas: ["b", "c"] });
   await using client = await all.connectRaw();
   const stream = await client.stream();
   await stream.send(publish(RECORD));
   await poll(() => all.links.looks > 2, { what: "a publish that is held" });
-  assertEquals(all.a.copies.inspect(SHARD)?.phase, "fencing");
+  assertEquals(all.a.replicas.inspect(SHARD)?.phase, "fencing");
   all.brokers.isSilent = false;
   assertStringIncludes(readAck(await stream.frame()).message, "has just moved to this broker");
   await stream.send(publish(RECORD));
   assertEquals(readAck(await stream.frame()).ok, true);
-  assertEquals(all.a.copies.logOf(SHARD)!.tail, 1);
+  assertEquals(all.a.replicas.logOf(SHARD)!.tail, 1);
 });
 
 Deno.test("clients: history ends at the last event, not a generation start [FE7]", async () => {
   await using all = await three(60_000);
   const lead = async (generation: number) => {
-    await all.brokers.tell({ generation, replicas: ["b", "c"] });
+    await all.brokers.assignLeaders({ generation, replicas: ["b", "c"] });
     await poll(() =>
-      all.a.copies.replicaOf(SHARD)?.leader?.set.generation === generation &&
+      all.a.replicas.replicaOf(SHARD)?.leader?.set.generation === generation &&
       all.a.map.serves(SHARD)
     );
   };
@@ -109,14 +109,17 @@ Deno.test("clients: history ends at the last event, not a generation start [FE7]
     stream: "orders",
     start: "earliest",
   });
-  assertEquals([answer["live_offset"], all.a.copies.logOf(SHARD)!.tail], [1, 3]);
+  assertEquals([answer["live_offset"], all.a.replicas.logOf(SHARD)!.tail], [1, 3]);
 });
 
 Deno.test("clients: writes stop when the lease is lost and resume on renewal [FO10]", async () => {
   await using all = await three(0);
   const { brokers, a, links } = all;
   brokers.caches = [{ ...QUORUM_CACHE, consistency: "Leader" }];
-  await brokers.tell({ replicas: ["b", "c"] }, [{ ...QUORUM_STREAM, consistency: "Leader" }]);
+  await brokers.assignLeaders({ replicas: ["b", "c"] }, [{
+    ...QUORUM_STREAM,
+    consistency: "Leader",
+  }]);
   await using client = await all.connectRaw();
   const key = { cache: "prices", key: "k" };
   const group = { stream: "orders", shard: 0, group: "g" };
@@ -127,7 +130,7 @@ Deno.test("clients: writes stop when the lease is lost and resume on renewal [FO
     { type: "group_ack", ...group, offset: 0 },
   ];
   for (const isValid of [true, false, true]) {
-    a.copies.checkLease({ isValid, usableMs: 1 }, 0, true);
+    a.replicas.checkLease({ isValid, usableMs: 1 }, 0, true);
     if (isValid) await poll(() => a.map.serves(SHARD) && a.map.serves(CACHE_SHARD));
     const stream = await client.stream();
     await stream.send(publish(RECORD));
@@ -139,7 +142,7 @@ Deno.test("clients: writes stop when the lease is lost and resume on renewal [FO
       assertEquals(code, isValid ? undefined : "shard_unavailable", request.type);
     }
   }
-  assertEquals(a.copies.logOf(SHARD)!.tail, 4);
+  assertEquals(a.replicas.logOf(SHARD)!.tail, 4);
 });
 
 Deno.test("clients: a change to Quorum consistency applies immediately [FO13]", async () => {
@@ -147,17 +150,17 @@ Deno.test("clients: a change to Quorum consistency applies immediately [FO13]", 
   const { brokers, a } = all;
   for (const consistency of ["Leader", "Quorum"] as const) {
     brokers.caches = [{ ...QUORUM_CACHE, consistency }];
-    await brokers.tell({ replicas: ["b", "c"] }, [{ ...QUORUM_STREAM, consistency }]);
+    await brokers.assignLeaders({ replicas: ["b", "c"] }, [{ ...QUORUM_STREAM, consistency }]);
     await poll(() => a.map.serves(SHARD) && a.map.serves(CACHE_SHARD));
   }
   await poll(() =>
-    [SHARD, CACHE_SHARD].every((each) => a.copies.replicaOf(each)!.leader?.isQuorum)
+    [SHARD, CACHE_SHARD].every((each) => a.replicas.replicaOf(each)!.leader?.isQuorum)
   );
   brokers.isSilent = true;
   await using client = await all.connectRaw();
   const stream = await client.stream();
   await stream.send(publish({ namespace: "ns", stream: "orders", requestId: 1, payloads: ["x"] }));
-  await poll(() => a.copies.logOf(SHARD)!.durable === 1);
-  await brokers.tell({ generation: 2, leader: "b", replicas: ["a", "c"] });
+  await poll(() => a.replicas.logOf(SHARD)!.durable === 1);
+  await brokers.assignLeaders({ generation: 2, leader: "b", replicas: ["a", "c"] });
   assertEquals(readAck(await stream.frame()).ok, false);
 });

@@ -9,17 +9,17 @@ Deno.test("replicas: a shard is drained only once its groups are replicated [MO1
   const [a, b] = [await brokers.start("a"), await brokers.start("b")];
   const move = { replicas: ["b"], successor: "b", successor_is_learner: true };
   brokers.isSilent = true;
-  await brokers.tell(move);
-  await poll(() => a.copies.replicaOf(SHARD)?.leader?.isServing, { what: "a leader" });
+  await brokers.assignLeaders(move);
+  await poll(() => a.replicas.replicaOf(SHARD)?.leader?.isServing, { what: "a leader" });
   const key = a.map.replicasOf(SHARD)!.shard;
   await (await a.store.openLog("groups", key)).append([{ payload: new Uint8Array(8) }]);
-  await brokers.tell({ ...move, generation: 2, state: "draining" });
-  const report = () => a.copies.reports()[0]!.report;
+  await brokers.assignLeaders({ ...move, generation: 2, state: "draining" });
+  const report = () => a.replicas.reports()[0]!.report;
   await poll(() => report().generation === 2, { what: "a leader that has stopped" });
   // The stream itself is empty, so no follower lags on it.
   assertEquals([report().isDrained, report().caughtUp], [false, []]);
   brokers.isSilent = false;
-  await poll(() => a.copies.takeReports()[0]?.report.isDrained, { what: "a drained shard" });
+  await poll(() => a.replicas.takeReports()[0]?.report.isDrained, { what: "a drained shard" });
   assertEquals((await b.store.openLog("groups", key)).tail, 3, "with two generation starts");
   await brokers.close();
 });

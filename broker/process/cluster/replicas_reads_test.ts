@@ -39,7 +39,7 @@ async function read(broker: Broker) {
 Deno.test("replicas: offsets are assigned once and timestamps are preserved", async () => {
   const brokers = new Brokers();
   const [a, b] = await Promise.all(NODES.map((node) => brokers.start(node)));
-  await brokers.tell({ replicas: ["b", "c"] });
+  await brokers.assignLeaders({ replicas: ["b", "c"] });
   await poll(() => shardOf(a!).active, { what: "a leader" });
   const publish = publisher();
   const written = (offset: number) => ({ kind: "written", offset, durable: true }) as const;
@@ -49,17 +49,17 @@ Deno.test("replicas: offsets are assigned once and timestamps are preserved", as
 
   brokers.isSilent = true;
   const lost = publish(a!, 1);
-  await poll(() => a!.copies.logOf(SHARD)!.durable === 2, { what: "a record of one copy" });
+  await poll(() => a!.replicas.logOf(SHARD)!.durable === 2, { what: "a record of one copy" });
   // Another broker has become leader, so the old one must not serve a stale read.
   const cutOff = assertRejects(() => read(a!), CommitUnknownError);
   assertEquals((await readPage(shardOf(a!), { ...ALL, from: 2 })).kind, "in_future");
   brokers.isSilent = false;
-  await brokers.tell({ generation: 2, leader: "b", replicas: ["a", "c"] });
+  await brokers.assignLeaders({ generation: 2, leader: "b", replicas: ["a", "c"] });
   assertEquals(((await cutOff) as CommitUnknownError).code, "leadership_lost");
   assertEquals(await lost, { kind: "unknown", code: "leadership_lost" });
 
   await poll(() => shardOf(b!).active, { what: "the next leader" });
-  const { tail } = b!.copies.logOf(SHARD)!;
+  const { tail } = b!.replicas.logOf(SHARD)!;
   assertEquals(await publish(b!, tail - 1), { kind: "offset_refused", tail });
   assertEquals(await publish(b!, tail), written(tail));
   const seen = await read(b!);

@@ -38,18 +38,20 @@ async function three() {
 
 Deno.test("replicas: adding replicas during writes rejects no request", async () => {
   const { brokers, a, b } = await three();
-  await brokers.tell({});
+  await brokers.assignLeaders({});
   const publish = publisher();
   const publishes: TestPublish[] = [];
   const writing = setInterval(() => publishes.push(publish(a)), 0);
   await poll(() => publishes.length > 5, { what: "some records of one copy" });
   const joining = { joining: "b", joining_is_learner: true };
-  await brokers.tell({ generation: 2, replicas: ["b"], ...joining });
-  await poll(() => a.copies.replicaOf(SHARD)?.leader?.isServing, { what: "a leader of copies" });
-  await brokers.tell({ generation: 3, replicas: ["b"] });
-  const isInSync = () => b.copies.logOf(SHARD)?.tail === a.copies.logOf(SHARD)?.tail;
+  await brokers.assignLeaders({ generation: 2, replicas: ["b"], ...joining });
+  await poll(() => a.replicas.replicaOf(SHARD)?.leader?.isServing, {
+    what: "the leader of the replicas",
+  });
+  await brokers.assignLeaders({ generation: 3, replicas: ["b"] });
+  const isInSync = () => b.replicas.logOf(SHARD)?.tail === a.replicas.logOf(SHARD)?.tail;
   await poll(isInSync, { what: "a copy that is level" });
-  await brokers.tell({ generation: 4 });
+  await brokers.assignLeaders({ generation: 4 });
   const behind = publishes.length + 5;
   await poll(() => publishes.length > behind, { what: "records behind the last change" });
   clearInterval(writing);
@@ -61,7 +63,7 @@ Deno.test("replicas: adding replicas during writes rejects no request", async ()
 
 Deno.test("replicas: the next leader serves every acknowledged record [FE7]", async () => {
   const { brokers, a, b, c } = await three();
-  await brokers.tell({ replicas: ["b", "c"] });
+  await brokers.assignLeaders({ replicas: ["b", "c"] });
   assertEquals(a.map.ownerOf(SHARD).unavailable, "not_ready");
   await poll(() => shardOf(a).active, { what: "a leader" });
   const publish = publisher();
@@ -69,7 +71,7 @@ Deno.test("replicas: the next leader serves every acknowledged record [FE7]", as
   const first = publish(a);
   await poll(() => first.outcomes.length > 0, { what: "an answer" });
   assertEquals([first.result, drain(subscriber)], ["written 0", ["0:0"]]);
-  await brokers.tell({ generation: 2, leader: "b", replicas: ["a", "c"] });
+  await brokers.assignLeaders({ generation: 2, leader: "b", replicas: ["a", "c"] });
   await poll(() => shardOf(b).active, { what: "the next leader" });
   assertEquals([shardOf(a).active, shardOf(c).active], [false, false]);
   assertEquals([publish(a).result, a.map.ownerOf(SHARD).node_id], ["not_served", "b"]);
@@ -80,7 +82,7 @@ Deno.test("replicas: the next leader serves every acknowledged record [FE7]", as
   // The generation-start record takes offset 1, between the two events.
   assertEquals([second.result, drain(again)], ["written 2", ["0:0", "2:2"]]);
   assertEquals([a.readings.opened, b.readings.opened, c.readings.opened], [1, 1, 0]);
-  const { shipped, replicated } = b.copies.counters;
+  const { shipped, replicated } = b.replicas.counters;
   assertEquals([replicated.ok > 0, replicated.fence_taken >= 3, shipped.ok > 0], [
     true,
     true,
@@ -91,18 +93,18 @@ Deno.test("replicas: the next leader serves every acknowledged record [FE7]", as
 
 Deno.test("replicas: a re-shipped uncommitted record blocks no publish [SH7]", async () => {
   const { brokers, a, b } = await three();
-  await brokers.tell({ replicas: ["b", "c"] });
+  await brokers.assignLeaders({ replicas: ["b", "c"] });
   await poll(() => shardOf(a).active, { what: "a leader" });
   const publish = publisher();
   const subscriber = subscribed(shardOf(a));
   brokers.isLost = (node) => node !== "a";
   const held = publish(a);
-  await poll(() => a.copies.logOf(SHARD)!.durable === 1, { what: "a record of one copy" });
-  await brokers.tell({ generation: 2, leader: "b", replicas: ["a", "c"] });
+  await poll(() => a.replicas.logOf(SHARD)!.durable === 1, { what: "a record of one copy" });
+  await brokers.assignLeaders({ generation: 2, leader: "b", replicas: ["a", "c"] });
   await poll(() => shardOf(b).active, { what: "a leader that has shipped it back" });
   assertEquals([held.outcomes[0]?.kind, drain(subscriber)], ["unknown", []]);
   brokers.isLost = () => false;
-  await brokers.tell({ generation: 3, replicas: ["b", "c"] });
+  await brokers.assignLeaders({ generation: 3, replicas: ["b", "c"] });
   await poll(() => shardOf(a).active, { what: "the first leader again" });
   const next = publish(a);
   await poll(() => next.outcomes.length > 0, { what: "an answer" });
@@ -128,7 +130,7 @@ const groupOf = async (broker: Broker) =>
 
 Deno.test("replicas: groups get only committed records, from the leader [QU44, QU53]", async () => {
   const { brokers, a, b } = await three();
-  await brokers.tell({ replicas: ["b", "c"] });
+  await brokers.assignLeaders({ replicas: ["b", "c"] });
   await poll(() => shardOf(a).active, { what: "a leader" });
   const publish = publisher();
   const job = publish(a);
@@ -136,14 +138,14 @@ Deno.test("replicas: groups get only committed records, from the leader [QU44, Q
   const group = await groupOf(a);
   brokers.isSilent = true;
   publish(a);
-  await poll(() => a.copies.logOf(SHARD)!.durable === 2, { what: "a job of one copy" });
+  await poll(() => a.replicas.logOf(SHARD)!.durable === 2, { what: "a job of one copy" });
   // A partitioned leader delivers nothing, because another broker has become leader.
   const cutOff = assertRejects(() => group.poll(POLL), CommitUnknownError);
   const waiting = group.poll({ ...POLL, waitMs: 30_000 });
   await poll(() => group.inFlight === 1, { what: "a claim that nobody confirms" });
   await new Promise((resolve) => setTimeout(resolve, 5));
   brokers.isSilent = false;
-  await brokers.tell({ generation: 2, leader: "b", replicas: ["a", "c"] });
+  await brokers.assignLeaders({ generation: 2, leader: "b", replicas: ["a", "c"] });
   assertEquals((await cutOff).code, "leadership_lost");
   assertEquals(await waiting, [], "nobody waits for what is elsewhere");
   await poll(() => shardOf(b).active, { what: "the next leader" });
@@ -155,7 +157,7 @@ Deno.test("replicas: groups get only committed records, from the leader [QU44, Q
 
 Deno.test("replicas: group positions and dead letters survive failover [QU67]", async () => {
   const { brokers, a, b } = await three();
-  await brokers.tell({ replicas: ["b", "c"] });
+  await brokers.assignLeaders({ replicas: ["b", "c"] });
   await poll(() => shardOf(a).active, { what: "a leader" });
   const publish = publisher();
   const jobs = Array.from({ length: 4 }, () => publish(a));
@@ -170,9 +172,9 @@ Deno.test("replicas: group positions and dead letters survive failover [QU67]", 
   }
   const logs = ({ store }: Broker) =>
     store.logs.map(({ label, tail }) => `${label} ${tail}`).sort();
-  await poll(() => String(logs(b)) === String(logs(a)), { what: "copies of the groups' logs" });
+  await poll(() => String(logs(b)) === String(logs(a)), { what: "replicas of the groups' logs" });
   assertEquals(logs(b).length, 3);
-  await brokers.tell({ generation: 2, leader: "b", replicas: ["a", "c"] });
+  await brokers.assignLeaders({ generation: 2, leader: "b", replicas: ["a", "c"] });
   await poll(() => shardOf(b).active, { what: "the next leader" });
   const next = await groupOf(b);
   const rest = await next.poll(POLL);
@@ -183,9 +185,9 @@ Deno.test("replicas: group positions and dead letters survive failover [QU67]", 
 
 Deno.test("replicas: deleting a stream leaves nothing open", async () => {
   const { brokers, a, b } = await three();
-  await brokers.tell({ replicas: ["b", "c"] });
-  await poll(() => shardOf(a).active && b.store.logs.length === 1, { what: "copies" });
-  await brokers.tell({ replicas: ["b", "c"] }, []);
+  await brokers.assignLeaders({ replicas: ["b", "c"] });
+  await poll(() => shardOf(a).active && b.store.logs.length === 1, { what: "replicas" });
+  await brokers.assignLeaders({ replicas: ["b", "c"] }, []);
   assertEquals([a.store.logs, b.store.logs], [[], []]);
   await brokers.close();
 });

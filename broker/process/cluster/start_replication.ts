@@ -46,7 +46,7 @@ export interface Replication {
 export function startReplication(options: ReplicationOptions): Replication {
   const { settings: { internal }, storage, map, shards, ...rest } = options;
   const { later, log } = rest;
-  const pace = new ReplicationThrottle(internal.copies);
+  const throttle = new ReplicationThrottle(internal.copies);
   const failed = { timed_out: 0, not_leading: 0 };
   const cacheReads = { lease: 0, round: 0 };
   let opened = 0;
@@ -89,7 +89,7 @@ export function startReplication(options: ReplicationOptions): Replication {
     retentionOf: (shard) => map.retentionOf(shard, storage.retention),
     assignmentOf: (shard) => map.replicasOf(shard),
     server,
-    pace,
+    pace: throttle,
     usesReadLeases: internal.cacheReadMode === "lease",
   });
   const readings: ReplicationReadings = {
@@ -102,11 +102,11 @@ export function startReplication(options: ReplicationOptions): Replication {
     get phases() {
       return driver.phases();
     },
-    get ailments() {
+    get unhealthy() {
       return driver.ailments();
     },
     get rebuilding() {
-      return pace.rebuilding;
+      return throttle.rebuilding;
     },
     get opened() {
       return opened;

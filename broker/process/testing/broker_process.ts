@@ -34,16 +34,16 @@ export function start(
   args: readonly string[],
   env: Readonly<Record<string, string>>,
 ): TestProcess {
-  const kept: Record<string, string> = {};
+  const inherited: Record<string, string> = {};
   // Keep `DENO_V8_FLAGS`: different V8 flags would invalidate the code cache that all tests share.
   for (const name of ["HOME", "PATH", "DENO_DIR", "DENO_V8_FLAGS", "TMPDIR"]) {
     const value = Deno.env.get(name);
-    if (value !== undefined) kept[name] = value;
+    if (value !== undefined) inherited[name] = value;
   }
   const child = new Deno.Command(Deno.execPath(), {
     args: ["run", "--quiet", "--no-prompt", "-A", "--unstable-net", `--config=${CONFIG}`, entry]
       .concat(args),
-    env: { ...kept, ...env },
+    env: { ...inherited, ...env },
     clearEnv: true,
     stdin: "null",
     stdout: "piped",
@@ -68,14 +68,14 @@ export function run(
   return start(entry, args, env).finished;
 }
 
-/** Polls until `look` returns something other than `null`. */
+/** Polls until `probe` returns something other than `null`. */
 export async function eventually<T>(
   what: string,
-  look: () => T | null | Promise<T | null>,
+  probe: () => T | null | Promise<T | null>,
 ): Promise<T> {
   const until = Date.now() + DEADLINE_MS;
   for (;;) {
-    const found = await look();
+    const found = await probe();
     if (found !== null) return found;
     if (Date.now() > until) throw new Error(`gave up waiting: ${what}`);
     await new Promise((resolve) => setTimeout(resolve, 20));

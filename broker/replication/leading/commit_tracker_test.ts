@@ -8,16 +8,16 @@ import { CommitTracker } from "./commit_tracker.ts";
 /** A commit tracker with a fake replica and clock, both controlled by the test. */
 function committer() {
   const timers: { delayMs: number; run: () => void }[] = [];
-  const kept: PromiseWithResolvers<void>[] = [];
+  const commits: PromiseWithResolvers<void>[] = [];
   const stalls: boolean[] = [];
   const replica = {
     committed: () => 7,
     isQuorum: true,
     commit() {
-      kept.push(Promise.withResolvers<void>());
-      return kept.at(-1)!.promise;
+      commits.push(Promise.withResolvers<void>());
+      return commits.at(-1)!.promise;
     },
-    confirm: () => kept.at(-1)!.promise,
+    confirm: () => commits.at(-1)!.promise,
   };
   const later = (delayMs: number, run: () => void) => {
     const timer = { delayMs, run };
@@ -32,56 +32,56 @@ function committer() {
     run();
     return delayMs;
   };
-  return { committer, kept, stalls, timers, elapse, failed };
+  return { committer, commits, stalls, timers, elapse, failed };
 }
 
 Deno.test("commit tracker: a write is committed when the leader commits it", async () => {
-  const { committer: its, kept, stalls, timers } = committer();
+  const { committer: its, commits, stalls, timers } = committer();
   const done = its.commit({ next: 8 });
-  kept[0]!.resolve();
+  commits[0]!.resolve();
   await done;
   assertEquals([its.durable, stalls, timers], [7, [], []]);
 });
 
 Deno.test("commit tracker: a slow write stalls the shard, and then times out", async () => {
-  const { committer: its, kept, stalls, elapse, failed } = committer();
+  const { committer: its, commits, stalls, elapse, failed } = committer();
   const late = its.commit({ next: 8 });
   assertEquals([elapse(), elapse()], [1000, 4000]);
   const { code, verdict } = await assertRejects(() => late, CommitUnknownError);
   assertEquals(code, "quorum_timeout");
   assertEquals([stalls, failed], [[true], { timed_out: 1, not_leading: 0 }]);
-  kept[0]!.resolve();
+  commits[0]!.resolve();
   await verdict;
   assertEquals(stalls, [true, false], "the others answer again");
 });
 
 Deno.test("commit tracker: an ignored late outcome causes no unhandled rejection", async () => {
-  const { committer: its, kept, elapse } = committer();
+  const { committer: its, commits, elapse } = committer();
   const late = its.commit({ next: 8 });
   elapse();
   elapse();
   await assertRejects(() => late, CommitUnknownError, "timed out");
-  kept[0]!.reject(new NotLeadingError(true));
+  commits[0]!.reject(new NotLeadingError(true));
   // An unhandled rejection would end the process in this turn.
   await new Promise((resolve) => setTimeout(resolve));
 });
 
 Deno.test("commit tracker: after a lost leadership the outcome is unknown", async () => {
-  const { committer: its, kept, timers, failed } = committer();
+  const { committer: its, commits, timers, failed } = committer();
   const lost = its.commit({ next: 8 });
-  kept[0]!.reject(new NotLeadingError(true));
+  commits[0]!.reject(new NotLeadingError(true));
   assertEquals((await assertRejects(() => lost, CommitUnknownError)).code, "leadership_lost");
   assertEquals([timers, failed.not_leading], [[], 1]);
 });
 
 Deno.test("commit tracker: a leadership that is not confirmed in time counts as lost", async () => {
-  const { committer: its, kept, elapse, timers } = committer();
-  kept.push(Promise.withResolvers<void>());
+  const { committer: its, commits, elapse, timers } = committer();
+  commits.push(Promise.withResolvers<void>());
   const cutOff = assertRejects(() => its.confirm(), CommitUnknownError);
   assertEquals(elapse(), 5000);
   assertEquals((await cutOff).code, "leadership_lost");
   const replaced = assertRejects(() => its.confirm(), CommitUnknownError);
-  kept[0]!.reject(new NotLeadingError(false));
+  commits[0]!.reject(new NotLeadingError(false));
   assertEquals((await replaced).code, "leadership_lost");
   assertEquals(timers, []);
 });

@@ -11,18 +11,18 @@ interface Waiter {
 /** The waiters of one leadership, in offset order. */
 export class CommitWaiters {
   #waiting: Waiter[] = [];
-  #mark = 0;
+  #watermark = 0;
   #failure: Error | null = null;
 
   /** The highest watermark of this leadership. */
-  get mark(): number {
-    return this.#mark;
+  get watermark(): number {
+    return this.#watermark;
   }
 
   /** Resolves once a majority holds everything below `next`. */
   wait(next: number): Promise<void> {
     if (this.#failure !== null) return Promise.reject(this.#failure);
-    if (next <= this.#mark) return Promise.resolve();
+    if (next <= this.#watermark) return Promise.resolve();
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     const previous = this.#waiting.findLastIndex((other) => other.next <= next);
     this.#waiting.splice(previous + 1, 0, { next, resolve, reject });
@@ -30,9 +30,9 @@ export class CommitWaiters {
   }
 
   /** Raises the high watermark, and resolves the waiters at or below it. */
-  raise(mark: number): void {
-    this.#mark = Math.max(this.#mark, mark);
-    const reached = this.#waiting.findIndex(({ next }) => next > mark);
+  raise(watermark: number): void {
+    this.#watermark = Math.max(this.#watermark, watermark);
+    const reached = this.#waiting.findIndex(({ next }) => next > watermark);
     const done = this.#waiting.splice(0, reached < 0 ? this.#waiting.length : reached);
     for (const { resolve } of done) resolve();
   }

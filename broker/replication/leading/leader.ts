@@ -66,7 +66,7 @@ export interface LeaderEvents {
 }
 
 interface LedLog {
-  readonly copy: ReplicaLog;
+  readonly replica: ReplicaLog;
   readonly shipper: LogShipper;
   readonly waiters: CommitWaiters;
 }
@@ -190,24 +190,24 @@ export class Leader implements ShardLeader {
   end(): void {
     this.#phase = "ended";
     this.#endSleep?.();
-    for (const { copy, shipper, waiters } of this.#logs.values()) {
-      copy.log.isFollowing = true;
+    for (const { replica, shipper, waiters } of this.#logs.values()) {
+      replica.log.isFollowing = true;
       shipper.end();
       waiters.fail(new NotLeadingError(true));
     }
   }
 
   logOf(name: ShardLogName): SegmentLog {
-    return this.#logs.get(name)!.copy.log;
+    return this.#logs.get(name)!.replica.log;
   }
 
   async open(name: ShardLogName): Promise<SegmentLog> {
-    const { copy, waiters } = await this.#started(name);
+    const { replica, waiters } = await this.#started(name);
     // Wait until a majority has the log's first record. Every later leader then starts a generation
     // in this log too, superseding a deposed leader's entries. With two voters, elections read
     // both.
     if (votingFollowers(this.#set).length > 1) await waiters.wait(1);
-    return copy.log;
+    return replica.log;
   }
 
   committed(name: ShardLogName): number {
@@ -217,22 +217,22 @@ export class Leader implements ShardLeader {
   }
 
   replicated(name: ShardLogName): number {
-    return this.#logs.get(name)?.waiters.mark ?? 0;
+    return this.#logs.get(name)?.waiters.watermark ?? 0;
   }
 
   async commit(name: ShardLogName, next: number): Promise<void> {
-    const { copy, shipper, waiters } = this.#logs.get(name) ?? await this.#started(name);
+    const { replica, shipper, waiters } = this.#logs.get(name) ?? await this.#started(name);
     // Ship before the local commit, so that followers fsync in parallel with this broker.
     shipper.wake();
-    await copy.log.commit({ next }, false);
+    await replica.log.commit({ next }, false);
     if (this.#phase === "ended") throw new NotLeadingError(true);
     this.#logs.get(name)!.shipper.wake();
     if (this.isQuorum) await waiters.wait(next);
   }
 
   async replicate(name: ShardLogName, next: number): Promise<void> {
-    const { copy, waiters } = await this.#started(name);
-    await copy.log.flush();
+    const { replica, waiters } = await this.#started(name);
+    await replica.log.flush();
     this.#logs.get(name)!.shipper.wake();
     await waiters.wait(next);
   }
@@ -264,7 +264,7 @@ export class Leader implements ShardLeader {
     if (isCutOff && this.#phase === "serving") this.#enter("suspended");
     // Readers start at the end of the log, so all of it has to be committed first.
     const mayResume = !isCutOff && this.#phase === "suspended" && !this.#isOpeningDeferred &&
-      this.#logs.entries().every(([name, { copy }]) => this.committed(name) >= copy.log.tail);
+      this.#logs.entries().every(([name, { replica }]) => this.committed(name) >= replica.log.tail);
     if (mayResume) this.#enter("serving");
   }
 
@@ -348,11 +348,11 @@ export class Leader implements ShardLeader {
       mayShip: (node) =>
         name !== "group_cursors" || this.isQuorum ||
         this.#logs.get("group_dead_letters")?.shipper.isInSync(node) !== false,
-      onHighWatermark: (mark) => {
-        invariant(mark <= log.tail, "P2: the leader holds every committed record");
+      onHighWatermark: (watermark) => {
+        invariant(watermark <= log.tail, "P2: the leader holds every committed record");
         // Group logs record no commit offset: a leader of the previous release overwrites them.
-        if (!isGroupLog(name)) log.generations.advance(mark).catch(() => {});
-        waiters.raise(mark);
+        if (!isGroupLog(name)) log.generations.advance(watermark).catch(() => {});
+        waiters.raise(watermark);
         this.#settle();
       },
       onAnswer: () => {
@@ -369,7 +369,7 @@ export class Leader implements ShardLeader {
       onFenced: () => this.#events.onDeposed(),
     });
     log.isFollowing = false;
-    this.#logs.set(name, { copy, shipper, waiters });
+    this.#logs.set(name, { replica: copy, shipper, waiters });
     return shipper;
   }
 
@@ -398,7 +398,7 @@ export class Leader implements ShardLeader {
       const set = this.#set;
       const voters = votingFollowers(set);
       const needed = { promises: majorityOf(voters.length + 1), logs: 0 };
-      const own = { node: this.#setup.self, ...this.#logs.get(kind)!.copy.end };
+      const own = { node: this.#setup.self, ...this.#logs.get(kind)!.replica.end };
       let ask = this.#askAbout(kind);
       // No read lease with one follower: it may take over without an election, ignoring its grant.
       if (voters.length > 1) ask = this.#readLease?.requesting(ask, needed.promises - 1) ?? ask;

@@ -37,8 +37,8 @@ export interface ShipperSetup {
   readonly followers: readonly FollowerName[];
   readonly ask: AskReplica;
   readonly later: Later;
-  /** Called when the high watermark rises to `mark`. */
-  readonly onHighWatermark: (mark: number) => void;
+  /** Called when the high watermark rises to `watermark`. */
+  readonly onHighWatermark: (watermark: number) => void;
   /** Whether the log is compacted. */
   readonly isCompacted: boolean;
   /** Whether a follower may be sent records now; absent: always. */
@@ -100,7 +100,7 @@ export class LogShipper {
   readonly #setup: ShipperSetup;
   readonly #followers: readonly Follower[];
   readonly #recent: RecentRecords;
-  #mark = 0;
+  #watermark = 0;
   /** The log's tail at each of the last two ticks, the earlier first. */
   #tails: readonly [number, number];
   #ended = false;
@@ -135,7 +135,7 @@ export class LogShipper {
 
   /** One past the last record that a majority holds at this generation; 0: none. */
   get mark(): number {
-    return this.#mark;
+    return this.#watermark;
   }
 
   /** One past the last local record that is durable under the fsync mode. */
@@ -146,7 +146,7 @@ export class LogShipper {
 
   /** Whether a majority holds the whole log. */
   get isCommitted(): boolean {
-    return this.#mark >= this.#setup.copy.log.tail;
+    return this.#watermark >= this.#setup.copy.log.tail;
   }
 
   /** The log's tail one to two seconds ago. A follower that has reached it is keeping up. */
@@ -186,7 +186,7 @@ export class LogShipper {
     const { copy: { log }, ask, onFenced, onAnswer } = this.#setup;
     const follower = this.#followers.find((each) => each.node === node)!;
     const { cursor } = follower;
-    const needed = Math.max(this.#mark, this.inherited);
+    const needed = Math.max(this.#watermark, this.inherited);
     const { commit } = log.generations;
     const answer = await ask(node, { kind: "fence" });
     if (this.#ended) return null;
@@ -316,7 +316,7 @@ export class LogShipper {
     }
     if (halted !== null || next < base) {
       // Never bootstrap a follower from an uncommitted base offset.
-      if (base > Math.max(this.#mark, generations.floor)) return null;
+      if (base > Math.max(this.#watermark, generations.floor)) return null;
       return { kind: halted === null ? "bootstrap" : "rebuild", base };
     }
     const [until, isWhole] = [copy.log.tail, confirmed === 0];
@@ -407,14 +407,14 @@ export class LogShipper {
     const voters = this.#followers.filter(({ isVoter }) => isVoter);
     const confirmed = voters.filter(({ cursor }) => cursor.halted === null)
       .map(({ cursor }) => Math.min(cursor.confirmed, log.tail));
-    const mark = highWatermark({
+    const watermark = highWatermark({
       confirmed: [own, ...confirmed],
       voters: voters.length + 1,
       start,
     });
-    if (mark <= this.#mark) return;
-    this.#mark = mark;
-    onHighWatermark(mark);
+    if (watermark <= this.#watermark) return;
+    this.#watermark = watermark;
+    onHighWatermark(watermark);
   }
 }
 

@@ -26,32 +26,32 @@ async function leadDiverged(limits: ReplicationLimits) {
   const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });
   const log = await store.openLog("streams", KEY);
   await log.append([{ payload: new Uint8Array(1000) }]);
-  const pace = new ReplicationThrottle(limits);
-  const anew = new Set<string>();
+  const throttle = new ReplicationThrottle(limits);
+  const rebuilt = new Set<string>();
   const rests: number[] = [];
   const lead = new LogShipper({
     copy: new ReplicaLog(log),
     start: 0,
     followers: ["a", "b"].map((node) => ({ node, isVoter: true })),
     ask: (node, request) => {
-      if (request.kind === "rebuild") anew.add(node);
+      if (request.kind === "rebuild") rebuilt.add(node);
       if (request.kind !== "records") return Promise.resolve({ kind: "stored", durable: 0 });
       const refused = { kind: "refused", code: "log_conflict", expected: 0, detail: "" } as const;
-      return Promise.resolve(anew.has(node) ? { kind: "stored", durable: 1 } : refused);
+      return Promise.resolve(rebuilt.has(node) ? { kind: "stored", durable: 1 } : refused);
     },
     later: (delayMs) => {
       rests.push(delayMs);
       return () => {};
     },
     isCompacted: false,
-    pace,
+    pace: throttle,
     onHighWatermark: () => {},
     onAnswer: () => {},
     onFenced: () => {},
   });
   lead.wake();
   for (let turn = 0; turn < 500; turn++) await null;
-  return { lead, anew, rests, pace };
+  return { lead, anew: rebuilt, rests, pace: throttle };
 }
 
 Deno.test("halted replicas are rebuilt, up to the concurrency limit [SH4]", async () => {
@@ -68,10 +68,10 @@ Deno.test("a failed read is retried while other followers are being shipped to",
   const disk = new SimulatedDisk();
   const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });
   const log = await store.openLog("streams", KEY);
-  const copy = new FailingLog(log);
+  const replica = new FailingLog(log);
   const waiting: (() => void)[] = [];
   const lead = new LogShipper({
-    copy,
+    copy: replica,
     start: 0,
     followers: ["silent", "prompt"].map((node) => ({ node, isVoter: true })),
     ask: (node, request) => {
@@ -98,7 +98,7 @@ Deno.test("a failed read is retried while other followers are being shipped to",
   assertEquals(lead.isInSync("prompt"), true);
   // The next record is not kept in memory.
   log.onAppend = null;
-  copy.fails = true;
+  replica.fails = true;
   await write();
   assertEquals(lead.isInSync("prompt"), false);
   for (const run of waiting.splice(0)) run();
@@ -115,8 +115,8 @@ Deno.test("the back-off of a rebuild starts at 5 s, whatever was retried before"
   const answers = [null, null, null, conflict, null, null];
   const delaysMs: number[] = [];
   const { promise, resolve } = Promise.withResolvers<void>();
-  const pace = new ReplicationThrottle(DEFAULT_REPLICATION_LIMITS);
-  const releaseSlot = pace.begin()!;
+  const throttle = new ReplicationThrottle(DEFAULT_REPLICATION_LIMITS);
+  const releaseSlot = throttle.begin()!;
   new LogShipper({
     copy: new ReplicaLog(log),
     start: 0,
@@ -128,7 +128,7 @@ Deno.test("the back-off of a rebuild starts at 5 s, whatever was retried before"
       return () => {};
     },
     isCompacted: false,
-    pace,
+    pace: throttle,
     onHighWatermark: () => {},
     onAnswer: () => {},
     onFenced: () => {},

@@ -65,7 +65,7 @@ Deno.test("recent records are bounded for each log and for all logs together", (
 
 Deno.test("a leader reads its log only for a follower that has fallen behind", async () => {
   const { store, log } = await openLog();
-  const pace = new ReplicationThrottle(DEFAULT_REPLICATION_LIMITS);
+  const throttle = new ReplicationThrottle(DEFAULT_REPLICATION_LIMITS);
   const retries: (() => void)[] = [];
   const down = new Set<string>();
   const shipper = new LogShipper({
@@ -78,7 +78,7 @@ Deno.test("a leader reads its log only for a follower that has fallen behind", a
       return () => {};
     },
     isCompacted: false,
-    pace,
+    pace: throttle,
     onHighWatermark: () => {},
     onAnswer: () => {},
     onFenced: () => {},
@@ -87,7 +87,7 @@ Deno.test("a leader reads its log only for a follower that has fallen behind", a
     for (; count > 0; count--) await log.append([{ payload: new Uint8Array(10) }]);
     shipper.wake();
     for (let turn = 0; turn < 500; turn++) await null;
-    return [shipper.mark, store.counters.readRecords, pace.recent.bytes];
+    return [shipper.mark, store.counters.readRecords, throttle.recent.bytes];
   }
 
   assertEquals(await write(3), [3, 0, 0]);
@@ -99,5 +99,5 @@ Deno.test("a leader reads its log only for a follower that has fallen behind", a
   assertEquals([await write(1), shipper.isInSync("b")], [[6, 2, 0], true]);
   await log.append([{ payload: new Uint8Array(10) }]);
   shipper.end();
-  assertEquals([pace.recent.bytes, log.onAppend], [0, null]);
+  assertEquals([throttle.recent.bytes, log.onAppend], [0, null]);
 });

@@ -26,8 +26,8 @@ Deno.test("a majority always holds everything below the high watermark", () => {
   const positions = fc.array(fc.nat(20), { minLength: 1, maxLength: 7 });
   fc.assert(fc.property(positions, fc.nat(3), fc.nat(20), (confirmed, silent, start) => {
     const voters = confirmed.length + silent;
-    const mark = highWatermark({ confirmed, voters, start });
-    const holders = confirmed.filter((position) => position >= mark).length;
-    assertEquals(mark === 0 || holders >= majorityOf(voters) && mark > start, true);
+    const watermark = highWatermark({ confirmed, voters, start });
+    const holders = confirmed.filter((position) => position >= watermark).length;
+    assertEquals(watermark === 0 || holders >= majorityOf(voters) && watermark > start, true);
   }));
 });

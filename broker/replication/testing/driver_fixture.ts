@@ -5,7 +5,7 @@ import { LogStore, SimulatedDisk } from "@felix/storage";
 import type { NewRecord, StagedAppend } from "@felix/storage";
 import { NO_CLIENTS, writeTo } from "../../../tests/support/clusters/bare_replicas.ts";
 import { assignedShard } from "../assigned_shard.ts";
-import type { AssignedCopies, AssignedShard } from "../assigned_shard.ts";
+import type { AssignedShard, ShardAssignment } from "../assigned_shard.ts";
 import { DEFAULT_REPLICATION_LIMITS, ReplicationThrottle } from "../replication_throttle.ts";
 import { ReplicationDriver } from "../driver.ts";
 import type { Clocks } from "../environment.ts";
@@ -29,7 +29,7 @@ export interface TestDriver {
   readonly driver: ReplicationDriver;
   readonly disk: SimulatedDisk;
   readonly store: LogStore;
-  readonly pace: ReplicationThrottle;
+  readonly throttle: ReplicationThrottle;
   /** What was done to the log: `open`, `close`, `set aside`. */
   readonly done: string[];
   /** Codes of its warnings and errors. */
@@ -72,12 +72,12 @@ export class TestDrivers {
         return call(kind, key) as never;
       };
     }
-    const pace = new ReplicationThrottle(DEFAULT_REPLICATION_LIMITS);
+    const throttle = new ReplicationThrottle(DEFAULT_REPLICATION_LIMITS);
     const driver = new ReplicationDriver({
       self,
       storeId: `disk of ${self}`,
       store,
-      pace,
+      pace: throttle,
       server: NO_CLIENTS,
       ...this.clocks && { clocks: this.clocks, usesReadLeases: true },
       log: { info: () => {}, warn: note, error: note },
@@ -94,7 +94,7 @@ export class TestDrivers {
       },
     });
     const started: TestDriver = {
-      ...{ driver, disk, store, pace, done, logged },
+      ...{ driver, disk, store, throttle, done, logged },
       get leader() {
         return driver.replicaOf(SHARD)?.leader ?? null;
       },
@@ -128,7 +128,7 @@ export class TestDrivers {
   }
 
   /** Gives every broker the assignment, and waits until it is applied. */
-  async assign(assignment: Partial<AssignedCopies>, shard = SHARD): Promise<void> {
+  async assign(assignment: Partial<ShardAssignment>, shard = SHARD): Promise<void> {
     const assigned = assignedShard(shard, assignmentOf(assignment), this.isQuorum);
     for (const broker of this.#drivers.values()) void broker.assign(assigned);
     await settled();
@@ -142,7 +142,7 @@ export class TestDrivers {
 }
 
 /** An assignment with leader `a` and followers `b` and `c`, overridden by `changes`. */
-export function assignmentOf(changes: Partial<AssignedCopies>): AssignedCopies {
+export function assignmentOf(changes: Partial<ShardAssignment>): ShardAssignment {
   const stores = { a: "disk of a", b: "disk of b", c: "disk of c" };
   const set = { generation: 1, leader: "a", replicas: ["b", "c"], state: "active" };
   return { ...set, stores, ...changes };

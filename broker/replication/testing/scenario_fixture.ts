@@ -12,14 +12,14 @@ const decoder = new TextDecoder();
 
 /** Replicas by name. */
 export class Scenario {
-  readonly #copies = new Map<string, ReplicaLog>();
+  readonly #replicas = new Map<string, ReplicaLog>();
 
   /** Executes one line of a scenario and returns its output. */
   async play(line: string): Promise<string[]> {
     const [name, word, ...rest] = line.split(/\s+/) as [string, string, ...string[]];
     switch (word) {
       case "=":
-        this.#copies.set(name, new ReplicaLog(await logOf(rest)));
+        this.#replicas.set(name, new ReplicaLog(await logOf(rest)));
         return [];
       case "commit":
         await this.#log(name).generations.advance(Number(rest[0]));
@@ -43,7 +43,7 @@ export class Scenario {
   }
 
   #log(name: string): SegmentLog {
-    return this.#copies.get(name)!.log;
+    return this.#replicas.get(name)!.log;
   }
 
   async #ask(sender: Leadership, kind: string, to: string, at: number): Promise<LogAnswer> {
@@ -51,16 +51,16 @@ export class Scenario {
       if (kind === "fence") return { kind };
       if (kind === "fetch") return { kind, from: at, maxBytes: 1000 };
       if (kind === "bootstrap" || kind === "rebuild") return { kind, base: at };
-      const batch = await this.#copies.get(sender.node)!.read(at, 1000, { isWhole: true });
+      const batch = await this.#replicas.get(sender.node)!.read(at, 1000, { isWhole: true });
       return { kind: "records", batch };
     };
-    return await this.#copies.get(to)!.answer(sender, await request());
+    return await this.#replicas.get(to)!.answer(sender, await request());
   }
 
   async #lead(self: Leadership, voters: readonly string[]): Promise<string[]> {
     const ask = (node: string, request: LogRequest): Promise<LogAnswer | null> =>
-      this.#copies.get(node)?.answer(self, request) ?? Promise.resolve(null);
-    const taken = await takeLead(this.#copies.get(self.node)!, self, voters, ask);
+      this.#replicas.get(node)?.answer(self, request) ?? Promise.resolve(null);
+    const taken = await takeLead(this.#replicas.get(self.node)!, self, voters, ask);
     const detail = taken.kind === "leads"
       ? ` from ${taken.start} on`
       : taken.kind === "failed"

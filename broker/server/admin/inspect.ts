@@ -79,13 +79,13 @@ function viewOf(context: BrokerContext, named: NamedShard, listed: Listed): Shar
   const { cluster } = context;
   const { shards, ends, failure } = listed;
   const known = { node_id: cluster?.nodeId ?? "", shards, replicas: [], ...ends };
-  const told = cluster?.inspect?.(named) ?? {};
+  const view = cluster?.inspect?.(named) ?? {};
   // A reason from the cluster takes precedence, because it explains the catalog's state.
-  if (told.reason !== undefined || cluster?.serves(named) === false) {
+  if (view.reason !== undefined || cluster?.serves(named) === false) {
     const elsewhere = { role: "none", phase: "unassigned", reason: "not_assigned_here" };
-    return { ...known, ...elsewhere, ...told, serving: false };
+    return { ...known, ...elsewhere, ...view, serving: false };
   }
-  const led = { ...known, ...told, role: "leader" };
+  const led = { ...known, ...view, role: "leader" };
   if (ends !== null && failure === null) return { ...led, phase: "active", serving: true };
   const detail = failure?.message ?? notServed(context, named).message;
   return { ...led, phase: "failed", serving: false, reason: "failed", detail };

@@ -37,8 +37,8 @@ export async function watchCache(
   request: CacheWatchMessage,
   outbox: Outbox,
 ): Promise<void> {
-  const room = connection.makeRoom(client);
-  if (room !== null) await room;
+  const ready = connection.awaitCapacity(client);
+  if (ready !== null) await ready;
   const wanted = find(context, client, request);
   if ("code" in wanted) return refuse(context, client, outbox, wanted);
   const identity = request.log_id === undefined

@@ -18,7 +18,7 @@ const refused = (code: ForwardRefusal, detail = ""): ForwardAnswer => ({
 const toC: ForwardAnswer = { kind: "not_leader", leader: C };
 
 /** Summarizes a step as a short string. */
-function said(step: ForwardStep): string {
+function describe(step: ForwardStep): string {
   switch (step.kind) {
     case "done":
       return "done";
@@ -36,7 +36,7 @@ function said(step: ForwardStep): string {
 }
 
 const after = (answer: ForwardAnswer, attempts = 1, isRead = false, leftMs = LEFT_MS): string =>
-  said(stepAfter(answer, Array(attempts).fill(B), isRead, leftMs));
+  describe(stepAfter(answer, Array(attempts).fill(B), isRead, leftMs));
 
 Deno.test("forward: a request that had no effect gets three attempts, with backoff", () => {
   const passing = [refused("stale_route"), refused("unavailable"), refused("overload")];
@@ -86,13 +86,13 @@ Deno.test("forward: an unanswered read is retried, but an unanswered write is no
 });
 
 Deno.test("forward: a redirect is followed at once, but never in a circle", () => {
-  assertEquals(said(stepAfter(toC, [B], false, LEFT_MS)), "ask c");
+  assertEquals(describe(stepAfter(toC, [B], false, LEFT_MS)), "ask c");
   const toB: ForwardAnswer = { kind: "not_leader", leader: B };
   const lost = "refused: shard_unavailable/stale retry";
-  assertEquals(said(stepAfter(toB, [B, C], false, LEFT_MS)), lost);
+  assertEquals(describe(stepAfter(toB, [B, C], false, LEFT_MS)), lost);
   const later: ForwardAnswer = { kind: "not_leader", leader: { ...B, generation: 3 } };
-  assertEquals(said(stepAfter(later, [B, C], false, LEFT_MS)), "ask b", "it leads again");
-  assertEquals(said(stepAfter(later, [C, B, C], false, LEFT_MS)).split(":")[0], "exhausted");
+  assertEquals(describe(stepAfter(later, [B, C], false, LEFT_MS)), "ask b", "it leads again");
+  assertEquals(describe(stepAfter(later, [C, B, C], false, LEFT_MS)).split(":")[0], "exhausted");
 });
 
 Deno.test("a client whose forwarded token has expired is redirected to the leader", () => {

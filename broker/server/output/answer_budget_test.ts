@@ -40,7 +40,7 @@ Deno.test("pending response bytes are counted across a connection's streams", as
   assertEquals(budget.owedBytes, 1200);
   assert(budget.full);
   let hasCapacity = false;
-  const room = budget.room().then(() => hasCapacity = true);
+  const ready = budget.room().then(() => hasCapacity = true);
   // Bytes added during a write are counted at the next flush.
   outboxes[0]!.writer.bytes(new Uint8Array(100));
   outboxes[0]!.flush();
@@ -48,7 +48,7 @@ Deno.test("pending response bytes are counted across a connection's streams", as
   await settle();
   assertEquals(hasCapacity, false);
   streams[0]!.taken[0]!();
-  await room;
+  await ready;
   assertEquals(budget.owedBytes, 700);
   streams[1]!.broken[0]!(new Error("gone"));
   await settle();

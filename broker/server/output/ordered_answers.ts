@@ -45,7 +45,7 @@ export class OrderedAnswers {
   }
 
   /** Resolves when another request may be read. */
-  async room(): Promise<void> {
+  async capacity(): Promise<void> {
     while (this.full) await this.#change();
   }
 

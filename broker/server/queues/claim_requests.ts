@@ -27,7 +27,7 @@ const MAX_CONSUMER_BYTES = 128;
 
 /** Answers `group_poll`. */
 export async function poll(request: GroupPollMessage, call: JournalCall): Reply {
-  const { context, client, shard, groups, connection, hurry, gone } = call;
+  const { context, client, shard, groups, connection, stopWaiting, gone } = call;
   const { consumer, request_id } = request;
   if (consumer !== undefined && !isConsumerName(consumer)) {
     const message = `a consumer name must have 1 to ${MAX_CONSUMER_BYTES} bytes`;
@@ -47,7 +47,7 @@ export async function poll(request: GroupPollMessage, call: JournalCall): Reply 
     reclaim: request.reclaim,
     maxAttempts: request.max_attempts,
     worker,
-    hurry,
+    hurry: stopWaiting,
     gone,
   });
   context.metrics.groups.polls[records.length > 0 ? "records" : "empty"]++;

@@ -65,7 +65,7 @@ export class GroupRequests {
   readonly #outbox: Outbox;
   readonly #answers: OrderedAnswers;
   #last: Target | null = null;
-  readonly #hurry = new AbortController();
+  readonly #stopWaiting = new AbortController();
   readonly #gone = new AbortController();
 
   constructor(
@@ -83,14 +83,14 @@ export class GroupRequests {
   }
 
   /** Completes the client's long polls immediately. Called when it will send no more requests. */
-  hurry(): void {
-    this.#hurry.abort();
+  abortWaits(): void {
+    this.#stopWaiting.abort();
   }
 
   /** Stops claiming records for the client. Called when it will read no more responses. */
   abandon(): void {
     this.#gone.abort();
-    this.#hurry.abort();
+    this.#stopWaiting.abort();
   }
 
   /** Lists a stream's groups. Returns whether the stream stays open. */
@@ -241,7 +241,7 @@ export class GroupRequests {
       shard,
       groups: await this.#context.catalog.groups!.of(shard),
       connection: this.#connection.number,
-      hurry: this.#hurry.signal,
+      stopWaiting: this.#stopWaiting.signal,
       gone: this.#gone.signal,
     };
     const quota = this.#context.quotas?.of(this.#client.grants);

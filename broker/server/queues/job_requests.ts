@@ -88,14 +88,14 @@ export async function drain(request: wire.QueueDrainMessage, call: JournalCall):
 /** Answers `deno.job_get`. */
 export async function get(request: wire.JobGetMessage, call: JournalCall): Reply {
   const { wait_ms, with_steps = false, progress_version: seen, request_id } = request;
-  const { groups, groups: { queries, jobs: { steps } }, hurry } = call;
+  const { groups, groups: { queries, jobs: { steps } }, stopWaiting } = call;
   const [group, reference] = [groups.group(request.group), referenceOf(request)];
   const versionOf = (offset: number): bigint =>
     BigInt(steps.progressVersion(group.stepOwner, offset));
   const hasChanged = seen === undefined ? undefined : (at: number) => versionOf(at) !== seen;
   const job = wait_ms === undefined
     ? await queries.get(group, reference)
-    : await queries.wait(group, reference, wait_ms, hurry, hasChanged);
+    : await queries.wait(group, reference, wait_ms, stopWaiting, hasChanged);
   const entry = job && entryOf(job);
   if (job?.offset !== undefined && (wait_ms === undefined || with_steps || seen !== undefined)) {
     const progress_version = versionOf(job.offset);

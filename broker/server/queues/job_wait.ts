@@ -28,12 +28,12 @@ export async function waitForJobs(request: JobWaitMessage, call: JournalCall): R
   const first = new AbortController();
   // Pass an abort reason; otherwise each call would create a `DOMException`.
   const stop = (): void => first.abort(null);
-  if (call.hurry.aborted) stop();
-  call.hurry.addEventListener("abort", stop);
-  const each = { ...call, hurry: first.signal };
+  if (call.stopWaiting.aborted) stop();
+  call.stopWaiting.addEventListener("abort", stop);
+  const each = { ...call, stopWaiting: first.signal };
   const pages = await Promise.all(
     references.map((job) => get({ ...fields, ...job, type: "deno.job_get" }, each).finally(stop)),
-  ).finally(() => call.hurry.removeEventListener("abort", stop));
+  ).finally(() => call.stopWaiting.removeEventListener("abort", stop));
 
   const [ended, jobs, unknown]: [number[], JobEntry[], number[]] = [[], [], []];
   let bytes = 0;

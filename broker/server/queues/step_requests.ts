@@ -66,8 +66,8 @@ export async function hold(request: wire.JobHoldMessage, { groups }: JournalCall
 /** Answers `deno.queue_events`. */
 export async function events(request: wire.QueueEventsMessage, call: JournalCall): Reply {
   const { group: name, after, wait_ms, request_id } = request;
-  const { groups, shard, hurry } = call;
-  const page = await groups.queries.changes(name, groups.group(name), after, wait_ms, hurry);
+  const { groups, shard, stopWaiting } = call;
+  const page = await groups.queries.changes(name, groups.group(name), after, wait_ms, stopWaiting);
   await shard.log!.confirm();
   return {
     type: "deno.queue_event_page",

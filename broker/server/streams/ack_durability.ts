@@ -11,8 +11,8 @@ export function ackDurability(
   { tenant, namespace, stream: name, shards, durable }: StreamDefinition,
 ): AckDurability {
   const isCounted = (_: unknown, shard: number): boolean => {
-    const copies = cluster?.replicasOf?.({ kind: "stream", tenant, namespace, name, shard });
-    return copies?.set.isQuorum === true && copies.set.followers.length > 0;
+    const replicas = cluster?.replicasOf?.({ kind: "stream", tenant, namespace, name, shard });
+    return replicas?.set.isQuorum === true && replicas.set.followers.length > 0;
   };
   const isQuorum = durable && Array.from({ length: shards }, isCounted).every((each) => each);
   return {

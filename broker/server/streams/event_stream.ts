@@ -106,7 +106,7 @@ export class EventStream implements Deliverer, Feed {
   /**
    * The subscriber's queue, the next offset to write, and the time at which the subscription began.
    */
-  get standing(): { subscriber: Subscriber; next: number; sinceMs: number } {
+  get status(): { subscriber: Subscriber; next: number; sinceMs: number } {
     return { subscriber: this.#subscriber, next: this.#next, sinceMs: this.#sinceMs };
   }
 

@@ -80,7 +80,7 @@ export class PublishOnlySession {
     if (flags === 0) this.#message(publisher, payload);
     else if ((flags & ~served) !== 0) this.#ended = true;
     else if (publisher.frame(flags, payload) === "end") this.#ended = true;
-    return publisher.full ? publisher.room() : null;
+    return publisher.full ? publisher.capacity() : null;
   }
 
   #message(publisher: Publisher, payload: Uint8Array): void {

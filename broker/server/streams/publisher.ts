@@ -120,7 +120,7 @@ export class Publisher {
   }
 
   /** Resolves when `full` has become false. */
-  room(): Promise<void> {
+  capacity(): Promise<void> {
     if (!this.full) return Promise.resolve();
     return new Promise((resolve) => {
       this.#capacityWaiter = resolve;

@@ -52,8 +52,8 @@ export async function subscribe(
   request: SubscribeMessage,
   outbox: Outbox,
 ): Promise<void> {
-  const room = connection.makeRoom(client);
-  if (room !== null) await room;
+  const ready = connection.awaitCapacity(client);
+  if (ready !== null) await ready;
   const shard = shardFor(context, client, request);
   if ("code" in shard) return refuse(context, client, outbox, shard);
   const identity = request.log_id === undefined ? undefined : LogIdentity.of(shard);

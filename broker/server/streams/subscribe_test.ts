@@ -53,7 +53,7 @@ async function serve(
   const subscriptions = new Map<bigint, Feed>();
   const connection = {
     subscriptions,
-    makeRoom: () => null,
+    awaitCapacity: () => null,
     reserveSubscription: () => null,
     releaseSubscription: () => {},
     openEventStream: () => Promise.resolve(sendStream()),

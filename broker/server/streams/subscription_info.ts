@@ -13,7 +13,7 @@ export function* subscriptionsOf(
   for (const { subscriptions, number, remoteAddress } of connections) {
     for (const [subscription_id, events] of subscriptions) {
       if (!(events instanceof EventStream)) continue;
-      const { subscriber, next, sinceMs } = events.standing;
+      const { subscriber, next, sinceMs } = events.status;
       const { tenant, namespace, stream } = subscriber.shard.stream.definition;
       yield {
         tenant_id: tenant,

@@ -44,9 +44,12 @@ export async function answerWrite(request: WriteRequest, call: LogCall): Reply {
   const { payloads, condition } = write;
   if (condition.kind === "trim") {
     const opening = context.catalog.groups?.existing(shard);
-    const kept = (opening instanceof Promise ? await opening : opening)?.oldestRetained ?? Infinity;
-    const message = `a trim would remove the unfinished or dead job at offset ${kept}`;
-    if (condition.before > kept) return { code: "invalid_request", message, reason: "has_jobs" };
+    const oldestRetained = (opening instanceof Promise ? await opening : opening)?.oldestRetained ??
+      Infinity;
+    const message = `a trim would remove the unfinished or dead job at offset ${oldestRetained}`;
+    if (condition.before > oldestRetained) {
+      return { code: "invalid_request", message, reason: "has_jobs" };
+    }
   }
   const publisher = publisherOn(context, shard, client.principal);
   const records = jsonBatchOf(payloads, request.type === "publish_if" ? request.blocks : undefined);

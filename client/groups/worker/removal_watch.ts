@@ -11,7 +11,7 @@ import type { Offset } from "../../types.ts";
 import type { HeldClaim } from "../claim_types.ts";
 
 /** Interval between checks of whether a new group has a position yet. */
-const LOOK_MS = 1000;
+const POLL_MS = 1000;
 
 /** A group's position, as reported by a broker. */
 export interface ReportedPosition {
@@ -63,7 +63,7 @@ export class RemovalWatch {
     for (const { offset } of claims) if (offset > seen.newest) seen.newest = offset;
     if (seen.position === null) this.#lookLater(shard, seen);
     else if (claims.some((claim) => isBehind(claim, seen.position!, newest))) {
-      await this.#look(shard, seen, claims);
+      await this.#check(shard, seen, claims);
     }
     return claims;
   }
@@ -71,19 +71,19 @@ export class RemovalWatch {
   /** Checks in the background whether the group has a position yet. */
   #lookLater(shard: number, seen: SeenShard): void {
     const nowMs = monotonicMs();
-    if (seen.newest < 0n || nowMs - seen.lookedMs < LOOK_MS) return;
+    if (seen.newest < 0n || nowMs - seen.lookedMs < POLL_MS) return;
     seen.lookedMs = nowMs;
-    this.#positionOf(shard).then((told) => {
-      if (seen.position === null) Object.assign(seen, told);
+    this.#positionOf(shard).then((reported) => {
+      if (seen.position === null) Object.assign(seen, reported);
     }, () => undefined);
   }
 
-  async #look(shard: number, seen: SeenShard, claims: readonly HeldClaim[]): Promise<void> {
+  async #check(shard: number, seen: SeenShard, claims: readonly HeldClaim[]): Promise<void> {
     try {
-      const told = await this.#positionOf(shard);
-      if (told.position === null && told.broker === seen.broker) throw this.#removed(shard);
-      Object.assign(seen, told);
-      seen.newest = claims.reduce((most, { offset }) => offset > most ? offset : most, -1n);
+      const reported = await this.#positionOf(shard);
+      if (reported.position === null && reported.broker === seen.broker) throw this.#removed(shard);
+      Object.assign(seen, reported);
+      seen.newest = claims.reduce((newest, { offset }) => offset > newest ? offset : newest, -1n);
     } catch (error) {
       // Without the permission or broker support for the check, keep consuming.
       const isRefused = error instanceof AuthError && !error.retryable;

@@ -8,8 +8,8 @@ import type { ReportedPosition } from "./removal_watch.ts";
 
 /** A watch to which `b1` has reported position 3; further checks return `later`. */
 async function watching(later: ReportedPosition): Promise<() => Promise<number>> {
-  let told: ReportedPosition = { position: 3n, broker: "b1" };
-  const watch = new RemovalWatch("ns/orders/g", () => Promise.resolve(told));
+  let reported: ReportedPosition = { position: 3n, broker: "b1" };
+  const watch = new RemovalWatch("ns/orders/g", () => Promise.resolve(reported));
   const polled = async (...offsets: bigint[]): Promise<number> => {
     const claims = offsets.map((offset) => ({
       offset,
@@ -19,7 +19,7 @@ async function watching(later: ReportedPosition): Promise<() => Promise<number>>
     return (await watch.poll(0, () => Promise.resolve(claims as unknown as HeldClaim[]))).length;
   };
   await polled(0n, 1n, 2n);
-  told = later;
+  reported = later;
   return () => polled(0n, 1n);
 }
 

@@ -292,7 +292,7 @@ export class ClaimWorker implements GroupWorker {
     } catch (error) {
       this.#counts.failed++;
       job.failure = describeError(error);
-      verdict = await this.#judge(error, claim);
+      verdict = await this.#classify(error, claim);
     }
     if (claim.settled || (job.isRefused && !job.isFenced)) return null;
     if (job.isAborted) {
@@ -302,7 +302,7 @@ export class ClaimWorker implements GroupWorker {
     return settlementOf(verdict, retry, claim.attempts, this.#source.random());
   }
 
-  async #judge(error: unknown, claim: Claim): Promise<Verdict> {
+  async #classify(error: unknown, claim: Claim): Promise<Verdict> {
     const otherwise = verdictOfFailure(this.#settings.retry, claim.attempts);
     try {
       const result = await this.#onError?.(error, claim);

@@ -29,16 +29,16 @@ networkTest("a worker drains the backlog, then waits for more records", async ()
   await using client = await connectTo(broker);
   const seen: string[] = [];
   let running = 0;
-  let most = 0;
+  let maxActive = 0;
   const worker = client.group("orders", "g").consume(async (claim) => {
-    most = Math.max(most, ++running);
+    maxActive = Math.max(maxActive, ++running);
     await Promise.resolve();
     seen.push(claim.text());
     running--;
   }, { concurrency: 3 });
   await until(() => group.committed === 200);
   assertEquals(seen, numbers(200));
-  assert(most <= 3);
+  assert(maxActive <= 3);
   await client.stream("orders").publish("late");
   await until(() => seen.includes("late"));
   await worker.stop();
@@ -66,7 +66,7 @@ networkTest("a failing record is retried after a delay, then dead-lettered", asy
   await using _broker = broker;
   await using client = await connectTo(broker);
   const attempts: number[] = [];
-  const told: unknown[] = [];
+  const reported: unknown[] = [];
   const failure = new Error("cannot");
   await using worker = client.group("orders", "g").consume((claim) => {
     if (claim.text() === "good") return;
@@ -77,10 +77,10 @@ networkTest("a failing record is retried after a delay, then dead-lettered", asy
     throw failure;
   }, {
     retry: { baseMs: 5, maxMs: 10, maxAttempts: 3 },
-    onError: (error) => void told.push(error),
+    onError: (error) => void reported.push(error),
   });
   await until(() => group.committed === 3);
-  assertEquals([attempts, told], [[1, 2, 3], [failure, failure, failure]]);
+  assertEquals([attempts, reported], [[1, 2, 3], [failure, failure, failure]]);
   assertEquals([...group.dead].sort(), [0, 2]);
   await until(() => worker.stats().deadLettered === 2n);
   const { failed, nacked, handled } = worker.stats();
@@ -114,7 +114,7 @@ networkTest("claims are extended in time if the broker's default is short", asyn
   await using _worker = client.group("orders", "g").consume(() => released, options);
   // The running record and the prefetched one.
   const isHeld = (offset: number): boolean =>
-    (group.standing.get(offset)?.untilMs ?? 0) > performance.now() + 10_000;
+    (group.states.get(offset)?.untilMs ?? 0) > performance.now() + 10_000;
   await until(() => isHeld(0) && isHeld(1));
   assertEquals([...group.attempts.values()], [1, 1]);
   release();

@@ -124,16 +124,16 @@ export class WorkerPlan {
       due++;
       if (plan.busy) busy++;
     }
-    const room = this.#concurrency + prefetch - held;
+    const capacity = this.#concurrency + prefetch - held;
     // Polling after every record would cost a round trip each, so let free capacity accumulate
     // while the handlers still have work.
     const mayGather = held - Math.max(this.running, this.#concurrency) > prefetch / 2;
-    if (due === 0 || room <= 0 || mayGather) return NO_POLLS;
+    if (due === 0 || capacity <= 0 || mayGather) return NO_POLLS;
     const orders: PollOrder[] = [];
     for (const [shard, plan] of this.#shards) {
       if (plan.asked > 0 || nowMs < plan.dueMs) continue;
       // An idle shard's poll is usually empty, so it reserves no capacity.
-      const share = plan.busy ? (room - promised) / busy-- : room / size;
+      const share = plan.busy ? (capacity - promised) / busy-- : capacity / size;
       if (share <= 0) continue;
       const maxRecords = plan.asked = Math.min(MAX_POLL_RECORDS, Math.ceil(share));
       const free = Math.max(0, this.#concurrency - held - (plan.busy ? promised : 0));

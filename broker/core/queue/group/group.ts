@@ -595,11 +595,11 @@ export class Group {
     }
   }
 
-  async #wait(waitMs: number, hurry: AbortSignal): Promise<boolean> {
+  async #wait(waitMs: number, stopWaiting: AbortSignal): Promise<boolean> {
     const { waiting } = this.#on;
     waiting.add(this);
     try {
-      return await this.#waiting.wait(waitMs, hurry);
+      return await this.#waiting.wait(waitMs, stopWaiting);
     } finally {
       if (this.#waiting.size === 0) waiting.delete(this);
     }

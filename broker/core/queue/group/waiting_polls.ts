@@ -36,25 +36,25 @@ export class WaitingPolls {
     return this.#wakes.size;
   }
 
-  /** Waits for work. Resolves to `false` if the wait timed out or `hurry` fired. */
-  async wait(waitMs: number, hurry: AbortSignal): Promise<boolean> {
-    if (hurry.aborted) return false;
+  /** Waits for work. Resolves to `false` if the wait timed out or `stopWaiting` fired. */
+  async wait(waitMs: number, stopWaiting: AbortSignal): Promise<boolean> {
+    if (stopWaiting.aborted) return false;
     if (this.#awaited.hasWork()) return true;
     const { promise, resolve } = Promise.withResolvers<boolean>();
     const stop = (): void => resolve(false);
     const cancel = this.#environment.after(waitMs, stop);
-    hurry.addEventListener("abort", stop);
+    stopWaiting.addEventListener("abort", stop);
     this.#wakes.add(resolve);
     this.#armLapse();
     const isWork = await promise;
     cancel();
-    hurry.removeEventListener("abort", stop);
+    stopWaiting.removeEventListener("abort", stop);
     this.#wakes.delete(resolve);
     if (this.#wakes.size === 0) {
       this.#disarm();
       this.#armLapse();
     }
-    if (!isWork || !hurry.aborted) return isWork;
+    if (!isWork || !stopWaiting.aborted) return isWork;
     this.changed();
     return false;
   }

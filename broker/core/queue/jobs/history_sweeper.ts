@@ -120,7 +120,7 @@ export class HistorySweeper {
     const all = (await history.read(run)).flat();
     const horizonMs = this.#horizonMs(parseOwner(owner).group);
     const errors = new Map<number, number>();
-    const isKept = ({ kind, offset, endedMs }: JobEvent): boolean => {
+    const isRetained = ({ kind, offset, endedMs }: JobEvent): boolean => {
       if (offset >= tail) return false;
       if (kind !== EventKind.failed) {
         return endedMs > horizonMs || journal.jobs.children.has(offset);
@@ -129,7 +129,7 @@ export class HistorySweeper {
       if (errors.get(offset)! > MAX_ERRORS) return false;
       return endedMs > horizonMs || this.#keepsErrors(owner, offset);
     };
-    const events = all.toReversed().filter(isKept).reverse();
+    const events = all.toReversed().filter(isRetained).reverse();
     const isUnchanged = run.length === 1 && events.length === all.length;
     const { key, from } = run.at(-1)!;
     if (!isUnchanged) {

@@ -50,7 +50,7 @@ export interface ListPage<Item> {
 export const PAGE = { items: 100, bytes: 1024 * 1024 } as const;
 
 /** Maximum number of offsets examined for one page. */
-const MAX_LOOKS = 1024;
+const MAX_EXAMINED = 1024;
 const FINAL = ["dead", "finished"];
 
 /** A job's location. A job that is not in the stream is identified by id and request. */
@@ -90,13 +90,13 @@ export class JobQueries {
 
   /**
    * The status of a job once it has finished, `hasChanged` is true for its offset, `waitMs` have
-   * passed or `hurry` fires.
+   * passed or `stopWaiting` fires.
    */
   async wait(
     group: Group,
     job: JobReference,
     waitMs: number,
-    hurry: AbortSignal,
+    stopWaiting: AbortSignal,
     hasChanged?: (offset: number) => boolean,
   ): Promise<JobView | null> {
     const { watchers, environment: { nowMs, settings } } = this.#on;
@@ -109,14 +109,14 @@ export class JobQueries {
         if (!mayWait || FINAL.includes(group.jobs.stateOf(offset)) || hasChanged?.(offset)) {
           return { ...await group.jobs.statusOf(offset), offset };
         }
-        mayWait = await watchers.wait(offset, endMs - nowMs(), hurry);
+        mayWait = await watchers.wait(offset, endMs - nowMs(), stopWaiting);
         continue;
       }
       const { place: state, id, request } = found;
       if (!mayWait || state === "cancelled") return { state, request };
       // The timer may have fired during the lookup.
       if (!this.#ledger.hasTimer(PREFIX.id + id)) continue;
-      mayWait = await watchers.wait(PREFIX.id + id, endMs - nowMs(), hurry);
+      mayWait = await watchers.wait(PREFIX.id + id, endMs - nowMs(), stopWaiting);
     }
   }
 
@@ -135,10 +135,11 @@ export class JobQueries {
     if (state === "delayed") return await this.#listDelayed({ dueMs: from, version }, isDescending);
     const items: JobView[] = [];
     let bytes = 0;
-    const offsets = group.jobs.candidates(state, from, isDescending).take(MAX_LOOKS + 1).toArray();
+    const offsets = group.jobs.candidates(state, from, isDescending).take(MAX_EXAMINED + 1)
+      .toArray();
     for (const [index, offset] of offsets.entries()) {
       const isFull = items.length === PAGE.items || bytes >= PAGE.bytes;
-      if (isFull || index === MAX_LOOKS) return { items, next: `${offset}` };
+      if (isFull || index === MAX_EXAMINED) return { items, next: `${offset}` };
       const job = await this.#inStream(group, offset, state);
       if (job === null) continue;
       items.push(job);
@@ -154,10 +155,15 @@ export class JobQueries {
     group: Group,
     after: string | undefined,
     waitMs: number,
-    hurry: AbortSignal,
+    stopWaiting: AbortSignal,
   ): Promise<Omit<ChangePage, "changes"> & { changes: (JobChange & { id?: string })[] }> {
     const { changes: recent, pages, environment: { settings } } = this.#on;
-    const page = await recent.read(after, MAX_LOOKS, Math.min(waitMs, settings.maxWaitMs), hurry);
+    const page = await recent.read(
+      after,
+      MAX_EXAMINED,
+      Math.min(waitMs, settings.maxWaitMs),
+      stopWaiting,
+    );
     await group.committed();
     const changes: (JobChange & { id?: string })[] = [];
     for (const change of page.changes) {

@@ -87,7 +87,7 @@ export class JobChanges {
     after: string | undefined,
     max: number,
     waitMs: number,
-    hurry: AbortSignal,
+    stopWaiting: AbortSignal,
   ): Promise<ChangePage> {
     const { nowMs, wallMs } = this.#environment;
     const recording = this.#recording ??= {
@@ -102,7 +102,7 @@ export class JobChanges {
     const isKnown = id === recording.id && /^\d+$/.test(digits!) && +digits! <= recording.end;
     const wanted = isKnown ? Number(digits) : recording.end;
     if (isKnown && wanted === recording.end) {
-      await this.#watchers.wait(WATCHED, Math.min(waitMs, IDLE_MS / 2), hurry);
+      await this.#watchers.wait(WATCHED, Math.min(waitMs, IDLE_MS / 2), stopWaiting);
     }
     const from = Math.max(wanted, recording.end - CAPACITY);
     const length = Math.min(max, recording.end - from);

@@ -11,18 +11,18 @@ export class Watchers {
     this.#after = after;
   }
 
-  /** Resolves to true at `notify`; to false after `waitMs`, at `hurry` or at `end`. */
-  async wait(job: string | number, waitMs: number, hurry: AbortSignal): Promise<boolean> {
-    if (hurry.aborted || waitMs <= 0) return false;
+  /** Resolves to true at `notify`; to false after `waitMs`, at `stopWaiting` or at `end`. */
+  async wait(job: string | number, waitMs: number, stopWaiting: AbortSignal): Promise<boolean> {
+    if (stopWaiting.aborted || waitMs <= 0) return false;
     const { promise, resolve } = Promise.withResolvers<boolean>();
     const stop = (): void => resolve(false);
     const cancel = this.#after(waitMs, stop);
     const wakes = this.#wakes.get(job) ?? new Set();
     this.#wakes.set(job, wakes.add(resolve));
-    hurry.addEventListener("abort", stop);
+    stopWaiting.addEventListener("abort", stop);
     const isChanged = await promise;
     cancel();
-    hurry.removeEventListener("abort", stop);
+    stopWaiting.removeEventListener("abort", stop);
     wakes.delete(resolve);
     if (wakes.size === 0) this.#wakes.delete(job);
     return isChanged;

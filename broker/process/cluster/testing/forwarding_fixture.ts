@@ -62,7 +62,7 @@ interface LinkedOptions {
   /** Runs the brokers without storage. */
   readonly memory?: boolean;
   /** Replicates both shards on every broker, with this consistency level. */
-  readonly copies?: "Leader" | "Quorum";
+  readonly consistency?: "Leader" | "Quorum";
   readonly env?: Readonly<Record<string, string>>;
 }
 
@@ -96,11 +96,11 @@ async function startLinked(node: string, options: LinkedOptions) {
     ? null
     : await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });
   const map = new ClusterMap({ node_id: node, addr: `${node}:1` }, node);
-  const parts = makeParts(settings, store, map, silentLog, (shard) => !!map.copies?.has(shard));
+  const parts = makeParts(settings, store, map, silentLog, (shard) => !!map.replicas?.has(shard));
   const link = await PeerLink.open({
     settings,
     identity,
-    storage: options.copies && store ? { store, storeId: node, retention: {} } : null,
+    storage: options.consistency && store ? { store, storeId: node, retention: {} } : null,
     map,
     catalog: parts.catalog,
     expiryTimeoutMs: () => 15_000,
@@ -158,10 +158,10 @@ export class LinkedBrokers implements AsyncDisposable {
   }
 
   /** Sets, for each broker, who it believes leads both shards: `b` (generation 1) or `b 2`. */
-  async tell(leaders: Readonly<Record<string, string>>): Promise<void> {
-    const { copies } = this.#options;
-    const consistency = copies ?? "Leader";
-    const holders = copies ? this.#brokers.map(({ node }) => node) : [];
+  async assignLeaders(leaders: Readonly<Record<string, string>>): Promise<void> {
+    const replicated = this.#options.consistency;
+    const consistency = replicated ?? "Leader";
+    const holders = replicated ? this.#brokers.map(({ node }) => node) : [];
     const stores = Object.fromEntries(this.#brokers.map(({ node }) => [node, node]));
     for (const { node, map, store, catalog, link } of this.#brokers) {
       const [leader, generation = "1"] = leaders[node]!.split(" ");

@@ -47,7 +47,7 @@ export interface Broker {
   readonly store: LogStore;
   readonly map: ClusterMap;
   readonly catalog: ListedCatalog;
-  readonly copies: Replication["driver"];
+  readonly replicas: Replication["driver"];
   readonly readings: Replication["readings"];
   readonly disk: SimulatedDisk;
 }
@@ -68,9 +68,9 @@ export class Brokers {
     const nowMicros = () => clockOf(node);
     const store = await LogStore.open({ disk, root: "/data", nowMicros, owner: null });
     const map = new ClusterMap({ node_id: node, addr: `${node}:1` }, `disk of ${node}`);
-    const isCopied = (shard: CatalogShard) => map.copies?.has(shard) === true;
-    const { catalog } = makeParts(settings, store, map, silentLog, isCopied);
-    const { driver: copies, readings } = startReplication({
+    const isReplicated = (shard: CatalogShard) => map.replicas?.has(shard) === true;
+    const { catalog } = makeParts(settings, store, map, silentLog, isReplicated);
+    const { driver: replicas, readings } = startReplication({
       settings,
       storage: { store, storeId: `disk of ${node}`, retention: {} },
       map,
@@ -79,7 +79,7 @@ export class Brokers {
       askAbout: (shard, leader, log) => async (other, request) => {
         await null;
         if (this.isSilent || this.isLost(other, log)) return null;
-        return this.#all.get(other)?.copies.answer(leader, shard, request, log) ?? null;
+        return this.#all.get(other)?.replicas.answer(leader, shard, request, log) ?? null;
       },
       later: (delayMs, run) => {
         const timer = setTimeout(run, delayMs);
@@ -87,19 +87,19 @@ export class Brokers {
       },
       onChange: () => {},
     });
-    map.copies = copies;
-    const broker = { store, map, catalog, copies, readings, disk };
+    map.replicas = replicas;
+    const broker = { store, map, catalog, replicas, readings, disk };
     this.#all.set(node, broker);
     return broker;
   }
 
   /** Delivers control plane metadata to the brokers, in the same steps as production code. */
-  async tell(
+  async assignLeaders(
     assigned: Assigned,
     streams: readonly ControlPlaneStream[] = [QUORUM_STREAM],
   ): Promise<void> {
     const stores = Object.fromEntries(NODES.map((node) => [node, `disk of ${node}`]));
-    for (const { map, catalog, copies } of this.#all.values()) {
+    for (const { map, catalog, replicas } of this.#all.values()) {
       map.setBrokers(NODES.map((id) => ({ node_id: id, addr: `${id}:1`, isRoutable: true })));
       map.streams.restore(streams);
       map.caches.restore(this.caches);
@@ -107,18 +107,18 @@ export class Brokers {
         assignmentOf("orders", { stores, ...assigned }),
         assignmentOf("prices", { stores, kind: "cache", ...assigned }),
       ]);
-      await copies.dropGone();
+      await replicas.dropGone();
       await catalog.apply(map.takeCatalog());
       for (const shard of [SHARD, CACHE_SHARD]) {
-        await copies.follow(shard);
+        await replicas.follow(shard);
         await catalog.shards.place(shard);
       }
     }
   }
 
   async close(): Promise<void> {
-    for (const { catalog, copies, store } of this.#all.values()) {
-      copies.stop();
+    for (const { catalog, replicas, store } of this.#all.values()) {
+      replicas.stop();
       await catalog.close();
       await store.close();
     }
