@@ -28,13 +28,13 @@ export interface ApiContext {
   readonly policy: PlacementPolicy;
   /** Default replication factor of durable streams and caches. */
   readonly defaultReplicationFactor: number;
-  /** Brokers that must have registered before the first stream or cache is created. */
+  /** Number of brokers that must register before the first stream or cache is created. */
   readonly initialBrokers: number;
   /** Aborted when this instance starts shutting down; it still serves requests. */
   readonly draining: AbortSignal;
   /** Answers readiness probes; if absent, only local state is checked. */
   readonly probe?: () => Promise<ApiError | null>;
-  /** Aborted when waiting requests must end. */
+  /** Aborted when long polls and other waiting requests must end. */
   readonly closing: AbortSignal;
   /** Wall clock. */
   readonly nowMs: () => number;

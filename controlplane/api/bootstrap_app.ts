@@ -1,9 +1,9 @@
 // The bootstrap API, used before any token exists (spec/controlplane.md §13, spec/auth.md §11,
 // §12).
 //
-// It is the root of trust and has its own listener. A tenant can be initialized until one of its
-// administrators obtains a token. Only until then can cluster permissions be granted by a caller
-// that has none.
+// The bootstrap API is the root of trust and has its own listener. A tenant can be initialized
+// until one of its administrators obtains a token. After that, only a caller that holds cluster
+// permissions can grant them.
 
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
@@ -49,7 +49,7 @@ export interface BootstrapOptions extends BaseOptions {
   readonly providers: Pick<IdentityProviders, "checkIssuer">;
   /** Accepted bootstrap tokens: the current one and, during a rotation, the previous one. */
   readonly secrets: readonly string[];
-  /** Whether it issues tokens for any principal; for development, on loopback only. */
+  /** Whether tokens are issued for any principal; for development, on loopback only. */
   readonly givesDevTokens: boolean;
   readonly attempted: (...attempt: BootstrapAttempt) => void;
 }

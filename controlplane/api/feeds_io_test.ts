@@ -11,7 +11,7 @@ import { TestApi } from "./testing/api_fixture.ts";
 import { createApp } from "./app.ts";
 import { StateWaiters } from "./state_waiters.ts";
 
-/** A store that has applied less than the others until it is asked to catch up. */
+/** A store that lags behind the other members until it is asked to catch up. */
 class LaggingStore extends MemoryStore {
   onBarrier: () => Promise<void> = () => Promise.resolve();
 
@@ -26,7 +26,7 @@ async function open(): Promise<{ api: TestApi; store: LaggingStore; viewer: stri
   return { api, store, viewer: await api.token("ops", "node.view:cluster:*") };
 }
 
-/** Assigns shard 0 of a stream with jump hash to a broker. */
+/** Assigns shard 0 of a stream that uses jump-hash routing to a broker. */
 async function assign({ store }: TestApi): Promise<void> {
   const spec = {
     advertise_addr: "10.0.0.1:5001",
@@ -51,7 +51,7 @@ async function assign({ store }: TestApi): Promise<void> {
   });
 }
 
-Deno.test("changes resume from a snapshot; literal paths win over names", async () => {
+Deno.test("a feed resumes after a snapshot; its path is not read as a resource name", async () => {
   const { api, viewer } = await open();
   const { body } = await api.ask("GET /v1/tenants/snapshot", viewer);
   assertEquals([body.items.length, body.next_seq], [2, 2]);
@@ -110,7 +110,7 @@ Deno.test("assignments include the stream's routing and support long polls", asy
   assertEquals((await last).body, { items: [], next_seq: 1 }, "the instance goes");
 });
 
-Deno.test("a lagging instance catches up before reporting a reset", async () => {
+Deno.test("a lagging instance catches up before it reports a feed reset", async () => {
   const { api, store, viewer } = await open();
   store.onBarrier = async () => {
     const tenant = { tenant_id: "t3", display_name: "" };

@@ -48,7 +48,7 @@ Deno.test("a thousand random requests cause no server error", async () => {
       statuses.set(status, (statuses.get(status) ?? 0) + 1);
       assertEquals(api.failures, []);
       assert(status < 500, `${status} ${text}`);
-      // Reports are checked individually, and the response lists the rejected ones.
+      // Replica reports are checked one by one, so a 409 lists shards instead of an error code.
       const first = path.includes("/replica-status?") && status === 409 ? "shards" : "code";
       if (status >= 400) assertEquals(Object.keys(JSON.parse(text))[0], first);
     }),

@@ -122,7 +122,7 @@ Deno.test("a late deregistration does not affect the broker's next incarnation",
   assertEquals((await leave(2)).body.status.lifecycle, "left");
 });
 
-Deno.test("a machine's permission covers its workers, and its drain drains them", async () => {
+Deno.test("a machine's permission and its drain apply to all its workers", async () => {
   const { api, manager } = await placedApi([]);
   const machine = await api.token("ops", "node.manage:node:node-1");
   const ids = ["node-1", "node-1.worker-2", "node-2.worker-2"];

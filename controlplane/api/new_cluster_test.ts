@@ -1,4 +1,4 @@
-// What a cluster of `felix server` starts with: its seed, its brokers, and its default replicas.
+// Initial state of a `felix server` cluster: seed data, brokers and default replication.
 
 import { assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { ConfigError } from "@felix/service";
@@ -10,7 +10,7 @@ import { MemoryStore } from "../store/memory_store.ts";
 import { ask, TestApi } from "./testing/api_fixture.ts";
 import { createApp } from "./app.ts";
 
-Deno.test("a seed applies once, and never brings back what was deleted", async () => {
+Deno.test("the seed is applied once, and never recreates a deleted resource", async () => {
   const text = (permission: string) => {
     const admin = { name: "admin", permissions: [permission], secret_hash: "0".repeat(64) };
     return JSON.stringify({ tenant_id: "t1", namespace: "default", credentials: [admin] });
@@ -28,7 +28,7 @@ Deno.test("a seed applies once, and never brings back what was deleted", async (
   await assertRejects(() => store.write(command), CommandRefused);
 });
 
-Deno.test("a first stream waits for the brokers, and gets the default replicas", async () => {
+Deno.test("the first stream waits for initial brokers and gets default replication", async () => {
   const api = await TestApi.open();
   const namespace = { tenant_id: "t1", namespace: "ns", display_name: "" };
   await api.store.write({ op: "create_namespace", namespace });
@@ -58,7 +58,7 @@ Deno.test("a first stream waits for the brokers, and gets the default replicas",
   assertEquals(await create("c"), "1 Leader");
 });
 
-Deno.test("the workers of one machine are one of the first brokers", async () => {
+Deno.test("the workers of one machine count as one initial broker", async () => {
   const api = await TestApi.open();
   const namespace = { tenant_id: "t1", namespace: "ns", display_name: "" };
   await api.store.write({ op: "create_namespace", namespace });

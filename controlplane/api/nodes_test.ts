@@ -41,7 +41,7 @@ Deno.test("a listing shows which nodes are eligible and routable, with reasons",
   });
 });
 
-Deno.test("a patch cannot change what the broker registers", async () => {
+Deno.test("a patch cannot change the fields that a broker sets at registration", async () => {
   const { api, manager } = await open();
   const statusOf = async (patch: object): Promise<number> =>
     (await api.ask("PATCH /v1/nodes/n1", manager, patch)).status;
@@ -50,7 +50,7 @@ Deno.test("a patch cannot change what the broker registers", async () => {
   assertEquals(await statusOf({ advertise_addr: "10.0.0.1:5001", zone: null }), 200);
 });
 
-Deno.test("a node names the regions that have a bridge to it", async () => {
+Deno.test("a node's listing includes the regions bridged to its region", async () => {
   const { api, viewer, manager } = await open();
   await api.ask("POST /v1/bridges", manager, { source: "local", destination: "west" });
   const { items } = (await api.ask("GET /v1/nodes", viewer)).body;

@@ -13,8 +13,9 @@ export function whyNotReady(
 }
 
 /**
- * Sends callers to another instance while this one misses the leader's writes: its state may lack a
- * revocation for as long as its disk is full. Without a leader, no instance has newer state.
+ * Responds with 503 while this instance is not receiving the leader's writes: its state may lack a
+ * revocation for as long as its disk is full. If there is no leader, requests are served, because
+ * no instance has newer state.
  */
 export function refuseWhileBehind(store: ApiContext["store"]): MiddlewareHandler {
   return async (_, next) => {

@@ -1,5 +1,6 @@
-// The answer to readiness probes (spec/controlplane.md §12). With a timeout, it includes a read
-// through the Raft leader. Rule: only that read is cached; what is known locally applies at once.
+// Answers readiness probes (spec/controlplane.md §12). If a timeout is configured, the check
+// includes a read through the Raft leader. Rule: only that read is cached; local conditions take
+// effect at once.
 
 import { StoreUnavailable } from "../store/metadata_store.ts";
 import type { ApiContext } from "./api_context.ts";

@@ -40,7 +40,7 @@ Deno.test("without a timeout a probe makes no round trip", async () => {
   assertEquals([await code(), world.reads], ["ok", 0]);
 });
 
-Deno.test("the API's readiness route asks the probe, and its liveness route does not", async () => {
+Deno.test("the readiness route runs the probe, and the liveness route does not", async () => {
   const { world, probe } = probing(5);
   world.isHung = true;
   const app = createApp({ ...(await TestApi.open()).options, probe });

@@ -48,7 +48,7 @@ export function settingWarnings(state: Metadata, resource: Stream | Cache): stri
   return warnings;
 }
 
-/** The fields that a PATCH body tries to change and cannot. */
+/** The immutable fields that a PATCH body tries to change. */
 export function fixedFieldsIn(
   resource: Stream | Cache,
   body: Readonly<Record<string, unknown>>,

@@ -17,7 +17,7 @@ export type Guard<Surroundings> = (
   context: Surroundings,
 ) => void | Promise<void>;
 
-/** An answer with a JSON body. */
+/** OpenAPI description of a response with a JSON body. */
 interface Described<Schema extends z.ZodType> {
   readonly description: string;
   readonly content: { readonly "application/json": { readonly schema: Schema } };
@@ -73,7 +73,7 @@ export interface Asked<Path extends z.ZodType, Query extends z.ZodType, Body ext
   readonly request: Context<ApiVariables>;
 }
 
-/** An answer with a JSON body. */
+/** Describes a response with a JSON body. */
 export function json<Schema extends z.ZodType>(
   schema: Schema,
   description: string,
@@ -81,7 +81,7 @@ export function json<Schema extends z.ZodType>(
   return { description, content: { "application/json": { schema } } };
 }
 
-/** Answers that every guarded route may give. */
+/** Error responses that any guarded route may return. */
 const REFUSALS = {
   400: json(ErrorBody, "The request is malformed"),
   401: json(ErrorBody, "No valid token"),

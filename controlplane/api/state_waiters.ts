@@ -12,7 +12,7 @@ export class StateWaiters {
   readonly #closing: AbortSignal;
   #waiting = 0;
 
-  /** `closing`: ends all waiting. */
+  /** Aborting `closing` ends all waits. */
   constructor(store: Pick<MetadataStore, "watch">, closing: AbortSignal) {
     this.#store = store;
     this.#closing = closing;

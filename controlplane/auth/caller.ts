@@ -23,13 +23,13 @@ export interface Caller {
   readonly permissions: readonly Permission[];
   /** The party acting for the subject; `null` if the token is not delegated. */
   readonly actor: string | null;
-  /** Ids of the credentials that the token was made from; absent: none. */
+  /** Ids of the credentials that the token derives from; absent if there are none. */
   readonly credentialIds?: readonly string[];
 }
 
 /** Options of `Callers`. */
 export interface CallerOptions {
-  /** A tenant's keys; `null`: none are known here. */
+  /** Returns a tenant's keys, or `null` if this instance has none for it. */
   readonly keysOf: (tenant: string) => TenantKeys | null;
   /** Whether the credential with this id was deleted. */
   readonly isRevoked: (credentialId: string) => boolean;
@@ -55,7 +55,7 @@ export class Callers {
   }
 
   /**
-   * The caller of a route of `tenant`, by the request's `authorization` header.
+   * Authenticates the caller of a route of `tenant` by the request's `authorization` header.
    *
    * @throws {Refused} `missing_token`, `malformed_token`, `invalid_token`, `tenant_mismatch`,
    * `cannot_verify`

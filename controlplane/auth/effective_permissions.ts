@@ -17,7 +17,7 @@ export interface RbacRules {
 /** The principal whose permissions are computed. */
 export interface Principal {
   readonly id: string;
-  /** Groups as subjects of policies: `groupSubject`. */
+  /** The principal's groups, as policy subjects (see `groupSubject`). */
   readonly groups: readonly string[];
 }
 
@@ -28,7 +28,7 @@ const MAX_DEPTH = 10;
 const STREAM_ACTIONS: readonly Action[] = ["stream.manage", "stream.publish", "stream.subscribe"];
 const CACHE_ACTIONS: readonly Action[] = ["cache.manage", "cache.read", "cache.write"];
 
-/** Everything that `principal` may do, without repeats, sorted by text. */
+/** All permissions of `principal`, deduplicated and sorted by their text form. */
 export function effectivePermissions(
   tenant: string,
   principal: Principal,

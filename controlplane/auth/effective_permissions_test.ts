@@ -1,4 +1,4 @@
-// Closure and expansion, row by row of spec/auth.md §8.5.
+// Role inheritance and implied permissions, checked against each row of spec/auth.md §8.5.
 
 import { assertEquals } from "@std/assert";
 import { effectivePermissions } from "./effective_permissions.ts";
@@ -6,7 +6,7 @@ import { formatPermission } from "./permissions.ts";
 import { groupsOfIssuers, groupSubject, withUnscopedGroups } from "./providers/provider_groups.ts";
 import type { Grouping, Policy } from "../model/records.ts";
 
-/** `subject action object` in words. */
+/** Parses policies written as `subject action object`. */
 function policies(...lines: string[]): Policy[] {
   return lines.map((line) => {
     const [subject = "", action = "", object = ""] = line.split(" ");
@@ -14,7 +14,7 @@ function policies(...lines: string[]): Policy[] {
   });
 }
 
-/** `user > role`. */
+/** Parses groupings written as `user > role`. */
 function groupings(...lines: string[]): Grouping[] {
   return lines.map((line) => {
     const [user = "", role = ""] = line.split(" > ");
@@ -58,7 +58,7 @@ Deno.test("a namespace's manager manages what is in it", () => {
   ]);
 });
 
-Deno.test("other permissions imply nothing", () => {
+Deno.test("only tenant and namespace permissions imply other permissions", () => {
   const alone = [
     "tenant.manage cluster:*",
     "tenant.manage namespace:t1/*",
@@ -93,7 +93,7 @@ Deno.test("roles are transitive, cycles terminate and duplicates count once", ()
   assertEquals(permissionsOf(rules), ["node.view:cluster:*", "ns.manage:tenant:t1"]);
 });
 
-Deno.test("a role is at most ten groupings away", () => {
+Deno.test("role inheritance stops after ten levels", () => {
   const chain = Array.from({ length: 11 }, (_, index) => `${index || "alice"} > ${index + 1}`);
   const rules = {
     policies: policies("10 node.view cluster:*", "11 node.manage cluster:*"),

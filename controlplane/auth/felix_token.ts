@@ -29,7 +29,7 @@ export interface TokenContent {
   readonly actor?: string;
   /** The party allowed to request a delegated token for the subject. */
   readonly mayAct?: string;
-  /** Ids of the credentials that it is made from. */
+  /** Ids of the credentials that the token derives from. */
   readonly credentialIds?: readonly string[];
 }
 
@@ -38,7 +38,7 @@ export interface TokenClaims {
   readonly audience: Audience;
   readonly tenant: string;
   readonly subject: string;
-  /** Unparsed; may include unknown permissions. */
+  /** Permissions in text form, unparsed; may include unknown ones. */
   readonly permissions: readonly string[];
   readonly issuedAtSeconds: number;
   readonly expiresAtSeconds: number;
@@ -46,7 +46,7 @@ export interface TokenClaims {
   readonly actor: string | null;
   /** The party allowed to request a delegated token for the subject. */
   readonly mayAct: string | null;
-  /** Ids of the credentials that it was made from; absent: none. */
+  /** Ids of the credentials that the token derives from; absent if there are none. */
   readonly credentialIds?: readonly string[];
 }
 
@@ -67,10 +67,10 @@ export function isAudience(text: unknown): text is Audience {
 }
 
 /**
- * Signs a token. Permissions that others contain are left out when it would be too large.
+ * Signs a token. If it would be too large, permissions implied by broader ones are omitted.
  *
- * @throws {Refused} `forbidden` when it is too large even so
- * @throws {SigningKeyError} the key's halves do not match
+ * @throws {Refused} `forbidden` if the token is still too large
+ * @throws {SigningKeyError} if the public and private keys do not match
  */
 export async function mintToken(key: SigningKey, content: TokenContent): Promise<string> {
   const { audience, tenant, subject, issuedAtSeconds, ttlSeconds, actor, mayAct } = content;

@@ -1,4 +1,4 @@
-// Tokens byte by byte, and every way in which one can be wrong.
+// The exact encoding of tokens, and rejection of each kind of invalid token.
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { mintToken, verifyToken } from "./felix_token.ts";
@@ -54,7 +54,7 @@ Deno.test("minting a token is deterministic", async () => {
 const SIGNATURE =
   "kMOVNayrADkz9FcwOKfxFETiUAv73bd9Z_GuJVOrPC-OUk6j4u035Rd8xfQYMGL7H0GEKSNOaWJiz3AuHbGXAw";
 
-Deno.test("any published key may have signed, whatever the key id says", async () => {
+Deno.test("a token verifies with any published key, regardless of its key id", async () => {
   const keys = [other, RFC_KEY];
   await verifyToken(await labToken(RFC_KEY), { ...RULES, keys });
   await verifyToken(await labToken(RFC_KEY, {}, { kid: other.kid }), { ...RULES, keys });
@@ -94,7 +94,7 @@ for (const [name, changes, reason] of CLAIMS) {
   });
 }
 
-/** The token with the character `back` places from its end changed. */
+/** Returns the token with one character changed, `back` positions from its end. */
 function bent(token: string, back: number): string {
   const at = token.length - back;
   return token.slice(0, at) + (token[at] === "A" ? "B" : "A") + token.slice(at + 1);

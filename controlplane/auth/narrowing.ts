@@ -14,7 +14,7 @@ const MAX_ENTRIES = 256;
 /** Longest entry in characters. */
 const MAX_ENTRY_LENGTH = 1024;
 
-/** The part of `permissions` that `narrowing` leaves, without repeats, in their order. */
+/** Restricts `permissions` to those that `narrowing` allows; deduplicated, in their order. */
 export function narrow(
   tenant: string,
   permissions: readonly Permission[],
@@ -61,7 +61,8 @@ export function checkNarrowing(tenant: string, narrowing: Narrowing): void {
     }
   }
   if (permissions === undefined) return;
-  // An older control plane ignores `permissions`: with `requested: []` it gives nothing, not all.
+  // An older control plane ignores `permissions`; `requested: []` makes it grant nothing instead of
+  // everything.
   if (requested?.length !== 0 || (resources?.length ?? 0) > 0) {
     const rule = "`permissions` needs `requested` to be [] and no `resources`";
     throw new Refused("bad_request", rule);
@@ -72,7 +73,7 @@ export function checkNarrowing(tenant: string, narrowing: Narrowing): void {
   }
 }
 
-/** The part of `held` inside `scope`: none or one permission. */
+/** Intersects `held` with `scope`; returns zero or one permission. */
 function cut(held: Permission, scope: RbacObject): Permission[] {
   const { action, object } = held;
   if (within(scope, object)) return [held];

@@ -55,7 +55,7 @@ Deno.test("a narrowing list keeps what it names; an empty one keeps nothing", ()
   assertEquals(narrowed(held, { requested: [], permissions: pairs }), kept);
 });
 
-Deno.test("a request to narrow is checked", () => {
+Deno.test("an invalid narrowing request is refused", () => {
   const refused: Narrowing[] = [
     { permissions: ["cache.read:cache:t1/a/b"] },
     { permissions: [], requested: ["cache.read"] },
@@ -94,7 +94,7 @@ const permissionText = fc.tuple(fc.constantFrom(...ACTIONS), objectText)
 const optional = (texts: fc.Arbitrary<string>) =>
   fc.option(fc.array(texts, { maxLength: 4 }), { nil: undefined });
 
-/** Every concrete object of a small world. */
+/** Every concrete object of a small test cluster. */
 function world(): RbacObject[] {
   const names = ["a", "b", "elsewhere"];
   const texts = ["tenant:t1", "tenant:t2", "cluster:*", ...names.map((id) => `node:${id}`)];
@@ -108,7 +108,7 @@ function world(): RbacObject[] {
   return texts.map((text) => parseObject(text)!);
 }
 
-/** `action object` of everything that `permissions` allow. */
+/** Everything that `permissions` allow, as `action object` strings. */
 function reach(permissions: readonly Permission[]): Set<string> {
   const reached = new Set<string>();
   for (const action of ACTIONS) {
@@ -122,7 +122,7 @@ function reach(permissions: readonly Permission[]): Set<string> {
 const grants = fc.array(permissionText, { maxLength: 6 })
   .map((texts) => texts.flatMap((text) => parsePermission("t1", text) ?? []));
 
-Deno.test("narrowing never widens", () => {
+Deno.test("narrowing never grants a permission that the caller lacks", () => {
   const hints = fc.tuple(
     optional(fc.constantFrom(...ACTIONS)),
     optional(objectText),
@@ -145,7 +145,7 @@ Deno.test("narrowing never widens", () => {
   );
 });
 
-Deno.test("a smaller token allows exactly what the larger one did", () => {
+Deno.test("dropping redundant permissions does not change what a token allows", () => {
   fc.assert(
     fc.property(grants, fc.nat(300), (held, budget) => {
       const fitted = fitPermissions(held, budget);

@@ -42,7 +42,7 @@ export function parsePermission(tenant: string, text: string): Permission | null
   return isAction(action) && object !== null ? { action, object } : null;
 }
 
-/** The text that `parsePermission` reads back. */
+/** Formats a permission; the inverse of `parsePermission`. */
 export function formatPermission({ action, object }: Permission): string {
   return `${action}:${formatObject(object)}`;
 }

@@ -46,7 +46,7 @@ export function mayUnassignRole(
   return mayWritePolicy(scopes, { kind: "tenant", tenant, path: [] });
 }
 
-/** The policies that a caller whose `rbac.view` reaches over `scopes` may see. */
+/** The policies visible to a caller that has `rbac.view` on `scopes`. */
 export function visiblePolicies(
   tenant: string,
   scopes: readonly RbacObject[],

@@ -12,8 +12,8 @@ export interface RbacObject {
   /** `null` for objects outside any tenant: `cluster:*` and nodes. */
   readonly tenant: string | null;
   /**
-   * Names below the tenant, `*` for any: none for a tenant, the namespace, then the stream or
-   * cache, then the group, or a key or `prefix*`. For a node its id; for the cluster none.
+   * Path segments below the tenant; `*` matches any. In order: the namespace, the stream or cache,
+   * then the group, key or `prefix*`. Empty for a tenant and for the cluster; for a node, its id.
    */
   readonly path: readonly string[];
 }
@@ -32,7 +32,7 @@ const CONTAINS: Readonly<Record<RbacKind, readonly RbacKind[]>> = {
   node: ["node"],
 };
 
-/** Everything outside the tenants. */
+/** The cluster object, which covers everything outside the tenants. */
 export const CLUSTER: RbacObject = { kind: "cluster", tenant: null, path: [] };
 
 /**
@@ -47,7 +47,7 @@ export function tenantObject(
   return { kind, tenant, path: names };
 }
 
-/** A broker as an object. */
+/** The RBAC object of a broker. */
 export function nodeObject(nodeId: string): RbacObject {
   return { kind: "node", tenant: null, path: [nodeId] };
 }
@@ -83,7 +83,7 @@ export function parseObjectOf(tenant: string, text: string): RbacObject | null {
   return object === null || object.tenant === null || object.tenant === tenant ? object : null;
 }
 
-/** The text that `parseObject` reads back. */
+/** Formats an object; the inverse of `parseObject`. */
 export function formatObject(object: RbacObject): string {
   if (object.kind === "cluster") return "cluster:*";
   const segments = object.tenant === null ? object.path : [object.tenant, ...object.path];
@@ -107,7 +107,7 @@ export function namesPrefix({ path: [, name = ""] }: RbacObject): boolean {
   return name.length > 1 && name.endsWith("*");
 }
 
-/** A star alone is the prefix of everything. */
+/** A trailing `*` matches by prefix, so `*` alone matches every name. */
 function covers(scope: string, name: string | undefined): boolean {
   if (name === undefined) return false;
   return scope.endsWith("*") ? name.startsWith(scope.slice(0, -1)) : scope === name;

@@ -78,7 +78,7 @@ const INVALID = [
 
 const object = (text: string): RbacObject => parseObject(text)!;
 
-Deno.test("every valid form is read and written back", () => {
+Deno.test("every valid form of object round-trips through parse and format", () => {
   for (const text of VALID) assertEquals(formatObject(object(text)), text);
 });
 
@@ -93,7 +93,7 @@ Deno.test("a tenant may name its own objects and cluster objects", () => {
   assertEquals(parseObjectOf("t1", "stream:t1/a"), null);
 });
 
-/** Names in the small world; `new` stands for every name that is not written anywhere. */
+/** Resource names in the test model; `new` stands for any name that no scope mentions. */
 const NAMES = ["a", "b", "new"];
 
 /**
@@ -159,7 +159,7 @@ Deno.test("a scope contains a target exactly if it covers all its resources", ()
   assertEquals([objects.length, contained > objects.length], [69, true]);
 });
 
-Deno.test("a cache contains its keys and a prefix the longer ones, never the other way", () => {
+Deno.test("a cache contains its keys and a prefix its longer prefixes, not vice versa", () => {
   const ends = ["*", "c", "c/*", "c/a*", "c/a/b*", "c/a/b"];
   const chain = ["namespace:t1/ns", ...ends.map((end) => `cache:t1/ns/${end}`)];
   for (const [wide, scope] of chain.entries()) {

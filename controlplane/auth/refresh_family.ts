@@ -9,7 +9,7 @@ import type { RotationRequest } from "./token_state.ts";
 /** The outcome of presenting a refresh token. */
 export type Spent =
   | { readonly outcome: "rotated"; readonly replacement: RefreshToken }
-  /** The login is revoked. */
+  /** The secret was wrong or the token was reused; the login is revoked. */
   | { readonly outcome: "bad_secret" | "replayed" };
 
 /** The id of the login that a refresh token belongs to. */

@@ -1,4 +1,4 @@
-// Secrets: their form, their hash, and comparing them.
+// Format, hashing and comparison of secrets.
 
 import { assertEquals, assertNotEquals } from "@std/assert";
 import { familyOf } from "./refresh_family.ts";

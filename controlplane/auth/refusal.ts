@@ -2,7 +2,7 @@
 // reason determines status and code. Messages may be returned and logged, so they never contain any
 // part of a token, a secret or a URL with credentials.
 
-/** Stable reason of a refusal; also the label of the counter of refused callers. */
+/** Stable reason for a refusal; also the label on the metric that counts refusals. */
 export type RefusalReason =
   | "missing_token"
   | "malformed_token"
@@ -34,7 +34,7 @@ const ANSWERS: Readonly<Record<RefusalReason, RefusalAnswer>> = {
   internal: { status: 500, code: "internal" },
 };
 
-/** A caller or a request that is refused. */
+/** Thrown when a caller or a request is refused. */
 export class Refused extends Error {
   override readonly name = "Refused";
   readonly reason: RefusalReason;

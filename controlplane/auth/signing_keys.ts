@@ -8,7 +8,7 @@ import type { SigningKey } from "../model/records.ts";
 export interface TenantKeys {
   /** The key that signs new tokens. */
   readonly current: SigningKey;
-  /** Verify only: staged or replaced. */
+  /** Keys that only verify: staged for a rotation, or replaced by one. */
   readonly previous: readonly SigningKey[];
 }
 
@@ -33,7 +33,7 @@ export class SigningKeyError extends Error {
   readonly code = "bad_signing_key";
 }
 
-/** What PKCS #8 puts before the 32 bytes of an Ed25519 seed (RFC 8410 §7). */
+/** The PKCS #8 header that precedes a 32-byte Ed25519 seed (RFC 8410 §7). */
 const PKCS8_PREFIX = Uint8Array.fromHex("302e020100300506032b657004220420");
 
 /** A new key with a random id. */

@@ -1,4 +1,4 @@
-// Keys: made, checked, published without their private half; and the names of principals.
+// Creating, checking and publishing signing keys, and deriving principal ids.
 
 import { assertEquals, assertNotEquals, assertThrows } from "@std/assert";
 import { principalId } from "./principal_id.ts";

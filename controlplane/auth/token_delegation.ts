@@ -30,13 +30,13 @@ export interface DelegatedToken {
   readonly access_token: string;
   readonly issued_token_type: typeof JWT;
   readonly token_type: "Bearer";
-  /** Seconds. */
+  /** Lifetime of the token, in seconds. */
   readonly expires_in: number;
 }
 
 /** Options of `TokenDelegation`. */
 export interface DelegationOptions {
-  /** A tenant's keys; `null`: none are known here. */
+  /** Returns a tenant's keys, or `null` if this instance has none for it. */
   readonly keysOf: (tenant: string) => TenantKeys | null;
   readonly nowSeconds: () => number;
   readonly accessTtlSeconds: number;

@@ -108,7 +108,7 @@ Deno.test("a delegated token is revoked with either party's credential", async (
   assertEquals(readUnverified(access_token).payload["cids"], ["a", "b"]);
 });
 
-Deno.test("a gateway cannot shed its client's limit to one group", async () => {
+Deno.test("a delegated token keeps the client's restriction to one consumer group", async () => {
   const perms = ["stream.subscribe:stream:t1/ns/a", "group.consume:group:t1/ns/a/mine"];
   const { access_token } = await delegation().delegate(GATEWAY, {
     grant_type: GRANT,

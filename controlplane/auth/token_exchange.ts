@@ -37,11 +37,11 @@ export interface TokenExchangeOptions {
 /** Response body of an exchange or refresh. */
 export interface IssuedTokens {
   readonly felix_token: string;
-  /** Seconds. */
+  /** Lifetime of `felix_token`, in seconds. */
   readonly expires_in: number;
   readonly token_type: "Bearer";
   readonly refresh_token: string;
-  /** Seconds. */
+  /** Lifetime of `refresh_token`, in seconds. */
   readonly refresh_expires_in: number;
 }
 
@@ -163,7 +163,7 @@ export class TokenExchange {
   }
 
   /**
-   * A token for brokers with some of the caller's permissions, for a user that only the caller
+   * Issues a broker token with some of the caller's permissions, for a user that only the caller
    * knows. Nothing is stored.
    *
    * @throws {Refused}

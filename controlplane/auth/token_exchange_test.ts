@@ -1,4 +1,4 @@
-// Exchange and refresh from end to end over an in-memory state: what comes out, and every refusal.
+// Token exchange and refresh on an in-memory state: the issued tokens and every refusal.
 
 import { assertEquals, assertRejects } from "@std/assert";
 import type { Narrowing, RefreshToken } from "../model/records.ts";
@@ -156,7 +156,7 @@ Deno.test("a refresh cannot change the audience", async () => {
   assertEquals((await refusalOf(() => exchange.refresh("t1", wider))).status, 400);
 });
 
-Deno.test("an exchange is refused for its first fault", async () => {
+Deno.test("an invalid exchange is refused with the first check that fails", async () => {
   const { state, exchange, login } = createLab();
   const token = await providerToken(key);
   const refusal = async (tenant: string, header: string | null, request: Narrowing = {}) => {
@@ -194,7 +194,7 @@ Deno.test("cache key permissions come from a policy or from narrowing", async ()
   assertEquals(permissions, ["cache.read:cache:t1/ns/c/user:*", `cache.write:${policy.object}`]);
 });
 
-Deno.test("narrowing to a stream keeps the limit to one of its groups", async () => {
+Deno.test("narrowing to a stream keeps a restriction to one consumer group", async () => {
   const { state, login, exchange } = createLab();
   const limit = { subject: alice, action: "group.consume", object: "group:t1/ns/a/mine" };
   state.rules.policies = [...state.rules.policies, limit];

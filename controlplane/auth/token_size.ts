@@ -9,8 +9,8 @@ import { within } from "./rbac_object.ts";
 export const MAX_PAYLOAD_BYTES = 16_384;
 
 /**
- * `permissions` in at most `budgetBytes` of JSON: all of them if they fit, else those that no other
- * contains. `null`: they do not fit either way.
+ * Fits `permissions` into `budgetBytes` of JSON, if necessary by dropping those that a broader
+ * permission implies. Returns `null` if they still do not fit.
  */
 export function fitPermissions(
   permissions: readonly Permission[],

@@ -6,17 +6,17 @@ import type { TenantKeys } from "./signing_keys.ts";
 
 /** The state used by token exchange and refresh. */
 export interface TokenState {
-  /** Whether this instance has loaded the state. Until then, absence proves nothing. */
+  /** Whether this instance has loaded the state. Until then, a missing entry may still exist. */
   isReady(): boolean;
   hasTenant(tenant: string): boolean;
-  /** `null`: the tenant has none. */
+  /** A tenant's signing keys; `null` if it has none. */
   signingKeys(tenant: string): TenantKeys | null;
   issuers(tenant: string): readonly IdpIssuer[];
   policies(tenant: string): readonly Policy[];
   groupings(tenant: string): readonly Grouping[];
   /** Stores the first refresh token of a login. */
   issue(record: RefreshToken): Promise<void>;
-  /** Spends a refresh token and stores its replacement, in one command. */
+  /** Redeems a refresh token and stores its replacement, in one command. */
   rotate(request: RotationRequest): Promise<Rotation>;
   /** Revokes a login; resolves with 1, or 0 if it had already ended. */
   revokeFamily(tenant: string, familyId: string): Promise<number>;

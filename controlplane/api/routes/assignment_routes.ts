@@ -13,9 +13,9 @@ import { overCluster } from "../guards.ts";
 import { afterOf, pageFrom, pageOf, PageQuery } from "../paging.ts";
 import { json, routesOf } from "../route.ts";
 
-/** An assignment as brokers get it. */
+/** An assignment as it is sent to brokers. */
 export interface RoutedAssignment extends ShardAssignment {
-  /** Absent: `modulo`, or a cache. */
+  /** Absent for `modulo` routing and for caches. */
   readonly routing?: Routing;
   /** The leader registered with a different data directory than the one holding its replica. */
   readonly copy_missing?: true;
@@ -26,7 +26,7 @@ export interface RoutedAssignment extends ShardAssignment {
 /** A replica's progress. */
 interface ReplicaStatus {
   readonly node_id: string;
-  /** One past its last record on disk. Absent: its broker has not been reached. */
+  /** One past the replica's last record on disk; absent if the leader has not reached it. */
   readonly durable_offset?: number;
   readonly halted?: HaltedCopy["reason"];
 }
@@ -67,7 +67,7 @@ export function reported(state: Metadata, assignment: RoutedAssignment): RoutedA
   return { ...assignment, copies };
 }
 
-/** `change` with the routing of its stream as it is now. */
+/** Adds the stream's current routing to `change`. */
 export function routedChange(state: Metadata, change: AssignmentChange): AssignmentChange {
   const { assignment } = change;
   return assignment === null ? change : { ...change, assignment: routed(state, assignment) };

@@ -1,5 +1,5 @@
-// The metadata of a backup, and its restore (spec/backup.md §1, §4). Rule: a backup holds no
-// signing key, no refresh token and no broker's credential.
+// Routes that export and restore a backup's metadata (spec/backup.md §1, §4). Rule: a backup holds
+// no signing key, no refresh token and no broker's credential.
 
 import { isHiddenNamespace, KAFKA_GROUPS } from "@felix/service";
 import { z } from "@hono/zod-openapi";
@@ -66,7 +66,7 @@ const Resource = z.union([StreamBody.partial(DEFAULTED), CacheBody.partial(DEFAU
 const ResourceKey = z.object(ShardKeyBody.shape).omit({ shard: true });
 const Replica = z.object({ node_id: z.string(), store_id: z.string() });
 
-/** Features that no stored record depends on in a cluster whose brokers can restore. */
+/** Features that a restore does not require, because no stored record depends on them. */
 const OPTIONAL_FEATURES = ["publisher_principal", "jump_hash_routing"];
 
 /** Adds the routes. */
@@ -161,14 +161,14 @@ function* entriesOf(state: Metadata): Generator<Read<typeof Entry>> {
   }
 }
 
-/** A new cluster enables the backup's features; otherwise the operator must finalize them. */
+/** Enables the backup's features in a new cluster; in any other, the operator must do so. */
 async function enableFeatures(
   { store }: ApiContext,
   features: readonly string[],
   needed: readonly string[],
 ): Promise<void> {
   await store.barrier();
-  // A new cluster with a Kafka listener places its hidden caches at once.
+  // The hidden Kafka caches are placed at startup, so a cluster with only those is still new.
   const hidden = keyOf("", KAFKA_GROUPS.namespace, "");
   const isNew = [...store.state.generations.entries()].every(([key]) => key.includes(hidden));
   for (const feature of new Set([...features, ...needed])) {

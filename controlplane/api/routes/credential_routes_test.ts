@@ -22,10 +22,10 @@ async function open(store?: MemoryStore) {
   return { api, admin, create, exchange };
 }
 
-Deno.test("fifty holders share a secret, which is stored and shown nowhere", async () => {
+Deno.test("fifty clients can share a secret, which is never stored or listed", async () => {
   const { api, admin, create, exchange } = await open();
   const { secret } = (await create("shop", [PUBLISH])).body;
-  // A policy for its subject adds nothing.
+  // A policy for the credential's subject grants it no further permissions.
   const policy = { subject: "credential:shop", action: "tenant.manage", object: "tenant:t1" };
   await api.ask("POST /v1/tenants/t1/rbac/policies", admin, policy);
   const answers = await Promise.all(Array.from({ length: 50 }, () => exchange("shop", secret)));
@@ -46,7 +46,7 @@ Deno.test("fifty holders share a secret, which is stored and shown nowhere", asy
   }
 });
 
-Deno.test("a credential is out of reach of a caller who may not grant all of it", async () => {
+Deno.test("a caller can manage a credential only if it may grant all its permissions", async () => {
   const { api, admin, create } = await open();
   const scope = "namespace:t1/shop";
   const team = await api.token("t1", `rbac.policy.manage:${scope}`, `rbac.view:${scope}`);
@@ -66,7 +66,7 @@ Deno.test("a credential is out of reach of a caller who may not grant all of it"
   assertEquals((await api.ask(`GET ${ALL}`, admin)).body.items.length, 2);
 });
 
-Deno.test("a secret ends with its grace period, its credential or its tenant", async () => {
+Deno.test("a secret expires after its grace period, or with its credential or tenant", async () => {
   const { api, admin, create, exchange } = await open();
   const statuses = (...secrets: string[]) =>
     Promise.all(secrets.map(async (secret) => (await exchange("shop", secret)).status));
@@ -86,7 +86,7 @@ Deno.test("a secret ends with its grace period, its credential or its tenant", a
   assertEquals(api.store.state.credentials.size, 0);
 });
 
-Deno.test("a member without a majority accepts known secrets, and refuses none", async () => {
+Deno.test("without a quorum, known secrets work and unknown ones can be retried", async () => {
   const store = new MemoryStore(() => NOW * 1000);
   const { create, exchange } = await open(store);
   const { secret } = (await create("shop", [PUBLISH])).body;
@@ -95,7 +95,7 @@ Deno.test("a member without a majority accepts known secrets, and refuses none",
   assertEquals((await exchange("newer", secret)).body.code, "cannot_verify");
 });
 
-Deno.test("a member that misses the leader's writes honours no secret or token", async () => {
+Deno.test("a member that lags behind the leader accepts no secret or token", async () => {
   const store = new MemoryStore(() => NOW * 1000);
   const { api, create, exchange } = await open(store);
   const { secret } = (await create("shop", [PUBLISH])).body;
@@ -112,7 +112,7 @@ Deno.test("a member that misses the leader's writes honours no secret or token",
   assertEquals(await statuses(), [200, 201, 200, 200]);
 });
 
-Deno.test("the last administrator is deleted neither by itself nor with its tenant", async () => {
+Deno.test("the last administrator cannot be deleted, directly or with its tenant", async () => {
   const { api, create } = await open();
   const manage = "rbac.policy.manage:cluster:*";
   const root = await api.token("t1", manage, "rbac.policy.manage:tenant:t1");
@@ -126,7 +126,7 @@ Deno.test("the last administrator is deleted neither by itself nor with its tena
   }
 });
 
-Deno.test("revoking a broker's credential warns, and its token registers no more", async () => {
+Deno.test("revoking a broker's credential warns, and prevents its registration", async () => {
   const { api, create, exchange } = await open();
   const root = await api.token(
     "t1",
@@ -146,7 +146,7 @@ Deno.test("revoking a broker's credential warns, and its token registers no more
   assertEquals((await api.ask("POST /v1/nodes", token, node)).status, 401);
 });
 
-Deno.test("an exchange returns no more than was asked for", async () => {
+Deno.test("an exchanged token has no more permissions than were requested", async () => {
   const { api, create } = await open();
   const { secret } = (await create("shop", ["stream.subscribe:stream:t1/shop/*", PUBLISH])).body;
   const narrowing = { requested: ["stream.subscribe"], resources: ["stream:t1/shop/a"] };
@@ -184,7 +184,7 @@ Deno.test("a user's token names its creator, and is not stored", async () => {
   assertEquals((await Promise.all(refused)).map(({ status }) => status), [400, 400, 403, 401]);
 });
 
-Deno.test("deleting a credential revokes its tokens, but not those of its successor", async () => {
+Deno.test("deleting a credential revokes its tokens, but not a recreated one's", async () => {
   const { api, admin, create, exchange } = await open();
   const viewer = await api.token("ops", "node.view:cluster:*");
   const revoked = async () => (await api.ask("GET /v1/revocations/snapshot", viewer)).body.items;
@@ -199,7 +199,7 @@ Deno.test("deleting a credential revokes its tokens, but not those of its succes
   const [id] = readUnverified((await forUser(old)).body.felix_token).payload["cids"] as string[];
   await api.ask(`DELETE ${ALL}/shop`, admin);
   assertEquals(await revoked(), [{ id }]);
-  // The clock stands still, so the successor has the same name and creation time.
+  // The clock is frozen, so the recreated credential has the same name and creation time.
   assertEquals((await forUser(await login())).status, 200);
   const { status, body } = await forUser(old);
   assertEquals([status, body.message], [401, "the token's credential was deleted"]);

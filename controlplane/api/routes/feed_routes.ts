@@ -23,7 +23,7 @@ const Count = z.string().optional()
   .transform((text) => /^\d{1,15}$/.test(text ?? "") ? Number(text) : 0)
   .openapi({ type: "integer" });
 
-/** One feed as it is served. */
+/** Describes how one feed is served over HTTP. */
 interface ServedFeed<Change extends FeedItem> {
   /** The path after `/v1/`. */
   readonly name: string;

@@ -1,5 +1,6 @@
-// Removing a machine: its replicas and its vote (spec/controlplane.md §7.7). Rule: both changes are
-// safe to repeat, and the list of removed members needs no token, because its readers have none.
+// Routes that remove a machine's replicas and its Raft vote (spec/controlplane.md §7.7). Rule: both
+// removals are idempotent. Listing the removed members needs no token, because the servers that
+// read the list have none.
 
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
@@ -34,7 +35,7 @@ export function addMemberRoutes(app: OpenAPIHono<ApiVariables>, context: ApiCont
     answers: { 200: json(Group, "As this member knows it") },
     refusals: {},
   }, () => {
-    // A server stops when it is listed, so its vote must no longer be needed by then.
+    // A server stops once it is listed here, so list it only after it has left the Raft group.
     const { voters = [], learners = [] } = store.consensus ?? {};
     const present = [...voters, ...learners].map(({ id }) => id);
     const removed = removedMembers(store.state).filter((id) => !present.includes(id));

@@ -142,7 +142,7 @@ async function refuseRevoked(store: ApiContext["store"], caller: Caller): Promis
   );
 }
 
-/** Takes an address from a broker that is down: after a power cut, addresses may be swapped. */
+/** Releases an address held by a broker that is down: a power cut may swap brokers' addresses. */
 async function freeAddress(store: ApiContext["store"], id: string, address: string): Promise<void> {
   for (const { node_id, spec, status: { lifecycle, incarnation } } of store.state.nodes.values()) {
     if (node_id === id || spec.advertise_addr !== address || lifecycle === "left") continue;

@@ -71,7 +71,7 @@ async function checkRegistered(
   throw new ApiError(409, "conflict", message);
 }
 
-/** Starts or cancels the drain of the other workers of `machine`, if it names one. */
+/** If `machine` is a machine's id, starts or cancels the drain of its additional workers. */
 async function switchWorkers(
   { store }: ApiContext,
   machine: string,

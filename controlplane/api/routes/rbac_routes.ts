@@ -101,7 +101,7 @@ function addRules<Rule extends Policy | Grouping>(
   }
 }
 
-/** Everything when no page is asked for, as older clients expect it. */
+/** Returns all rules unless the request asks for a page, as older clients expect. */
 function allOrPage<Rule>(
   rules: readonly Rule[],
   query: PageRequest,

@@ -207,12 +207,12 @@ function addKind(
   });
 }
 
-/** The hidden namespace has no record of its own, so only routes that skip it need this check. */
+/** The hidden namespace has no record, so only routes that do not look it up need this check. */
 function refuseHidden(tenant: string, namespace: string): void {
   if (isHiddenNamespace(namespace)) throw missing(`namespace ${tenant}/${namespace}`);
 }
 
-/** An older broker would apply its default retention to a compact stream. */
+/** Refuses compacted streams while an older broker could apply its default retention to them. */
 async function checkCompact(store: ApiContext["store"], streams: readonly Stream[]): Promise<void> {
   const compact = streams.filter(({ cleanup_policy }) => cleanup_policy !== undefined);
   if (compact.length === 0) return;
@@ -233,14 +233,14 @@ export function withFactor<Given extends NewResource>(
 ): Given {
   const table = "stream" in given ? state.streams : state.caches;
   const existing = table.get(keyOf(tenant, namespace, nameOf(given)));
-  // Repeating a request from before the default was raised is no conflict.
+  // An existing factor of 1 stays, so a request repeated after the default rose still succeeds.
   const isSingle = given.durable === false || existing?.replication_factor === 1;
   const usual = storedNumber(state, "default_replication_factor") ?? defaultReplicationFactor;
   const factor = given.replication_factor ?? (isSingle ? 1 : usual);
   return { ...given, replication_factor: factor };
 }
 
-/** The first shards of a cluster would otherwise start on whichever broker registered first. */
+/** Waits for the initial brokers, or the first one to register would get all the first shards. */
 export async function awaitInitialBrokers(
   { store, closing, initialBrokers }: ApiContext,
   request: Context<ApiVariables>,
@@ -286,7 +286,7 @@ async function create(
   return made;
 }
 
-/** Sends warnings in a header, which clients that do not know it ignore. */
+/** Sends warnings in a response header, which older clients ignore. */
 function warn(
   request: Context<ApiVariables>,
   resources: readonly (Stream | Cache)[],

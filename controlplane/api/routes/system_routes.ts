@@ -134,7 +134,7 @@ function raftStatusOf(status: MemberStatus) {
   };
 }
 
-/** This region and every other that a broker is in, sorted. */
+/** This region and every region that has a broker, sorted. */
 function regionsOf({ store, regionId }: ApiContext): { region_id: string; display_name: string }[] {
   const named = [...store.state.nodes.values()].map(({ spec }) => spec.region);
   return [...new Set([regionId, ...named])].sort()

@@ -34,7 +34,7 @@ export interface TestApp {
   request(path: string, init: RequestInit): Response | Promise<Response>;
 }
 
-/** Sends `request`, as `GET /path`; `body` as JSON. */
+/** Sends `request`, written like `GET /path`, with `body` as JSON. */
 export async function ask(
   app: TestApp,
   request: string,

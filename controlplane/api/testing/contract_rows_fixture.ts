@@ -4,12 +4,12 @@ import { principalId } from "../../auth/principal_id.ts";
 import { ISSUER, labIssuer } from "../../auth/testing/provider_lab.ts";
 import type { Answer, TestApi } from "./api_fixture.ts";
 
-/** Answers so far, by route. */
+/** Responses received so far, by route. */
 export type Answers = ReadonlyMap<string, Answer>;
 
 /** A route and one call of it that succeeds. */
 export interface ContractRow {
-  /** As named in the OpenAPI document. */
+  /** Method and path, as named in the OpenAPI document. */
   readonly route: string;
   /** Required parameters, with the leading `?`. */
   readonly query?: string;

@@ -33,7 +33,7 @@ export interface Description {
 export interface MadeUpRequest {
   readonly method: string;
   readonly path: string;
-  /** `undefined`: none. */
+  /** The request body; `undefined` for none. */
   readonly body: string | undefined;
 }
 
@@ -52,7 +52,7 @@ const NAMES = [
   "é",
   "x".repeat(300),
 ];
-/** Also RBAC objects, which many text fields expect. */
+/** Values for text fields. Includes RBAC objects, which many of those fields expect. */
 const TEXTS = [
   ...NAMES,
   "",
@@ -104,7 +104,7 @@ function nameOf(name: string): fc.Arbitrary<string> {
 }
 
 function queryOf(name: string): fc.Arbitrary<string> {
-  // Large numbers would have the answer wait for changes that never come.
+  // Large values would make the request wait for changes that never come.
   const waits = name === "wait_ms" || name === "min_seq";
   const values = waits ? ["0", "x", "-1"] : ["1", "0", "x", "InMyIg", "e30", "true", "a=b", "live"];
   const value = fc.constantFrom(...values).map((text) => `${name}=${encodeURIComponent(text)}`);

@@ -52,7 +52,7 @@ export function faultOfAddresses(
   return addresses.every(isPublicOrLoopback) ? null : "its host has a private address";
 }
 
-/** The host of `url` as resolvers take it: an IPv6 address without brackets. */
+/** The host of `url` in the form for DNS lookups: an IPv6 address has no brackets. */
 export function hostOf(url: URL): string {
   return url.hostname.replace(/^\[|\]$/g, "");
 }

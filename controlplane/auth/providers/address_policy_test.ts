@@ -53,7 +53,7 @@ Deno.test("alternative spellings of a private address are blocked too", () => {
   assertEquals(told.includes("secret"), false);
 });
 
-Deno.test("one private address among many refuses the host", () => {
+Deno.test("a host is refused if any of its addresses is private", () => {
   assertEquals(faultOfAddresses(["93.184.216.34", "127.0.0.1", "::1"], STRICT), null);
   for (const hidden of ["10.0.0.1", "fe80::1%eth0", "::1%eth0", "not an address"]) {
     assertEquals(typeof faultOfAddresses(["93.184.216.34", hidden], STRICT), "string", hidden);

@@ -116,7 +116,7 @@ Deno.test("a key verifies only with its declared algorithm and use", async () =>
   }
 });
 
-Deno.test("a flood of unknown keys costs one request each 30 seconds", async () => {
+Deno.test("a flood of unknown key ids causes one JWKS fetch every 30 seconds", async () => {
   const lab = new ProviderLab([key]);
   const flood = async () => {
     const tokens = await Promise.all(

@@ -9,8 +9,9 @@ import type { Permission } from "../permissions.ts";
 import { mayWritePolicy, scopesOf, visiblePolicies } from "../rbac_administration.ts";
 
 /**
- * Whether storing `next` needs `tenant.manage` over the cluster besides the tenant. `current` is
- * what the tenant has under that name; `trustedElsewhere`: another tenant has the issuer too.
+ * Whether storing `next` needs `tenant.manage` on the cluster as well as on the tenant. `current`
+ * is the tenant's stored issuer of that name; `trustedElsewhere` is whether another tenant trusts
+ * it.
  */
 export function needsClusterPermission(
   next: IdpIssuer,

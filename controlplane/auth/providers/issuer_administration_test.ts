@@ -24,7 +24,7 @@ Deno.test("a tenant administrator cannot take over an already trusted issuer", (
   }
 });
 
-Deno.test("an administrator may remove an issuer unless that could escalate", async () => {
+Deno.test("an administrator may remove an issuer unless that escalates privileges", async () => {
   const api = await TestApi.open();
   const actions = ["tenant.manage", "rbac.policy.manage"];
   const admin = await api.token("t1", ...actions.map((action) => `${action}:tenant:t1`));

@@ -83,7 +83,7 @@ export class ProviderDocuments {
     return recent ? await this.get(url) : await this.#ask(url, entry);
   }
 
-  /** Why `url` is not allowed, after resolving its host; `null` if no reason is known. */
+  /** Why `url` is not allowed, after resolving its host; `null` if it is, or does not resolve. */
   async faultOf(url: string): Promise<string | null> {
     const fault = faultOfUrl(url, this.#policy);
     if (fault !== null) return fault;
@@ -136,7 +136,7 @@ export class ProviderDocuments {
     }
   }
 
-  /** Empty if private addresses are allowed, which leaves name resolution to the system. */
+  /** Resolves the host. Empty if private addresses are allowed: the system then resolves it. */
   async #addresses(url: URL): Promise<readonly string[]> {
     if (this.#policy.allowPrivate || this.#policy.allowInsecureHttp) return [];
     const addresses = await this.#network.resolve(hostOf(url));

@@ -6,7 +6,7 @@ export function groupSubject(issuer: string, group: string): string {
   return `group:${issuer}#${group}`;
 }
 
-/** Those of `subjects` whose issuer is in `issuers`. */
+/** Filters group `subjects` to those whose issuer is in `issuers`. */
 export function groupsOfIssuers(
   subjects: readonly string[],
   issuers: readonly string[],

@@ -5,7 +5,7 @@ import { IdentityProvider } from "../../../tests/support/clusters/identity_provi
 import { ProviderDocumentError, ProviderDocuments } from "./provider_documents.ts";
 import { providerNetwork } from "./provider_network.ts";
 
-Deno.test("a request goes to the given address under the name of the URL", async () => {
+Deno.test("a request uses the given address but the URL's host name", async () => {
   const server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen: () => {} }, (request) => {
     const { pathname, search } = new URL(request.url);
     if (pathname === "/moved") return Response.redirect("http://127.0.0.1:1/");
@@ -29,7 +29,7 @@ Deno.test("a request goes to the given address under the name of the URL", async
   }
 });
 
-Deno.test("a provider that is not reached: the message names the cause", async () => {
+Deno.test("the error for an unreachable provider names the cause", async () => {
   const policy = { allowPrivate: true, allowInsecureHttp: false };
   const fails = (url: string, said: string) =>
     assertRejects(

@@ -5,13 +5,13 @@ import { familyOf, spend } from "../refresh_family.ts";
 import type { TenantKeys } from "../signing_keys.ts";
 import type { Rotation, RotationRequest, TokenState } from "../token_state.ts";
 
-/** One tenant, `t1`. */
+/** In-memory token state with a single tenant, `t1`. */
 export class MemoryTokenState implements TokenState {
   ready = true;
   keys: TenantKeys | null = null;
   idpIssuers: IdpIssuer[] = [];
   rules: { policies: Policy[]; groupings: Grouping[] } = { policies: [], groupings: [] };
-  /** By the id of their family. */
+  /** Refresh tokens by family id. */
   readonly records = new Map<string, RefreshToken>();
   /** The error that the next write rejects with. */
   failure: Error | null = null;

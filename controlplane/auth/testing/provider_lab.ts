@@ -11,7 +11,7 @@ import { NOW } from "./token_lab.ts";
 /** The provider's name. */
 export const ISSUER = "https://idp.example";
 const DISCOVERY = `${ISSUER}/.well-known/openid-configuration`;
-/** Where its keys are. */
+/** The provider's JWKS URL. */
 export const KEYS = `${ISSUER}/keys`;
 
 /** The provider as a tenant configures it. */
@@ -38,7 +38,7 @@ export async function providerKey(kid: string, alg = "ES256"): Promise<ProviderK
   return { privateKey, jwk: { ...await exportJWK(publicKey), kid, alg, use: "sig" } };
 }
 
-/** A token of the provider; `undefined` takes a claim away. */
+/** Signs a provider token; a claim that is `undefined` in `changes` is removed. */
 export function providerToken(
   key: ProviderKey,
   changes: Record<string, unknown> = {},
@@ -52,11 +52,11 @@ export function providerToken(
 
 /** A fake provider and its network. */
 export class ProviderLab implements ProviderNetwork {
-  /** URLs asked for, in order. */
+  /** Requested URLs, in order. */
   readonly asked: string[] = [];
-  /** Documents and answers by URL; anything else is not found. */
+  /** Documents or responses by URL; any other URL returns 404. */
   readonly served = new Map<string, unknown>();
-  /** Addresses of every host. */
+  /** The addresses to which every host resolves. */
   addresses: string[] = ["93.184.216.34"];
   seconds = NOW;
   isDown = false;
@@ -78,7 +78,7 @@ export class ProviderLab implements ProviderNetwork {
     this.served.set(KEYS, { keys: keys.map(({ jwk }) => jwk) });
   }
 
-  /** How often the keys were asked for. */
+  /** Number of JWKS requests so far. */
   get keyRequests(): number {
     return this.asked.filter((url) => url === KEYS).length;
   }

@@ -1,4 +1,4 @@
-// For tests of authentication: fixed keys, a fixed time, and tokens of every wrong shape.
+// Helpers for authentication tests: fixed keys, a fixed time, and malformed tokens.
 
 import { CompactSign } from "jose";
 import type { SigningKey } from "../../model/records.ts";
@@ -33,7 +33,7 @@ export function labClaims(changes: Record<string, unknown> = {}): Record<string,
   };
 }
 
-/** A token with whatever claims and header. */
+/** Signs a token with arbitrary claims and header. */
 export function labToken(
   key: SigningKey,
   changes: Record<string, unknown> = {},
@@ -67,7 +67,7 @@ export async function refusalOf(
   throw new Error("it was let in");
 }
 
-/** Only the reason of `refusalOf`. */
+/** Like `refusalOf`, but returns only the reason. */
 export async function reasonOf(attempt: () => Promise<unknown>): Promise<RefusalReason> {
   return (await refusalOf(attempt)).reason;
 }
