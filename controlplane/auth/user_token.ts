@@ -1,5 +1,5 @@
-// Which permissions a caller may pass on to a user of its own (spec/auth.md §16). Pure. Rule: at a
-// broker, the result allows nothing that the caller's permissions do not.
+// Decides which permissions a caller may pass on to one of its own users (spec/auth.md §16). Pure.
+// Rule: at a broker, the user may do nothing that the caller may not.
 
 import { IMPLIED_ACTIONS } from "@felix/service";
 import { allows, formatPermission, parsePermission } from "./permissions.ts";
@@ -17,7 +17,7 @@ const GROUP_ACTIONS: readonly (readonly Action[])[] = [
 ];
 
 /**
- * The permissions of a user's token, if `held` has every one of `wanted`.
+ * Returns the permissions for a user's token. `held` must cover every one of `wanted`.
  * @throws {Refused} `bad_request`, `forbidden`
  */
 export function userPermissions(
@@ -40,8 +40,8 @@ export function userPermissions(
 }
 
 /**
- * Adds the permissions on single groups that limit `held` on the streams of `granted`. Without
- * them, a permission on the stream would cover all of its groups.
+ * Adds to `granted` the per-group permissions that restrict `held` on the same streams. Without
+ * them, a permission on a stream would cover all of its consumer groups.
  */
 export function withGroupLimits(
   held: readonly Permission[],
@@ -56,7 +56,7 @@ export function withGroupLimits(
   ];
 }
 
-/** The part of a permission on groups that lies in `streams`, which it overlaps. */
+/** Restricts a consumer group permission to `streams`, which it must overlap. */
 function cutToStreams({ action, object }: Permission, streams: RbacObject): Permission {
   const path = within(streams, object) ? object.path : [...streams.path, ...object.path.slice(2)];
   return { action, object: { ...object, path } };

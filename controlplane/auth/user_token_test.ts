@@ -1,4 +1,4 @@
-// What a caller may pass on to its users.
+// Which permissions a caller may pass on to its users.
 
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { formatPermission, parsePermission } from "./permissions.ts";
@@ -11,7 +11,7 @@ function pass(held: string[], wanted: string[]): string[] {
   return userPermissions("t", parsed, wanted).map(formatPermission);
 }
 
-Deno.test("a user gets the requested permissions that the caller's cover", () => {
+Deno.test("a user gets the requested permissions if the caller holds them", () => {
   for (
     const [held, wanted] of [
       ["stream.subscribe:stream:t/ns/*", "stream.read:stream:t/ns/room-7"],
@@ -22,7 +22,7 @@ Deno.test("a user gets the requested permissions that the caller's cover", () =>
   ) assertEquals(pass([held], [wanted]), [wanted]);
 });
 
-Deno.test("a permission that the caller lacks is refused by name", () => {
+Deno.test("the refusal names the permission that the caller lacks", () => {
   for (
     const [held, wanted] of [
       ["stream.read:stream:t/ns/a", "stream.subscribe:stream:t/ns/a"],
@@ -30,7 +30,7 @@ Deno.test("a permission that the caller lacks is refused by name", () => {
       ["stream.read:stream:t/ns/room-*", "stream.read:stream:t/ns/*"],
       ["stream.read:stream:t/ns/room-*", "stream.read:stream:t/ns/room*"],
       ["cache.read:cache:t/ns/c/a*", "cache.read:cache:t/ns/c"],
-      // Brokers read no tenant objects, so the caller could not do this itself.
+      // Brokers ignore permissions on a tenant, so the caller itself could not read the stream.
       ["stream.read:tenant:t", "stream.read:stream:t/ns/a"],
     ] as const
   ) assertThrows(() => pass([held], [wanted]), Refused, `does not have ${wanted}`);
@@ -43,13 +43,13 @@ Deno.test("only permissions on the tenant's data are passed on", () => {
   }
 });
 
-Deno.test("a caller that is limited to one group cannot shed the limit", () => {
+Deno.test("a caller restricted to one consumer group passes that restriction on", () => {
   const held = ["stream.subscribe:stream:t/ns/a", "group.consume:group:t/ns/a/mine"];
   assertEquals(pass(held, [held[0]!]), held);
   assertThrows(() => pass(held, ["group.consume:group:t/ns/a/other"]), Refused);
 });
 
-Deno.test("a limit that spans many streams is passed on only for the requested one", () => {
+Deno.test("a group restriction on many streams is narrowed to the requested stream", () => {
   const held = ["stream.subscribe:stream:t/*/*", "group.consume:group:t/*/*/*"];
   const wanted = "stream.subscribe:stream:t/ns/a";
   assertEquals(pass(held, [wanted]), [wanted, "group.consume:group:t/ns/a/*"]);

@@ -7,12 +7,12 @@ import type { HealthReport, NodeHealth } from "../model/node_schemas.ts";
 import type { Node } from "../model/records.ts";
 import type { NodeIncarnation } from "../state/command.ts";
 
-/** Clocks agree if they differ by this much at most. */
+/** Two clocks agree if they differ by at most this many milliseconds. */
 export const CLOCK_TOLERANCE_MS = 5000;
 
 /** The time on which most brokers agree. */
 export interface MajorityClock {
-  /** That time minus the leader's monotonic time. */
+  /** The agreed wall time minus the leader's monotonic time. */
   readonly baseMs: number;
   /** How many brokers agree. */
   readonly brokers: number;
@@ -30,7 +30,7 @@ export class FleetHealth {
   readonly #reported = new Map<string, Reported>();
   readonly #maxAgeMs: number;
 
-  /** A clock that was reported more than `maxAgeMs` ago has no vote. */
+  /** Clock reports older than `maxAgeMs` do not count toward the majority. */
   constructor(maxAgeMs: number) {
     this.#maxAgeMs = maxAgeMs;
   }

@@ -12,7 +12,7 @@ import type { Clocks, NodeLiveness } from "./node_liveness.ts";
 
 /** A snapshot older than this is not shown. */
 const MAX_AGE_MS = 10_000;
-/** A slower response measures its own delay rather than the clock. */
+/** Responses slower than this are not used to compare clocks: their delay would skew it. */
 const MAX_ROUND_TRIP_MS = 1500;
 
 /** A broker as the leader knows it. */
@@ -25,13 +25,13 @@ export interface HeardNode {
 
 interface Snapshot {
   readonly nodes: readonly (readonly [string, HeardNode])[];
-  /** The cluster's time; `null`: there is no majority of two brokers or more. */
+  /** The cluster's wall time; `null` unless a majority of at least two brokers agrees. */
   readonly wallMs: number | null;
 }
 
 /** One instance's cached view of the brokers. */
 export class FleetView {
-  /** How far this machine's wall clock is ahead of the cluster; 0 while that is tolerated. */
+  /** How far this machine's wall clock is ahead of the cluster's; 0 if within the tolerance. */
   clockOffsetMs = 0;
   /** Called when `clockOffsetMs` changes from or to 0. */
   onClockChange: ((offsetMs: number) => void) | null = null;
@@ -62,7 +62,7 @@ export class FleetView {
     const [wallMs, nowMs] = [this.#clocks.wallMs(), this.#clocks.nowMs()];
     const offsetMs = this.#baseMs === null ? 0 : wallMs - nowMs - this.#baseMs;
     if (Math.abs(offsetMs) <= CLOCK_TOLERANCE_MS) return wallMs;
-    // A step forward would expire every token before the next refresh has noticed it.
+    // Correct a forward clock jump at once, or it would expire all tokens until the next refresh.
     const isNewStep = offsetMs > 0 && nowMs - this.#comparedMs <= MAX_AGE_MS;
     return isNewStep || this.clockOffsetMs !== 0 ? Math.floor(wallMs - offsetMs) : wallMs;
   }

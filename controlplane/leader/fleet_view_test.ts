@@ -1,4 +1,4 @@
-// Which clock is the majority's, and what an instance that does not lead knows of the brokers.
+// Finding the majority's clock, and a control plane follower's view of the brokers.
 
 import { assertEquals } from "@std/assert";
 import { DEFAULT_PLACEMENT_POLICY } from "../placement/input.ts";
@@ -19,7 +19,7 @@ async function open(brokers: number) {
     const spec = { advertise_addr: `10.0.0.${at}:1`, region: "local", labels: {}, capacity };
     await store.write({ op: "register_node", node_id: `n${at}`, features: [], spec });
   }
-  /** Sends a heartbeat of each broker, whose clocks are off by these; returns the responses. */
+  /** Sends one heartbeat per broker, with these clock offsets; returns the responses. */
   const beat = async (...offsetsMs: number[]) => {
     const answers = [];
     for (const [at, offsetMs] of offsetsMs.entries()) {
@@ -32,7 +32,7 @@ async function open(brokers: number) {
   return { time, store, fleet: heartbeats.fleet, beat };
 }
 
-Deno.test("the majority of all brokers decides, without the leader or a write", async () => {
+Deno.test("a broker majority sets the time, without the leader's clock or a write", async () => {
   const { time, store, beat } = await open(3);
   let writes = 0;
   store.watch(() => writes++);
@@ -48,7 +48,7 @@ Deno.test("two brokers that disagree have no majority", async () => {
   assertEquals(await (await open(2)).beat(HOUR_MS, 0), [null, null]);
 });
 
-Deno.test("a single broker cannot change the time of tokens", async () => {
+Deno.test("a single broker cannot change the clock that tokens expire by", async () => {
   const { fleet, beat } = await open(1);
   await beat(-HOUR_MS);
   await fleet.refresh();

@@ -15,7 +15,7 @@ import type { Clocks, LivenessSettings } from "./node_liveness.ts";
 
 /** A broker's heartbeat. */
 export interface Heartbeat extends NodeIncarnation {
-  /** Leaders that it cannot reach. */
+  /** Shard leaders that the broker cannot reach. */
   readonly suspects: readonly string[];
   readonly health?: HealthReport | undefined;
 }
@@ -24,7 +24,7 @@ export interface Heartbeat extends NodeIncarnation {
 export interface FleetTerms {
   readonly heartbeat_interval_ms: number;
   readonly expiry_timeout_ms: number;
-  /** Sorted. */
+  /** Enabled fleet features, sorted. */
   readonly fleet_features: string[];
 }
 

@@ -1,6 +1,6 @@
-// The leader's task that gives Kafka listeners their ids and tenants their hidden caches
-// (spec/controlplane.md §7.10). It compares the state with what it should be, so it does not matter
-// how a tenant or a broker came to exist.
+// Leader task that assigns Kafka broker ids and creates each tenant's hidden caches
+// (spec/controlplane.md §7.10). It reconciles the actual state with the desired one, so it does not
+// matter how a tenant or a broker was created.
 
 import { KAFKA_FEATURE, machineOf } from "@felix/service";
 import { randomIncarnation } from "../model/incarnation.ts";
@@ -13,11 +13,11 @@ import type { MetadataStore } from "../store/metadata_store.ts";
 export interface KafkaProvisionOptions {
   readonly store: MetadataStore;
   readonly defaultReplicationFactor: number;
-  /** The machines that a new cluster waits for before it places a shard. */
+  /** Number of machines that a new cluster waits for before it places a shard. */
   readonly initialBrokers: number;
 }
 
-/** One run; does nothing where this instance does not lead. @throws {StoreUnavailable} */
+/** Runs the task once; does nothing unless this instance leads. @throws {StoreUnavailable} */
 export async function provisionKafka(options: KafkaProvisionOptions): Promise<void> {
   const { store, defaultReplicationFactor, initialBrokers } = options;
   const { state } = store;

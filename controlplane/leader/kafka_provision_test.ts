@@ -49,7 +49,7 @@ async function open(...registrations: Command[]) {
   };
 }
 
-Deno.test("a broker keeps its Kafka id, and gets none below level 7", async () => {
+Deno.test("a broker's Kafka id is stable, and requires metadata level 7", async () => {
   const { store } = await open(
     registration(2, true),
     registration(3, false),
@@ -93,7 +93,7 @@ Deno.test("each tenant gets a hidden cache once brokers and a listener exist", a
   assertEquals(caches(), [["t1", 3], ["t2", 3]]);
 });
 
-Deno.test("an upgraded cluster has no Kafka forms until the feature is finalized", async () => {
+Deno.test("an upgraded cluster has no Kafka metadata until the feature is finalized", async () => {
   const { api, store, ask, provision, caches } = await open(registration(1, false, []));
   await ask(`POST ${STREAMS}`, TOPIC);
   await api.placement.pass();
@@ -111,7 +111,7 @@ Deno.test("an upgraded cluster has no Kafka forms until the feature is finalized
   assertEquals((await ask(`PATCH ${STREAMS}/a`, { cleanup_policy: "compact" })).status, 409);
 });
 
-Deno.test("no route of a tenant reaches the hidden cache", async () => {
+Deno.test("no tenant route gives access to the hidden cache", async () => {
   const { ask, provision, caches } = await open(registration(1, true));
   await provision();
   const all = "/v1/tenants/t1/namespaces";
@@ -145,7 +145,7 @@ Deno.test("a restore replaces the hidden cache unless its tenant has other topic
   assertEquals((await begin("one")).body.code, "already_exists");
 });
 
-Deno.test("stream names follow Kafka's rule", async () => {
+Deno.test("stream names follow Kafka's rules for topic names", async () => {
   const { ask } = await open();
   const status = async (stream: string) =>
     (await ask(`POST ${STREAMS}`, { ...TOPIC, stream })).status;

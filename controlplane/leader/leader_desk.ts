@@ -1,5 +1,5 @@
 // Forwards requests that only the leader can answer (spec/controlplane.md §7.2). They bypass the
-// Raft log; a handler that needs to must confirm leadership itself.
+// Raft log, so a handler that depends on leadership must confirm it itself.
 
 import { PlacementRefusal } from "../placement/refusal.ts";
 import type { RefusalCode as PlacementCode } from "../placement/refusal.ts";

@@ -72,13 +72,13 @@ Deno.test("a leader that its followers cannot reach is replaced at once [FO5]", 
   await loops.stop();
 });
 
-Deno.test("a silent leader is replaced by the first sweep after its time [FO5]", async () => {
+Deno.test("a silent leader is replaced by the first sweep after it expires [FO5]", async () => {
   let nowMs = 0;
   const { store, heartbeats, loops } = await open(() => nowMs, 1);
   const assignment = () => [...store.state.assignments.values()][0]!;
   const { leader, replicas } = assignment();
   await heartbeats.take({ node_id: leader, incarnation: 1, suspects: [] });
-  // Expiry and margin.
+  // The expiry timeout plus the regrant margin.
   nowMs = 18_750;
   for (const node_id of replicas) await heartbeats.take({ node_id, incarnation: 1, suspects: [] });
   nowMs++;
@@ -86,7 +86,7 @@ Deno.test("a silent leader is replaced by the first sweep after its time [FO5]",
   await loops.stop();
 });
 
-Deno.test("when a move is over the next one begins at once", async () => {
+Deno.test("the next shard move starts as soon as the previous one ends", async () => {
   const { store, loops } = await open();
   const [assignment] = [...store.state.assignments.values()];
   const { generation, leader, replicas, stores: _, ...key } = assignment!;

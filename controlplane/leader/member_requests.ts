@@ -10,14 +10,14 @@ import { StoreUnavailable } from "../store/metadata_store.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
 import type { LeaderDesk } from "./leader_desk.ts";
 
-/** How long followers have to respond; less than a member waits for the leader's answer. */
+/** How long followers have to respond; shorter than the forwarding member's timeout. */
 const RESPONSE_MS = 1000;
 const POLL_MS = 20;
 
 /** A member to remove. */
 export interface RemovalRequest {
   readonly id: number;
-  /** Only check that it can be removed. */
+  /** Only check whether the member can be removed. */
   readonly isDryRun: boolean;
 }
 
@@ -31,10 +31,10 @@ export interface AdministratorRequest {
 /** Name of the leader request that takes an `AdministratorRequest`; needs the peer token. */
 export const CREATE_ADMINISTRATOR = "create_administrator";
 
-/** Has the leader remove a member. Throws `CommandRefused` or `StoreUnavailable`. */
+/** Asks the leader to remove a member. Throws `CommandRefused` or `StoreUnavailable`. */
 export type RemoveMember = (request: RemovalRequest) => Promise<null>;
 
-/** Lets the leader remove members; returns the function that asks it to. */
+/** Registers the leader's handler for member removals; returns the function that calls it. */
 export function answerRemovals(desk: LeaderDesk, store: MetadataStore): RemoveMember {
   return desk.add("remove_member", async ({ id, isDryRun }: RemovalRequest) => {
     await confirmQuorum(store, id);
@@ -64,7 +64,10 @@ export function answerAdministrators(
   });
 }
 
-/** An earlier response does not count: that member may have died since. */
+/**
+ * Waits for a majority of the remaining voters to respond. Responses from before this call do not
+ * count, because those members may have died since.
+ */
 async function confirmQuorum(store: MetadataStore, removed: number): Promise<void> {
   const startMs = performance.now();
   await store.barrier();

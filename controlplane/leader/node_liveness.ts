@@ -25,7 +25,7 @@ export interface Clocks {
 interface Heard {
   readonly incarnation: number;
   atMs: number;
-  /** Brokers that it cannot reach. */
+  /** Peers that the broker cannot reach. */
   suspects: readonly string[];
 }
 

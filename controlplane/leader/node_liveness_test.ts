@@ -20,7 +20,7 @@ function nodeOf(node_id: string, lifecycle: Node["status"]["lifecycle"], incarna
   };
 }
 
-Deno.test("a broker that is silent for a full window under one leader is gone", () => {
+Deno.test("a broker expires after a full timeout of silence under one leader", () => {
   const liveness = new NodeLiveness(SETTINGS);
   const nodes = [nodeOf("a", "live"), nodeOf("b", "draining"), nodeOf("c", "down")];
   const expired = (nowMs: number) => liveness.expired(nodes, nowMs).map(({ node_id }) => node_id);

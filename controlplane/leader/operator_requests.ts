@@ -38,7 +38,7 @@ export interface AbandonRequest {
   readonly kept: string | null;
 }
 
-/** How many shards name the new id now, and which still name the old one. */
+/** Result of an adoption: how many shards were reassigned, and which were skipped. */
 export interface Adoption {
   readonly adopted: number;
   readonly skipped: readonly ShardKey[];
@@ -47,7 +47,7 @@ export interface Adoption {
 /** A broker that is being removed. */
 export interface EvictRequest {
   readonly node: string;
-  /** Only list its shards. */
+  /** Only list the broker's shards. */
   readonly isDryRun: boolean;
 }
 
@@ -59,11 +59,11 @@ export interface Eviction {
 
 /** Operator requests, run on the leader. Each throws `PlacementRefusal` or `StoreUnavailable`. */
 export class OperatorRequests {
-  /** What the next pass would do. */
+  /** Returns the steps that the next placement pass would take. */
   readonly plan: (nothing: null) => Promise<readonly PlannedStep[]>;
   readonly moves: (nothing: null) => Promise<readonly MoveItem[]>;
   readonly replication: (onlyUnderReplicated: boolean) => Promise<ReplicationListing>;
-  /** Replicas of a broker that are not in sync. */
+  /** Counts the replicas of a broker that are not in sync. */
   readonly behind: (node: string) => Promise<number>;
   readonly move: (request: MoveRequest) => Promise<RequestedStep>;
   readonly cancel: (key: ShardKey) => Promise<RequestedStep>;
@@ -97,7 +97,7 @@ export class OperatorRequests {
     this.evict = desk.add("evict", (request: EvictRequest) => this.#evict(request));
     this.abandon = desk.add(
       "abandon",
-      // A member of an earlier release sends the key alone.
+      // Members that run an earlier release send only the shard key.
       (asked: AbandonRequest | ShardKey) => {
         const { key, kept } = "key" in asked ? asked : { key: asked, kept: null };
         return this.#carryOut((input) =>

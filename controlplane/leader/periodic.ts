@@ -1,5 +1,5 @@
 // Runs a task at an interval, or sooner on demand. Runs never overlap, and a failure does not stop
-// later runs. Constant wake-ups use at most half of the time.
+// later runs. Even under constant wake-ups, the task runs at most half of the time.
 
 /** Wake-ups within this time are coalesced into one run. */
 const SOON_MS = 20;
@@ -22,7 +22,7 @@ export class Periodic {
     this.#arm(everyMs);
   }
 
-  /** Schedules a run soon. If one is in flight, the next follows after an equally long pause. */
+  /** Schedules a run soon. If one is in flight, the next waits as long as that run took. */
   wake(): void {
     if (this.#stopped || this.#again) return;
     this.#again = true;

@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import { poll } from "../../tests/support/poll.ts";
 import { Periodic } from "./periodic.ts";
 
-Deno.test("wake-ups coalesce into one run, and a failed run is survived", async () => {
+Deno.test("wake-ups coalesce into one run, and a failed run does not stop later ones", async () => {
   let runs = 0;
   let running = 0;
   const failures: unknown[] = [];

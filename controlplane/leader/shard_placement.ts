@@ -31,7 +31,10 @@ import { withRests } from "./with_rests.ts";
  */
 const STREAMS = "replicated_streams";
 const CACHES = "replicated_caches";
-/** What a new cluster enables by itself. Not `publisher_principal`: every record pays for it. */
+/**
+ * Features that a new cluster enables automatically. `publisher_principal` is left out because it
+ * adds overhead to every record.
+ */
 const FROM_THE_START = [
   STREAMS,
   CACHES,
@@ -93,7 +96,7 @@ export class ShardPlacement {
   readonly #options: PlacementOptions;
   #joins: ReadonlyMap<string, JoinPosition> = new Map();
   #tails: ReadonlyMap<string, RecentTails> = new Map();
-  /** The value of `newsOf` at the last pass, if that had nothing to do. */
+  /** The value of `newsOf` at the last pass; `null` if that pass had work to do. */
   #restingAt: number | null = null;
 
   constructor(options: PlacementOptions) {
@@ -143,7 +146,7 @@ export class ShardPlacement {
     return await withRests(planning(input), this.#options.nowMs);
   }
 
-  /** One pass; does nothing where this instance does not lead. @throws {StoreUnavailable} */
+  /** Runs one pass; does nothing unless this instance leads. @throws {StoreUnavailable} */
   async pass(): Promise<void> {
     if (!await this.#isLeading()) return;
     const { store } = this.#options;

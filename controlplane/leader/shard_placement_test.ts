@@ -75,7 +75,7 @@ Deno.test("new shards are spread over the fleet, then placement is idle", async 
   assertEquals([counters.written, counters.unplaceable], [600, 0]);
 });
 
-Deno.test("shards in memory leave a broker that is gone; durable ones wait for it", async () => {
+Deno.test("in-memory shards move off an expired broker; durable ones wait for it", async () => {
   const store = await fleet("n1");
   const streams = [streamOf("kept"), streamOf("memory", { durable: false })];
   await store.write({ op: "create_resources", streams, caches: [] });
@@ -135,7 +135,7 @@ Deno.test("a plan is discarded on a leader change or a pause", async () => {
     barrier: () => Promise.resolve(),
     async write(command: Command) {
       const answer = await store.write(command);
-      // After the first 500 shards.
+      // Leadership changes after the first batch of 500 shards.
       if (command.op === "put_shard_assignments") Object.assign(seen, { reign: 2 });
       return answer;
     },

@@ -5,7 +5,7 @@ import type { PlacementPolicy } from "../placement/input.ts";
 import type { Metadata } from "../state/metadata.ts";
 import { bridgesOf, storedNumber } from "../state/setting_commands.ts";
 
-/** Members of the policy that can be stored, by their key in the configuration file. */
+/** Policy fields that can be stored as cluster settings, by their configuration file key. */
 export const POLICY_SETTINGS = {
   max_concurrent_shard_moves: "maxConcurrentMoves",
   max_shard_moves_per_node: "maxMovesPerNode",
@@ -13,7 +13,7 @@ export const POLICY_SETTINGS = {
   shard_restore_after_ms: "restoreAfterMs",
 } as const satisfies Record<string, keyof PlacementPolicy>;
 
-/** `configured`, with the stored values in place of its own. */
+/** The `configured` policy, overridden by the stored settings. */
 export function policyInForce(state: Metadata, configured: PlacementPolicy): PlacementPolicy {
   const policy = { ...configured, bridges: bridgesOf(state, configured.bridges) };
   for (const [name, member] of Object.entries(POLICY_SETTINGS)) {

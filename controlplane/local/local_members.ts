@@ -31,7 +31,7 @@ export interface LocalGroup {
 
 /**
  * Reads the group in `directory`, or creates one. `random` returns a number from 0 to 1.
- * @throws {ConfigError} it has another size, or cannot be written
+ * @throws {ConfigError} if the stored group has another size, or the directory is not writable
  */
 export function openLocalGroup(
   directory: string,

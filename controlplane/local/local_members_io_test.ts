@@ -1,4 +1,4 @@
-// What a control plane on this machine keeps in its directory.
+// The state that a local control plane persists in its directory.
 
 import { ConfigError } from "@felix/service";
 import { assert, assertEquals, assertThrows } from "@std/assert";

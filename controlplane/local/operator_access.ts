@@ -7,7 +7,7 @@ import { ACTIONS } from "../auth/permissions.ts";
 import { writeWhole } from "./local_members.ts";
 import type { LocalGroup } from "./local_members.ts";
 
-/** The tenant whose token operators get. */
+/** The tenant for which operator tokens are issued. */
 const TENANT = "t1";
 const OPERATOR = "operator";
 const POLL_MS = 50;
@@ -24,7 +24,7 @@ const BOOTSTRAP_TOKEN = "bootstrap.token";
 
 interface Token {
   readonly felix_token: string;
-  /** Seconds. */
+  /** Lifetime of the token, in seconds. */
   readonly expires_in: number;
 }
 
@@ -34,7 +34,7 @@ export interface AccessOptions {
   /** URL scheme of the API. */
   readonly scheme: "http" | "https";
   readonly directory: string;
-  /** The process of each member, by id. */
+  /** The process id of each member, by member id. */
   readonly pids: ReadonlyMap<number, number>;
   readonly reached: (file: string) => void;
   readonly err: (text: string) => void;

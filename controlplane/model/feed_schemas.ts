@@ -8,7 +8,7 @@ const Created = z.enum(["created", "deleted"]);
 const Updated = z.enum(["created", "updated", "deleted"]);
 const Deleted = z.object({ incarnation: z.number().int(), shards: z.number().int() }).optional();
 
-/** Names a shard. */
+/** Identifies a shard. */
 export const ShardKeyBody = z.object({
   tenant_id: z.string(),
   namespace: z.string(),
@@ -31,7 +31,7 @@ const CopyBody = z.object({
 /** A shard's assignment, with the routing of its stream. */
 export const AssignmentBody = ShardKeyBody.extend({
   leader: z.string(),
-  /** Never the leader, no repeats. */
+  /** The followers: never includes the leader or duplicates. */
   replicas: z.array(z.string()).readonly(),
   /** Increases with every assignment of the shard; never resets. */
   generation: z.number().int(),

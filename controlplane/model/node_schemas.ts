@@ -11,7 +11,7 @@ export const LifecycleName = z.enum(["live", "draining", "down", "left"]);
 const Capacity = z.object({
   /** Maximum shards, led or followed; `null`: unlimited. */
   max_shards: z.number().int().nullable().default(null),
-  /** 0: nothing new is placed there. */
+  /** Relative placement weight; with 0, no new shards are placed on the broker. */
   weight: z.number().int().default(1),
 }).openapi("NodeCapacity");
 
@@ -38,11 +38,11 @@ export const NodeBody = z.object({
     registered_at_millis: Millis,
     /** Grows with each registration. */
     incarnation: z.number().int(),
-    /** Sorted; absent: none. */
+    /** The features that the broker supports, sorted; absent if there are none. */
     features: z.array(z.string()).readonly().optional(),
     /** Id of the broker's data directory. */
     store_id: z.string().optional(),
-    /** Its broker id in the Kafka protocol, from its first registration with a `kafka_addr`. */
+    /** The Kafka broker id, assigned when the broker first registers with a `kafka_addr`. */
     kafka_id: z.number().int().optional(),
   }),
 }).openapi("Node");
@@ -56,11 +56,11 @@ const Machine = z.object({
     .optional(),
   /** Earliest expiry among the broker's certificates. */
   certificate_expires_at_millis: Millis.optional(),
-  /** Expiry of the CA that issued its peer certificate. */
+  /** Expiry of the CA that issued the broker's peer certificate. */
   ca_expires_at_millis: Millis.optional(),
 });
 
-/** What a heartbeat reports of the broker's machine. */
+/** The health of a broker's machine, as reported in a heartbeat. */
 export const HealthReportBody = Machine.extend({
   clock: z.object({ wall_millis: Millis, is_wrong: z.boolean() }).optional(),
 }).openapi("NodeHealthReport");
@@ -69,7 +69,7 @@ export const HealthReportBody = Machine.extend({
 export type HealthReport = z.infer<typeof HealthReportBody>;
 
 const NodeHealthBody = Machine.extend({
-  /** `offset_ms`: how far it is ahead of the majority; `null`: no majority agrees. */
+  /** `offset_ms`: how far the clock is ahead of the majority; `null` if no majority agrees. */
   clock: z.object({ offset_ms: Millis.nullable(), is_wrong: z.boolean() }).optional(),
 }).openapi("NodeHealth");
 
@@ -85,9 +85,9 @@ export const NodeViewBody = z.object({
     reasons: z.array(z.string()),
     heartbeat_age_ms: Millis,
   }),
-  /** The regions that have a bridge to its region. */
+  /** The regions that have a bridge to the broker's region. */
   bridged_from: z.array(z.string()),
-  /** Absent until the leader has had a heartbeat that reports it. */
+  /** Absent until the leader receives a heartbeat with a health report. */
   health: NodeHealthBody.optional(),
 }).openapi("NodeView");
 

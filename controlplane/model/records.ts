@@ -60,7 +60,7 @@ export type ShardAssignment = Kept<
 export interface ReplicaReport {
   readonly key: ShardKey;
   readonly generation: number;
-  /** Sorted. */
+  /** Ids of the brokers whose replicas are caught up, sorted. */
   readonly caught_up: readonly string[];
   /** Durable offset by node. */
   readonly offsets: Readonly<Record<string, number>>;
@@ -72,7 +72,7 @@ export interface ReplicaReport {
   readonly settling_offset?: number;
   /** A majority has reached `settling_offset`. Stays true for the rest of the generation. */
   readonly settled?: boolean;
-  /** The next generation, if it has the same voters and so starts out settled. */
+  /** The next generation, if it has the same voters; its first report inherits `settled`. */
   readonly settled_next?: number;
 }
 
@@ -87,7 +87,7 @@ export interface HaltedCopy {
 export interface SigningKey {
   /** 32 lowercase hex digits. */
   readonly kid: string;
-  /** Ed25519 seed of 32 bytes, base64url. Never leaves the state. */
+  /** Ed25519 seed of 32 bytes, base64url. Never exposed outside the replicated state. */
   readonly private_key: string;
   /** 32 bytes, base64url. */
   readonly public_key: string;
@@ -145,7 +145,7 @@ export interface RefreshToken {
   readonly issued_at_secs: number;
   readonly expires_at_secs: number;
   readonly narrowing: Narrowing | null;
-  /** The previous token, for a client that lost the response. */
+  /** The previous token, which a client that lost the response may present again. */
   readonly previous?: {
     readonly token_id: string;
     readonly secret_hash: string;

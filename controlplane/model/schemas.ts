@@ -37,7 +37,7 @@ export const TenantId = Name.refine(
 /** Distinguishes resources that reuse a name; absent on those from earlier releases. */
 const Incarnation = z.number().int().min(1).optional();
 
-/** What a restore adds to a stream or cache (spec/backup.md §4). */
+/** Fields that a restore adds to a stream or cache (spec/backup.md §4). */
 const RESTORED = {
   restored_from: z.string().optional().openapi({ description: "Id of the backup" }),
   restoring: z.literal(true).optional()

@@ -5,7 +5,7 @@ import { lastOffset } from "./evidence.ts";
 import type { Broker, Fleet } from "./fleet.ts";
 import type { Shard } from "./shard.ts";
 
-/** Whether a broker has room for one more shard. */
+/** Whether a broker has capacity for one more shard. */
 export function hasCapacity(broker: Broker): boolean {
   return broker.roles < broker.maxRoles;
 }
@@ -26,7 +26,7 @@ export function favourite<T extends { readonly id: string }>(
   return best;
 }
 
-/** The candidate with the least of each load in turn; ties go to the best score. */
+/** The least loaded candidate, comparing by each of `loads` in turn; ties go to the best score. */
 function leastLoaded<T extends { readonly id: string }>(
   fleet: Fleet,
   shard: Shard,
@@ -41,8 +41,8 @@ function leastLoaded<T extends { readonly id: string }>(
 }
 
 /**
- * How many more shards of a shard's stream or cache a worker, and its machine, may lead within an
- * even share; negative if it leads too many.
+ * How many more shards of this stream or cache a worker, and its machine, can lead before exceeding
+ * an even share; negative if already above it.
  */
 export function roomForLeaders(
   fleet: Fleet,

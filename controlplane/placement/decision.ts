@@ -46,7 +46,7 @@ export interface MoveFields {
   readonly move_reason?: MoveReason | undefined;
 }
 
-/** A shard waits for something. */
+/** A decision that the shard must wait. */
 export function waiting(reason: string): Decision {
   return { action: "waiting", reason };
 }
@@ -56,7 +56,7 @@ export function unplaceable(reason: string): Decision {
   return { action: "unplaceable", reason };
 }
 
-/** The next assignment of a shard after the one of `generation` (0: none). */
+/** Builds the assignment that follows `generation` (0 if the shard has none yet). */
 export function assign(
   key: ShardKey,
   generation: number,
@@ -94,7 +94,7 @@ export function revise(
   return assign(current, current.generation, current.leader, replicas, state, move);
 }
 
-/** A set without one of its members. */
+/** Returns `ids` without `dropped`. */
 export function without(ids: readonly string[], dropped: string | undefined): string[] {
   return ids.filter((id) => id !== dropped);
 }

@@ -24,7 +24,9 @@ export function isHalted(shard: Shard, id: string): boolean {
   return report !== undefined && Object.hasOwn(report.halted, id) && !isRestart(report, id);
 }
 
-/** Whether a report is that of a healthy leader which needs a new generation. */
+/**
+ * Whether the report means that leader `id` is healthy but restarted, and needs a new generation.
+ */
 export function isRestart(report: ReplicaReport, id: string): boolean {
   const { leader_offset, halted, offsets } = report;
   return leader_offset === undefined && Object.hasOwn(halted, id) && Object.hasOwn(offsets, id);
@@ -40,8 +42,8 @@ export function isHaltedNow(shard: Shard, id: string): boolean {
 }
 
 /**
- * Whether a broker outside the set may receive a replica. One whose replica halted may retry
- * `restoreAfterMs` after the last move, because each new generation compares the logs again.
+ * Whether a broker outside the replica set may receive a replica. A broker whose replica halted may
+ * retry `restoreAfterMs` after the last move, because each new generation compares the logs again.
  */
 export function mayReceive(
   { input }: { readonly input: PlacementInput },

@@ -24,15 +24,15 @@ export interface Broker {
   readonly hasStorage: boolean;
   /** Id of its data directory. */
   readonly storeId: string | undefined;
-  /** Shared by the workers of one `felix server`; otherwise its id. */
+  /** The machine id, shared by the workers of one `felix server`; otherwise the broker's id. */
   readonly machine: string;
   /** Failure domain: its zone, or its machine if it has none. */
   readonly domain: string;
   readonly standing: Standing;
   readonly silentMs: number;
-  /** Why it should not lead; `undefined`: it may. */
+  /** Why the broker should not lead; `undefined` if it may. */
   readonly impairment: "clock" | "disk" | undefined;
-  /** 0: nothing new is placed there. */
+  /** Relative placement weight; with 0, no new shards are placed on the broker. */
   readonly weight: number;
   readonly maxRoles: number;
   /** Shards that it leads or follows. */
@@ -85,7 +85,7 @@ export class Fleet {
   /** Cache for `eligible`, keyed by storage requirement and region. */
   readonly #eligibleFor = new Map<string, readonly Broker[]>();
   readonly #bridges: ReadonlySet<string>;
-  /** By stream or cache, and broker: the shards that it will lead. Empty without workers. */
+  /** Number of shards each broker will lead, per stream or cache. Empty without workers. */
   readonly #ownLeads = new Map<string, Map<string, number>>();
   readonly #receiving = new Set<string>();
   /** Whether any machine has several workers that take shards. */
@@ -112,7 +112,7 @@ export class Fleet {
     for (const assignment of input.assignments) this.replace(undefined, assignment);
   }
 
-  /** Whether a shard bound to a region may be on a broker of another. */
+  /** Whether a shard bound to `region` may be placed on a broker in `brokerRegion`. */
   allows(region: string | undefined, brokerRegion: string): boolean {
     return region === undefined || region === brokerRegion ||
       this.#bridges.has(`${region}>${brokerRegion}`);
@@ -149,7 +149,7 @@ export class Fleet {
     return allowed;
   }
 
-  /** Registered brokers that would take a replica of a shard if they were running, by id. */
+  /** Stopped brokers that could take a replica of the shard if they were running, sorted by id. */
   absent(shard: Shard): Broker[] {
     return [...this.#byId.values()].filter((broker) =>
       (broker.standing === "leaving" || broker.standing === "gone") && broker.weight > 0 &&
@@ -173,7 +173,7 @@ export class Fleet {
     return this.#eligible.some((broker) => this.allows(region, broker.region));
   }
 
-  /** Whether any broker that takes new shards names its zone. */
+  /** Whether any broker that accepts new shards has a zone configured. */
   get hasZones(): boolean {
     return this.#eligible.some(({ machine, domain }) => domain !== `node ${machine}`);
   }
@@ -194,7 +194,7 @@ export class Fleet {
     return this.#receiving.has(machine);
   }
 
-  /** How many shards of a shard's stream or cache a broker, and its whole machine, will lead. */
+  /** How many shards of this stream or cache a broker, and its whole machine, will lead. */
   ownLeads(shard: Shard, id: string): { readonly worker: number; readonly machine: number } {
     const counts = this.#ownLeads.get(ownerText(shard.key));
     let machine = 0;

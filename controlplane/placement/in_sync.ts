@@ -1,6 +1,6 @@
-// Which followers are in sync with their leader (spec/controlplane.md §9.8). Pure. Rule: lag is
-// measured in time as well as in records, so that a follower of a busy shard counts while it keeps
-// up, and one that the leader does not reach never counts, however idle the shard is.
+// Decides which followers are in sync with their leader (spec/controlplane.md §9.8). Pure. Rule:
+// lag is measured in time as well as in records. A follower of a busy shard is in sync while it
+// keeps up; an unreachable follower never is, even if the shard is idle.
 
 import { currentReport, isNear, lastOffset } from "./evidence.ts";
 import type { PlacementInput, RecentTails } from "./input.ts";
@@ -11,7 +11,7 @@ const SAMPLE_MS = 5000;
 /** Older samples are ignored. */
 const MAX_SAMPLE_AGE_MS = 30_000;
 
-/** `unreported`: the leader has no current report, or has only just begun to lead. */
+/** Why a follower is not in sync. `unreported`: the leader is new or has no current report. */
 export type SyncFault = "unreachable" | "lagging" | "unreported";
 
 /** Updates each shard's tail samples from the current reports. */

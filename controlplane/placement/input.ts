@@ -90,9 +90,9 @@ export interface PlacementInput {
   readonly suspects?: Readonly<Record<string, readonly string[]>>;
   /** Brokers that should not lead, because their clock is wrong or their disk is full. */
   readonly impaired?: ReadonlyMap<string, "clock" | "disk">;
-  /** Keyed by `keyText`. */
+  /** Progress of joining replicas, keyed by `keyText`. */
   readonly joinPositions?: ReadonlyMap<string, JoinPosition>;
-  /** Keyed by `keyText`; for listings only. */
+  /** Recent tail offsets of shards, keyed by `keyText`; for listings only. */
   readonly recentTails?: ReadonlyMap<string, RecentTails>;
 }
 
@@ -127,7 +127,7 @@ export interface PlannedStep {
    * real one.
    */
   readonly assignment?: ShardAssignment;
-  /** The generation that was planned from; `null`: the shard had no assignment. */
+  /** The generation on which the plan is based; `null` if the shard had no assignment. */
   readonly expected_generation: number | null;
   /** Why the shard is waiting or cannot be placed. */
   readonly reason?: string;

@@ -28,12 +28,12 @@ export interface MoveItem extends ShardKey {
 
 /** A shard's replication status. */
 export interface ReplicationItem extends ShardKey {
-  /** `null`: never placed. */
+  /** `null` if the shard was never placed. */
   readonly leader: string | null;
   readonly desired_replicas: number;
   /** Voting replicas, including the leader, that are on a serving broker and not halted. */
   readonly current_replicas: number;
-  /** It has fewer replicas than it should, or one of them is not in sync. */
+  /** Whether the shard has too few replicas, or one that is not in sync. */
   readonly under_replicated: boolean;
   /** Followers among `current_replicas` that are not known to be in sync. */
   readonly out_of_sync?: readonly { readonly node_id: string; readonly reason: SyncFault }[];
@@ -152,7 +152,7 @@ export function countLacking(items: readonly ReplicationItem[]): ShardsLacking {
   return lacking;
 }
 
-/** Replicated shards of which `node` has a replica that is not known to be in sync. */
+/** Counts the replicated shards whose replica on `node` is not known to be in sync. */
 export function countBehind(input: PlacementInput, node: string): number {
   const { shards, fleet } = openPass(input);
   return shards.filter((shard) => {

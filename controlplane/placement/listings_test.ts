@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import { countBehind } from "./listings.ts";
 import { Cluster, streamOf } from "./testing/placement_fixture.ts";
 
-Deno.test("a replica is behind until a current report shows it near its leader", () => {
+Deno.test("a replica counts as behind until a current report shows a small lag", () => {
   const cluster = new Cluster(["a", "b", "c"]);
   cluster.streams = [streamOf("orders", { shards: 1, replication_factor: 3 })];
   cluster.settle();

@@ -10,7 +10,7 @@ import { plan } from "./plan.ts";
 const KEY = { tenant_id: "t1", namespace: "ns", stream: "s", shard: 0, kind: "stream" } as const;
 const setOf = (cluster: Cluster) => [cluster.at("s").leader, ...cluster.at("s").replicas].sort();
 
-/** A stream that `a` leads; `d` and `e` are spare. */
+/** Creates a cluster with one stream, led by `a`; `d` and `e` are spare brokers. */
 function start(changes: Partial<Stream> = {}, replicas = ["b", "c"]): Cluster {
   const cluster = new Cluster(["a", ...replicas, "d", "e"]);
   cluster.streams.push(streamOf("s", { consistency: "Quorum", replication_factor: 3, ...changes }));
@@ -26,7 +26,7 @@ function step(cluster: Cluster, report: Parameters<Cluster["report"]>[1] = {}) {
   return cluster.pass()["s/0"];
 }
 
-Deno.test("members: only a member is promoted, never a spare [FO6 FO7 FO14]", () => {
+Deno.test("only a member of the replica set is promoted, never a spare [FO6 FO7 FO14]", () => {
   for (const consistency of ["Quorum", "Leader"] as const) {
     const cluster = start({ consistency });
     cluster.kill("a", "b", "c");
@@ -43,7 +43,7 @@ Deno.test("members: only a member is promoted, never a spare [FO6 FO7 FO14]", ()
   }
 });
 
-Deno.test("members: a sole replica is awaited until abandoned [FO8]", () => {
+Deno.test("a shard waits for its only replica until it is abandoned [FO8]", () => {
   const cluster = start({ replication_factor: 1 }, []);
   cluster.kill("a", "e");
   cluster.wait(1e9);
@@ -52,7 +52,7 @@ Deno.test("members: a sole replica is awaited until abandoned [FO8]", () => {
   assertEquals(setOf(cluster), ["d"]);
 });
 
-Deno.test("members: a draining one leaves once the rest has a quorum [ME1 ME2]", () => {
+Deno.test("a draining replica leaves once the others have a quorum [ME1 ME2]", () => {
   const cluster = start();
   cluster.kill("e");
   cluster.set("draining", ["c"]);
@@ -64,7 +64,7 @@ Deno.test("members: a draining one leaves once the rest has a quorum [ME1 ME2]",
   assertEquals([step(cluster), setOf(cluster)], ["seat", ["a", "b", "d"]]);
 });
 
-Deno.test("members: a lost one is replaced though its first replacement dies [ME3]", () => {
+Deno.test("a lost replica is replaced even if its first replacement dies [ME3]", () => {
   for (const steps of [["restore"], ["restore", "admit"]]) {
     const cluster = start();
     cluster.kill("c");
@@ -77,7 +77,7 @@ Deno.test("members: a lost one is replaced though its first replacement dies [ME
   }
 });
 
-Deno.test("members: a pair gets its third, which a failover keeps [ME4]", () => {
+Deno.test("a set of two gains a third replica, which survives a failover [ME4]", () => {
   for (const last of ["seat", "place"]) {
     const cluster = start({}, ["b"]);
     cluster.kill("e");
@@ -87,7 +87,7 @@ Deno.test("members: a pair gets its third, which a failover keeps [ME4]", () => 
   }
 });
 
-Deno.test("members: a halted one gets no move and is later replaced [ME5]", () => {
+Deno.test("a halted replica is no move destination, and is later replaced [ME5]", () => {
   const cluster = start({ replication_factor: 2 }, ["b"]);
   const halt = {
     reason: "needs_bootstrap",
@@ -107,7 +107,7 @@ Deno.test("members: a halted one gets no move and is later replaced [ME5]", () =
   assertEquals([steps, setOf(cluster)], [["restore", "admit", "seat"], ["a", "d"]]);
 });
 
-Deno.test("members: a damaged replica is replaced within seconds", () => {
+Deno.test("a damaged replica is replaced within seconds", () => {
   const cluster = start({ replication_factor: 2 }, ["b"]);
   const halt = { reason: "diverged", generation: 1, since_millis: cluster.nowMillis } as const;
   const halted = { caught_up: [], offsets: {}, halted: { b: halt } };
@@ -118,7 +118,7 @@ Deno.test("members: a damaged replica is replaced within seconds", () => {
   assertEquals(step(cluster, halted), "restore");
 });
 
-Deno.test("members: a stalled replica yields its slot to another shard [ME6]", () => {
+Deno.test("a stalled replica yields its move slot to another shard [ME6]", () => {
   const cluster = start({}, ["b"]);
   cluster.streams.push({ ...cluster.streams[0]!, stream: "t" });
   const other = { ...cluster.at("s"), stream: "t", leader: "d" };

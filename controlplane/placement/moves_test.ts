@@ -44,7 +44,7 @@ Deno.test("moves: a single replica is staged, fenced and cut over", () => {
     assertEquals(cluster.pass(), { "s/0": "fence" });
     assertEquals([cluster.at("s").state, cluster.at("s").successor], ["draining", destination]);
 
-    // The report of the staged generation says nothing of the fenced one.
+    // A report from the staged generation does not count for the fenced generation.
     assertEquals(cluster.pass(), { "s/0": "waiting: leader stopping" });
     cluster.report("s", { drained: false });
     assertEquals(cluster.pass(), { "s/0": "waiting: leader stopping" });
@@ -74,7 +74,7 @@ Deno.test("moves: an in-sync follower takes over, then the old leader leaves", (
   assertEquals(cluster.at("s").successor_is_learner, undefined);
   cluster.report("s");
   assertEquals(cluster.pass(), { "s/0": "cut_over" });
-  // The set stays whole until its newcomer has the records.
+  // The old leader stays in the replica set until its replacement has the records.
   assert(cluster.at("s").replicas.includes(old));
   assertEquals(cluster.pass(), { "s/0": "waiting: leader has not reported" });
   cluster.report("s");
@@ -92,7 +92,7 @@ Deno.test("moves: an in-sync follower takes over, then the old leader leaves", (
 Deno.test("moves: a quorum set swaps exactly one member for the destination", () => {
   const [cluster, old] = draining(5, QUORUM);
   const followers = cluster.at("s").replicas;
-  // The others lead their share, so that an outsider is the destination.
+  // The other replicas already lead their share, so the destination is outside the set.
   cluster.report("s", { caught_up: [] });
   cluster.streams = [...cluster.streams, streamOf("x"), streamOf("y")];
   const place = (name: string, leader: string) => {
@@ -117,7 +117,7 @@ Deno.test("moves: a quorum set swaps exactly one member for the destination", ()
   assert(!replicasOf(cluster).includes(old));
 });
 
-Deno.test("moves: the destination dies before the fence, after it, or halts", () => {
+Deno.test("moves: a destination that dies or halts is dropped, even after the fence", () => {
   const [cluster, old] = draining(3);
   cluster.pass();
   const first = cluster.at("s").successor!;
@@ -150,7 +150,7 @@ Deno.test("moves: the destination dies before the fence, after it, or halts", ()
   assertEquals(cluster.pass(), { "s/0": "waiting: destination catching up" });
 });
 
-Deno.test("moves: an only replica dies in each step, and no acknowledged record is lost", () => {
+Deno.test("moves: no acknowledged record is lost if the only replica dies at any step", () => {
   const [cluster, old] = draining(2);
   cluster.pass();
   const destination = cluster.at("s").successor!;
@@ -189,7 +189,7 @@ Deno.test("failover: followers depose a leader at every step of a move", () => {
   }
 });
 
-Deno.test("moves: no shard is stopped for a broker that the others cannot reach", () => {
+Deno.test("moves: a shard is not fenced for a destination that peers cannot reach", () => {
   const [cluster, leader] = draining(2, { replication_factor: 2 });
   const suspects = { [leader]: [...cluster.at("s").replicas] };
   cluster.suspects = suspects;
@@ -200,7 +200,7 @@ Deno.test("moves: no shard is stopped for a broker that the others cannot reach"
   assertEquals([cluster.pass(), cluster.at("s").successor], [{ "s/0": "stalled" }, undefined]);
 });
 
-Deno.test("failover: a leader that has only restarted leads the next generation", () => {
+Deno.test("failover: a leader that merely restarted also leads the next generation", () => {
   for (const replication_factor of [2, 3]) {
     const [cluster, old] = draining(3, { replication_factor });
     cluster.set("live", [old]);
@@ -268,7 +268,7 @@ Deno.test("moves: a slow move times out and is requeued after others", () => {
   assertEquals(cluster.pass(), { "s/0": "waiting: move slot", "z/0": "stage" });
 });
 
-Deno.test("moves: a fenced one never times out", () => {
+Deno.test("moves: a move never times out once the shard is fenced", () => {
   const [cluster] = draining(2);
   cluster.pass();
   cluster.report("s");
@@ -339,7 +339,7 @@ Deno.test("failover: a Quorum shard keeps its replica set", () => {
   cluster.policy = { ...cluster.policy, promoteRequireReport: false };
   assertEquals(cluster.pass(), { "s/0": "place" });
   assertEquals([cluster.at("s").leader, replicasOf(cluster).sort()], [ahead, before.sort()]);
-  // The dead one is replaced only after the delay, and it never is when it returns.
+  // The dead replica is replaced only after the delay, and not at all if it returns.
   cluster.report("s");
   assertEquals(cluster.pass(), {});
   cluster.wait(300_000);
@@ -371,7 +371,7 @@ Deno.test("failover: a learner never leads a Quorum shard", () => {
   assertEquals(replicasOf(growing), [follower, leader]);
 });
 
-Deno.test("failover: a joining replica votes only next to an even set", () => {
+Deno.test("failover: a joining replica votes only if the other voters are even", () => {
   for (const [factor, stays] of [[3, true], [4, false]] as const) {
     const cluster = new Cluster(["a", "b", "c", "d"].slice(0, factor - 1));
     cluster.streams = [streamOf("s", { consistency: "Quorum", replication_factor: factor })];
@@ -390,7 +390,7 @@ Deno.test("failover: a joining replica votes only next to an even set", () => {
   }
 });
 
-Deno.test("failover: Leader consistency elects the furthest of three, and keeps the set", () => {
+Deno.test("failover: Leader consistency elects the longest log and keeps the set", () => {
   const cluster = new Cluster(["a", "b", "c", "d"]);
   cluster.caches = [cacheOf("s", { replication_factor: 3 })];
   cluster.pass();
@@ -401,7 +401,7 @@ Deno.test("failover: Leader consistency elects the furthest of three, and keeps 
   assertEquals(replicasOf(cluster), [ahead, old, behind]);
 });
 
-Deno.test("failover: a Leader pair's survivor continues if recently in sync", () => {
+Deno.test("failover: the survivor of two Leader replicas leads if recently in sync", () => {
   const cluster = new Cluster(["a", "b"]);
   cluster.caches = [cacheOf("s", { replication_factor: 2 })];
   cluster.pass();

@@ -93,8 +93,8 @@ function checkDestination(
 }
 
 /**
- * Moves a shard to a broker: its first step, `stage` or `fence`; for a shard in memory, which has
- * nothing to copy, `cut_over`. Throws {@linkcode PlacementRefusal}.
+ * Returns the first step of moving a shard to a broker: `stage` or `fence`, or `cut_over` for an
+ * in-memory shard, which has nothing to copy. Throws {@linkcode PlacementRefusal}.
  */
 export function requestMove(
   input: PlacementInput,

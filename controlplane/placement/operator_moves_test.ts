@@ -82,7 +82,7 @@ Deno.test("operator: a shard in memory is moved by one write", () => {
   assertEquals(cluster.pass(), {});
 });
 
-Deno.test("operator: why a move is refused [MO12]", () => {
+Deno.test("operator: an invalid move is refused with a specific code [MO12]", () => {
   const cluster = start();
   const refuse = (code: RefusalCode, destination: string, key = KEY) =>
     assertRefused(code, () => requestMove(cluster.input(), key, destination));
@@ -106,7 +106,7 @@ Deno.test("operator: why a move is refused [MO12]", () => {
   refuse("unknown_shard", "d", { ...KEY, stream: "new" });
 });
 
-Deno.test("operator: a move is cancelled before the fence and taken back after it", () => {
+Deno.test("operator: cancel stops a move before the fence and reverts it afterwards", () => {
   const cluster = start();
   assertRefused("not_moving", () => cancelMove(cluster.input(), KEY));
   const started = cluster.nowMillis;

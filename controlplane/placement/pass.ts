@@ -46,7 +46,7 @@ export interface Pass {
   readonly slots: Slots;
 }
 
-/** Why a shard cannot be handed from one broker to another now; `null`: it can. */
+/** Why a shard cannot move from `leader` to `destination` now; `null` if it can. */
 export function moveRefusal(
   { input, slots }: Pass,
   leader: string,

@@ -15,7 +15,7 @@ import type { Shard } from "./shard.ts";
 import { atOnce, SLICE, type Slices } from "./slices.ts";
 import { planLeaderMove } from "./rules/start_move.ts";
 
-/** What to do about one shard; `null`: it stays as it is. */
+/** Decides the next action for one shard; `null` if none is needed. */
 export function decide(pass: Pass, shard: Shard): Decision | null {
   const current = shard.assignment;
   if (current === undefined) return placeAnew(pass, shard);

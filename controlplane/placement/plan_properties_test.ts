@@ -116,7 +116,7 @@ function checkWrites(cluster: Cluster, steps: readonly PlannedStep[]): void {
   }
 }
 
-/** A shard with a region is only ever given to brokers that it may use. */
+/** Checks that a shard bound to a region is placed only on brokers that it may use. */
 function checkRegions(cluster: Cluster, steps: readonly PlannedStep[]): void {
   for (const { key, assignment } of steps) {
     const before = cluster.assignments.get(keyText(key));
@@ -196,7 +196,7 @@ function openPlain(
 const leaders = (cluster: Cluster) =>
   new Map([...cluster.assignments].map(([text, { leader }]) => [text, leader]));
 
-Deno.test("plan: leaders are even; a join or leave moves only that share", () => {
+Deno.test("plan: leaders are balanced; a join or leave moves only that broker's share", () => {
   fc.assert(
     fc.property(plain, (given) => {
       const cluster = openPlain(given);

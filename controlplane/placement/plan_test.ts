@@ -1,5 +1,5 @@
-// Where shards are placed, and what happens to them when brokers come, go, drain and return,
-// without looking into the steps of a move (`moves_test.ts`).
+// Where shards are placed, and how that changes when brokers join, leave, drain and return. The
+// individual steps of a move are tested in `moves_test.ts`.
 
 import { assert, assertEquals } from "@std/assert";
 import { cacheOf, Cluster, streamOf } from "./testing/placement_fixture.ts";
@@ -34,7 +34,7 @@ Deno.test("plan: a new shard goes to the broker that scores best", () => {
   assertEquals(cluster.pass(), {});
 });
 
-Deno.test("plan: leaders are even, followers are in other zones", () => {
+Deno.test("plan: leaders are balanced, and followers are in other zones", () => {
   const cluster = new Cluster();
   for (const id of ["a1", "a2", "b1", "b2", "c1", "c2"]) cluster.join(id, { zone: id[0]! });
   cluster.streams = names(60).map((name) => streamOf(name, { replication_factor: 3 }));
@@ -96,7 +96,7 @@ Deno.test("plan: a stream gets its replicas even if leaders cannot move", () => 
   assertEquals(steps().filter(({ action }) => action === "restore").length, 1);
 });
 
-Deno.test("plan: an in-memory shard leaves a broker that drains, left or died at once", () => {
+Deno.test("plan: an in-memory shard moves at once off a draining or stopped broker", () => {
   for (const lifecycle of ["draining", "left", "down"] as const) {
     const cluster = new Cluster(["a", "b", "c"]);
     cluster.streams = [streamOf("s", { durable: false, replication_factor: 2 })];
@@ -170,7 +170,7 @@ Deno.test("plan: a new broker gets its share, and nothing else moves", () => {
   assertEquals(moved.length, 6);
 });
 
-Deno.test("plan: a shard in a region that it may not use any more moves back", () => {
+Deno.test("plan: a shard moves out of a region that it may no longer use", () => {
   const cluster = new Cluster();
   cluster.join("east", { region: "east" });
   cluster.policy = { ...cluster.policy, bridges: [{ source: "west", destination: "east" }] };

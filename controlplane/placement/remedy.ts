@@ -48,7 +48,7 @@ export function canBeServed(pass: Pass, shard: Shard, current: ShardAssignment):
     2 * counted.filter((id) => isSound(pass, shard, id)).length > counted.length;
 }
 
-/** What to do about a shard that waits for lost brokers or disks; `undefined`: it does not. */
+/** Advice for a shard that is waiting for lost brokers or disks; `undefined` for any other. */
 export function remedyFor(pass: Pass, shard: Shard): string | undefined {
   const { assignment: current, owner, key } = shard;
   if (current === undefined || !owner.durable || canBeServed(pass, shard, current)) return;

@@ -12,7 +12,7 @@ const QUORUM: Partial<Stream> = { consistency: "Quorum", replication_factor: 3 }
 const replicasOf = (cluster: Cluster) => [cluster.at("s").leader, ...cluster.at("s").replicas];
 const WAITS = { "s/0": "waiting: destination catching up" };
 
-Deno.test("restore: each step of a join waits for the set to settle", () => {
+Deno.test("restore: each step of a join waits for a majority to catch up", () => {
   const cluster = new Cluster(["a", "b"]);
   cluster.streams = [streamOf("s", QUORUM)];
   cluster.pass();
@@ -37,7 +37,7 @@ Deno.test("restore: each step of a join waits for the set to settle", () => {
   assertEquals(cluster.pass(), {});
 });
 
-Deno.test("restore: a set of one grows while it is written to", () => {
+Deno.test("restore: a single-replica shard gains replicas while it is written to", () => {
   const cluster = new Cluster(["a", "b"]);
   cluster.streams = [streamOf("s", { ...QUORUM, replication_factor: 1 })];
   cluster.pass();
@@ -111,7 +111,7 @@ Deno.test("restore: a wiped broker is rebuilt in place if there is no spare", ()
   assertEquals([cluster.pass(), replicasOf(cluster).length], [{}, 3]);
 });
 
-Deno.test("restore: a joiner stays while its even set lacks a live majority", () => {
+Deno.test("restore: a joining replica stays while an even set lacks a live majority", () => {
   const cluster = new Cluster(["a", "b"]);
   cluster.streams = [streamOf("s", { ...QUORUM, replication_factor: 2 })];
   cluster.pass();
@@ -127,7 +127,7 @@ Deno.test("restore: a joiner stays while its even set lacks a live majority", ()
   cluster.report("s");
   assertEquals(cluster.pass(), { "s/0": "admit" });
   cluster.report("s");
-  // Records may be on the leader and the newcomer alone.
+  // Some records may exist only on the leader and the joining replica.
   cluster.kill(joining);
   assertEquals(cluster.pass(), WAITS);
   cluster.join(joining);
@@ -155,7 +155,7 @@ Deno.test("a lower factor drops replicas one at a time, keeping a quorum", () =>
   assertEquals([replicasOf(cluster), cluster.pass()], [[leader], {}]);
 });
 
-Deno.test("restore: a pair's survivor continues if it has every record", () => {
+Deno.test("restore: the survivor of two replicas continues if it has every record", () => {
   for (const isSettled of [true, false]) {
     const cluster = new Cluster(["a", "b"]);
     cluster.streams = [streamOf("s", { ...QUORUM, replication_factor: 2 })];
@@ -165,7 +165,7 @@ Deno.test("restore: a pair's survivor continues if it has every record", () => {
     cluster.kill(lost);
     assertEquals(cluster.pass(), { "s/0": "place" });
     assertEquals(replicasOf(cluster), [left, lost]);
-    // The leader cannot open the shard: a majority of two is both.
+    // The leader cannot open the shard, because a majority of two needs both replicas.
     cluster.wait(279_999);
     assertEquals(cluster.pass(), {});
     cluster.wait(1);

@@ -10,7 +10,7 @@ const GOLDEN = 0x9e3779b97f4a7c15n;
 
 const encoder = new TextEncoder();
 
-// V8 keeps arithmetic under `asUintN(64, …)` in machine words, which is why it wraps every product.
+// V8 computes in machine words inside `asUintN(64, …)`, so every product is wrapped in it.
 const wrap = (value: bigint): bigint => BigInt.asUintN(64, value);
 
 /** FNV-1a over the fields, each terminated by 0xff so that boundaries affect the hash. */
@@ -25,7 +25,7 @@ export function fnv(fields: readonly (string | Uint8Array)[]): bigint {
   return hash;
 }
 
-/** Spreads every bit of a 64-bit number over all of them (the finisher of SplitMix64). */
+/** Mixes the bits of a 64-bit number (the SplitMix64 finalizer). */
 export function mix(value: bigint): bigint {
   let hash = wrap(value);
   hash = wrap((hash ^ (hash >> 30n)) * 0xbf58476d1ce4e5b9n);

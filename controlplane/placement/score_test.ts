@@ -1,4 +1,4 @@
-// The scores of the specification, and that they spread shards evenly.
+// Scores match the specification's test vectors and spread shards evenly.
 
 import { assert, assertEquals } from "@std/assert";
 import type { ShardKey } from "../model/records.ts";
@@ -30,7 +30,7 @@ Deno.test("score: shard and broker scores match the test vectors", () => {
   }
 });
 
-Deno.test("score: alone it keeps 300 streams over four brokers within 15 % of even", () => {
+Deno.test("score: hashing alone spreads 300 streams over four brokers within 15 %", () => {
   const nodes = [0, 1, 2, 3].map((n) => nodeHash(`broker-${n}`));
   const counts = [0, 0, 0, 0];
   for (let stream = 0; stream < 300; stream++) {

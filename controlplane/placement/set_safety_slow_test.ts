@@ -16,7 +16,7 @@ import { keyText } from "./shard.ts";
 
 const KEY: ShardKey = { tenant_id: "t1", namespace: "ns", stream: "s", shard: 0, kind: "stream" };
 
-/** A record: the generation that wrote it, and a number of its own. */
+/** A record: the generation that wrote it, and a unique number. */
 interface Entry {
   readonly generation: number;
   readonly id: number;
@@ -55,7 +55,7 @@ class Shard {
   /** How rarely faults occur, and how often (in fifths) a follower is skipped. */
   readonly #calm: number;
   lazy: number;
-  /** Leaders that opened; a history without any proves nothing. */
+  /** How often a leader opened the shard; a run in which none did proves nothing. */
   opened = 0;
 
   constructor(readonly roll: (bound: number) => number, brokers: number, factor: number) {
@@ -156,7 +156,7 @@ class Shard {
     });
   }
 
-  /** A broker comes back without its volume; the state notes it with the shard's report. */
+  /** Restarts a broker without its volume, and marks its replica lost in the shard's report. */
   #wipe(id: string): void {
     const { generation, leader, replicas } = this.cluster.at("s");
     if (![leader, ...replicas].includes(id) || this.wiped.size > 0) return;
@@ -213,7 +213,7 @@ class Shard {
   }
 }
 
-/** With every broker back the set is whole again, unless a volume went that it needed. */
+/** Checks that the set is complete once all brokers return, unless a needed volume was lost. */
 function checkRecovery(shard: Shard, copies: number): void {
   const { cluster } = shard;
   cluster.set("live", [...cluster.nodes.keys()]);

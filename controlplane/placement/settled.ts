@@ -1,7 +1,7 @@
 // Decides when a durable shard's replica set is "settled" and may change: once a majority holds
-// every record that the leader started its generation with. Two changes without that in between can
-// leave an acknowledged record on one broker only. Raft has the same rule for single-server
-// changes: first commit an entry of the current term.
+// every record that the leader had at the start of its generation. Two changes without settling in
+// between can leave an acknowledged record on only one broker. Raft has the same rule for
+// single-server changes: first commit an entry of the current term.
 
 import type { ReplicaReport, ShardAssignment } from "../model/records.ts";
 import { learnerOf, members } from "./evidence.ts";
@@ -59,9 +59,9 @@ export function isSettled({ owner, assignment, report }: Shard): boolean {
 }
 
 /**
- * Whether a replica may be dropped without replacement. Next to an even set, a joining replica may
- * be the only follower with the newest records, so it stays until a majority of the rest is
- * serving.
+ * Whether a replica may be dropped without replacement. If the remaining set has an even size, a
+ * joining replica may be the only follower with the newest records, so it stays until a majority of
+ * that set is serving.
  */
 export function canDrop(
   { fleet }: Pass,

@@ -27,7 +27,7 @@ export interface ShardOwner {
   readonly shards: number;
   /** Replicas, including the leader; at least 1. */
   readonly factor: number;
-  /** The disabled fleet feature that limits it to one replica, if any. */
+  /** The disabled fleet feature that limits its shards to one replica, if any. */
   readonly awaits: string | undefined;
   /** Its records survive a restart, so a new leader needs a replica of them. */
   readonly durable: boolean;

@@ -6,8 +6,8 @@ import type { HaltedCopy, ReplicaReport, ShardAssignment } from "../model/record
 import { noteSettled } from "./settled.ts";
 
 /**
- * Merges `said` into `held`. Ignores progress reported for the brokers in `lost`, which returned
- * without their data directory.
+ * Merges the new report `said` into the stored report `held`. Ignores progress reported for the
+ * brokers in `lost`, which returned without their data directory.
  */
 export function keepReport(
   held: ReplicaReport | undefined,

@@ -27,7 +27,7 @@ function reportOf(offset: number | null, changes: Partial<ReplicaReport> = {}): 
   };
 }
 
-Deno.test("stored report: a halt keeps its first time until it ends [SH4]", () => {
+Deno.test("stored report: a halt keeps its start time until it ends [SH4]", () => {
   const halt = (since_millis: number) => ({
     halted: { [follower]: { reason: "diverged" as const, generation: 1, since_millis } },
   });

@@ -144,7 +144,7 @@ const THREE: Layout = {
   maxConcurrentMoves: 1,
 };
 
-Deno.test("workers: more of them share the followers too; a new stream needs no move", () => {
+Deno.test("workers: added ones take followers too, and a new stream starts balanced", () => {
   const raised = open(THREE);
   settle(raised);
   for (const at of [0, 1, 2]) resize(raised, THREE, at, 4);
@@ -170,7 +170,7 @@ Deno.test("workers: a machine is evicted although the others have idle workers",
   }
 });
 
-Deno.test("workers: a directory is not adopted by a machine that has the shard", () => {
+Deno.test("workers: a machine cannot adopt a second replica of the same shard", () => {
   const cluster = open({ ...THREE, streams: [{ ...THREE.streams[0]!, shards: 1 }] });
   settle(cluster);
   cluster.kill("node-3");
@@ -181,7 +181,7 @@ Deno.test("workers: a directory is not adopted by a machine that has the shard",
   assertEquals(planAdoption(cluster.input(), { node, from: "node-3" }).steps, []);
 });
 
-Deno.test("workers: only the ids of felix server name a machine", () => {
+Deno.test("workers: only ids assigned by felix server are grouped into machines", () => {
   assertEquals([machineOf("node-2.worker-16"), workerOf("node-2.worker-16")], ["node-2", 16]);
   for (const id of ["node-2", "eu.worker-2", "node-2.worker-1"]) {
     assertEquals([machineOf(id), workerOf(id)], [id, 1]);

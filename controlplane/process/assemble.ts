@@ -34,7 +34,7 @@ import { VERSION } from "./version.ts";
 /** Dependencies of an instance. */
 export interface InstanceOptions {
   readonly settings: ControlPlaneSettings;
-  /** The instance closes it. */
+  /** The metadata store; the instance closes it. */
   readonly store: MetadataStore;
   /** Sent in every response: the member's id, or `memory`. */
   readonly name: string;
@@ -53,7 +53,7 @@ export interface GoingSignals {
 /** The parts of one instance. */
 export interface Assembly {
   readonly api: OpenAPIHono<ApiVariables>;
-  /** `null`: it is not enabled. */
+  /** The bootstrap API; `null` if it is disabled. */
   readonly bootstrap: OpenAPIHono<ApiVariables> | null;
   /** Metrics and probes. */
   readonly probes: ProbeRoutes<Promise<Response>>;
@@ -66,7 +66,7 @@ export interface Assembly {
 const CHANGES_PER_PAGE = 1000;
 const wallMs = () => Date.now();
 
-/** Puts the parts together; nothing runs yet. */
+/** Builds the components without starting them. */
 export function assemble(options: InstanceOptions, going: GoingSignals): Assembly {
   const { settings, store, name, log } = options;
   const loops = loopsOf(options, (task) => counts.failed(task));
@@ -150,8 +150,8 @@ function loopsOf(
       hint: "set the clock, and check the machine's time synchronization",
     });
   };
-  // The time of the log never goes back, so one entry from a wrong clock would outlast the fault.
-  // Placement compares reports with the same time.
+  // Raft log timestamps never go back, so a single entry stamped by a wrong clock would have a
+  // lasting effect. Placement judges the age of reports by the same clock.
   const clusterMs = () => heartbeats.fleet.wallMs();
   store.wallMs = clusterMs;
   const liveness = () => heartbeats.liveness;

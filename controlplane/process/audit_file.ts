@@ -4,12 +4,12 @@ import { ConfigError, lineWriter } from "@felix/service";
 
 /** A file that lines are appended to. */
 export class AuditFile {
-  /** Appends a line that ends with its line break. */
+  /** Appends a line, which must include its line break. */
   readonly write = lineWriter({ writeSync: (bytes) => this.#file.writeSync(bytes) });
   readonly #path: string;
   #file: Deno.FsFile;
 
-  /** Opens it. @throws {ConfigError} it cannot be written */
+  /** Opens the file. @throws {ConfigError} if it is not writable */
   constructor(path: string) {
     this.#path = path;
     this.#file = open(path);

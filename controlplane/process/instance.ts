@@ -16,7 +16,7 @@ const LAST_SCRAPE_MS = 1000;
 interface Listeners {
   readonly api: Listener;
   readonly metrics: Listener;
-  /** `null`: it is not enabled. */
+  /** The bootstrap listener; `null` if it is disabled. */
   readonly bootstrap: Listener | null;
 }
 
@@ -43,7 +43,7 @@ export class Instance {
     this.#loops = new LeaderLoops(loops);
   }
 
-  /** Starts to serve. Throws what a listener throws when its address is taken. */
+  /** Starts serving. Throws the listener's error if an address is in use. */
   static async start(options: InstanceOptions): Promise<Instance> {
     const { settings, store, certificates } = options;
     const going = { draining: new AbortController(), closing: new AbortController() };

@@ -1,4 +1,4 @@
-// One process of the control plane, from its settings to its exit code.
+// Runs one control plane process: reads its settings, serves, and returns an exit code.
 
 import { RaftError, readMemberSettings, readTls } from "@felix/raft";
 import type { ReadVariable } from "@felix/raft";
@@ -32,7 +32,7 @@ import type { ControlPlaneSettings } from "./settings.ts";
 /** Options of `runInstance`. */
 export interface RunOptions {
   readonly read: ReadVariable;
-  /** Keep the metadata in memory, and lose it at the end. */
+  /** Keep the metadata in memory only; it is lost on exit. */
   readonly isInMemory: boolean;
   /** Called once the listeners are open; returns a callback to run at shutdown. */
   readonly serving?: (instance: Instance) => () => void;
@@ -76,7 +76,7 @@ export async function runInstance(options: RunOptions): Promise<number> {
   }
 }
 
-/** Whether another process has the address or the directory. */
+/** Whether the error means that another process holds the address or the directory. */
 function isTaken(error: unknown): boolean {
   const { code } = error as { readonly code?: string };
   return error instanceof Deno.errors.AddrInUse || code === "EADDRINUSE" || code === "locked";

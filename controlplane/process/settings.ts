@@ -40,14 +40,14 @@ export function readSettings(
 /** Variables of upstream's control plane that have no effect in this one. */
 const INEFFECTIVE = /^FELIX_CONTROLPLANE_(POSTGRES_|CHANGES?_|STORAGE_BACKEND$)/;
 
-/** The variables of `env` that are meant for a control plane and that this one does not apply. */
+/** The control plane variables in `env` that have no effect in this implementation. */
 export function ineffectiveVariables(env: Readonly<Record<string, string>>): string[] {
   return Object.keys(env).filter((name) => env[name] !== "" && INEFFECTIVE.test(name)).sort();
 }
 
 /**
- * Refuses to create an empty store for an operator who expects the metadata from PostgreSQL.
- * `hasStore`: this member has run before. @throws {ConfigError} `conflict`
+ * Refuses to create an empty store if the operator expects metadata from PostgreSQL. `hasStore` is
+ * whether this member has run before. @throws {ConfigError} `conflict`
  */
 export function checkBackend(read: (name: string) => string | undefined, hasStore: boolean): void {
   const [backend, url] = ["FELIX_CONTROLPLANE_STORAGE_BACKEND", "FELIX_CONTROLPLANE_POSTGRES_URL"];

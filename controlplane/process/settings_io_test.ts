@@ -81,7 +81,7 @@ Deno.test("no server warns that a control plane setting is unknown", () => {
   ]);
 });
 
-Deno.test("the README lists every setting as the table has it", async () => {
+Deno.test("the README's settings match the settings table", async () => {
   const path = new URL("../README.md", import.meta.url);
   const readme = await Deno.readTextFile(path);
   const rows = SETTINGS.all.map(({ name, key, default: byDefault, summary }) => {
@@ -100,7 +100,7 @@ Deno.test("the README lists every setting as the table has it", async () => {
   );
 });
 
-Deno.test("lists, aliases and number notations of YAML are read", () => {
+Deno.test("YAML lists, aliases and number notations are supported", () => {
   assertEquals(read({}, "oidc_allowed_algorithms: [ES256, RS256]").oidcAlgorithms, [
     "ES256",
     "RS256",
@@ -116,7 +116,7 @@ Deno.test("lists, aliases and number notations of YAML are read", () => {
   }
 });
 
-Deno.test("upstream's variables without effect are named", () => {
+Deno.test("upstream variables that have no effect are reported", () => {
   const names = [
     "FELIX_CONTROLPLANE_CHANGES_LIMIT",
     "FELIX_CONTROLPLANE_POSTGRES_URL",

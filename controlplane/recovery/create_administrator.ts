@@ -1,5 +1,5 @@
-// Creates an administrator with the secrets of a server instead of a token (spec/operations.md
-// §16.3). The peer token allows every change of the metadata already, so this grants nothing new.
+// Creates an administrator using a server's secrets instead of a token (spec/operations.md §16.3).
+// The peer token already allows any metadata change, so this grants nothing new.
 
 import { askMember, RaftError } from "@felix/raft";
 import type { GroupAccess } from "@felix/raft";
@@ -20,8 +20,9 @@ export interface NewAdministrator extends GroupAccess {
 }
 
 /**
- * Has the leader store the credential. @throws {ConfigError} the name is not valid
- * @throws {CommandRefused} it exists @throws {RaftError} `no_quorum`: no leader answered
+ * Asks the leader to store the credential. @throws {ConfigError} if the name is invalid
+ * @throws {CommandRefused} if it already exists @throws {RaftError} `no_quorum` if no leader
+ * answered
  */
 export async function createAdministrator(request: NewAdministrator): Promise<void> {
   const { addresses, tenant: tenant_id, name, secret } = request;

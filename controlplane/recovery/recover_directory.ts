@@ -19,34 +19,34 @@ export interface RecoveryRequest {
   /** Holds `metadata/` and `broker/`. */
   readonly dataDirectory: string;
   readonly clusterId: string;
-  /** Its member; its broker is `node-ID`. */
+  /** The machine's Raft member; its broker is `node-ID`. */
   readonly member: { readonly id: number; readonly address: string };
-  /** Ids of all machines that its directory lists. */
+  /** Ids of all machines listed in the data directory. */
   readonly machines: readonly number[];
-  /** Its broker's credential. */
+  /** The credential of the machine's broker. */
   readonly credential: { readonly tenant: string; readonly secret: string };
   /** Other brokers that still have their data. */
   readonly keep: readonly string[];
-  /** Stores the cluster's new id in the machine's directory; absent: nothing is changed. */
+  /** Stores the new cluster id in the machine's directory; absent for a dry run. */
   readonly commit?: (clusterId: string) => Promise<void>;
 }
 
-/** What a recovery does. */
+/** The result of a recovery. */
 export interface Recovery extends MetadataOutcome {
-  /** Time of the newest change that the metadata has, in milliseconds since 1970. */
+  /** Time of the newest change in the metadata, in Unix milliseconds. */
   readonly lastWriteMs: number;
-  /** Where the old metadata is afterwards. */
+  /** The path to which the old metadata is renamed. */
   readonly oldMetadata: string;
 }
 
-/** A recovered cluster has the id of the original one, a dot and a random suffix. */
+/** Returns the original cluster's id; a recovered cluster appends a dot and a random suffix. */
 function originOf(clusterId: string): string {
   return clusterId.split(".")[0]!;
 }
 
 /**
- * Makes the machine a cluster of its own. @throws {ConfigError} the directory or the request does
- * not allow it; errors of `openStoppedMember`
+ * Turns the machine into a single-node cluster. @throws {ConfigError} if the directory or the
+ * request does not allow it; also throws the errors of `openStoppedMember`
  */
 export async function recoverDirectory(request: RecoveryRequest): Promise<Recovery> {
   try {

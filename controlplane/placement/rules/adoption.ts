@@ -46,7 +46,7 @@ export function planAdoption(input: PlacementInput, request: AdoptRequest): Adop
   return { steps, skipped };
 }
 
-/** Id of the directory that has gone from one broker to the other. */
+/** Returns the id of the data directory that moved from broker `from` to broker `node`. */
 function sharedStore(fleet: Fleet, { node, from }: AdoptRequest): string {
   const [heir, former] = [fleet.broker(node), fleet.broker(from)];
   if (heir === undefined || former === undefined) {

@@ -1,4 +1,4 @@
-// A data directory under another broker id: what is renamed, what is left alone, what is refused.
+// Adopting a data directory under a new broker id: what is renamed, skipped or refused.
 
 import { assertEquals, assertThrows } from "@std/assert";
 import type { ShardAssignment, ShardKey } from "../../model/records.ts";

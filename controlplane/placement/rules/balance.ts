@@ -15,7 +15,7 @@ export function isOverShare({ fleet }: Pass, id: string): boolean {
   return broker !== undefined && planned(broker) > fleet.leaderShare;
 }
 
-/** Whether a broker can lead one more within its share. */
+/** Whether a broker can lead one more shard without exceeding its share. */
 export function isUnderShare({ fleet }: Pass, id: string): boolean {
   const broker = fleet.broker(id);
   return broker !== undefined && broker.weight > 0 && fleet.isHealthy(id) &&
@@ -31,8 +31,8 @@ export function leadsTooMuchOf({ fleet }: Pass, shard: Shard, id: string): boole
 }
 
 /**
- * Whether moving a shard's leader improves the balance. With workers, the spread of its own stream
- * comes first: no move makes that worse, so balancing still converges.
+ * Whether moving a shard's leader improves the balance. With workers, spreading the shard's own
+ * stream takes priority: no move makes that spread worse, so balancing still converges.
  */
 export function improvesBalance(pass: Pass, shard: Shard, from: string, to: string): boolean {
   const { fleet } = pass;

@@ -12,7 +12,7 @@ import { canDrop, isSettled } from "../settled.ts";
 import type { Shard } from "../shard.ts";
 import { beginExchange, planWorkerBalance, siblingFor } from "./workers.ts";
 
-/** Wait before a damaged replica is rebuilt: unlike a missing volume, it will not come back. */
+/** Delay before rebuilding a damaged replica; unlike a missing volume, it will not come back. */
 const DAMAGED_MS = 5000;
 
 /** The broker that gets a new or rebuilt replica, and the follower that it replaces. */
@@ -88,7 +88,7 @@ function findChange(
     const newcomer = pick(sound) ?? pick(returning);
     if (newcomer !== undefined) return { newcomer, reason: "restore" };
   }
-  // Another worker of the same machine comes first: it keeps the shard's machines and zones.
+  // Prefer another worker of the same machine, so the shard keeps its machines and zones.
   const leaving = draining ?? (lost && fleet.standing(shard, lost) === "gone" ? lost : undefined);
   const sibling = leaving && siblingFor(pass, shard, current, leaving);
   if (sibling) return { newcomer: sibling.id, replacing: leaving, reason: "replace" };

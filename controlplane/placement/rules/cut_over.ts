@@ -51,7 +51,7 @@ export function followersUnder(
   return old.filter((id) => id !== leaving);
 }
 
-/** Names the next leader of a shard whose old one has stopped and shipped everything. */
+/** Chooses the next leader of a shard whose leader has stopped and replicated all records. */
 export function planCutOver(
   pass: Pass,
   shard: Shard,
@@ -71,7 +71,7 @@ export function planCutOver(
     return waiting(WAITING.leaderStopping);
   }
   const followers = followersUnder(pass, shard, current, leader);
-  // An exchange between two workers keeps the leader, which has every record too.
+  // When a follower moves between two workers, the leader stays: it has every record too.
   const stays = current.move_reason === "replace" && followers.includes(current.leader) &&
     standing(current.leader) === "live" && !isHalted(shard, current.leader);
   const next = stays ? current.leader : leader;

@@ -1,6 +1,7 @@
 // Takes a broker that is being removed out of every replica set (spec/controlplane.md §9.8).
-// Placement moves what a draining broker has; this drops the followers that placement would wait
-// for. Rule: a follower is dropped only if a majority of the remaining set is in sync.
+// Placement moves a draining broker's replicas; eviction drops the followers that placement would
+// otherwise wait for. Rule: a follower is dropped only if a majority of the remaining set is in
+// sync.
 
 import type { ShardAssignment, ShardKey } from "../../model/records.ts";
 import { type Decision, revise, WAITING, waiting, without } from "../decision.ts";
@@ -12,9 +13,9 @@ import { remedyFor } from "../remedy.ts";
 import { canDrop, isSettled } from "../settled.ts";
 import type { Shard } from "../shard.ts";
 
-/** A shard that names the broker. */
+/** A shard that is still assigned to the broker being evicted. */
 export interface HeldShard extends ShardKey {
-  /** What it waits for, or the step that comes next. */
+  /** What the shard is waiting for, or its next step. */
   readonly reason: string;
   /** What an operator must do; absent if the shard will leave the broker by itself. */
   readonly remedy?: string;
@@ -44,7 +45,7 @@ export function planEviction(input: PlacementInput, node: string): EvictionPlan 
   return { steps, shards };
 }
 
-/** `null`: the shard is left to placement. */
+/** Decides whether to drop the follower `node`; `null` leaves the shard to normal placement. */
 function dropFollower(
   pass: Pass,
   shard: Shard,
@@ -56,13 +57,14 @@ function dropFollower(
   const isLed = fleet.standing(shard, current.leader) === "live";
   if (standing === "live" || !isLed || isMoving(current) || !shard.owner.durable) return null;
   const rest = without(members(current), node);
-  // A broker that serves keeps its replica until the replacement has caught up, if there is one.
+  // A serving broker keeps its replica until a replacement, if one is possible, has caught up.
   const hasReplacement = fleet.eligible(shard).some(({ id, roles, maxRoles }) =>
     id !== node && !fleet.onMachineOf(id, rest) && roles < maxRoles && !isHalted(shard, id)
   );
   if (standing === "draining" && hasReplacement) return null;
   const report = currentReport(input, shard);
-  // The survivor of a pair cannot be elected, so it cannot report; it has what was committed.
+  // The survivor of two replicas cannot be elected and so cannot report, but it has all committed
+  // records.
   const isHalfPair = rest.length === 1 && standing === "gone" && !isHalted(shard, current.leader);
   if (report === undefined && !isHalfPair) return waiting(WAITING.noReport);
   const holders = rest.filter((id) =>

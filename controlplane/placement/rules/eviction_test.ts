@@ -1,4 +1,4 @@
-// Emptying a broker that is being removed, and what a shard says when it needs an operator.
+// Evicting a broker's replicas, and the advice shown when a shard needs an operator.
 
 import { assert, assertEquals } from "@std/assert";
 import { planEviction } from "./eviction.ts";
@@ -43,7 +43,7 @@ Deno.test("eviction keeps a follower while the remaining one is behind", () => {
   assertEquals([steps, shards[0]!.reason], [[], "followers catching up"]);
 });
 
-Deno.test("a shard whose only replica is gone names the command", () => {
+Deno.test("a shard whose only replica is gone suggests a recovery command", () => {
   const cluster = start(["a", "b"], 1);
   const { leader } = cluster.at("s");
   assertEquals(listReplication(cluster.input()).items[0]!.remedy, undefined);
@@ -54,7 +54,7 @@ Deno.test("a shard whose only replica is gone names the command", () => {
   );
 });
 
-Deno.test("restored replicas that wait for a lost one name a command that is accepted", () => {
+Deno.test("the command suggested for restored replicas missing a peer is accepted", () => {
   const cluster = start(["a", "b", "c"]);
   const lost = cluster.at("s").replicas[0]!;
   cluster.kill(lost);
@@ -73,7 +73,7 @@ Deno.test("restored replicas that wait for a lost one name a command that is acc
   assertEquals(keepReplica(cluster.input(), cluster.at("s"), leader).assignment.replicas, []);
 });
 
-Deno.test("an election that stalls while a member is gone names the command", () => {
+Deno.test("an election stalled by a lost member suggests a recovery command", () => {
   const cluster = start(["a", "b", "c"]);
   const { leader, replicas: [lost] } = cluster.at("s");
   const remedy = () => listReplication(cluster.input()).items[0]!.remedy;

@@ -22,8 +22,8 @@ const isServing = ({ fleet }: Pass, shard: Shard, id: string): boolean => {
 };
 
 /**
- * The voters: the established members, plus a joining replica if their number is even. Next to an
- * odd number it never decided a majority, so it may be dropped.
+ * The voters: the established members, plus a joining replica if their number is even. With an odd
+ * number, the joining replica never decided a majority, so it may be dropped.
  */
 function voters(current: ShardAssignment): string[] {
   const all = members(current);
@@ -31,7 +31,10 @@ function voters(current: ShardAssignment): string[] {
   return seated.length % 2 === 1 ? seated : all;
 }
 
-/** Whether one of two replicas may continue alone, risking the newest acknowledged records. */
+/**
+ * Whether the shard has two replicas and `Leader` consistency. One replica may then continue alone,
+ * at the risk of losing the newest acknowledged records.
+ */
 function isLeaderPair(shard: Shard, current: ShardAssignment): boolean {
   return !shard.owner.isQuorum && voters(current).length === 2;
 }
@@ -89,7 +92,7 @@ function hasLeft(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
     heirs(pass, shard, current).length > 0;
 }
 
-/** Whether the successor has everything, so that the move can end without the leader. */
+/** Whether the successor has every record, so that the move can finish without the leader. */
 function isHandedOver({ fleet }: Pass, shard: Shard, current: ShardAssignment): boolean {
   const { report } = shard;
   const { successor, generation } = current;
@@ -108,7 +111,7 @@ export function hasLostLeader(pass: Pass, shard: Shard, current: ShardAssignment
 /** Promotes the best available replica of a durable shard that lost its leader. */
 export function planFailover(pass: Pass, shard: Shard, current: ShardAssignment): Decision {
   const { leader } = current;
-  // A restarted leader has the furthest log, with records that it may not have shipped yet.
+  // A restarted leader has the longest log, with records that it may not have replicated yet.
   const heir = hasRestarted(shard, current) && isServing(pass, shard, leader)
     ? leader
     : furthest(pass.fleet, shard, heirs(pass, shard, current));

@@ -57,7 +57,7 @@ function planFollowers(pass: Pass, shard: Shard, current: ShardAssignment): Deci
   return isSame ? null : { action: "place", assignment: revise(current, followers, "assigning") };
 }
 
-/** What to do about an in-memory shard that has been placed. */
+/** Decides the next action for an in-memory shard that is already placed. */
 export function planInMemory(
   pass: Pass,
   shard: Shard,

@@ -34,8 +34,8 @@ function failureOf(pass: Pass, shard: Shard, receiver: string): "abandon" | "hal
 }
 
 /**
- * Move fields to retain when the destination fails before the fence. A halted one is not retried
- * until `restoreAfterMs` after the start time.
+ * The move fields to keep when the destination fails before the fence. A halted destination is not
+ * retried until `restoreAfterMs` after the move's start time.
  */
 function afterFailure(failure: "abandon" | "halted", current: ShardAssignment): MoveFields {
   const { move_started_at_millis } = current;

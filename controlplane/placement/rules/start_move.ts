@@ -53,7 +53,7 @@ function chooseDestination(
   reason: "drain" | "balance",
 ): string | undefined {
   const { fleet } = pass;
-  // A broker that has just died is still live and leads nothing, so balancing would choose it.
+  // A broker that just died still counts as live and leads nothing, so it would be chosen.
   const isReached = (id: string): boolean =>
     ![current.leader, ...current.replicas].some((by) => isSuspected(pass.input, id, by));
   const copies = current.replicas.filter((id) =>
@@ -69,7 +69,7 @@ function chooseDestination(
     broker.id !== current.leader && !current.replicas.includes(broker.id) && hasCapacity(broker) &&
     fleet.isHealthy(broker.id) && mayReceive(pass, shard, current, broker.id) &&
     isReached(broker.id) &&
-    // A follower's sibling would replace that follower, not the leader that has to leave.
+    // A worker on a follower's machine would replace that follower instead of the leader.
     (isBalance || !fleet.onMachineOf(broker.id, current.replicas))
   );
   const least = isBalance ? fleet.spread([current.leader, ...current.replicas]) : 0;
@@ -94,7 +94,7 @@ export function planLeaderMove(
 ): Decision | null {
   const { fleet, slots, input } = pass;
   const { leader } = current;
-  // Timers need a correct clock, and without a follower the shard must move to get one.
+  // Timers need a correct clock. With no follower to take over, the shard must be moved.
   const isStuck = fleet.broker(leader)?.impairment === "clock" && current.replicas.length === 0;
   const reason = fleet.standing(shard, leader) === "live" && !isStuck ? "balance" : "drain";
   const isBalance = reason === "balance";

@@ -1,6 +1,6 @@
 // Rules for machines with several workers (spec/controlplane.md §9.11). Rule: no two voters of a
-// shard are on one machine. A replica therefore passes to another worker of its machine in a fenced
-// move, whose cut-over exchanges the two in one write.
+// shard are on one machine. A replica therefore moves between workers of one machine in a fenced
+// move, whose cut-over swaps the two workers in one write.
 
 import type { ShardAssignment } from "../../model/records.ts";
 import { hasCapacity } from "../choose.ts";
@@ -41,7 +41,7 @@ export function beginExchange(
   return beginMove(pass, shard, current, sibling, "replace");
 }
 
-/** Evens out the replicas of a machine's workers, one move for each machine at a time. */
+/** Balances replicas across a machine's workers, with one move per machine at a time. */
 export function planWorkerBalance(
   pass: Pass,
   shard: Shard,
@@ -50,7 +50,7 @@ export function planWorkerBalance(
   const { fleet, input } = pass;
   if (!fleet.hasWorkers) return null;
   const report = currentReport(input, shard);
-  // The fence waits for the followers, so a shard that lacks one is left alone.
+  // The fence waits for all followers, so skip a shard whose follower is down or lagging.
   const isWhole = current.replicas.every((id) =>
     fleet.standing(shard, id) === "live" && report?.caught_up.includes(id)
   );

@@ -110,7 +110,7 @@ export class Cluster {
     }
   }
 
-  /** Brokers die and are found to be dead. */
+  /** Marks brokers as down, with expired heartbeats. */
   kill(...ids: string[]): void {
     this.set("down", ids, 20_000);
   }
@@ -123,7 +123,7 @@ export class Cluster {
     }
   }
 
-  /** What a pass reads. */
+  /** The planner input for the current state. */
   input(): PlacementInput {
     return {
       streams: this.streams,
@@ -138,7 +138,7 @@ export class Cluster {
     };
   }
 
-  /** Writes steps, each on the generation that it was planned from. */
+  /** Applies steps, checking that each was planned from the current generation. */
   apply(steps: readonly PlannedStep[]): void {
     for (const { key, assignment, expected_generation } of steps) {
       if (assignment === undefined) continue;
@@ -153,7 +153,7 @@ export class Cluster {
     }
   }
 
-  /** One pass: plans and writes. The labels of its steps, by name and shard. */
+  /** Runs one pass and applies it. Returns each step's action and reason, by `name/shard`. */
   pass(): Record<string, string> {
     const steps = plan(this.input());
     this.apply(steps);
@@ -229,7 +229,7 @@ export class Cluster {
   }
 }
 
-/** The shape that the state machine asks of an assignment (spec/controlplane.md §3). */
+/** Checks the state machine's invariants for an assignment (spec/controlplane.md §3). */
 export function checkShape(assignment: ShardAssignment): void {
   const { leader, replicas, successor, joining, replacing } = assignment;
   const about = JSON.stringify(assignment);
