@@ -113,7 +113,7 @@ async function recover(request: RecoveryRequest): Promise<Recovery> {
     const clusterId = `${originOf(request.clusterId)}.${suffix}`;
     rmSync(next, { recursive: true, force: true });
     await old.foundGroup(next, clusterId, member);
-    // The broker's cached map would have it follow the old leaders until its first sync.
+    // Delete the cached cluster map, or the broker would follow the old leaders until it syncs.
     for (const id of workers) rmSync(fileOf(id, "cluster.json"), { force: true });
     await commit(clusterId);
     disk.rename(current, oldMetadata);

@@ -13,18 +13,18 @@ import { removalOf } from "../state/removed_members.ts";
 import { applySetting } from "../state/setting_commands.ts";
 import { isStoredOnDisk } from "../state/shard_commands.ts";
 
-/** More generations than a shard goes through between a backup and the loss of the cluster. */
+/** Added to every generation; more than a shard can use between a backup and the cluster's loss. */
 export const GENERATION_GAP = 1_000_000;
 
 /** The brokers and members that survive a recovery. */
 export interface Survivors {
-  /** The broker of the machine that is recovered. */
+  /** The broker id of the machine being recovered. */
   readonly node: string;
-  /** Id of its data directory; `null`: it has none. */
+  /** Id of that broker's data directory; `null` if it has none. */
   readonly storeId: string | null;
-  /** Ids of the data directories of its other workers, by node id. */
+  /** Data directory ids of the machine's other workers, by node id. */
   readonly workerStores?: ReadonlyMap<string, string | null>;
-  /** Its credential from its own file, which may be newer than the metadata. */
+  /** The broker's credential, read from its own file, which may be newer than the metadata. */
   readonly credential: { readonly tenant_id: string; readonly secret_hash: string };
   /** Other brokers that still have their data. */
   readonly kept: readonly string[];
@@ -32,7 +32,7 @@ export interface Survivors {
   readonly removedMembers: readonly number[];
 }
 
-/** What a recovery means for one durable shard. */
+/** The outcome of a recovery for one durable shard. */
 export interface ShardOutcome {
   /** `TENANT/NAMESPACE/NAME/NUMBER`. */
   readonly shard: string;
@@ -52,7 +52,7 @@ export interface MetadataOutcome {
   readonly shards: readonly ShardOutcome[];
 }
 
-/** The permission by which a broker's credential is recognized, without the broker's id. */
+/** Prefix of the permission that marks a broker's credential; the broker's id follows it. */
 const OWN_NODE = "node.manage:node:";
 
 /** The brokers that have registered or have a credential. */
@@ -98,7 +98,7 @@ export function recoverMetadata(
   for (const [key, { permissions }] of [...state.credentials.entries()]) {
     const brokers = brokersOf(permissions);
     const isOrphaned = brokers.length > 0 && brokers.every((id) => removedBrokers.includes(id));
-    // A broker's credential allows nothing else; any other one is an operator's.
+    // A broker's credential has only these permissions; one with more belongs to an operator.
     const isBrokers = permissions.every((text) => /^node\.(manage:node|view):/.test(text));
     if (isOrphaned && isBrokers) state.credentials.delete(key);
   }
@@ -134,7 +134,7 @@ function reassign(
   const generation = state.generations.get(at)!;
   const stores = Object.entries(before.stores ?? {}).filter(([id]) => set.includes(id));
   const isWhole = members(before).every((id) => set.includes(id));
-  // A broker that returns with a dropped replica then sets it aside instead of deleting it.
+  // With this set, a returning broker sets its dropped replica aside instead of deleting it.
   const abandoned = isWhole ? before.abandoned_generation : generation - 1;
   const assignment: ShardAssignment = {
     ...assign(before, generation - 1, set[0]!, set),

@@ -29,7 +29,7 @@ function recover(set: Partial<ShardAssignment>, kept: readonly string[] = []) {
   return { state, outcome: shards[0]!.state, assignment: state.assignments.get(shardKey(KEY))! };
 }
 
-Deno.test("a shard continues with the replicas that are left, whatever it was doing", () => {
+Deno.test("a shard continues on its surviving replicas, whatever state it was in", () => {
   const moving = { state: "draining", successor: "c", successor_is_learner: true } as const;
   const rows: [Partial<ShardAssignment>, string[], string, string[]][] = [
     [{ leader: "a", replicas: ["b", "c"] }, [], "leader", ["a"]],
@@ -49,7 +49,7 @@ Deno.test("a shard continues with the replicas that are left, whatever it was do
   }
 });
 
-Deno.test("lost brokers lose their credentials, and their records unless a shard needs one", () => {
+Deno.test("a lost broker's credential is deleted, and its record unless a shard uses it", () => {
   const { state } = recover({});
   assertEquals(
     [...state.nodes.values()].map(({ node_id, status }) => `${node_id} ${status.lifecycle}`),

@@ -1,5 +1,5 @@
-// Who administers the cluster (spec/auth.md §15). Rule: from level 6 on, no command deletes the
-// last credential that can create the others.
+// Cluster administrators (spec/auth.md §15). Rule: from compatibility level 6 on, no command
+// deletes the last credential that can create other credentials.
 
 import type { Credential } from "../model/records.ts";
 import { CommandRefused } from "./command_refused.ts";

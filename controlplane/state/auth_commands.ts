@@ -15,7 +15,7 @@ import { keyOf } from "./table.ts";
 /** Maximum verify-only keys per tenant; verification may try each of them. */
 const MAX_VERIFYING_KEYS = 16;
 
-/** Key of a policy: they are listed by subject, object and action. */
+/** Table key of a policy; policies are listed by subject, object and action. */
 export function policyKey(tenant: string, { subject, object, action }: Policy): string {
   return keyOf(tenant, subject, object, action);
 }
@@ -24,7 +24,7 @@ export function groupingKey(tenant: string, { user, role }: Grouping): string {
   return keyOf(tenant, user, role);
 }
 
-/** Applies a command. @throws {CommandRefused} nothing has changed */
+/** Applies a command. @throws {CommandRefused} if refused; the state is then unchanged */
 export function applyAuth(state: Metadata, command: AuthCommand, { level }: Moment): unknown {
   const { tenant_id: tenant } = command;
   switch (command.op) {
@@ -120,7 +120,7 @@ function writePolicy(
   const { tenant_id: tenant, policy } = command;
   keysOf(state, tenant);
   const object = parseObjectOf(tenant, policy.object);
-  // Entries from before level 6 were refused, and have to be again when they are replayed.
+  // Name prefixes were refused below level 6, so replaying such an entry must refuse it again.
   if (object === null || level < 6 && namesPrefix(object)) {
     throw new CommandRefused("invalid", `${policy.object} is not a valid object`);
   }

@@ -13,7 +13,7 @@ const BOOTSTRAP = {
   groupings: [{ user: "p:admin", role: "role:tenant-admin" }],
 } as const;
 
-Deno.test("reinitializing keeps the key and ends with an administrator's login", () => {
+Deno.test("reinitializing keeps the key, and is refused once an administrator logs in", () => {
   const machine = TestMachine.withBasics();
   const issuer = {
     issuer: "https://mistyped.example",
@@ -78,7 +78,7 @@ Deno.test("keys are staged, activated and retired", () => {
   assertEquals(Array.from({ length: 17 }, (_, at) => stage(at)).indexOf("conflict"), 16);
 });
 
-Deno.test("taking over an issuer that is trusted already takes an operator", () => {
+Deno.test("only an operator can take over an already trusted issuer", () => {
   const machine = TestMachine.withBasics();
   machine.run(BOOTSTRAP);
   const put = (tenant_id: string, audience: string, may_take_over = false) => {
@@ -191,7 +191,7 @@ Deno.test("a refresh token is single-use, and reuse revokes its login", () => {
   assertEquals(machine.state.refreshTokens.size, 0);
 });
 
-Deno.test("a quick retry is allowed and invalidates the lost response's token", () => {
+Deno.test("a quick refresh retry succeeds and invalidates the lost response's token", () => {
   const machine = TestMachine.withBasics();
   const begin = (family: string) =>
     machine.run({ op: "insert_refresh_token", token: login(family) });
@@ -223,7 +223,7 @@ Deno.test("a quick retry is allowed and invalidates the lost response's token", 
   assertEquals(rotate(machine, "4", "a", "c", "guess"), "replayed");
 });
 
-Deno.test("the oldest logins are evicted, and a principal's can be revoked", () => {
+Deno.test("the oldest logins are evicted, and a principal's logins can be revoked", () => {
   const machine = TestMachine.withBasics();
   const familyOf = (at: number) => `${"0".repeat(16)}${String(at).padStart(3, "0")}`;
   for (let at = 0; at < 102; at++) {

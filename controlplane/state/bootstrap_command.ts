@@ -15,7 +15,7 @@ import { keyOf } from "./table.ts";
 /** The role of a tenant's first administrators. */
 export const ADMIN_ROLE = "role:tenant-admin";
 
-/** Initializes a tenant. @throws {CommandRefused} nothing has changed */
+/** Initializes a tenant. @throws {CommandRefused} if refused; the state is then unchanged */
 export function applyBootstrap(
   state: Metadata,
   { tenant, signing_key, policies, groupings, issuers }: BootstrapCommand,

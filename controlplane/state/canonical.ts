@@ -1,7 +1,7 @@
 // Canonical JSON: equal values give equal text, regardless of key order. Already sorted values are
 // serialized several times faster, so tables store their rows sorted.
 
-/** Text that two values share exactly when they are equal. */
+/** Serializes `value` so that two values give the same text exactly when they are equal. */
 export function canonical(value: unknown): string | undefined {
   return JSON.stringify(ordered(value));
 }

@@ -10,7 +10,7 @@ import { CommandRefused } from "./command_refused.ts";
 import { revoke } from "./revocations.ts";
 import { keyOf } from "./table.ts";
 
-/** Feature of the fleet that lets new streams map keys by jump hash. */
+/** The fleet feature that lets new streams route keys by jump hash. */
 const JUMP_HASH = "jump_hash_routing";
 /** Feature of brokers that store records per incarnation of a stream or cache. */
 const INCARNATIONS = "resource_incarnations";
@@ -27,7 +27,7 @@ export interface CreatedResources {
   readonly caches: readonly Created<Cache>[];
 }
 
-/** Applies a command. @throws {CommandRefused} nothing has changed */
+/** Applies a command. @throws {CommandRefused} if refused; the state is then unchanged */
 export function applyCatalog(
   state: Metadata,
   command: CatalogCommand,
@@ -147,7 +147,7 @@ function deleteNamespace(state: Metadata, { tenant_id, namespace }: ResourceKey)
   return null;
 }
 
-/** Streams, then caches, then assignments. */
+/** Deletes everything in `scope`: streams, then caches, then assignments. */
 function dropResources(state: Metadata, ...scope: readonly string[]): void {
   for (const stream of [...state.streams.under(scope)]) state.dropStream(stream);
   for (const cache of [...state.caches.under(scope)]) state.dropCache(cache);

@@ -39,7 +39,7 @@ export type NodePatch = Partial<Pick<NodeSpec, "region" | "labels" | "capacity">
 /** A stream to create; its default routing is chosen when the command is applied. */
 export type NewStream = Stream;
 
-/** Tenants, namespaces, streams, caches. */
+/** Commands for tenants, namespaces, streams and caches. */
 export type CatalogCommand =
   | { readonly op: "create_tenant"; readonly tenant: Tenant; readonly signing_key: SigningKey }
   | { readonly op: "delete_tenant"; readonly tenant_id: string }
@@ -66,7 +66,7 @@ export type CatalogCommand =
   }
   | { readonly op: "delete_cache"; readonly key: ResourceKey & { readonly cache: string } };
 
-/** Brokers. */
+/** Commands for brokers. */
 export type NodeCommand =
   | {
     readonly op: "register_node";
@@ -86,7 +86,7 @@ export type NodeCommand =
     readonly op: "set_node_lifecycle";
     readonly node_id: string;
     readonly lifecycle: Exclude<Lifecycle, "down">;
-    /** Apply only at this incarnation of the broker; absent: at any. */
+    /** Apply only if the broker has this incarnation; if absent, apply unconditionally. */
     readonly incarnation?: number;
   }
   | { readonly op: "delete_node"; readonly node_id: string }
@@ -108,17 +108,17 @@ export interface NodeIncarnation {
 export interface AssignmentWrite {
   /** The state machine assigns the generation. */
   readonly assignment: Omit<ShardAssignment, "generation">;
-  /** `null`: there is none yet. */
+  /** The shard's current generation; `null` if it has no assignment yet. */
   readonly expected_generation: number | null;
   /** The old records are abandoned; each replica restarts in its broker's current directory. */
   readonly is_anew?: boolean;
 }
 
-/** Shard assignments and replica reports. */
+/** Commands for shard assignments and replica reports. */
 export type ShardCommand =
   | { readonly op: "take_placement_lease"; readonly holder: string }
   | { readonly op: "set_moves_paused"; readonly paused: boolean }
-  /** Each write needs its expected generation, and the batch the newest fencing token. */
+  /** Each write must match its expected generation, and `fence` the newest fencing token. */
   | {
     readonly op: "put_shard_assignments";
     readonly writes: readonly AssignmentWrite[];
@@ -145,7 +145,7 @@ export interface BootstrapCommand {
   readonly groupings: readonly Grouping[];
 }
 
-/** Signing keys, identity providers and permissions. */
+/** Commands for signing keys, identity providers and permissions. */
 export type AuthCommand =
   | { readonly op: "stage_signing_key"; readonly tenant_id: string; readonly key: SigningKey }
   | { readonly op: "activate_signing_key"; readonly tenant_id: string; readonly kid: string }
@@ -162,18 +162,18 @@ export type AuthCommand =
     readonly op: "add_rbac_policy" | "remove_rbac_policy";
     readonly tenant_id: string;
     readonly policy: Policy;
-    /** Objects that the caller manages policies of. */
+    /** The objects on which the caller may manage policies. */
     readonly scopes: readonly string[];
   }
   | {
     readonly op: "add_rbac_grouping" | "remove_rbac_grouping";
     readonly tenant_id: string;
     readonly grouping: Grouping;
-    /** Objects that the caller manages assignments of. */
+    /** The objects on which the caller may manage role assignments. */
     readonly scopes: readonly string[];
   };
 
-/** Refresh tokens. */
+/** Commands for refresh tokens. */
 export type RefreshCommand =
   | { readonly op: "insert_refresh_token"; readonly token: RefreshToken }
   /** Atomically redeems a token and stores its replacement. */
@@ -196,11 +196,11 @@ export type NewCredential = Pick<
   "tenant_id" | "name" | "permissions" | "secret_hash" | "created_by"
 >;
 
-/** Credentials. */
+/** Commands for credentials. */
 export type CredentialCommand =
   & Pick<Credential, "tenant_id" | "name">
   & {
-    /** Objects that the caller manages policies of. */
+    /** The objects on which the caller may manage policies. */
     readonly scopes: readonly string[];
   }
   & (
@@ -233,7 +233,7 @@ export interface Bridge {
   readonly destination: string;
 }
 
-/** Cluster-wide settings. */
+/** Commands for cluster-wide settings. */
 export type SettingCommand =
   /** `null` removes the stored value. */
   | { readonly op: "set_cluster_setting"; readonly name: string; readonly value: number | null }
@@ -274,12 +274,14 @@ export type RestoreCommand =
       readonly (readonly { readonly node_id: string; readonly store_id: string }[])[];
   };
 
-/** Gives Kafka listeners their ids and tenants their hidden caches. */
+/** Assigns Kafka broker ids, and creates each tenant's hidden cache. */
 export interface KafkaCommand {
   readonly op: "provision_kafka";
-  /** Of new caches; existing ones with a lower factor are raised to it. */
+  /**
+   * Replication factor of new hidden caches; existing ones with a lower factor are raised to it.
+   */
   readonly replication_factor: number;
-  /** Of new caches; a random positive number. */
+  /** Incarnation of new hidden caches; a random positive number. */
   readonly incarnation: number;
 }
 

@@ -1,5 +1,5 @@
-// The group level that a command requires (spec/raft.md §9.5). A command that an older member would
-// apply differently is not proposed while such a member exists.
+// The compatibility level that a command requires of the Raft group (spec/raft.md §9.5). A command
+// that an older member would apply differently is not proposed while such a member exists.
 
 import { isHiddenNamespace, splitPermission, workerOf } from "@felix/service";
 import { namesKeys, namesPrefix, parseObject } from "../auth/rbac_object.ts";

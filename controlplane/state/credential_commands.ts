@@ -1,5 +1,6 @@
-// Credentials of a tenant (spec/auth.md §15). Rule: creating, rotating or deleting one takes
-// `rbac.policy.manage` over everything that it allows, checked here against the stored record.
+// Commands for a tenant's credentials (spec/auth.md §15). Rule: creating, rotating or deleting a
+// credential requires `rbac.policy.manage` on everything that it allows. That is checked here,
+// against the stored record.
 
 import { coversCredential } from "../auth/credential.ts";
 import { parseObject } from "../auth/rbac_object.ts";
@@ -11,7 +12,10 @@ import type { Metadata } from "./metadata.ts";
 import { revoke, storeCredential } from "./revocations.ts";
 import { keyOf } from "./table.ts";
 
-/** Applies a command and returns the credential. @throws {CommandRefused} nothing has changed */
+/**
+ * Applies a command and returns the credential. @throws {CommandRefused} if refused; the state is
+ * then unchanged
+ */
 export function applyCredential(
   state: Metadata,
   command: CredentialCommand,

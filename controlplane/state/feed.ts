@@ -8,7 +8,7 @@ export interface FeedItem {
 
 /** A page of changes. */
 export interface FeedPage<Item> {
-  /** Ascending, without gaps. */
+  /** The changes, in sequence order and without gaps. */
   readonly items: readonly Item[];
   /** Sequence number to request next. */
   readonly next_seq: number;
@@ -28,7 +28,7 @@ export class Feed<Item extends FeedItem> {
     this.#capacity = capacity;
   }
 
-  /** Adds a change; `make` gets its number. */
+  /** Appends a change; `make` is called with its sequence number. */
   add(make: (seq: number) => Item): void {
     this.#items.push(make(this.nextSeq++));
     if (this.#items.length - this.#gone > this.#capacity) this.#gone++;

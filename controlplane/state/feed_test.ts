@@ -36,7 +36,7 @@ Deno.test("a conforming reader never misses a change unnoticed", () => {
       }
       const { items, next_seq } = feed.since(next, limit);
       const missed = items.length > 0 ? items[0]!.seq > next : next_seq > next;
-      // A snapshot makes up for what was missed.
+      // A reader that missed changes recovers by loading a snapshot.
       if (missed) [next, known] = [feed.nextSeq, feed.nextSeq];
       else [next, known] = [next_seq, known + items.length];
       assertEquals(known, next);

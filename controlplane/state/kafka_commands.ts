@@ -1,5 +1,5 @@
-// What the Kafka listener needs of the metadata (spec/controlplane.md §7.10): an id for each broker
-// with a listener, and each tenant's hidden cache. Rule: a cluster without a listener has neither.
+// Metadata that the Kafka listener needs (spec/controlplane.md §7.10): an id for each broker with a
+// listener, and each tenant's hidden cache. Rule: a cluster without a listener has neither.
 
 import { KAFKA_FEATURE, KAFKA_GROUPS } from "@felix/service";
 import type { Cache, Node } from "../model/records.ts";
@@ -42,13 +42,13 @@ export function needsKafkaProvision(state: Metadata, factor: number): boolean {
   });
 }
 
-/** One above the highest id of a registered broker. */
+/** The next Kafka broker id: one above the highest id of any registered broker. */
 export function nextKafkaId({ nodes }: Metadata): number {
   return [...nodes.values()].reduce((max, { status }) => Math.max(max, status.kafka_id ?? 0), 0) +
     1;
 }
 
-/** In name order, so that every member numbers them alike. */
+/** Brokers with a Kafka listener, in name order so that every member assigns the same ids. */
 function listenersOf({ nodes }: Metadata): Node[] {
   return [...nodes.under([])].filter(({ spec }) => spec.kafka_addr !== undefined);
 }

@@ -33,7 +33,7 @@ export interface NamespaceChange extends FeedItem {
   readonly namespace: Namespace | null;
 }
 
-/** Names the logs of a deleted stream or cache, for a broker that was down at the time. */
+/** Identifies the logs of a deleted stream or cache, for brokers that missed the deletion. */
 export interface Deletion {
   readonly deleted?: { readonly incarnation: number; readonly shards: number };
 }
@@ -71,7 +71,7 @@ export interface AssignmentChange extends FeedItem {
 export interface Revocation {
   readonly id: string;
   readonly tenant_id: string;
-  /** Number of the change that added it. */
+  /** Sequence number of the feed change that added the revocation. */
   readonly seq: number;
 }
 
@@ -113,7 +113,7 @@ export function bareShardKey({ tenant_id, namespace, stream, shard, kind }: Shar
 /** Changes retained per feed. Not configurable: members with different values would diverge. */
 const RETAINED_CHANGES = 10_000;
 
-/** The state. */
+/** The control plane's complete replicated state. */
 export class Metadata {
   readonly tenants: Table<Tenant> = new Table();
   readonly namespaces: Table<Namespace> = new Table();

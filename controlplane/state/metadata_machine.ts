@@ -74,7 +74,7 @@ const APPLIERS = {
   provision_kafka: applyKafka,
 } as const satisfies Record<Command["op"], unknown>;
 
-/** The bytes of a command. */
+/** Encodes a command for the Raft log. */
 export function encodeCommand(command: Command): Uint8Array {
   return new TextEncoder().encode(JSON.stringify(command));
 }
@@ -87,11 +87,11 @@ export function decodeAnswer(bytes: Uint8Array): CommandAnswer {
 /** The metadata of a cluster. */
 export class MetadataMachine implements StateMachine {
   /**
-   * 2: streams and caches have incarnations. 3: a tenant can be initialized again until one of its
-   * administrators has had a token. 4: policies may name keys of a cache. 5: credentials and
-   * cluster-wide settings. 6: restores; the last administrator cannot be deleted; permissions
-   * on name prefixes, and that only read or append; revocations. 7: Kafka broker ids, hidden caches
-   * and cleanup policies.
+   * The highest compatibility level that this build supports. 2: streams and caches have
+   * incarnations. 3: a tenant can be reinitialized until an administrator has had a token. 4:
+   * policies may name keys of a cache. 5: credentials and cluster-wide settings. 6: restores; the
+   * last administrator cannot be deleted; name-prefix, read-only and append-only permissions;
+   * revocations. 7: Kafka broker ids, hidden caches and cleanup policies.
    */
   readonly level = 7;
   /** The applied state. Restoring a snapshot replaces the object. */

@@ -1,5 +1,5 @@
-// The catalog, brokers and assignments as commands change them (spec/controlplane.md §3, §4, §6 to
-// §9), and that equal commands make equal states.
+// How commands change the catalog, brokers and assignments (spec/controlplane.md §3, §4, §6 to §9),
+// and that the same commands always produce the same state.
 
 import type { ShardAssignment } from "../model/records.ts";
 import { assert, assertEquals } from "@std/assert";
@@ -38,7 +38,7 @@ Deno.test("resource creation is atomic and idempotent", () => {
   assertEquals([machine.state.streams.size, machine.state.streamFeed.nextSeq], [2, events]);
 });
 
-Deno.test("a recreated resource gets a new incarnation once all support it", () => {
+Deno.test("a recreated resource gets a new incarnation once all brokers support it", () => {
   const machine = TestMachine.withBasics();
   const make = (stream: string, incarnation: number): number | undefined => {
     machine.run({ op: "create_resources", streams: [streamOf(stream)], caches: [], incarnation });
@@ -54,7 +54,7 @@ Deno.test("a recreated resource gets a new incarnation once all support it", () 
   assertEquals(make("c", 5), 5);
 });
 
-Deno.test("jump hash needs the whole fleet, and then new streams have it", () => {
+Deno.test("jump hash needs every broker's support, and then becomes the default", () => {
   const machine = TestMachine.withBasics();
   const finalize: Command = { op: "finalize_fleet_feature", feature: "jump_hash_routing" };
   const routingOf = (name: string) => machine.state.streams.get(`t1\0ns\0${name}`)?.routing;
@@ -68,7 +68,7 @@ Deno.test("jump hash needs the whole fleet, and then new streams have it", () =>
   assertEquals(machine.register("n4"), "conflict", "it lacks what the fleet uses");
 });
 
-Deno.test("a broker's lifecycle transitions", () => {
+Deno.test("a broker's lifecycle follows only the allowed transitions", () => {
   const machine = TestMachine.withBasics();
   const lifecycle = (to: "live" | "draining" | "left") => {
     const answer = machine.run({ op: "set_node_lifecycle", node_id: "n1", lifecycle: to });
@@ -180,7 +180,7 @@ const command: fc.Arbitrary<(machine: TestMachine) => void> = fc.oneof(
   fc.constant((machine: TestMachine) => void machine.run({ op: "delete_tenant", tenant_id: "t2" })),
 );
 
-Deno.test("equal commands make equal states, also over a snapshot", () => {
+Deno.test("the same commands produce the same state, also across a snapshot", () => {
   fc.assert(
     fc.property(fc.array(command, { maxLength: 60, size: "max" }), fc.nat(60), (run, cut) => {
       const [one, other] = [TestMachine.withBasics(), TestMachine.withBasics()];

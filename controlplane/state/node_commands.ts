@@ -20,7 +20,7 @@ const TRANSITIONS: Readonly<Record<Lifecycle, readonly Lifecycle[]>> = {
   left: ["left"],
 };
 
-/** Applies a command. @throws {CommandRefused} nothing has changed */
+/** Applies a command. @throws {CommandRefused} if refused; the state is then unchanged */
 export function applyNode(state: Metadata, command: NodeCommand, moment: Moment): unknown {
   switch (command.op) {
     case "register_node":

@@ -13,7 +13,7 @@ import { keyOf } from "./table.ts";
 /** Maximum logins per principal; the oldest are evicted. */
 const MAX_FAMILIES = 100;
 
-/** Applies a command. @throws {CommandRefused} nothing has changed */
+/** Applies a command. @throws {CommandRefused} if refused; the state is then unchanged */
 export function applyRefresh(state: Metadata, command: RefreshCommand, moment: Moment): unknown {
   switch (command.op) {
     case "insert_refresh_token": {

@@ -1,6 +1,6 @@
-// The ids of control-plane members that were removed (spec/controlplane.md §7.7). Each is a row of
-// the settings table, which every member of level 5 stores: a removal cannot wait for a higher
-// level, because the member that holds the level back may be the one that is dead.
+// The ids of removed control-plane members (spec/controlplane.md §7.7). Each is stored as a row of
+// the settings table, which needs only compatibility level 5. A removal cannot wait for a higher
+// level, because the dead member may be the one that holds the level back.
 
 import type { SettingCommand } from "./command.ts";
 import type { Metadata } from "./metadata.ts";

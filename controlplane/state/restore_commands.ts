@@ -16,7 +16,7 @@ import type { Table } from "./table.ts";
 
 type Named<Op> = Extract<RestoreCommand, { op: Op }>;
 
-/** Applies a command. @throws {CommandRefused} nothing has changed */
+/** Applies a command. @throws {CommandRefused} if refused; the state is then unchanged */
 export function applyRestore(state: Metadata, command: RestoreCommand, moment: Moment): unknown {
   switch (command.op) {
     case "restore_entries":
@@ -44,7 +44,7 @@ function restoreEntry(state: Metadata, given: RestoredEntry, moment: Moment): vo
     addTenant(state, { tenant_id, display_name });
     return state.auth.set(tenant_id, { current, previous: [], bootstrapped });
   }
-  // Its tenant has been deleted since the restore began.
+  // The entry's tenant has been deleted since the restore began.
   if (!state.tenants.has(tenant_id)) return;
   switch (given.type) {
     case "namespace": {
@@ -67,8 +67,8 @@ function restoreEntry(state: Metadata, given: RestoredEntry, moment: Moment): vo
 }
 
 /**
- * Creates the resource, in place of one whose restore did not finish. A hidden cache is created
- * without a request, so it is replaced too while its tenant has no topics of its own.
+ * Creates the resource, replacing one whose restore did not finish. The hidden Kafka cache is
+ * created automatically, so it is also replaced, as long as its tenant has no topics of its own.
  */
 function begin(state: Metadata, { resource }: Named<"begin_restore">): Stream | Cache {
   const { tenant_id, namespace } = resource;
@@ -114,7 +114,7 @@ function finish(state: Metadata, command: Named<"finish_restore">, { level }: Mo
   for (const [shard, members] of shards.entries()) {
     const [leader, ...replicas] = nodesOf(members);
     const at = shardKey({ ...key, shard });
-    // The logs carry the generations of the cluster that they come from.
+    // The restored logs contain the source cluster's generations, so start above them.
     state.generations.set(at, Math.max(state.generations.get(at) ?? 0, generation));
     const assignment = { ...key, shard, leader: leader!, replicas, state: "assigning" } as const;
     putAssignment(state, { assignment, expected_generation: null }, level);
@@ -122,7 +122,7 @@ function finish(state: Metadata, command: Named<"finish_restore">, { level }: Mo
   return null;
 }
 
-/** The names of a stream or cache, as its shards have them. */
+/** The shard key of a stream or cache, without the shard number. */
 export function keyOfResource(resource: Stream | Cache): Omit<ShardKey, "shard"> {
   const { tenant_id, namespace } = resource;
   return "stream" in resource

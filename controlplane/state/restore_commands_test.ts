@@ -22,7 +22,7 @@ function restoring() {
   return { machine, begin, finish };
 }
 
-Deno.test("a restored stream is assigned only to its replicas, above its generations", () => {
+Deno.test("restored shards get the chosen replicas and a generation above the backup's", () => {
   const { machine: { state }, finish } = restoring();
   const input = {
     ...{ streams: [...state.streams.values()], nodes: [...state.nodes.values()] },

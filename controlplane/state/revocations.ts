@@ -1,6 +1,6 @@
 // The ids of deleted credentials, whose tokens are refused (spec/auth.md §15.1). Rules: the list is
-// bounded by count, so no clock decides when a token is valid again; no stored credential has an id
-// that is in it.
+// bounded by count rather than age, so no clock can make a token valid again; no stored credential
+// has a revoked id.
 
 import { credentialId } from "../auth/credential.ts";
 import type { Credential } from "../model/records.ts";
@@ -22,7 +22,10 @@ export function revoke(state: Metadata, credentials: readonly Credential[], leve
   if (revocations.size > MAX_REVOCATIONS) dropExcess(state);
 }
 
-/** Drops the oldest entries of the tenants with the most, so one tenant cannot flush the others. */
+/**
+ * Drops the oldest entries of the tenants that have the most, so that one tenant cannot evict
+ * another's revocations.
+ */
 function dropExcess({ revocations, revocationFeed: feed }: Metadata): void {
   const counts = new Map<string, number>();
   const ranked = [...revocations.values()].sort((a, b) => b.seq - a.seq).map((entry) => {
@@ -37,8 +40,8 @@ function dropExcess({ revocations, revocationFeed: feed }: Metadata): void {
 }
 
 /**
- * Stores a new or restored credential. Its id follows from its creation time, which moves forward
- * by a millisecond if that id is revoked.
+ * Stores a new or restored credential. Its id derives from its creation time, which is advanced by
+ * a millisecond while that id is revoked.
  */
 export function storeCredential(state: Metadata, given: Credential): Credential {
   let credential = given;

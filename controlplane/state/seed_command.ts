@@ -1,5 +1,5 @@
-// What a new cluster starts with (spec/controlplane.md §13.1). Rule: it applies only to metadata
-// that never had a tenant, so nothing that was deleted or rotated comes back.
+// Seeds a new cluster's metadata (spec/controlplane.md §13.1). Rule: the seed applies only to
+// metadata that never had a tenant, so nothing that was deleted or rotated comes back.
 
 import { addTenant, applyCatalog } from "./catalog_commands.ts";
 import type { Moment, SeedCommand } from "./command.ts";
@@ -12,7 +12,7 @@ export function isBlank(state: Metadata): boolean {
   return state.tenantFeed.nextSeq === 0;
 }
 
-/** Creates the first tenant. @throws {CommandRefused} nothing has changed */
+/** Creates the first tenant. @throws {CommandRefused} if refused; the state is then unchanged */
 export function applySeed(state: Metadata, command: SeedCommand, moment: Moment): null {
   if (!isBlank(state)) throw new CommandRefused("already_initialized", "the cluster is in use");
   const { tenant_id, namespace, signing_key, credentials } = command;

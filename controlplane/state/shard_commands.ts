@@ -33,7 +33,7 @@ const STATES = {
   draining: ["draining", "assigning"],
 };
 
-/** Applies a command. @throws {CommandRefused} nothing has changed */
+/** Applies a command. @throws {CommandRefused} if refused; the state is then unchanged */
 export function applyShard(
   state: Metadata,
   command: ShardCommand,
@@ -212,7 +212,7 @@ function record(state: Metadata, node_id: string, report: ReplicaReport): Report
   return "accepted";
 }
 
-/** Whether a shard moves, or its set changes. */
+/** Whether a leader move or replica set change is in progress. */
 function isInProgress({ successor, joining, state }: ShardAssignment): boolean {
   return successor !== undefined || joining !== undefined || state === "draining";
 }

@@ -1,5 +1,5 @@
-// The state as text and back (spec/raft.md §9.4): one line of JSON for each record, tables and rows
-// in order. Rule: equal states are equal bytes.
+// Serializes and restores the state (spec/raft.md §9.4): one line of JSON per record, with tables
+// and rows in order. Rule: equal states serialize to identical bytes.
 
 import { canonical } from "./canonical.ts";
 import type { Feed, FeedItem } from "./feed.ts";
@@ -71,7 +71,7 @@ function* lines(state: Metadata): Generator<Line> {
   }
   for (const name of FEED_NAMES) {
     const feed: Feed<FeedItem> = state[name] as unknown as Feed<FeedItem>;
-    // Members below level 6 cannot read this feed, and it is empty until they are gone.
+    // Members below level 6 cannot read this feed; it stays empty while there are any.
     if (name === "revocationFeed" && feed.nextSeq === 0) continue;
     yield { feed: name, next_seq: feed.nextSeq, items: [...feed.kept()] };
   }

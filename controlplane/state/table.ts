@@ -3,7 +3,7 @@
 
 import { inOrder } from "./canonical.ts";
 
-/** Below every character of a name: a key sorts as the tuple of its parts. */
+/** Sorts before every character of a name, so keys sort like tuples of their parts. */
 const SEPARATOR = "\u0000";
 
 /** Joins names into a key. Names are ASCII, so they sort bytewise. */
@@ -16,7 +16,7 @@ export class Table<Row> {
   readonly #rows = new Map<string, Row>();
   #keys: string[] = [];
 
-  /** Rows in it. */
+  /** Number of rows. */
   get size(): number {
     return this.#keys.length;
   }

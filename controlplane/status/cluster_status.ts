@@ -1,5 +1,6 @@
-// Collects the evidence for findings on the leading instance (spec/controlplane.md §7.9). Rule:
-// only a leader that a majority has just confirmed responds, so a deposed one never reports health.
+// Collects the data from which the leader derives cluster findings (spec/controlplane.md §7.9).
+// Rule: the leader responds only after confirming its leadership with a majority, so a deposed
+// leader never reports a healthy cluster.
 
 import type { LeaderDesk } from "../leader/leader_desk.ts";
 import type { Heartbeats } from "../leader/heartbeats.ts";
@@ -9,12 +10,12 @@ import { type MetadataStore, StoreUnavailable } from "../store/metadata_store.ts
 import type { Finding } from "./finding.ts";
 import { type Evidence, findingsOf } from "./findings.ts";
 
-/** What the metrics show of the whole cluster. */
+/** Cluster-wide figures for the metrics. */
 export interface ClusterFigures extends ShardsLacking {
   readonly findings: readonly Finding[];
 }
 
-/** The findings of a cluster. */
+/** Reports a cluster's findings: the problems that `felix cluster status` shows. */
 export class ClusterStatus {
   /** Fetches the findings from the leader. @throws {StoreUnavailable} */
   readonly findings: (nothing: null) => Promise<readonly Finding[]>;

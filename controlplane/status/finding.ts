@@ -1,5 +1,5 @@
-// What can be wrong with a cluster (spec/controlplane.md §7.9). Rule: a code never changes its
-// meaning or its severity, because scripts and alerts select by them.
+// Findings: the problems that a cluster can have (spec/controlplane.md §7.9). Rule: a code never
+// changes its meaning or its severity, because scripts and alerts filter on them.
 
 /**
  * `critical`: something is not served. `warning`: stopping a machine is not safe, or soon will not
@@ -44,22 +44,22 @@ export interface Observation {
   readonly code: FindingCode;
   /** What is wrong, as a sentence without a full stop. */
   readonly problem: string;
-  /** What to do, in the same form. */
+  /** What to do about it, as a sentence without a full stop. */
   readonly advice: string;
-  /** A command that helps. */
+  /** A suggested command. */
   readonly command?: string;
-  /** The broker that it is about. */
+  /** The affected broker. */
   readonly node_id?: string;
-  /** The machine that it is about. */
+  /** The affected machine. */
   readonly host?: string;
 }
 
-/** One thing that an operator should know. */
+/** A problem or notice for the operator. */
 export interface Finding extends Observation {
   readonly severity: Severity;
 }
 
-/** The smallest group that has a majority without one of its members. */
+/** The smallest group that still has a majority after losing one member. */
 export const MIN_REDUNDANT = 3;
 
 /** The host of `host:port`. */
@@ -67,7 +67,7 @@ export function hostOf(address: string): string {
   return URL.parse(`https://${address}`)?.hostname ?? address;
 }
 
-/** The first few distinct names. */
+/** Formats the first three distinct names, and counts the rest. */
 export function listed(all: readonly string[]): string {
   const names = [...new Set(all)];
   return names.slice(0, 3).join(", ") + (names.length > 3 ? ` and ${names.length - 3} more` : "");

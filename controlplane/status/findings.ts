@@ -1,5 +1,5 @@
-// Everything that an operator should know of a cluster (spec/controlplane.md §7.9). Pure. Rule:
-// without a critical finding, a warning, `few_machines` or `few_replicas`, any one machine may be
+// Computes all findings for a cluster (spec/controlplane.md §7.9). Pure. Rule: if there is no
+// critical finding, warning, `few_machines` or `few_replicas`, any one machine may safely be
 // stopped. The CLI, the metrics and the console all show this list.
 
 import type { NodeHealth } from "../model/node_schemas.ts";
@@ -11,14 +11,14 @@ import { shardFindings } from "./shard_findings.ts";
 
 const URGENCY = Object.keys(SEVERITIES);
 
-/** What the control plane's leader knows. */
+/** The control plane leader's view of the cluster, from which findings are derived. */
 export interface Evidence {
   readonly input: PlacementInput;
-  /** What each broker last reported, by id. */
+  /** Each broker's last health report, by id. */
   readonly health: ReadonlyMap<string, NodeHealth | undefined>;
-  /** `null`: the control plane runs without Raft. */
+  /** The Raft group; `null` if the control plane runs without Raft. */
   readonly group: Group | null;
-  /** Features that a new cluster would have and every broker supports, but that are off. */
+  /** Default features that every broker supports but that are not enabled yet. */
   readonly pendingFeatures: readonly string[];
 }
 

@@ -35,7 +35,7 @@ function healthy(brokers: readonly string[] = ["a", "b", "c"]) {
   return { cluster, found, codes, near, far };
 }
 
-Deno.test("a replica that its leader does not reach is named, and listed as lacking", () => {
+Deno.test("an unreachable replica is reported, and its shard is under-replicated", () => {
   const { cluster, codes, near, far } = healthy();
   assertEquals(codes(), []);
   cluster.report("orders", { caught_up: [near], offsets: { [near]: 5000 } });
@@ -53,7 +53,7 @@ Deno.test("a replica that its leader does not reach is named, and listed as lack
   assertEquals(codes(), [`replica_halted ${far}`]);
 });
 
-Deno.test("unconfirmed replicas are put down to moves while there are any", () => {
+Deno.test("unconfirmed replicas are attributed to moves while any are running", () => {
   const { cluster, found, near } = healthy();
   cluster.wait(60_000);
   const input = cluster.input();
@@ -107,7 +107,7 @@ Deno.test("disks, clocks, certificates and the CA are reported with their machin
   }
 });
 
-Deno.test("an upgrade in progress is a notice, and clocks without a majority are not", () => {
+Deno.test("mixed versions are a notice, and clocks without a majority a warning", () => {
   const { found, codes } = healthy();
   const versions = new Map([["a", { version: "1" }], ["b", { version: "2" }]]);
   const findings = found({ health: versions, pendingFeatures: ["head_trim"] });
@@ -120,7 +120,7 @@ Deno.test("an upgrade in progress is a notice, and clocks without a majority are
   assertEquals(codes({ health }), ["clocks_disagree"]);
 });
 
-Deno.test("lost brokers are named, and a shard that waits for an operator has its remedy", () => {
+Deno.test("lost brokers are reported, and a stuck shard comes with its remedy", () => {
   const { cluster, found, codes, near, far } = healthy();
   cluster.set("draining", [far]);
   assertEquals(codes(), [`broker_draining ${far}`]);
@@ -134,7 +134,7 @@ Deno.test("lost brokers are named, and a shard that waits for an operator has it
   assert(first!.advice.endsWith(`felix shard abandon t1/ns/orders/0 --keep ${near}`));
 });
 
-Deno.test("members that are silent or do not vote are named", () => {
+Deno.test("silent and non-voting members are reported", () => {
   const { found } = healthy();
   const followers = [{ id: 2, match: 0, state: "probe", silentMs: 6000 }] as const;
   const group = { voters: [ONE!, TWO!], learners: [THREE!], followers };
@@ -158,7 +158,7 @@ Deno.test("low redundancy by design is a notice, except for in-memory streams", 
   assertMatch(found()[0]!.problem, /1 shard of t1\/ns\/audit$/);
 });
 
-Deno.test("streams and caches whose restore has not finished are named", () => {
+Deno.test("streams and caches with an unfinished restore are reported", () => {
   const { cluster, found } = healthy();
   cluster.streams.push(streamOf("audit", { restoring: true }));
   cluster.caches.push(cacheOf("hits", { restoring: true }));
@@ -166,7 +166,7 @@ Deno.test("streams and caches whose restore has not finished are named", () => {
   assertMatch(found()[0]!.problem, /t1\/ns\/audit, t1\/ns\/hits$/);
 });
 
-Deno.test("the route serves what heartbeats report, and the metrics count the same", async () => {
+Deno.test("the findings route and the metrics both reflect heartbeat reports", async () => {
   const { api, manager, viewer } = await placedApi(["replicated_streams"]);
   const health = { ca_expires_at_millis: api.nowMs + DAY_MS };
   await api.ask("POST /v1/nodes/n2/heartbeat", manager, { incarnation: 1, health });

@@ -1,6 +1,6 @@
 // Findings about machines: Raft members, brokers, and their disks, clocks, certificates and
-// versions (spec/controlplane.md §7.9). Pure. Rule: what a broker reported before it went down is
-// not held against it.
+// versions (spec/controlplane.md §7.9). Pure. Rule: the last health report of a broker that is down
+// is ignored.
 
 import type { MemberStatus } from "@felix/raft";
 import { machineOf } from "@felix/service";
@@ -15,14 +15,14 @@ import { hostOf, listed, MIN_REDUNDANT, type Observation } from "./finding.ts";
 const DAY_MS = 86_400_000;
 /** Matches the alert `FelixCertificateEnds`. */
 const EXPIRY_WARNING_MS = 14 * DAY_MS;
-/** Many Raft heartbeats. */
+/** Silence after which a member is reported as unreachable; spans many Raft heartbeats. */
 const MEMBER_SILENCE_MS = 5000;
 const FREE_SPACE = "enlarge the volume, lower a stream's retention or delete a stream";
 
 /** The Raft group as its leader sees it. */
 export type Group = Pick<MemberStatus, "voters" | "learners" | "followers">;
 
-/** Findings about the members of the control plane; `null`: it runs without Raft. */
+/** Findings about the control plane's members; `group` is `null` if it runs without Raft. */
 export function* memberFindings(group: Group | null): Generator<Observation> {
   const { voters = [], learners = [], followers = [] } = group ?? {};
   for (const member of [...voters, ...learners]) {
@@ -47,7 +47,7 @@ export function* memberFindings(group: Group | null): Generator<Observation> {
   };
 }
 
-/** Findings about the brokers; `health` has what they last reported, by id. */
+/** Findings about the brokers; `health` holds their last health reports, by id. */
 export function* brokerFindings(
   { nodes, nowMillis, policy }: PlacementInput,
   health: ReadonlyMap<string, NodeHealth | undefined>,
@@ -57,7 +57,7 @@ export function* brokerFindings(
   const isUp = (node: Node): boolean =>
     isServing(node) && nowMillis - node.status.last_heartbeat_at_millis <= maxSilenceMs;
   const reported = new Set<string>();
-  // By id, so that a finding which all workers share is reported for their machine.
+  // Sorted by id, so that a finding shared by all workers is reported under their machine.
   for (const node of nodes.toSorted((a, b) => compareText(a.node_id, b.node_id))) {
     const { node_id, spec } = node;
     const host = hostOf(spec.client_addr ?? spec.advertise_addr);

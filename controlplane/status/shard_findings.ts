@@ -1,6 +1,6 @@
-// Findings about shards and their replicas (spec/controlplane.md §7.9). Pure. Rule: they are read
-// off the replication listing, so the two never disagree; their number does not grow with the
-// number of shards.
+// Findings about shards and their replicas (spec/controlplane.md §7.9). Pure. Rule: findings are
+// derived from the replication listing, so the two never disagree, and their number does not grow
+// with the number of shards.
 
 import { machineOf } from "@felix/service";
 import type { PlacementInput } from "../placement/input.ts";
@@ -8,7 +8,7 @@ import type { ReplicationItem } from "../placement/listings.ts";
 import { isMoving } from "../placement/pass.ts";
 import { listed, MIN_REDUNDANT, type Observation } from "./finding.ts";
 
-/** Shards whose remedy is printed. */
+/** Maximum number of shards whose remedy is shown. */
 const MAX_REMEDIES = 10;
 const LACKING = "felix placement replication --lacking";
 const DURING_MOVES = {

@@ -3,7 +3,7 @@
 import { CommandRefused } from "../state/command_refused.ts";
 import { decodeAnswer } from "../state/metadata_machine.ts";
 
-/** The value in an answer. @throws {CommandRefused} */
+/** Returns the value of an encoded command result. @throws {CommandRefused} */
 export function answerOf(bytes: Uint8Array): unknown {
   const answer = decodeAnswer(bytes);
   if ("ok" in answer) return answer.ok;

@@ -11,23 +11,23 @@ export interface MetadataStore {
   readonly state: Metadata;
   /** Whether this instance is the leader; always true without Raft. */
   readonly leads: boolean;
-  /** Changes whenever this instance may have become leader. */
+  /** Identifies a leadership period; changes whenever this instance may have become leader. */
   readonly reign: number;
   /** Handles `askLeader` requests while this instance leads; set by `LeaderDesk`. */
   answerAsLeader: ((question: Uint8Array) => Promise<Uint8Array>) | null;
-  /** The time that commands get while this instance leads; the wall clock until it is set. */
+  /** The clock that timestamps commands while this instance leads; by default the wall clock. */
   wallMs: () => number;
   /** Sends a request to the leader; `StoreUnavailable` if there is none or it is silent. */
   askLeader(question: Uint8Array): Promise<Uint8Array>;
   /** Why this instance is not ready; `null` if it is. */
   readonly notReady: string | null;
-  /** Whether this instance is not ready although another one leads; absent: never. */
+  /** True if this instance is not ready although another one leads; absent means false. */
   readonly isBehind?: boolean;
   /** This member's Raft status; `null` without Raft. */
   readonly consensus: MemberStatus | null;
   /** Id of the Raft group; absent: there is none. */
   readonly clusterId?: string;
-  /** As the leader, takes a member out of the group, if it is in it; `StoreUnavailable`. */
+  /** On the leader, removes a member from the group, if present. Throws `StoreUnavailable`. */
   removeMember?(id: number): Promise<void>;
   /** Raft metrics in Prometheus format. */
   readonly metrics: string;
@@ -36,7 +36,7 @@ export interface MetadataStore {
    * `StoreUnavailable` if the outcome is unknown.
    */
   write(command: Command): Promise<unknown>;
-  /** Waits until everything that was written before is applied here; `StoreUnavailable`. */
+  /** Waits until all earlier writes are applied locally. Throws `StoreUnavailable`. */
   barrier(): Promise<void>;
   /**
    * Calls `listener`, which must not throw, after every applied command and restore. Returns an

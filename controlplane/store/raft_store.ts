@@ -24,13 +24,13 @@ const SEED_MS = 100;
 const REMOVAL_MS = 1500;
 const COMMIT_POLL_MS = 10;
 
-/** What a member needs besides its settings. */
+/** Options of `RaftStore.start`. */
 export interface RaftStoreOptions {
   readonly settings: MemberSettings;
   readonly disk: Disk;
   /** Rereads the peer TLS files; `null` disables reloading. */
   readonly readTls: (() => PeerTls) | null;
-  /** What blank metadata starts with; the store is not ready before that is written. */
+  /** Initial contents of blank metadata; the store is not ready until they are written. */
   readonly seed?: Seed | null;
   /** Logs an event. */
   readonly tell: (event: string, details: Readonly<Record<string, unknown>>) => void;
@@ -38,7 +38,7 @@ export interface RaftStoreOptions {
   readonly failed: (error: unknown) => void;
 }
 
-/** A store that survives the loss of a minority. */
+/** A Raft-backed store, which survives the loss of a minority of its members. */
 export class RaftStore implements MetadataStore {
   answerAsLeader: MetadataStore["answerAsLeader"] = null;
   wallMs: MetadataStore["wallMs"] = () => Date.now();
@@ -79,7 +79,10 @@ export class RaftStore implements MetadataStore {
     return store;
   }
 
-  /** Writes the seed if this member leads, until some member has; level 5 may come later. */
+  /**
+   * Retries until some member has written the seed; only the leader tries. Seeding needs
+   * compatibility level 5, which the group may reach only later.
+   */
   #seed(seed: Seed, failed: RaftStoreOptions["failed"]): void {
     this.#seedTimer = !isBlank(this.state) ? null : setTimeout(async () => {
       try {
@@ -101,7 +104,7 @@ export class RaftStore implements MetadataStore {
     return this.#member.status.role === "leader";
   }
 
-  /** A member leads a term at most once. */
+  /** The term identifies a leadership period, because a member leads a term at most once. */
   get reign(): number {
     return this.#member.status.term;
   }

@@ -10,7 +10,7 @@ import type { RaftStore } from "./raft_store.ts";
 const seconds = Math.floor(Date.now() / 1000);
 const times = { issued_at_secs: seconds, expires_at_secs: seconds + 3600 };
 
-/** Begins a login, and has two members renew it at once with the same token. */
+/** Starts a login, then has two members redeem the same refresh token concurrently. */
 async function race(
   [one, two]: readonly [RaftStore, RaftStore],
   reuse_grace_secs: number,
@@ -50,7 +50,7 @@ Deno.test("a refresh token sent to two members at once is redeemed once", async 
   }
 });
 
-Deno.test("commands get the time that the store is given, not the wall clock", async () => {
+Deno.test("commands are timestamped by the store's clock, not the wall clock", async () => {
   const [store] = await startGroup(1) as [RaftStore];
   try {
     const clusterMs = Date.now() + 3_600_000;

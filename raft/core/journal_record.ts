@@ -44,6 +44,6 @@ export interface Restored {
   readonly snapshot: Snapshot | null;
   /** Position just before the first retained entry. */
   readonly before: Position;
-  /** Consecutive, from `before.index + 1` on. */
+  /** The retained entries, consecutive from `before.index + 1`. */
   readonly entries: readonly Entry[];
 }

@@ -34,7 +34,7 @@ export class MemberLog {
   #entries: Entry[];
   /** Total data size of the retained entries. */
   #bytes = 0;
-  /** Oldest first; the first one is as of the snapshot or older. */
+  /** The memberships in the log, oldest first; the first is no newer than the snapshot. */
   #memberships: Placed[] = [];
 
   constructor({ before, entries, snapshot }: Pick<Restored, "before" | "entries" | "snapshot">) {

@@ -36,7 +36,7 @@ export type ChangeRefusal =
   | "change_in_progress"
   | "unknown_member"
   | "already_member"
-  /** The application has barred this id; `force` overrides. */
+  /** The application has banned this member id; `force` overrides. */
   | "removed_member"
   /** The learner lags by more than one batch. */
   | "not_caught_up"

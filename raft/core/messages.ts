@@ -3,7 +3,10 @@
 
 import type { Entry, MemberId } from "./entry.ts";
 
-/** Asks for a vote, or with `pre` whether a vote would be given (Raft §5.2, dissertation §9.6). */
+/**
+ * Requests a vote; with `pre`, only asks whether the vote would be granted (Raft §5.2, dissertation
+ * §9.6).
+ */
 export interface VoteRequest {
   readonly kind: "vote_request";
   readonly pre: boolean;
@@ -20,7 +23,7 @@ export interface VoteResponse {
   readonly granted: boolean;
 }
 
-/** Entries after `prevIndex`, or none: a heartbeat (Raft §5.3). */
+/** Replicates the entries after `prevIndex`; without entries, it is a heartbeat (Raft §5.3). */
 export interface AppendRequest {
   readonly kind: "append_request";
   readonly prevIndex: number;

@@ -15,10 +15,10 @@ export interface Write {
 /** Buffers records until they are written, and messages until they are safe to send. */
 export class Outbox {
   #records: JournalRecord[] = [];
-  /** The last write that was taken, and the last one that is durable. */
+  /** Sequence numbers of the last write handed to the caller, and of the last durable one. */
   #taken = 0;
   #durable = 0;
-  /** The write that holds the newest term and vote. */
+  /** Sequence number of the write that holds the newest term and vote. */
   #hardState = 0;
   #held: { readonly after: number; readonly message: Message }[] = [];
   #sendable: Message[] = [];

@@ -23,7 +23,7 @@ export class Progress {
   match = 0;
   /** `probe`: the leader searches for the last matching index, one message at a time. */
   state: "probe" | "replicate" | "snapshot" = "probe";
-  /** Last index of every batch in flight. */
+  /** The last entry index of each batch in flight. */
   inflight: number[] = [];
   transfer: SnapshotTransfer | null = null;
   /** When the follower last responded in this term. */

@@ -13,7 +13,7 @@ const MAX_OPEN_BYTES = 16 * 1024 * 1024;
 
 /** Why a proposal was refused. */
 export type ProposalRefusal =
-  /** Ask the leader. */
+  /** This member is not the leader; send the proposal to the leader. */
   | "not_leader"
   /** A leadership transfer is in progress. */
   | "transferring"

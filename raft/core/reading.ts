@@ -62,7 +62,7 @@ export function settleReads(state: MemberState): void {
   if (leadership.reads.length === 0 || !knowsCommit(state)) return;
   let confirmed = confirmedRound(state, leadership);
   const unbound = leadership.reads.filter(({ index }) => index === null);
-  // One round at a time: reads that come while one is open share the next.
+  // Run one round at a time: reads that arrive during a round share the next one.
   const open = leadership.reads.some(({ index, round }) => index !== null && round > confirmed);
   if (unbound.length > 0 && !open) {
     beginRound(state);

@@ -1,6 +1,6 @@
-// Rejoining after a lost volume (spec/raft.md §10.3). The member may have forgotten a vote and
-// acknowledged entries. It therefore acknowledges nothing while that vote could still count, and
-// votes again only once it has every entry that it may have had.
+// Rejoining after a lost volume (spec/raft.md §10.3). The member may have forgotten its vote and
+// entries that it had acknowledged. It therefore acknowledges nothing while that vote could still
+// count, and votes again only once it has every entry that it may have had.
 
 import type { Message, ReadResponse } from "./messages.ts";
 import { send } from "./state.ts";

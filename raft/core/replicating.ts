@@ -23,7 +23,7 @@ export function beginRound(state: MemberState): void {
   for (const [id, progress] of leadership.peers) heartbeat(state, id, progress);
 }
 
-/** Sends follower `id` as much as flow control allows. */
+/** Sends follower `id` as many entries as flow control allows. */
 export function feed(state: MemberState, id: MemberId, progress: Progress): void {
   const { log: { last }, limits } = state;
   while (

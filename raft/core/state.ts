@@ -34,7 +34,7 @@ export interface PendingRead {
   readonly catchUp: boolean;
   /** The read index; `null` until an entry of this term is committed. */
   index: number | null;
-  /** The round that has to be answered by a majority. */
+  /** The heartbeat round that a majority must answer to confirm the read. */
   round: number;
 }
 
@@ -82,7 +82,7 @@ export interface Rejoin {
 export interface MemberState {
   readonly id: MemberId;
   readonly timing: Timing;
-  /** In [0, 1). */
+  /** Returns a random number in [0, 1). */
   readonly random: () => number;
   readonly limits: MessageLimits;
   /** The highest command level that this build supports. */

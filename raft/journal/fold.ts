@@ -16,7 +16,7 @@ export interface JournalState {
   readonly commitHint: number;
   /** The latest snapshot. */
   readonly snapshot: SnapshotReference | null;
-  /** Position before the first entry. The term is 0 if only deleted records contained it. */
+  /** Position before the first entry; its term is 0 if the records with it were deleted. */
   readonly before: Position;
   /** Consecutive, from `before.index + 1` on. */
   readonly entries: Entry[];

@@ -37,7 +37,7 @@ function foldAll(records: readonly StoredRecord[], headless = false): JournalSta
   return state;
 }
 
-/** `before` and the entries, as `index/term`. */
+/** Replays `records`; returns `before` and the entries, each as `index/term`. */
 function held(records: readonly StoredRecord[], headless = false): string {
   const { before, entries } = foldAll(records, headless);
   return [before, ...entries].map(({ index, term }) => `${index}/${term}`).join(" ");
@@ -45,7 +45,7 @@ function held(records: readonly StoredRecord[], headless = false): string {
 
 const four = [meta(), entry(1), entry(2), entry(3), entry(4)];
 
-Deno.test("journal fold: entries, conflicts, snapshots and purges", () => {
+Deno.test("journal fold: replays entries, conflicts, snapshots and purges", () => {
   assertEquals(held([meta()]), "0/0");
   assertEquals(held(four), "0/0 1/1 2/1 3/1 4/1");
   assertEquals(held([...four, truncate(3), entry(3, 2)]), "0/0 1/1 2/1 3/2");

@@ -119,7 +119,7 @@ export class Journal {
     }
   }
 
-  /** The cluster that it belongs to. */
+  /** The id of the cluster that owns the journal. */
   get clusterId(): string {
     return this.#state.meta!.clusterId;
   }

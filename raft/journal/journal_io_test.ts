@@ -179,7 +179,7 @@ Deno.test("journal: an inconsistent record rejects its whole write", async () =>
   assertEquals([indexes(restored), restored.snapshot?.index], [[1, 2, 3, 4, 5], 2]);
 });
 
-Deno.test("journal: one write at a time", async () => {
+Deno.test("journal: concurrent writes are refused", async () => {
   const disk = new SimulatedDisk();
   const journal = await open(disk);
   const first = journal.write([entry(1)]);
@@ -189,7 +189,7 @@ Deno.test("journal: one write at a time", async () => {
   assertEquals(indexes(await restart(disk)), [1, 2]);
 });
 
-Deno.test("journal: purges keep the log short, over restarts too", async () => {
+Deno.test("journal: purges keep the log short, also across restarts", async () => {
   let disk = new SimulatedDisk();
   let most = 0;
   for (let life = 0; life < 20; life++) {

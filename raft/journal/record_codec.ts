@@ -27,14 +27,14 @@ export interface SnapshotReference extends Position {
   readonly checksum: number;
 }
 
-/** A record as it is stored: a snapshot without its bytes, a genesis as part of the meta record. */
+/** A record in stored form: a snapshot has no bytes, and the genesis hash is in the meta record. */
 export type StoredRecord =
   | Exclude<JournalRecord, { readonly kind: "snapshot" | "genesis" }>
   | { readonly kind: "snapshot"; readonly snapshot: SnapshotReference }
   | { readonly kind: "meta"; readonly meta: JournalMeta };
 
 const FORMAT = 1;
-/** Format and kind. */
+/** Size of the format byte and the kind byte. */
 const HEAD_BYTES = 2;
 /** Size of the length prefix of each payload. */
 const PREFIX_BYTES = 4;

@@ -1,5 +1,5 @@
-// The bytes of format 1, kind by kind, and what is refused. A change of any of these bytes makes
-// the journals of running members unreadable.
+// Golden bytes of each record kind in format 1, and rejection of malformed records. Changing any of
+// these bytes makes the journals of running members unreadable.
 
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { RaftError } from "../raft_error.ts";

@@ -30,7 +30,7 @@ export interface Envelope {
   readonly sequence: number;
   /** The client has all responses up to this sequence, so the group may discard them. */
   readonly done: number;
-  /** Milliseconds since 1970; the leader writes it. */
+  /** The leader's wall clock, in Unix milliseconds. */
   readonly nowMs: number;
   readonly command: Uint8Array;
 }

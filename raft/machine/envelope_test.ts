@@ -1,5 +1,5 @@
-// The bytes of envelope version 1, and what is refused. A change of any of these bytes makes the
-// logs of running groups unreadable.
+// Golden bytes of envelope version 1, and rejection of malformed envelopes. Changing any of these
+// bytes makes the logs of running groups unreadable.
 
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import fc from "fast-check";
@@ -28,7 +28,7 @@ Deno.test("envelope, golden bytes", () => {
   assertEquals(openEnvelope(sealEnvelope(raise)), raise);
 });
 
-Deno.test("envelope: the leader's clock replaces the one inside and nothing else", () => {
+Deno.test("envelope: stamping the leader's clock changes no other field", () => {
   const sealed = sealEnvelope(ENVELOPE);
   assertEquals(openEnvelope(stampEnvelope(sealed, 9)), { ...ENVELOPE, nowMs: 9 });
   assertEquals(sealed.toHex(), GOLDEN);

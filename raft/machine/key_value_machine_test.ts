@@ -95,7 +95,7 @@ Deno.test("key-value machine: operations above the command's level are rejected"
 });
 
 Deno.test("key-value machine: keys are saved in the order of their UTF-8 bytes", () => {
-  // In UTF-16 the surrogates of the last one sort before U+FF5E.
+  // In UTF-16, the surrogates of the last key would sort before U+FF5E.
   const keys = ["", "B", "a", "aa", "b", "é", "\uFF5E", "\u{1F600}"];
   const machine = new KeyValueMachine();
   for (const key of keys.toReversed()) apply(machine, { op: "put", key, value: "\n" });

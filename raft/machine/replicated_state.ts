@@ -31,7 +31,7 @@ export class ReplicatedState {
     this.#machine = machine;
   }
 
-  /** Applies the command in `data`; `null` when it needs a newer build, and nothing was done. */
+  /** Applies the command in `data`; returns `null`, changing nothing, if it needs a newer build. */
   apply(data: Uint8Array, index: number): Remembered | null {
     const { kind, level, client, sequence, done, nowMs, command } = openEnvelope(data);
     if (level > this.#machine.level) return null;

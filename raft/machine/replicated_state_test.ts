@@ -54,7 +54,7 @@ Deno.test("replicated state: a command sees its index, its level and the newest 
   ]);
 });
 
-Deno.test("replicated state: a command of a newer build changes nothing at all", () => {
+Deno.test("replicated state: a command that needs a newer build changes nothing", () => {
   const state = new ReplicatedState(new KeyValueMachine(1));
   state.apply(sealed(PUT, { nowMs: 5 }), 1);
   const before = saved(state);

@@ -7,7 +7,7 @@ import type { WriteOutcome } from "../shard_commands.ts";
 import type { Metadata } from "../metadata.ts";
 import { decodeAnswer, encodeCommand, MetadataMachine } from "../metadata_machine.ts";
 
-/** A machine with a clock that the test moves. */
+/** A metadata machine with a test-controlled clock. */
 export class TestMachine {
   readonly machine = new MetadataMachine();
   nowMs = 1_000_000;
@@ -20,7 +20,7 @@ export class TestMachine {
     return this.machine.state;
   }
 
-  /** Carries out a command; a refusal comes back as its code. */
+  /** Applies a command; returns its result, or the refusal's code. */
   run(command: Command): unknown {
     const context = { index: ++this.#index, nowMs: this.nowMs, level: this.level };
     const answer = decodeAnswer(this.machine.apply(encodeCommand(command), context));
@@ -33,7 +33,7 @@ export class TestMachine {
     return [...this.machine.save()].map((piece) => decoder.decode(piece)).join("");
   }
 
-  /** With tenant `t1`, its namespace `ns` and live brokers `n1` to `n3`. */
+  /** Creates a machine with tenant `t1`, its namespace `ns` and live brokers `n1` to `n3`. */
   static withBasics(): TestMachine {
     const machine = new TestMachine();
     machine.run({
@@ -70,7 +70,7 @@ export class TestMachine {
     return this.run({ op: "create_resources", streams, caches: [] });
   }
 
-  /** Assigns a shard as placement would, with its newest token. */
+  /** Assigns a shard as placement would, with the newest fencing token. */
   assign(key: ShardKey, leader: string, replicas: readonly string[] = []): unknown {
     const held = [...this.state.assignments.values()].find((each) =>
       each.stream === key.stream && each.shard === key.shard && each.kind === key.kind
