@@ -163,7 +163,7 @@ Deno.test("raft bug 32: the log's clock never goes back, whatever a leader's clo
   assertEquals(new Set(after), new Set([12]));
 });
 
-Deno.test("raft bug 33: different histories, byte-equal snapshots", () => {
+Deno.test("raft bug 33: members with different histories take identical snapshots", () => {
   const key = fc.constantFrom("a", "b", "é", "\uFF5E", "\u{1F600}");
   const command: fc.Arbitrary<KeyValueCommand> = fc.oneof(
     fc.tuple(key, fc.string()).map(([key, value]) => put(key, value)),
@@ -213,7 +213,7 @@ Deno.test("raft bug 34: an unknown command halts only the older build", () => {
   for (let beat = 0; beat < 3; beat++) group.wait();
   assert(halted.halted && halted.applied < leader.applied);
   const at = halted.applied;
-  // It still votes and keeps the log: without it the group could do nothing.
+  // The halted member still votes and replicates; without it the group would have no quorum.
   group.stop(1);
   group.elect(2);
   assertEquals(answerOf(group.propose(2, sealed(put("a", "3"), { sequence: 4 }))), { value: "3" });
@@ -243,7 +243,7 @@ Deno.test("raft bug 34: an older build halts at a snapshot that it does not know
   group.stop(1);
   group.elect(2);
   assertEquals(answerOf(group.propose(2, sealed(INCREMENT, { sequence: 26 }))), { value: "1" });
-  // It cannot start from there, and a newer build can.
+  // The older build cannot restart from that snapshot, but a newer build can.
   const refused = assertThrows(() => group.start(3, new KeyValueMachine(1)), RaftError);
   assertEquals(refused.code, "unsupported");
   const newer = new KeyValueMachine();
@@ -252,7 +252,7 @@ Deno.test("raft bug 34: an older build halts at a snapshot that it does not know
   assertEquals([newer.get("a"), newer.get("n")], ["25", "1"]);
 });
 
-Deno.test("raft bug 40: an index beyond 2^53 is refused, and a snapshot with such a term", () => {
+Deno.test("raft bug 40: an index or a snapshot term beyond 2^53 is refused", () => {
   const configuration = { voters: [{ id: 1, address: "m1" }], learners: [] };
   const last = { index: Number.MAX_SAFE_INTEGER, term: 1 };
   for (const position of [{ ...last, index: 2 ** 53 }, { ...last, term: 2 ** 53 }]) {
@@ -337,7 +337,7 @@ Deno.test("replica: follower reads see acknowledged writes and need a leader", (
   assertEquals(group.outcomes.get(2001), { kind: "unreadable", ticket: 2001 });
 });
 
-Deno.test("replica: a command waits for its level until every member knows it", () => {
+Deno.test("replica: a command is refused until every member supports its level", () => {
   const group = new ReplicaGroup([...machines(2), new KeyValueMachine(1)], NEVER);
   group.elect(1);
   assertEquals(group.propose(1, sealed(INCREMENT)), "upgrade_in_progress");

@@ -22,9 +22,9 @@ export type Remembered =
 interface Session {
   /** Sequences up to this one have expired. */
   floor: number;
-  /** Index of its last command. */
+  /** Log index of the client's last command. */
   lastIndex: number;
-  /** `null` for an answer that was too long. */
+  /** Cached responses by sequence; `null` for a response that was too long to cache. */
   readonly answers: Map<number, Uint8Array | null>;
 }
 

@@ -8,9 +8,9 @@ import { EntryKind } from "../core/entry.ts";
 import type { MemberId } from "../core/entry.ts";
 import type { JournalRecord } from "../core/journal_record.ts";
 
-/** The status that a member reports to a peer during bootstrap. */
+/** The status that a member reports to a peer while the group is being formed. */
 export interface Standing {
-  /** `null` if the member has no state either. */
+  /** The last log index; `null` if that member is empty too. */
   readonly lastIndex: number | null;
   readonly leader: MemberId;
 }

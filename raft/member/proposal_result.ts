@@ -14,7 +14,7 @@ export type WriteResult = Exclude<ProposalResult, { readonly kind: "expired" }>;
 const KINDS: readonly Remembered["kind"][] = ["answer", "applied", "expired"];
 const HEAD_BYTES = 9;
 
-/** Writes a result. */
+/** Encodes a result. */
 export function encodeResult(result: ProposalResult): Uint8Array {
   const answer = result.kind === "answer" ? result.answer : new Uint8Array(0);
   const bytes = new Uint8Array(HEAD_BYTES + answer.length);
@@ -24,7 +24,7 @@ export function encodeResult(result: ProposalResult): Uint8Array {
   return bytes;
 }
 
-/** Reads what `encodeResult` wrote. */
+/** Inverse of `encodeResult`. */
 export function decodeResult(bytes: Uint8Array): ProposalResult {
   const kind = KINDS[bytes[8] ?? -1];
   if (kind === undefined) throw new RaftError("corrupt", "a member's response is malformed");

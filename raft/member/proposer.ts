@@ -17,7 +17,7 @@ export interface Proposal {
 export class Proposer {
   readonly #client: ClientId;
   #sequence = 0;
-  /** Sequences without an answer, ascending. */
+  /** Sequence numbers of unanswered commands, ascending. */
   readonly #open = new Set<number>();
 
   constructor(member: MemberId, start: number, applied: number) {

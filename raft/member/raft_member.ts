@@ -40,7 +40,7 @@ const PAUSE_MS = 50;
 const HANDOVER_MS = 1500;
 /** Interval at which an empty member polls its peers. */
 const FORM_MS = 200;
-/** Polls to wait for all members before a majority may create the group. */
+/** Number of polls to wait for all members before a majority may create the group. */
 const PATIENCE = 10;
 /** Maximum size of a command. */
 export const MAX_COMMAND_BYTES: number = 1024 * 1024;
@@ -132,7 +132,7 @@ export class RaftMember {
     return true;
   }
 
-  /** The running replica; `null` until the member has found its group. */
+  /** The running replica; `null` until the member has created, joined or restored its group. */
   get loop(): ReplicaLoop | null {
     return this.#loop;
   }
@@ -326,7 +326,8 @@ export class RaftMember {
     for (let asked = 0; !this.#closed; asked++) {
       const standings = await Promise.all(others.map(({ id }) => this.#conditionOf(id)));
       if (this.#closed) return;
-      // A sole founder has no peers to poll, so it first listens for a group that has since grown.
+      // A sole founder has no peers to poll, so it first waits for a message from a group that may
+      // already exist with more members.
       const isListening = foundsWithAll && others.length === 0 &&
         (asked < PATIENCE || this.#isExpected);
       const verdict = isListening
@@ -382,7 +383,7 @@ export class RaftMember {
     return [...voters, ...learners].find((member) => member.id === id)?.address ?? null;
   }
 
-  /** Waits until the member has found its group. */
+  /** Waits until the member has created, joined or restored its group. */
   #start(deadline: number): Promise<void> | undefined {
     return this.#loop === null ? reach(deadline, this.#started.promise) : undefined;
   }

@@ -1,5 +1,5 @@
 // A group in one process over real connections: the guarantees to callers (raft/README.md R5 to
-// R7), and the bugs of spec/raft.md §16 that only a complete member shows.
+// R7), and the bugs of spec/raft.md §16 that need a complete member to reproduce.
 
 import { SimulatedDisk } from "@felix/storage";
 import { assert, assertEquals, assertRejects } from "@std/assert";
@@ -149,7 +149,7 @@ Deno.test("raft bug 28: a write times out without a majority", async () => {
   await poll(() => members[survivor - 1]!.notReady !== null, { what: "not being ready" });
 });
 
-Deno.test("raft bug 30: the first read after a restart sees every answered write", async () => {
+Deno.test("raft bug 30: the first read after a restart sees every acknowledged write", async () => {
   await using group = await TestGroup.of(1);
   await group.start(1);
   for (let restart = 0; restart < 5; restart++) {
@@ -166,7 +166,7 @@ Deno.test("raft bug 30: the first read after a restart sees every answered write
   }
 });
 
-Deno.test("raft bug 31: a member without its volume is not ready at once", async () => {
+Deno.test("raft bug 31: a member that lost its volume is not ready at once", async () => {
   await using group = await TestGroup.of(3);
   const members = await group.startAll();
   await ready(members);
@@ -205,7 +205,7 @@ for (const [by, writes] of [["entries", 20], ["a snapshot", 150]] as const) {
   });
 }
 
-Deno.test("raft bug 35: a directory has one member at a time", async () => {
+Deno.test("raft bug 35: only one member at a time can use a directory", async () => {
   await using group = await TestGroup.of(1);
   await group.start(1);
   const first = group.all[0]!.running;

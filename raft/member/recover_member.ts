@@ -19,11 +19,11 @@ import { importSnapshot } from "./import_snapshot.ts";
 export interface StoppedMember extends AsyncDisposable {
   /** The group that the directory belongs to. */
   readonly clusterId: string;
-  /** The voters and learners that it last knew. */
+  /** The voters and learners in the member's latest membership. */
   readonly members: readonly Member[];
   /** Time of the newest command, in milliseconds since 1970. */
   readonly lastWriteMs: number;
-  /** Writes the machine's present state to an empty `directory`, for a new group of one. */
+  /** Writes the state machine's state to an empty `directory`, for a new single-member group. */
   foundGroup(directory: string, clusterId: string, member: Member): Promise<void>;
 }
 

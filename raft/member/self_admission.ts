@@ -14,7 +14,7 @@ export function nextAdmissionStep(
 ): MembershipChange | "wait" | "done" {
   if (voters.some((voter) => voter.id === id)) return "done";
   if (learners.some((learner) => learner.id === id)) {
-    // A voter that may not vote yet would leave a group of two without a majority.
+    // Promoting a member that withholds its vote would leave a group of two without a majority.
     return voteWithheld ? "wait" : { kind: "promote", id };
   }
   return lastIndex === 0 ? { kind: "add_learner", member: { id, address } } : "done";

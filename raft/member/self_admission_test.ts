@@ -1,4 +1,4 @@
-// Which change of membership a member asks for on its own behalf.
+// Which membership change a new member requests for itself.
 
 import { assertEquals } from "@std/assert";
 import { nextAdmissionStep } from "./self_admission.ts";

@@ -21,17 +21,17 @@ export interface MemberSettings {
   readonly hostname: string;
   /** Port of the peer listener; 0 picks a free one. */
   readonly port: number;
-  /** 32 characters or more; `null` for a throwaway group without one. */
+  /** The shared peer token, 32 characters or more; `null` for a throwaway group without one. */
   readonly token: string | null;
   readonly tls: PeerTls | null;
   readonly initialState: InitialState;
-  /** A majority of empty members is not enough to found the group (spec/raft.md §10.2). */
+  /** Creating the group requires all members, not just a majority (spec/raft.md §10.2). */
   readonly foundsWithAll?: boolean;
   /** The member asks the leader to add and promote it (spec/raft.md §10.5). */
   readonly joins?: boolean;
   readonly timing: Timing;
   readonly snapshots: SnapshotPolicy;
-  /** A write that cannot be committed fails after this. */
+  /** A write that cannot be committed fails after this many milliseconds. */
   readonly writeTimeoutMs: number;
   /** Maximum apply lag, in entries, at which a member still reports ready. */
   readonly readyMaxLag: number;
@@ -49,7 +49,7 @@ export interface MemberOptions {
    * state behind them is lost with leadership.
    */
   readonly answer?: (question: Uint8Array) => Promise<Uint8Array>;
-  /** The time that this member, as leader, gives to commands; default: the wall clock. */
+  /** The clock that timestamps commands while this member leads; default: the wall clock. */
   readonly wallMs?: () => number;
   /** Whether member `id` was removed permanently, so that it is not added again without force. */
   readonly isRemoved?: (id: MemberId) => boolean;

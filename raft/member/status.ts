@@ -37,7 +37,7 @@ export interface MemberStatus extends Configuration {
   readonly followers: readonly FollowerStatus[];
 }
 
-/** The status of a member; `loop` is `null` until it has found its group. */
+/** The status of a member; `loop` is `null` until it belongs to a group. */
 export function statusOf(
   { memberId: id }: MemberSettings,
   journalId: string,

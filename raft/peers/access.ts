@@ -22,7 +22,7 @@ const PEER_PROTOCOL = "1";
 export interface PeerIdentity {
   readonly clusterId: string;
   readonly memberId: MemberId;
-  /** 32 characters or more; `null` for a throwaway group without one. */
+  /** The shared peer token, 32 characters or more; `null` for a throwaway group without one. */
   readonly token: string | null;
   /** Hash of the first membership; `null` while it is not known. */
   genesis: string | null;

@@ -25,7 +25,7 @@ Deno.test("a member with valid headers is accepted", () => {
   assertEquals(refuse(peerHeaders(identity(1), 2), identity(2), true), null);
 });
 
-Deno.test("raft bug 38: each check, including the target, has its status", () => {
+Deno.test("raft bug 38: each failed check, including the target, has its HTTP status", () => {
   let headers: Headers = peerHeaders(identity(1), 2);
   for (const [name, value, status, reason] of CHECKS.toReversed()) {
     const right = peerHeaders(identity(1), 2);

@@ -15,7 +15,7 @@ export class ByteReader {
     this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   }
 
-  /** Bytes that are left. */
+  /** Number of unread bytes. */
   get left(): number {
     return this.#bytes.length - this.#at;
   }
@@ -32,7 +32,7 @@ export class ByteReader {
     return this.#view.getUint32(this.#skip(4));
   }
 
-  /** Eight bytes; `out_of_range` unless they hold a safe integer. */
+  /** Reads an 8-byte integer; throws `out_of_range` unless it is a safe integer. */
   u64(): number {
     const value = getU64(this.#view, this.#skip(8));
     if (Number.isSafeInteger(value) && value >= 0) return value;

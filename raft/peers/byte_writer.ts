@@ -1,4 +1,4 @@
-// Bytes written one field after the other into a buffer that grows; big-endian.
+// Writes big-endian fields in sequence into a growing buffer.
 
 import { setU64 } from "@felix/storage";
 
@@ -30,7 +30,7 @@ export class ByteWriter {
     this.#view.setUint32(at, value);
   }
 
-  /** A safe integer in eight bytes. */
+  /** Writes a safe integer as eight bytes. */
   u64(value: number): void {
     const at = this.#room(8);
     setU64(this.#view, at, value);

@@ -16,7 +16,7 @@ export interface Frame {
   readonly payload: Uint8Array;
 }
 
-/** Length and kind. */
+/** Size of the frame header: length and kind. */
 const HEAD_BYTES = 5;
 /** Maximum payload size; fits a batch of entries or a single larger entry. */
 export const MAX_FRAME_BYTES = 16 * 1024 * 1024;

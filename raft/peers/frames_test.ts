@@ -28,7 +28,7 @@ function head(length: number, kind: number): Uint8Array {
   return bytes;
 }
 
-Deno.test("several frames in one chunk, the last one without a payload", () => {
+Deno.test("several frames in one chunk are all read, even an empty last one", () => {
   assertEquals([...new RaftFrameReader().push(encode(FRAMES))], FRAMES);
 });
 

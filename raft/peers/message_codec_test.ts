@@ -173,7 +173,7 @@ Deno.test("a huge count or length is rejected without allocating", () => {
   const countAt = 17 + 4 * 8;
   const startMs = performance.now();
   const before = Deno.memoryUsage();
-  // The number of entries, and the length of the first one.
+  // Offsets of the entry count and of the first entry's length.
   for (const at of [countAt, countAt + 4 + 9]) {
     const hostile = bytes.slice();
     hostile.fill(0xFF, at, at + 4);

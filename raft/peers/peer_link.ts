@@ -58,7 +58,7 @@ export class PeerLink {
     this.#options = options;
   }
 
-  /** Sends messages, together, as soon as there is a connection. */
+  /** Sends messages in one write, as soon as there is a connection. */
   send(messages: readonly Message[]): void {
     for (const message of messages) {
       writeFrame(this.#writer, FrameKind.message, () => encodeMessage(this.#writer, message));
@@ -104,7 +104,9 @@ export class PeerLink {
     if (!this.#closed) this.#options.lost();
   }
 
-  /** Connects, rate-limited and buffering meanwhile, since `lost` may trigger an instant resend. */
+  /**
+   * Connects at a limited rate, buffering meanwhile, because `lost` may trigger an instant resend.
+   */
   #connect(): void {
     let request: http.ClientRequest | null = null;
     const giveUp = () => {

@@ -130,7 +130,7 @@ Deno.test({
     const links = Array.from({ length: 5 }, () => new CountingLink(listener.port));
     for (const [turns, link] of links.entries()) {
       const question = link.request("any", NOTHING, 300_000);
-      // A little later each time.
+      // Close a little later in each iteration.
       for (let turn = 0; turn < turns; turn++) await new Promise((next) => setTimeout(next, 0));
       link.close();
       await within(question, "a question on a closed link");

@@ -24,7 +24,7 @@ const ROOT = "/internal/raft/";
 const IDLE_MS = 10_000;
 /** Time allowed from connecting to the first authenticated request, regardless of traffic. */
 const PROOF_MS = 10_000;
-/** A longer body closes its connection: TLS sockets have no backpressure to stop a sender. */
+/** A longer body closes its connection, because TLS sockets have no backpressure. */
 const MAX_BODY_BYTES = MAX_FRAME_BYTES + 4 * 1024 * 1024;
 
 /** Options for `PeerListener`. */
@@ -56,7 +56,7 @@ export class PeerListener {
       ? http.createServer(serve)
       : https.createServer({ ...tls, requestCert: true, rejectUnauthorized: true }, serve);
     this.#server.on("connection", (socket: Socket) => this.#watch(socket));
-    // The runtime verifies no certificate on resumption, and members never resume.
+    // The runtime skips certificate checks on resumed TLS sessions, and members never resume one.
     this.#server.on("secureConnection", (socket: TLSSocket) => {
       if (socket.isSessionReused()) socket.destroy();
     });

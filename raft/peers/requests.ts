@@ -25,11 +25,11 @@ export interface PeerAnswer {
 /** Handles incoming messages and requests. */
 export interface PeerHandler {
   message(message: Message): void;
-  /** `from` is 0 when an operator asks. */
+  /** Handles a request; `from` is 0 if an operator sent it. */
   request(route: string, body: Uint8Array, from: MemberId): Promise<PeerAnswer>;
 }
 
-/** An answer in JSON. */
+/** Builds a response with a JSON body. */
 export function jsonAnswer(status: number, value: unknown): PeerAnswer {
   return { status, body: new TextEncoder().encode(JSON.stringify(value)) };
 }

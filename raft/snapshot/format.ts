@@ -10,7 +10,7 @@ import { RaftError } from "../raft_error.ts";
 
 const MAGIC = 0x4658_4D53;
 const VERSION = 1;
-/** Magic, version, length of the header. */
+/** Size of the magic, the version and the header length. */
 const FIXED_BYTES = 9;
 const CHECKSUM_BYTES = 4;
 

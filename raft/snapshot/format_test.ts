@@ -19,7 +19,7 @@ const HEADER = '{"index":258,"term":3,"config":{"voters":[{"id":1,"addr":"a:1"},
 const GOLDEN = "46584d53" + "01" + "0000007b" + ascii(HEADER).toHex() + ascii("state").toHex() +
   "4610a50b";
 
-/** A file with the right checksum, whatever else is in it. */
+/** Builds a file with a valid checksum and arbitrary contents. */
 function file(header: string, headerBytes = ascii(header).length, version = "01"): Uint8Array {
   const length = headerBytes.toString(16).padStart(8, "0");
   const bytes = Uint8Array.fromHex(`46584d53${version}${length}${ascii(header).toHex()}00000000`);

@@ -16,7 +16,7 @@ import type { Outcome } from "../replica.ts";
 import type { SnapshotPolicy } from "../snapshot/snapshot_builder.ts";
 import { Volume } from "../../tests/simulation/raft/volume.ts";
 
-/** A command in its envelope: client 1's first, unless `parts` override that. */
+/** Wraps a command in an envelope; by default it is the first command of client 1. */
 export function sealed(command: KeyValueCommand, parts: Partial<Envelope> = {}): Uint8Array {
   return sealEnvelope({
     kind: "command",
@@ -35,7 +35,7 @@ export function saved(state: Pick<StateMachine, "save">): Uint8Array {
   return Uint8Array.from([...state.save()].flatMap((piece) => [...piece]));
 }
 
-/** Members 1, 2, 3..., one for each machine. */
+/** A group of replicas with ids 1, 2, 3..., one for each state machine. */
 export class ReplicaGroup {
   /** The running members. */
   readonly running = new Map<MemberId, Replica>();

@@ -16,7 +16,7 @@ const TIMING = { heartbeatMs: 100, electionMinMs: 1000, electionMaxMs: 2000 };
 const LIMITS = { entries: 3, bytes: 1000, pieceBytes: 200 };
 
 interface Player {
-  /** Its own clock. */
+  /** The member's own clock. */
   nowMs: number;
   volume: Volume;
   core: RaftCore | null;
@@ -167,7 +167,7 @@ export class Scenario {
     this.#cut = new Set(links);
   }
 
-  /** Takes the messages in flight that fit `pattern`, oldest first. */
+  /** Removes and returns the in-flight messages that match `pattern`, oldest first. */
   pick(pattern: string): Message[] {
     const picked = this.#flight.filter((message) => fits(message, pattern));
     this.#flight = this.#flight.filter((message) => !picked.includes(message));
@@ -324,7 +324,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   /** Triggers this member's election timeout. */
   timeout: (scenario, [id]) => scenario.wait(2000, [Number(id)]),
   deliver: (scenario, pattern) => scenario.deliver(scenario.pick(text(pattern))),
-  /** Delivers only the oldest one. */
+  /** Delivers only the oldest matching message. */
   next: (scenario, pattern) => {
     const [first, ...others] = scenario.pick(text(pattern));
     scenario.keep(others);

@@ -17,7 +17,7 @@ export interface TestMember {
   failure: unknown;
 }
 
-/** Some members of one group. */
+/** A Raft group in one process, for tests. */
 export class TestGroup implements AsyncDisposable {
   readonly #members: readonly Member[];
   readonly all: readonly TestMember[];
