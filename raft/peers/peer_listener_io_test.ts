@@ -189,7 +189,7 @@ test(
   },
 );
 
-test("plain HTTP: routes, unknown paths, bodies beyond the limit", async (hearer, { port }) => {
+test("HTTP routes work; unknown paths and large bodies are refused", async (hearer, { port }) => {
   const { "x-felix-raft-to": _to, "x-felix-raft-from": _from, ...headers } = peerHeaders(
     identityOf(1),
     0,
