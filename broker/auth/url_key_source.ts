@@ -126,12 +126,12 @@ export class UrlKeySource implements KeySource {
       const keys = await this.#request(tenant);
       const now = clock.monotonicMs();
       // Reuse the object for an unchanged document, so cached verdicts stay valid.
-      const previous = cached?.keys.fingerprint === keys.fingerprint ? cached.keys : keys;
-      if (previous === keys) metrics.malformedKeys += keys.malformed;
+      const current = cached?.keys.fingerprint === keys.fingerprint ? cached.keys : keys;
+      if (current === keys) metrics.malformedKeys += keys.malformed;
       metrics.keySetLoads++;
       this.#failures.delete(tenant);
-      remember(this.#cached, tenant, { keys: previous, fetchedMs: now, attemptedMs: now });
-      return previous;
+      remember(this.#cached, tenant, { keys: current, fetchedMs: now, attemptedMs: now });
+      return current;
     } catch (error) {
       throw this.#failed(tenant, error);
     } finally {
