@@ -1,6 +1,7 @@
-// The free space that new data may not use, so that acks, trims, deletes and metadata still can
-// (spec/storage.md §16). Far from the reserve, a write costs one comparison. Free space is measured
-// on a timer, and whenever half of the space above the reserve has been written.
+// The disk reserve: free space that new data may not use, so that acks, trims, deletes and metadata
+// can still be written (spec/storage.md §16). While there is ample space, the check costs one
+// comparison per write. Free space is measured on a timer, and whenever half of the space above the
+// reserve has been written.
 
 import type { DiskSpace } from "./disk/disk.ts";
 import type { StorageCounters } from "./log/storage_counters.ts";
@@ -9,20 +10,20 @@ import { StorageError } from "./storage_error.ts";
 /** The default reserve is this fraction of the volume, up to `MAX_DEFAULT_BYTES`. */
 const DEFAULT_SHARE = 1 / 8;
 const MAX_DEFAULT_BYTES = 1024 * 1024 * 1024;
-/** Writes resume at this multiple of the reserve, so that a full disk does not flap. */
+/** Writes resume once free space is this multiple of the reserve, to avoid flapping. */
 const RESUME_FACTOR = 1.25;
-/** Minimum bytes appended between two measurements that writes trigger. */
+/** Minimum bytes appended between two write-triggered measurements of free space. */
 const MIN_STEP_BYTES = 64 * 1024;
 
 /** How much space a store keeps free. */
 export interface ReserveSettings {
-  /** 0: none. `null`: an eighth of the volume, and 1 GiB at most. */
+  /** Bytes to reserve. 0: no reserve. `null`: an eighth of the volume, at most 1 GiB. */
   readonly bytes: number | null;
-  /** Stores of this process that write to the volume; 1 or more. */
+  /** Number of stores in this process that write to the volume; at least 1. */
   readonly writers: number;
 }
 
-/** The volume of a store at its last measurement. */
+/** Size, free space and reserve of a store's volume, as last measured. */
 export interface ReserveStatus extends DiskSpace {
   readonly reserveBytes: number;
   /** Whether new data is refused. */
@@ -31,7 +32,7 @@ export interface ReserveStatus extends DiskSpace {
 
 /** The reserve of one store. Where free space cannot be measured, it refuses nothing. */
 export class DiskReserve {
-  /** `null`: free space is unknown. */
+  /** The latest measurement; `null` if free space is unknown. */
   status: ReserveStatus | null = null;
   readonly #space: () => DiskSpace | undefined;
   readonly #settings: ReserveSettings;
@@ -41,7 +42,7 @@ export class DiskReserve {
   /** While `appendedBytes` stays below this, every write fits. */
   #safeBelow = Infinity;
 
-  /** Measures once. `counters` are those of the store's logs. */
+  /** Takes the first measurement. `counters` are the counters of the store's logs. */
   constructor(
     space: () => DiskSpace | undefined,
     settings: ReserveSettings,
@@ -88,7 +89,7 @@ export class DiskReserve {
     const { freeBytes, reserveBytes, isLow } = this.status;
     const floorBytes = isFollower ? reserveBytes / 2 : reserveBytes;
     const isReached = isFollower ? freeBytes < floorBytes : isLow;
-    // The write that crosses the floor may take half of what is below it.
+    // A write that crosses the free-space floor may use at most half of the space below it.
     if (!isReached && freeBytes - bytes >= floorBytes / 2) return;
     this.#counters.fullWrites++;
     const message = `the disk is full: ${freeBytes} bytes are free, ${reserveBytes} are reserved`;

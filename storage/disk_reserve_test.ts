@@ -22,7 +22,7 @@ function volume(bytes: number, reserveBytes: number | null = null) {
     { bytes: reserveBytes, writers: 1 },
     counters,
   );
-  /** Writes until it is refused, and returns the MiB that are left. */
+  /** Writes until a write is refused, and returns the remaining free space in MiB. */
   const fill = (isFollower = false): number => {
     const error = assertThrows(() => {
       for (; freeBytes() > 0; counters.appendedBytes += 1024) reserve.check(1024, isFollower);
@@ -38,7 +38,7 @@ Deno.test("the default reserve suits small and large volumes", () => {
   assertEquals([64, 4096, MIB].map(reserveOf), [8, 512, 1024]);
 });
 
-Deno.test("leaders stop at the reserve and followers at half, after few measurements", () => {
+Deno.test("leaders stop at the reserve, followers at half of it; space is measured rarely", () => {
   const { disk, counters, fill } = volume(64 * MIB);
   assertEquals(fill(), 8);
   assert(disk.measurements < 20, `${disk.measurements} measurements for 57,000 writes`);
@@ -48,7 +48,7 @@ Deno.test("leaders stop at the reserve and followers at half, after few measurem
   assertEquals(fill(true), 4);
 });
 
-Deno.test("one large write cannot take the reserve", () => {
+Deno.test("one large write cannot use up the reserve", () => {
   const { reserve } = volume(64 * MIB);
   assertThrows(() => reserve.check(61 * MIB), StorageError);
   reserve.check(MIB);

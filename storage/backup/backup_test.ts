@@ -129,7 +129,7 @@ Deno.test("a snapshot has a fixed end and pins only its unread records", async (
   assertEquals(log.base, 12);
 });
 
-Deno.test("a snapshot skips only a matching prefix and fails after truncation", async () => {
+Deno.test("a snapshot skips only records the reader has, and fails after truncation", async () => {
   const log = await filled(3);
   const { next, fingerprint } = await log.snapshot().read(1 << 20);
   const positionAfterSkip = async () => {

@@ -22,11 +22,11 @@ export class IncomingLog {
   readonly #log: SegmentLog;
   readonly #directory: string;
   readonly #target: string;
-  /** Used in turn: one is being written while the next chunk is verified in the other. */
+  /** Alternating buffers: one is being written while the next chunk is verified in the other. */
   #buffers: Uint8Array[] = [EMPTY, EMPTY];
-  /** The start of an incomplete record. */
+  /** The bytes received so far of an incomplete record. */
   #partial: Uint8Array = EMPTY;
-  /** The offset after the records that have been verified. */
+  /** The offset after the last verified record. */
   #next: number;
   #writing: Promise<unknown> = Promise.resolve();
   #unsyncedBytes = 0;
@@ -41,8 +41,8 @@ export class IncomingLog {
   }
 
   /**
-   * Appends the next bytes of the stored records, cut anywhere. Records below the log's base are
-   * skipped. A failed write is thrown by the next call.
+   * Appends the next chunk of stored records; a chunk may end in the middle of a record. Records
+   * below the log's base are skipped. If a write fails, the next call throws its error.
    * @throws {StorageError} `corruption`, `full`, `io`
    */
   async write(chunk: Uint8Array): Promise<void> {
@@ -60,7 +60,7 @@ export class IncomingLog {
     this.#unsyncedBytes += batch.size;
     if (this.#unsyncedBytes < SYNC_BYTES) return;
     this.#unsyncedBytes = 0;
-    // A failed fsync fails the log, and so the next write.
+    // A failed fsync marks the log as failed, so the next write reports the error.
     log.flush().catch(() => {});
   }
 
@@ -84,7 +84,10 @@ export class IncomingLog {
     this.#partial = EMPTY;
   }
 
-  /** After `complete`: moves it into place. No log may be there. @throws {StorageError} */
+  /**
+   * Moves the completed log to its target directory, which must not hold a log. Call it after
+   * `complete`. @throws {StorageError}
+   */
   async install(): Promise<void> {
     const parent = parentOf(this.#target);
     await this.#disk.makeDirectory(parent);
@@ -93,7 +96,7 @@ export class IncomingLog {
     await this.#disk.syncDirectory(parentOf(this.#directory));
   }
 
-  /** Removes it, unless it has been installed. @throws {StorageError} */
+  /** Removes the incoming log, unless it has been installed. @throws {StorageError} */
   async discard(): Promise<void> {
     // Ignore write and flush errors: the log is about to be removed.
     await this.#writing.catch(() => {});

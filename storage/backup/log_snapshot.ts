@@ -19,7 +19,7 @@ export class LogSnapshot {
   readonly #state: LogState;
   readonly #cuts: number;
 
-  /** Pins the log as it is now. @throws {StorageError} it is closed or has failed */
+  /** Pins the log's current records. @throws {StorageError} the log is closed or has failed */
   constructor(state: LogState) {
     state.check();
     this.#state = state;
@@ -40,7 +40,10 @@ export class LogSnapshot {
     if (page.fingerprint === fingerprint) this.position = next;
   }
 
-  /** Reads the next page, of one record or more. Only before `next`. @throws {StorageError} */
+  /**
+   * Reads the next page (at least one record). Call only while `position` is below `next`. @throws
+   * {StorageError}
+   */
   async read(maxBytes: number): Promise<StoredPage> {
     const page = await this.#read(this.position, this.next, maxBytes);
     this.position = page.next;

@@ -2,7 +2,7 @@
 // inject lost writes, torn writes and errors. Only the three sync calls guarantee durability; a
 // create, rename or unlink is durable only after its directory is synced.
 
-/** How a file is opened. `create` fails when it exists; `write` fails when it does not. */
+/** How a file is opened. `create` fails if the file exists; `write` fails if it is missing. */
 export type OpenMode = "read" | "write" | "create";
 
 /**
@@ -17,7 +17,7 @@ export interface DiskFile {
   write(bytes: Uint8Array, start: number, end: number, position: number): number;
   /** Writes all of `bytes` on another thread, for bulk data. If absent, use `write`. */
   writeInBackground?(bytes: Uint8Array, position: number): Promise<void>;
-  /** Reads into `buffer` from `position`; resolves to how many bytes, 0 at the end. */
+  /** Reads into `buffer` from `position`; resolves to the byte count, 0 at the end of the file. */
   read(buffer: Uint8Array, position: number): Promise<number>;
   /** Synchronous `read`, for small reads. */
   readSync(buffer: Uint8Array, position: number): number;
@@ -41,7 +41,7 @@ export interface DiskLock {
   release(): void;
 }
 
-/** A file system as `df` counts it: blocks reserved for root are neither used nor free. */
+/** File system usage as `df` reports it: blocks reserved for root are neither used nor free. */
 export interface DiskSpace {
   readonly bytes: number;
   readonly freeBytes: number;
@@ -67,11 +67,11 @@ export interface Disk {
   keepPrivate?(path: string): void;
   /** An id that differs between a directory and a copy of it. If absent, copies go undetected. */
   identityOf?(path: string): string | undefined;
-  /** The file system that holds a directory; `undefined` or absent: it cannot be measured. */
+  /** Size and free space of a directory's file system; `undefined` or absent: unknown. */
   space?(path: string): DiskSpace | undefined;
   /** Replaces the file `to` by `from`, or moves the directory `from` to the unused name `to`. */
   rename(from: string, to: string): void;
-  /** Removes a file; a missing one is `io`. */
+  /** Removes a file; throws an `io` error if it is missing. */
   unlink(path: string): void;
   /** Removes an empty directory. */
   removeDirectory(path: string): void;

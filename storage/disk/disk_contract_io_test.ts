@@ -165,7 +165,7 @@ Deno.test("the simulated disk separates synced from unsynced data", async () => 
   assertEquals([left("lost"), left("kept")], ["abcdefgh", "ab"]);
 });
 
-Deno.test("the simulated disk: a sync covers what was written before it began", async () => {
+Deno.test("the simulated disk: an fsync covers only the writes that preceded it", async () => {
   const disk = new SimulatedDisk();
   const file = disk.open("/f", "create");
   await disk.syncDirectory("/");

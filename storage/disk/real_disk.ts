@@ -248,16 +248,16 @@ export class RealDisk implements Disk {
     try {
       if ((statSync(path).mode & 0o077) !== 0) chmodSync(path, DIRECTORY_MODE);
     } catch {
-      // Missing or owned by another user; the files created in it are private anyway.
+      // The directory is missing or has another owner; new files in it are private anyway.
     }
   }
 
   identityOf(path: string): string {
-    // Not the birth time: some file systems report the last change in its place.
+    // Use the inode, not the birth time: some file systems report the change time as birth time.
     return attempt("inspecting", path, () => String(Deno.statSync(path).ino));
   }
 
-  /** Needs `--allow-sys=statfs`. */
+  /** Measures the file system that holds `path`. Needs `--allow-sys=statfs`. */
   space(path: string): DiskSpace | undefined {
     // Without the permission, the call would prompt on a terminal and block the process.
     if (Deno.permissions.querySync({ name: "sys", kind: "statfs" }).state !== "granted") return;
@@ -310,7 +310,7 @@ export class RealDisk implements Disk {
       file.writeSync(new TextEncoder().encode(owner));
       return {
         release(): void {
-          // Closing is not enough: a child that another thread has just forked shares the lock.
+          // Unlock explicitly: a child process that another thread has just forked shares the lock.
           try {
             file.unlockSync();
           } finally {

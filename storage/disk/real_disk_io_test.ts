@@ -1,4 +1,4 @@
-// The real disk where the process matters: no free descriptors, child processes, Windows.
+// Tests the real disk with no free file descriptors, with child processes, and as on Windows.
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { temporaryFolder } from "../../tests/support/temporary_folder.ts";

@@ -161,7 +161,7 @@ class RestingFile implements DiskFile {
   #isUsed = false;
   /** Calls in flight. */
   #busy = 0;
-  /** Changes made so far, and how many of them are fsynced. */
+  /** Number of writes and truncations so far, and how many of them are fsynced. */
   #changes = 0;
   #synced = 0;
 
@@ -171,7 +171,6 @@ class RestingFile implements DiskFile {
     readonly isHint: boolean,
   ) {}
 
-  /** Opens the file. */
   wake(mode: OpenMode = "write"): DiskFile {
     const file = this.files.openNow(this.path, mode);
     this.#file = file;
@@ -203,7 +202,7 @@ class RestingFile implements DiskFile {
     try {
       await writeInBackground(file, bytes, position);
     } finally {
-      // Counted at the end: an fsync that began meanwhile may not cover it.
+      // Count the write when it ends: an fsync that began meanwhile may not cover it.
       this.#changes++;
       this.#busy--;
     }

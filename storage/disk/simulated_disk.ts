@@ -23,7 +23,7 @@ export type DiskOperation =
 export class SimulatedCrash extends Error {
   override readonly name = "SimulatedCrash";
 
-  /** `operation` is the one that the crash prevented. */
+  /** `operation` is the disk operation that the crash prevented. */
   constructor(readonly operation: DiskOperation) {
     super(`the power went before a ${operation}`);
   }
@@ -31,7 +31,7 @@ export class SimulatedCrash extends Error {
 
 /** How a power loss affects unsynced changes. */
 export interface CrashShape {
-  /** Files created, renamed and removed since their directory's sync. */
+  /** Whether creates, renames and unlinks since the last directory sync survive. */
   readonly names: "lost" | "kept";
   readonly data: DataShape;
 }
@@ -45,7 +45,7 @@ export const CRASH_SHAPES: readonly CrashShape[] = (["lost", "kept"] as const).f
 export interface Fault {
   readonly operation: DiskOperation;
   readonly code: "io" | "full";
-  /** A write lands this many bytes before it fails. */
+  /** Number of bytes that a write stores before it fails. */
   readonly afterBytes?: number;
 }
 
@@ -250,7 +250,7 @@ export class SimulatedDisk implements Disk, FileHost {
   }
 }
 
-/** Whether `directory` is the parent of `path`; it allocates nothing, as simulations ask often. */
+/** Whether `directory` is the parent of `path`. Avoids allocation: simulations call it often. */
 function isIn(directory: string, path: string): boolean {
   if (directory === "/") return path.lastIndexOf("/") === 0;
   const { length } = directory;

@@ -19,9 +19,9 @@ export interface Content {
 }
 
 /**
- * The fate of unsynced data in a power loss. `lost` or `kept`: all of it. `torn`: half of the last
- * write is lost. `zeroed`: the last write is zeroes from its next sector on. `sized`: the file size
- * survives but every write is zeroes.
+ * What a power loss does to unsynced data. `lost`: none survives. `kept`: all survives. `torn`:
+ * half of the last write is lost. `zeroed`: the last write is zeroes from its next sector on.
+ * `sized`: the file size survives but every write is zeroes.
  */
 export type DataShape = "lost" | "kept" | "torn" | "zeroed" | "sized";
 

@@ -1,5 +1,5 @@
-// Reads small files, such as indexes and marks, in one piece. A missing file is `null`, never an
-// error; the caller validates the contents.
+// Reads small files, such as indexes and `durable.mark`, in one piece. A missing file is `null`,
+// never an error; the caller validates the contents.
 
 import type { Disk } from "./disk.ts";
 

@@ -15,11 +15,11 @@ const HOLDS = 1;
 
 /** The generation and leader that a replica has promised to follow. */
 export interface Ballot {
-  /** 0 to 2^53 - 1. */
+  /** The highest leader generation accepted, 0 to 2^53 - 1. */
   readonly generation: number;
   /** Node id of the leader; `null` if there is none yet. */
   readonly leader: string | null;
-  /** Whether nothing at or above the commit offset may be removed by retention or compaction. */
+  /** Whether retention and compaction must retain all records at or above the commit offset. */
   readonly holds: boolean;
 }
 

@@ -7,7 +7,7 @@ import { decodeBallot, encodeBallot } from "./ballot.ts";
 
 const GOOD = { generation: 3, leader: "broker-1", holds: true };
 
-Deno.test("a ballot has the reference bytes", () => {
+Deno.test("an encoded ballot matches the reference bytes", () => {
   assertEquals(
     encodeBallot(GOOD).toHex(),
     "464c424c" + "0001" + "0001" + "0000000000000003" + "0008" + "62726f6b65722d31" + "7cb93038",

@@ -1,6 +1,6 @@
 // The payload of a record in a cache, cursor or dead-letter log (spec/storage.md §13.1),
-// little-endian. Decoding is strict: an invalid payload yields a named fault, and its shard does
-// not serve.
+// little-endian. Decoding is strict: an invalid payload yields a `CacheRecordFault`, and its shard
+// becomes unavailable.
 
 import { decodeUtf8, encodeUtf8, isAscii } from "./utf8.ts";
 
@@ -19,7 +19,10 @@ export interface CachePut {
   readonly value: Uint8Array;
   /** Unix milliseconds after which the entry is gone, 0 to 2^53 - 1; 0: never. */
   readonly expiresAtMs: number;
-  /** Offset of the put that this one copies; `null`: the record's own offset is the version. */
+  /**
+   * For a put copied by compaction, the original's offset; `null`: the version is the record's own
+   * offset.
+   */
   readonly version: number | null;
 }
 
@@ -67,7 +70,7 @@ export function encodeCacheRecord(record: CacheRecord, allocate = ownBytes): Uin
   return bytes;
 }
 
-/** Reads a payload. The value is a view of `bytes`, not a copy. */
+/** Decodes the payload of a cache record. The value is a view of `bytes`, not a copy. */
 export function decodeCacheRecord(bytes: Uint8Array): CacheRecord | CacheRecordFault {
   if (bytes.length < HEADER_BYTES) return "truncated";
   const version = bytes[0];

@@ -34,7 +34,7 @@ const vectors: [CacheRecord, string][] = [
   [{ ...put, version: 5 }, "02 00 0000000000000000 01000000 0500000000000000 6b 76"],
 ];
 
-Deno.test("cache records have the reference bytes", () => {
+Deno.test("encoded cache records match the reference bytes", () => {
   for (const [record, bytes] of vectors) {
     assertEquals(encodeCacheRecord(record), unhex(bytes));
     assertEquals(decodeCacheRecord(unhex(bytes)), record);
@@ -47,7 +47,7 @@ Deno.test("a cache record round-trips", () => {
   }));
 });
 
-Deno.test("a value is a view of the record", () => {
+Deno.test("a decoded value is a view of the record's bytes, not a copy", () => {
   const bytes = encodeCacheRecord(put);
   const decoded = decodeCacheRecord(bytes);
   assertStrictEquals(typeof decoded === "object" && decoded.op === "put", true);

@@ -20,7 +20,7 @@ export type CommitOperation =
 export interface CommitBody {
   /** The payload that readers of the stream see. */
   readonly event: Uint8Array;
-  /** In the order in which they apply. */
+  /** The state changes, in the order in which they apply. */
   readonly operations: readonly CommitOperation[];
 }
 
@@ -60,7 +60,7 @@ export function encodeCommitBody({ event, operations }: CommitBody): Uint8Array 
   return bytes;
 }
 
-/** Reads a payload. */
+/** Decodes the payload of a commit record. */
 export function decodeCommitBody(bytes: Uint8Array): CommitBody | CommitBodyFault {
   const reader = new BlockReader(bytes);
   const version = reader.u8();

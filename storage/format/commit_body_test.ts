@@ -28,7 +28,7 @@ const bodies: fc.Arbitrary<CommitBody> = record({
   operations: fc.array(operations, { maxLength: 8 }),
 });
 
-Deno.test("a commit body has the reference bytes", () => {
+Deno.test("an encoded commit body matches the reference bytes", () => {
   const body: CommitBody = {
     event: text("ev"),
     operations: [{ op: "put", key: "k", value: text("v") }],

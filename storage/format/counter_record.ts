@@ -8,11 +8,11 @@ const EXPIRY_BYTES = 8;
 /** Operations by code. Version 1 has the first two, version 2 the last two. */
 const OPS = ["delta", "checkpoint", "delete"] as const;
 
-/** One change of a counter: a delta adds to its sum, a checkpoint replaces it with its expiry. */
+/** One change of a counter: a delta adds to the sum; a checkpoint replaces sum and expiry. */
 export interface CounterRecord {
   readonly op: typeof OPS[number];
   readonly key: string;
-  /** The delta or the folded sum; -2^63 to 2^63 - 1. A delete has 0. */
+  /** The delta, or a checkpoint's total; -2^63 to 2^63 - 1. 0 for a delete. */
   readonly amount: bigint;
   /** A checkpoint's expiry in milliseconds since the Unix epoch; absent: never. */
   readonly expiresAtMs?: number;
@@ -43,7 +43,7 @@ export function encodeCounterRecord({ op, key, amount, expiresAtMs }: CounterRec
   return bytes;
 }
 
-/** Reads a payload. */
+/** Decodes the payload of a counter record. */
 export function decodeCounterRecord(bytes: Uint8Array): CounterRecord | CounterRecordFault {
   if (bytes.length < HEADER_BYTES) return "truncated";
   const version = bytes[0];

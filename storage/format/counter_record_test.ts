@@ -23,7 +23,7 @@ const vectors: [CounterRecord, string][] = [
   [{ op: "delete", key: "k", amount: 0n }, "02 02 0000000000000000 01000000 0000000000000000 6b"],
 ];
 
-Deno.test("counter records have the reference bytes", () => {
+Deno.test("encoded counter records match the reference bytes", () => {
   for (const [record, bytes] of vectors) {
     assertEquals(encodeCounterRecord(record), unhex(bytes));
     assertEquals(decodeCounterRecord(unhex(bytes)), record);

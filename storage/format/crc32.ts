@@ -3,7 +3,7 @@
 
 import { crc32 as nativeCrc32 } from "node:zlib";
 
-/** Eight tables of 256: byte `b` followed by 0 to 7 zero bytes. */
+/** Eight 256-entry lookup tables: the CRC of each byte followed by 0 to 7 zero bytes. */
 const TABLE = new Int32Array(8 * 256);
 for (let byte = 0; byte < 256; byte++) {
   let remainder = byte;
@@ -17,7 +17,7 @@ for (let at = 256; at < TABLE.length; at++) {
   TABLE[at] = (shorter >>> 8) ^ TABLE[shorter & 0xFF]!;
 }
 
-/** Below this many bytes the tables are faster than a call. */
+/** Up to this many bytes, the lookup tables are faster than calling the native CRC. */
 const TABLE_BYTES = 64;
 
 /** CRC-32 of `bytes[start, end)`, continued from `before` (0 for none). */

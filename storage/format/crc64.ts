@@ -1,11 +1,14 @@
-// CRC-64/XZ, and the digest of a producer batch made of it (spec/storage.md §5.4). Rule: the sum is
-// carried as two 32-bit halves; a bigint is made only for the caller who asks for one.
+// CRC-64/XZ, and the producer batch digest that is built on it (spec/storage.md §5.4). The checksum
+// is held as two 32-bit halves; a bigint is created only when a caller asks for the value.
 
 /** Reflected polynomial of CRC-64/XZ. */
 const POLYNOMIAL_HIGH = 0xC96C_5795 | 0;
 const POLYNOMIAL_LOW = 0xD787_0F42 | 0;
 
-/** Eight tables of 256 low and high halves: byte `b` followed by 0 to 7 zero bytes. */
+/**
+ * Eight 256-entry lookup tables, as low and high halves: the CRC of each byte followed by 0 to 7
+ * zero bytes.
+ */
 const TABLE = new Int32Array(8 * 256 * 2);
 for (let byte = 0; byte < 256; byte++) {
   let high = 0;
@@ -88,8 +91,8 @@ export function crc64(bytes: Uint8Array): bigint {
 }
 
 /**
- * The digest of a producer batch, record after record: for each payload
- * `digest = crc64(digest, crc64(length, payload))`, all numbers as big-endian u64, from 0
+ * The digest of a producer batch, computed incrementally. It starts at 0, and for each payload
+ * `digest = crc64(digest, crc64(length, payload))`, with all numbers as big-endian u64
  * (spec/storage.md §5.4).
  */
 export class BatchDigest {
@@ -124,14 +127,14 @@ export class BatchDigest {
   }
 }
 
-/** Digest of a whole batch: of the payloads of its records, in order (spec/storage.md §5.4). */
+/** Digest of a whole batch, computed over its payloads in order (spec/storage.md §5.4). */
 export function batchDigest(payloads: Iterable<Uint8Array>): bigint {
   const digest = new BatchDigest();
   for (const payload of payloads) digest.add(payload);
   return digest.value;
 }
 
-/** A word with its four bytes in the other order. */
+/** Reverses the byte order of a 32-bit word. */
 function swapped(word: number): number {
   return (word << 24) | ((word & 0xFF00) << 8) | ((word >>> 8) & 0xFF00) | (word >>> 24);
 }

@@ -32,7 +32,7 @@ export function encodeDurableMark(
   return bytes;
 }
 
-/** Reads a mark; `null` when it does not verify. */
+/** Decodes `durable.mark`; `null` if it is invalid. */
 export function decodeDurableMark(bytes: Uint8Array): DurableMark | null {
   if (bytes.length < DURABLE_MARK_BYTES) return null;
   const view = new DataView(bytes.buffer, bytes.byteOffset, DURABLE_MARK_BYTES);

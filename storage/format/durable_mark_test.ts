@@ -12,7 +12,7 @@ import {
 
 const u53 = fc.maxSafeNat();
 
-Deno.test("a mark has the reference bytes", () => {
+Deno.test("an encoded durable mark matches the reference bytes", () => {
   const bytes = encodeDurableMark({ segment: 0, syncedBytes: 32 });
   assertEquals(
     bytes.toHex(),
@@ -30,7 +30,7 @@ Deno.test("a durable mark round-trips", () => {
   }));
 });
 
-Deno.test("a mark with any changed or missing byte decodes to null", () => {
+Deno.test("a durable mark with any changed or missing byte decodes to null", () => {
   const good = encodeDurableMark({ segment: 7, syncedBytes: 4096 });
   for (let length = 0; length < DURABLE_MARK_BYTES; length++) {
     assertEquals(decodeDurableMark(good.subarray(0, length)), null);
@@ -42,13 +42,13 @@ Deno.test("a mark with any changed or missing byte decodes to null", () => {
   }
 });
 
-Deno.test("arbitrary bytes decode to a mark or null", () => {
+Deno.test("arbitrary bytes decode to a durable mark or null", () => {
   fc.assert(fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
     decodeDurableMark(bytes);
   }));
 });
 
-Deno.test("segments before the mark are synced, those after it are not", () => {
+Deno.test("segments before the durable mark count as fsynced, those after it do not", () => {
   const mark = { segment: 3, syncedBytes: 100 };
   assertEquals([2, 3, 4].map((id) => unsyncedFrom(mark, id)), [null, 100, 32]);
   assertEquals([2, 3, 4].map((id) => syncedThrough(mark, id)), [Infinity, 100, 0]);

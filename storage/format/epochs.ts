@@ -16,7 +16,7 @@ export const MAX_EPOCHS = 1024;
 
 /** `generation` wrote the records from offset `start` up to the next entry's start. */
 export interface Epoch {
-  /** 0 to 2^53 - 1; ascends strictly in a history. */
+  /** The leader generation, 0 to 2^53 - 1; strictly increasing within a history. */
   readonly generation: number;
   /** Offset of the generation's first record, 0 to 2^53 - 1; non-decreasing in a history. */
   readonly start: number;

@@ -21,7 +21,7 @@ const histories = fc.array(record({ generation: fc.nat(1e12), start: fc.nat(1e12
   maxLength: 30,
 }).map((entries) => entries.reduce(addEpoch, [] as readonly Epoch[]));
 
-Deno.test("a history has the reference bytes", () => {
+Deno.test("an encoded generation history matches the reference bytes", () => {
   const bytes = encodeEpochs(golden);
   assertEquals(
     bytes.toHex(),
@@ -50,7 +50,7 @@ Deno.test("any changed, missing or added byte makes the history empty", () => {
   }
 });
 
-Deno.test("a history that does not ascend, or counts past 2^53, reads as empty", () => {
+Deno.test("a history that is not ascending, or has a value above 2^53, reads as empty", () => {
   const crafted = (entries: readonly [bigint, bigint][]) => {
     const bytes = new Uint8Array(12 + 16 * entries.length);
     const view = new DataView(bytes.buffer);

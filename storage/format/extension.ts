@@ -3,14 +3,14 @@
 
 import { decodeUtf8, encodeUtf8 } from "./utf8.ts";
 
-/** Longest publisher, in bytes of UTF-8. */
+/** Maximum length of a publisher's name, in bytes of UTF-8. */
 export const MAX_PUBLISHER_BYTES = 255;
 
 /** A record's decoded metadata. */
 export interface RecordExtension {
-  /** `null`: it was not recorded. */
+  /** The publisher's name; `null` if it was not recorded. */
   readonly publisher: string | null;
-  /** Key and headers (spec/wire.md §5.7); empty: it has neither. */
+  /** The encoded key and headers (spec/wire.md §5.7); empty if the record has neither. */
   readonly block: Uint8Array;
 }
 

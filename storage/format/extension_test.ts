@@ -16,7 +16,7 @@ function hexOf(record: NewRecord, offset: number): string[] {
   return [bytes.subarray(0, 28).toHex(), bytes.subarray(28).toHex()];
 }
 
-Deno.test("an extension and a trim have the bytes of the specification", () => {
+Deno.test("a record with metadata and a trim record are encoded as the spec says", () => {
   const [extension] = encodeExtensions("bob", [Uint8Array.fromHex("00000000010001610000000131")]);
   assertEquals(hexOf({ payload: encodeUtf8("hi"), extension: extension! }, 7), [
     "0800001700000000000000070000000000000009b8707d649f45fbf2",

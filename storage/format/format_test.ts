@@ -35,7 +35,7 @@ Deno.test("crc32 gives the reference check value, by table and natively", () => 
   assertEquals(byTable, crc32(long, 0, long.length));
 });
 
-Deno.test("segment headers have the reference bytes", () => {
+Deno.test("encoded segment headers match the reference bytes", () => {
   const sums = { 2: "7a09e5b1", 3: "adeb65e9", 4: "e7d5eea2", 5: "30376efa" };
   for (const [version, sum] of Object.entries(sums)) {
     const header = { version: Number(version), base: 1, createdAtMicros: 2 };
@@ -64,7 +64,7 @@ Deno.test("each invalid segment header yields a specific fault", () => {
   assertEquals(broken(27, 9), "SegmentHeaderChecksum");
 });
 
-Deno.test("records have the reference bytes", () => {
+Deno.test("encoded records match the reference bytes", () => {
   const vectors: [NewRecord, number, number, string][] = [
     [{ payload: text("hi") }, 7, 9, "00000002 0000000000000007 0000000000000009 c654de27 2402152c"],
     [{ payload: text("") }, 0, 0, "00000000 0000000000000000 0000000000000000 0fd59b8d 715c81e1"],
@@ -139,11 +139,11 @@ Deno.test("unsupported or combined kinds and oversized lengths are rejected", ()
   assertEquals(crafted(MAX_PAYLOAD_BYTES), "Truncated");
 });
 
-Deno.test("zeroes are never a record", () => {
+Deno.test("zeroed bytes never decode as a record", () => {
   assertEquals(decode(new Uint8Array(64)), "RecordHeaderChecksum");
 });
 
-Deno.test("the index adds one entry per spacing, matching the reference", () => {
+Deno.test("the index adds one entry per index interval, matching the reference bytes", () => {
   const index = new SparseIndex(0, 100);
   for (let offset = 0; offset < 10; offset++) index.add(offset, 32 + 40 * offset, 40);
   const decoded = SparseIndex.decode(index.encode(), 0, 100)!;

@@ -11,9 +11,12 @@ const MAGIC = 0x5945_4B46;
 const VERSION = 1;
 const HEADER_BYTES = 72;
 const ROW_BYTES = 32;
-/** A larger index gets no snapshot. */
+/** Maximum size of a snapshot file. A larger index gets no snapshot. */
 export const MAX_SNAPSHOT_BYTES = 2 ** 30;
-/** Bounds the work that keys chosen to collide can cause; such an index gets no snapshot. */
+/**
+ * Bounds the work that deliberately colliding keys can cause. An index that needs more probes gets
+ * no snapshot.
+ */
 const MAX_PROBES = 256;
 const ROWS_PER_STEP = 8192;
 /** The bits of a slot that hold the row number; the rest hold bits of the key's hash. */
@@ -42,15 +45,15 @@ export interface SnapshotRow {
   readonly bytes: number;
 }
 
-/** The rows of a snapshot: an array, or a source that makes each when it is read. */
+/** The rows of a snapshot: an array, or an object that creates each row on demand. */
 export interface SnapshotRows {
   readonly length: number;
   at(row: number): SnapshotRow | undefined;
 }
 
 /**
- * Encodes rows with distinct keys in steps, yielding the bytes that each produced. `logBytes`:
- * payload bytes of the range. Returns `null` if the rows cannot be stored.
+ * Encodes rows with distinct keys incrementally, yielding the number of bytes that each step
+ * produced. `logBytes`: payload bytes of the range. Returns `null` if the rows cannot be stored.
  */
 export function* encodeKeySnapshot(
   range: SnapshotRange,
@@ -135,7 +138,7 @@ export class KeySnapshot {
     this.#keysAt = this.#slotsAt + 4 * this.#slots;
   }
 
-  /** `null`: the file is damaged, or of another version. */
+  /** Decodes a snapshot file; `null` if it is damaged or of another version. */
   static decode(file: Uint8Array): KeySnapshot | null {
     const end = file.length - 4;
     if (end < HEADER_BYTES) return null;
@@ -148,14 +151,14 @@ export class KeySnapshot {
     return isWhole && snapshot.range.next > snapshot.range.base ? snapshot : null;
   }
 
-  /** The row of a key; -1: there is none. */
+  /** The row number of a key; -1 if the key is absent. */
   find(key: string): number {
     const hash = hashOf(key, this.range.payloadCrc);
     for (let probe = 0; probe < MAX_PROBES; probe++) {
       const slot = (hash + probe) & (this.#slots - 1);
       const word = this.#view.getInt32(this.#slotsAt + 4 * slot, true);
       const row = (word & ROW_MASK) - 1;
-      // Comparing the hash bits first saves most misses two uncached memory reads.
+      // Compare the hash bits first: for most non-matching slots this saves two CPU cache misses.
       if (row === -1 || ((word ^ hash) & ~ROW_MASK) === 0 && this.#hasKey(row, key)) return row;
     }
     return -1;
@@ -186,7 +189,7 @@ export class KeySnapshot {
     return this.#keysAt + this.#view.getUint32(HEADER_BYTES + ROW_BYTES * row + 28, true);
   }
 
-  /** Compares ASCII without decoding. */
+  /** Whether a row holds `key`. ASCII keys are compared without decoding. */
   #hasKey(row: number, key: string): boolean {
     const start = this.#keyEnd(row - 1);
     for (let at = 0; at < key.length; at++) {
@@ -217,7 +220,7 @@ function utf8Length(key: string): number {
   let bytes = key.length;
   for (let at = 0; at < key.length; at++) {
     const unit = key.charCodeAt(at);
-    // Each half of a surrogate pair stands for two bytes.
+    // Each half of a surrogate pair counts as two UTF-8 bytes.
     if (unit >= 0x80) bytes += unit < 0x800 || (unit & 0xF800) === 0xD800 ? 1 : 2;
   }
   return bytes;

@@ -11,11 +11,11 @@ const SUM_AT = 32;
 
 /** The contents of the `landmarks` file. */
 export interface SavedLandmarks {
-  /** It covers every record below this offset. */
+  /** The file covers every record below this offset. */
   readonly asOf: number;
-  /** Offset of the newest trim; -1: there is none. */
+  /** Offset of the newest trim record; -1 if there is none. */
   readonly trim: number;
-  /** Offset of the newest commit; -1: there is none. */
+  /** Offset of the newest commit record; -1 if there is none. */
   readonly commit: number;
 }
 

@@ -1,5 +1,5 @@
-// 64-bit little-endian integers as numbers, for the records of projections (spec/storage.md §13).
-// Rule: nothing above 2^53 - 1 is ever returned as if it were exact.
+// 64-bit little-endian integers as numbers, for cache, counter and similar records (spec/storage.md
+// §13). Rule: nothing above 2^53 - 1 is ever returned as if it were exact.
 
 const TWO_TO_32 = 0x1_0000_0000;
 

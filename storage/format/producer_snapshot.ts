@@ -22,11 +22,11 @@ export const MAX_PRODUCERS = 4096;
 /** Number of most recent batches tracked per producer. */
 export const MAX_PRODUCER_BATCHES = 64;
 
-/** A producer's batch of which every record is in the log. */
+/** A producer batch whose records are all in the log. */
 export interface RememberedBatch {
   /** Offset of its first record. */
   readonly first: number;
-  /** Records, 1 to 2^32 - 1. */
+  /** Number of records, 1 to 2^32 - 1. */
   readonly length: number;
   /** `batchDigest` of its payloads; `null` if unknown, so that a retry cannot be compared. */
   readonly digest: bigint | null;
@@ -34,13 +34,13 @@ export interface RememberedBatch {
 
 /** A partially written batch at the end of the log. */
 export interface OpenBatch {
-  /** Unsigned 64-bit. */
+  /** The producer's id, an unsigned 64-bit integer. */
   readonly producerId: bigint;
-  /** Unsigned 64-bit. */
+  /** The batch's sequence number, an unsigned 64-bit integer. */
   readonly sequence: bigint;
   /** Offset of its first record. */
   readonly first: number;
-  /** Records of the whole batch, 2 to 2^32 - 1. */
+  /** Number of records in the complete batch, 2 to 2^32 - 1. */
   readonly length: number;
   /** Records written so far, 1 to `length - 1`. */
   readonly held: number;
@@ -49,11 +49,11 @@ export interface OpenBatch {
 }
 
 export interface ProducerState {
-  /** Unsigned 64-bit. */
+  /** The producer's id, an unsigned 64-bit integer. */
   readonly producerId: bigint;
-  /** Sequence of the newest batch, u64; the batches before it have the sequences before it. */
+  /** Sequence number of the newest batch, u64. Earlier batches are numbered consecutively. */
   readonly lastSequence: bigint;
-  /** 1 to 64 batches, oldest first. */
+  /** The producer's most recent batches (1 to 64), oldest first. */
   readonly batches: readonly RememberedBatch[];
 }
 
@@ -62,11 +62,11 @@ export interface ProducerSnapshot {
   /** The state covers every record below this offset. */
   readonly asOf: number;
   readonly open: OpenBatch | null;
-  /** At most 4096, least recently active first. */
+  /** The tracked producers (at most 4096), least recently active first. */
   readonly producers: readonly ProducerState[];
 }
 
-/** The bytes of a snapshot, version 2. */
+/** Encodes a producer snapshot in format version 2. */
 export function encodeProducerSnapshot(snapshot: ProducerSnapshot): Uint8Array {
   const { asOf, open, producers } = snapshot;
   const batchCount = producers.reduce((sum, { batches }) => sum + batches.length, 0);
@@ -159,7 +159,7 @@ class SnapshotReader {
     return this.view.byteLength - this.#at;
   }
 
-  /** `undefined`: damaged; `null`: no batch is open. */
+  /** Reads the open batch. `undefined`: the data is damaged; `null`: no batch is open. */
   open(): OpenBatch | null | undefined {
     const present = this.view.getUint8(this.#at++);
     if (present === 0) return null;
@@ -206,7 +206,7 @@ class SnapshotReader {
     return first < 0 || length < 1 || digest === undefined ? null : { first, length, digest };
   }
 
-  /** `undefined`: damaged; `null`: not known. */
+  /** Reads a batch digest. `undefined`: the data is damaged; `null`: the digest is unknown. */
   #digest(): bigint | null | undefined {
     if (!this.withDigests) return null;
     if (this.left < DIGEST_BYTES) return undefined;

@@ -97,7 +97,7 @@ Deno.test("a producer snapshot round-trips", () => {
   }));
 });
 
-Deno.test("any changed, missing or added checksummed byte voids a snapshot", () => {
+Deno.test("a changed, missing or added byte under the checksum invalidates a snapshot", () => {
   const good = encodeProducerSnapshot(example);
   for (let length = 0; length < good.length; length++) {
     assertEquals(decodeProducerSnapshot(good.subarray(0, length)), null);
@@ -147,7 +147,7 @@ Deno.test("arbitrary bytes decode to a snapshot or null", () => {
   }));
 });
 
-Deno.test("a snapshot fits a log that holds its offset", () => {
+Deno.test("a snapshot is usable only if its offset lies within the log", () => {
   assertEquals([11, 12, 13].map((base) => snapshotFits(example, base, 20)), [true, true, false]);
   assertEquals([11, 12, 13].map((tail) => snapshotFits(example, 0, tail)), [false, true, true]);
 });

@@ -7,7 +7,7 @@ import { getU64, setU64 } from "./integers.ts";
 
 /** Bytes before a record's tag or payload. */
 export const RECORD_HEADER_BYTES = 28;
-/** Bytes of the tag that opens a producer batch. */
+/** Size of the `BatchTag` in the first record of a producer batch. */
 export const TAG_BYTES = 20;
 /** Largest payload: 64 MiB. */
 export const MAX_PAYLOAD_BYTES = 64 * 1024 * 1024;
@@ -28,7 +28,7 @@ export const RecordKind = {
   batchContinuation: 0x4000_0000,
   /** Marks the start of a leader generation; visible only to replication. */
   generationStart: 0x2000_0000,
-  /** An event and state changes, all or nothing. */
+  /** An event together with state changes that are applied atomically. */
   commit: 0x1000_0000,
   /** Hides the records below an offset from readers. Not itself visible to readers. */
   trim: 0x3000_0000,
@@ -39,21 +39,21 @@ export type RecordKind = typeof RecordKind[keyof typeof RecordKind];
 
 /** The producer id, sequence and length stored with the first record of a producer batch. */
 export interface BatchTag {
-  /** Unsigned 64-bit. */
+  /** The producer's id, an unsigned 64-bit integer. */
   readonly producerId: bigint;
-  /** Unsigned 64-bit. */
+  /** The batch's sequence number, an unsigned 64-bit integer. */
   readonly sequence: bigint;
-  /** Records of the batch, this one included; 1 or more. */
+  /** Number of records in the batch, including this one; at least 1. */
   readonly length: number;
 }
 
 /** A record to be appended. */
 export interface NewRecord {
   readonly payload: Uint8Array;
-  /** Plain when absent; `tag` makes it `batchStart`. */
+  /** The record type. Defaults to `plain`, or to `batchStart` if `tag` is set. */
   readonly kind?: RecordKind;
   readonly tag?: BatchTag;
-  /** Its key, headers and publisher (`encodeExtensions`); not empty. */
+  /** The record's key, headers and publisher (`encodeExtensions`); never empty if present. */
   readonly extension?: Uint8Array;
   /** Original append time of a copied record, in Unix microseconds. Defaults to now. */
   readonly timestampMicros?: number;
@@ -67,11 +67,11 @@ export interface LogRecord {
   readonly kind: RecordKind;
   readonly tag: BatchTag | null;
   readonly payload: Uint8Array;
-  /** Its key, headers and publisher (`decodeExtension`), if any. Also a view. */
+  /** The record's key, headers and publisher (`decodeExtension`), if any. A view, not a copy. */
   readonly extension?: Uint8Array;
 }
 
-/** The kind that a new record has. */
+/** The kind with which a new record is stored. */
 export function kindOf(record: NewRecord): RecordKind {
   return record.tag !== undefined ? RecordKind.batchStart : record.kind ?? RecordKind.plain;
 }
@@ -178,7 +178,10 @@ export function bodyOf(parts: readonly Uint8Array[]): Uint8Array {
   return body;
 }
 
-/** Bytes that the `count` plain records of a body of `bodyBytes` take in a segment. */
+/**
+ * Size in a segment of `count` plain records whose body (length-prefixed payloads) has `bodyBytes`
+ * bytes.
+ */
 export function bodySize(bodyBytes: number, count: number): number {
   return bodyBytes + (RECORD_HEADER_BYTES - BODY_PREFIX_BYTES) * count;
 }
@@ -266,7 +269,7 @@ export class RecordCursor {
   /** Payload size, including the extension. */
   payloadBytes = 0;
   isExtended = false;
-  /** Whole size in the segment. */
+  /** Total size of the record in the segment, including its header. */
   size = 0;
 
   /**

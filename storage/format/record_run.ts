@@ -20,12 +20,12 @@ import {
 } from "./record.ts";
 import type { BatchTag, NewRecord } from "./record.ts";
 
-/** What the records of a body have besides their payloads and times. */
+/** The per-record attributes of a `RecordRun`, other than payloads and timestamps. */
 export type RecordColumns = Pick<RecordRun, "kinds" | "tags" | "extensions">;
 
-/** Records without their offsets. */
+/** A batch of consecutive records that have no offsets assigned. */
 export class RecordRun implements Iterable<NewRecord> {
-  /** The body in pieces of whole records, so that joining runs copies only on demand. */
+  /** The body, split at record boundaries, so that `join` need not copy it until it is read. */
   readonly pieces: readonly Uint8Array[];
   /** Length of the body. */
   readonly bodyBytes: number;
@@ -195,7 +195,7 @@ export class RecordRun implements Iterable<NewRecord> {
   }
 }
 
-/** Many times faster than `flat` for long arrays. */
+/** Concatenates arrays. Many times faster than `flat` for long arrays. */
 function concat<Item>(arrays: readonly (readonly Item[])[]): Item[] {
   const all: Item[] = [];
   for (const array of arrays) for (const item of array) all.push(item);

@@ -15,7 +15,7 @@ const REPLICA_BYTES = 28;
 export interface ReplicaState {
   /** Highest leadership generation accepted, 0 to 2^53 - 1. */
   readonly generation: number;
-  /** One past the last record known to be on a majority, 0 to 2^53 - 1. */
+  /** Commit offset: one past the last record known to be on a majority, 0 to 2^53 - 1. */
   readonly commit: number;
 }
 

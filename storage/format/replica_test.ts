@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { crc32 } from "./crc32.ts";
 import { decodeReplica, encodeReplica } from "./replica.ts";
 
-Deno.test("a replica file has the reference bytes", () => {
+Deno.test("an encoded replica file matches the reference bytes", () => {
   assertEquals(
     encodeReplica({ generation: 3, commit: 10 }).toHex(),
     "464c5253" + "0001" + "0000" + "0000000000000003" + "000000000000000a" + "b747b13b",

@@ -17,7 +17,7 @@ const FOREIGN_VERSION = 6;
 
 /** A decoded segment header. */
 export interface SegmentHeader {
-  /** 2 to 5, or 7; which kinds of record may follow. */
+  /** Format version, 2 to 5 or 7. Determines which kinds of record the segment may hold. */
   readonly version: number;
   /** Offset of the segment's first record. */
   readonly base: number;
@@ -37,7 +37,7 @@ export function encodeSegmentHeader(header: SegmentHeader): Uint8Array {
   return bytes;
 }
 
-/** Reads a header from the first bytes of a file, or names what is wrong with it. */
+/** Decodes the header from the first bytes of a file, or returns the kind of format error. */
 export function decodeSegmentHeader(bytes: Uint8Array): SegmentHeader | FormatKind {
   if (bytes.length < SEGMENT_HEADER_BYTES) return "Truncated";
   const view = new DataView(bytes.buffer, bytes.byteOffset, SEGMENT_HEADER_BYTES);

@@ -7,7 +7,7 @@ export interface ShardKey {
   readonly tenant: string;
   readonly namespace: string;
   readonly name: string;
-  /** 0 to 2^32 - 1. */
+  /** The shard number, 0 to 2^32 - 1. */
   readonly shard: number;
   /** Incarnation of the stream or cache; absent if its name is never reused. */
   readonly incarnation?: number;
@@ -40,7 +40,7 @@ function readable(text: string): string {
   return safe.slice(0, MAX_COMPONENT_CHARACTERS).join("") || "_";
 }
 
-/** FNV-1a 64 over each text with its length before it, then the shard. */
+/** FNV-1a 64 over the length-prefixed tenant, namespace and name, then the shard number. */
 function hashOf({ tenant, namespace, name, shard }: ShardKey): bigint {
   let hash = FNV_OFFSET;
   const add = (bytes: Uint8Array) => {

@@ -18,7 +18,7 @@ for (const [tenant, namespace, name, shard, expected] of rows) {
   });
 }
 
-Deno.test("a label is the path of a shard", () => {
+Deno.test("a shard's label is tenant/namespace/name/shard", () => {
   const key = { tenant: "t", namespace: "n", name: "s", shard: 3 };
   assertEquals(shardLabel(key), "t/n/s/3");
 });

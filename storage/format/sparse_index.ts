@@ -48,12 +48,12 @@ export class SparseIndex {
     this.#bytesSince += size;
   }
 
-  /** A record at or before `offset` from which to read forward; the first when there is none. */
+  /** The last entry at or before `offset`, from which to scan; the segment's start if none. */
   find(offset: number): IndexEntry {
     return this.#lastUpTo(this.#offsets, offset);
   }
 
-  /** A record that starts at or before the byte `position`; the first when there is none. */
+  /** The last entry at or before byte `position`; the segment's start if there is none. */
   findByPosition(position: number): IndexEntry {
     return this.#lastUpTo(this.#positions, position);
   }

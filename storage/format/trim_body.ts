@@ -3,14 +3,14 @@
 
 import { getU64, setU64 } from "./integers.ts";
 
-/** The offset, and whether headers follow. */
+/** Size of the offset plus the flag that says whether headers follow. */
 const HEADER_BYTES = 9;
 
 /** The contents of a trim record. */
 export interface TrimBody {
   /** Records below this offset are hidden. */
   readonly before: number;
-  /** The application's own bytes, such as where a snapshot of those records is. */
+  /** Opaque application data, such as the location of a snapshot of the hidden records. */
   readonly headers: Uint8Array | null;
 }
 

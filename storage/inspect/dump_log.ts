@@ -15,7 +15,7 @@ import type { Damage } from "./segment_walk.ts";
 export interface DumpRange {
   /** First offset; the oldest record if absent or no longer in the log. */
   readonly from?: number;
-  /** Offset before which the dump ends. */
+  /** Exclusive end offset of the dump. */
   readonly until?: number;
   /** Maximum number of records. */
   readonly limit?: number;
@@ -71,7 +71,7 @@ export class LogDump implements AsyncIterable<LogRecord> {
   }
 }
 
-/** The ids of the segment that contains `from`, going by headers, and of all later ones. */
+/** The ids of the segment that contains `from`, according to the headers, and all later ones. */
 async function segmentsFrom(view: DirectoryView, from: number): Promise<readonly number[]> {
   const { ids } = view;
   let start = from === 0 ? 0 : ids.length - 1;

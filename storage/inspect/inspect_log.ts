@@ -32,7 +32,7 @@ export interface InspectedSegment {
   readonly state: SegmentState;
 }
 
-/** One thing that opening the log does to its files. */
+/** One change that opening the log makes to its files. */
 export interface Repair {
   readonly action: "remove" | "index" | "cut";
   readonly segment: number;
@@ -60,23 +60,26 @@ export interface MissingBytes {
 /** The result of inspecting a log directory. */
 export interface LogInspection {
   readonly directory: string;
-  /** Nothing is damaged or missing, and nothing would be cut or removed. */
+  /** True if nothing is damaged or missing, and opening would truncate or remove nothing. */
   readonly sound: boolean;
   readonly segments: readonly InspectedSegment[];
   /** The repairs that opening would make, in order; empty if it would fail. */
   readonly repairs: readonly Repair[];
   readonly damage: readonly FoundDamage[];
-  /** Opening tolerates missing bytes, because an interrupted truncation looks the same. */
+  /**
+   * Fsynced bytes that are missing. Opening tolerates this, because an interrupted truncation looks
+   * the same.
+   */
   readonly missing: MissingBytes | null;
 }
 
-/** Reads the whole log of `directory`, an absolute path. */
+/** Inspects the whole log in `directory`, an absolute path. */
 export async function inspectLog(
   disk: Disk,
   directory: string,
   settings: RecoverySettings,
 ): Promise<LogInspection> {
-  // Read the mark first: a running broker could advance it past the data that is inspected.
+  // Read the durable mark first: a running broker could advance it past the inspected data.
   const mark = await readMark(disk, directory);
   const { plan, refusal } = await planOrRefusal(disk, directory, settings);
   const view = new DirectoryView(disk, directory);
@@ -137,7 +140,7 @@ export function repairsOf(plan: RecoveryPlan, view: DirectoryView): Repair[] {
   ];
 }
 
-/** The bytes that the mark records as fsynced but that `plan` did not find. */
+/** The bytes that the durable mark records as fsynced but that `plan` did not find. */
 export function missingBytes(
   mark: DurableMark | null,
   { newest }: RecoveryPlan,

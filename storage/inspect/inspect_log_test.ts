@@ -80,7 +80,7 @@ Deno.test("fsynced records that have disappeared are reported as missing", async
   assertEquals(found.missing, { segment: 3, position: 0, bytes: 63 });
 });
 
-Deno.test("a failed roll's files would be removed; a missing index is no damage", async () => {
+Deno.test("a failed roll's files are listed for removal; a lost index is not damage", async () => {
   const disk = new SimulatedDisk();
   const directory = await writeTestLog(disk);
   disk.setBytes(segmentPath(directory, 4), new Uint8Array(5));
@@ -109,7 +109,7 @@ Deno.test("a flipped bit is reported with its segment, position and kind", async
   ]);
 });
 
-Deno.test("damage before the last index entry is found, though open misses it", async () => {
+Deno.test("inspection finds damage before the last index entry, which opening misses", async () => {
   const disk = new SimulatedDisk();
   const directory = await writeTestLog(disk, "/dense", "streams", { indexSpacingBytes: 1 });
   flipBit(disk, segmentPath(directory, 0), 32 + 28);
@@ -166,7 +166,7 @@ Deno.test("a dump stops at damage, reports it, and can start after it", async ()
   assertEquals(await dump(disk, directory, { from: 6 }), { offsets: upTo(6, 10), damage: null });
 });
 
-Deno.test("a dump stops at a torn tail, a blank file and a gap", async () => {
+Deno.test("a dump stops at a torn tail, an empty segment file or an offset gap", async () => {
   const disk = new SimulatedDisk();
   const directory = await writeTestLog(disk);
   lengthen(disk, segmentPath(directory, 3), -1);
@@ -184,7 +184,7 @@ Deno.test("a dump stops at a torn tail, a blank file and a gap", async () => {
   assertEquals([offsets, damage?.segment, damage?.kind], [upTo(0, 6), 3, "OffsetOutOfOrder"]);
 });
 
-Deno.test("a blank file between contiguous segments does not end a dump", async () => {
+Deno.test("an empty file between contiguous segments does not end a dump", async () => {
   const disk = new SimulatedDisk();
   const directory = await writeTestLog(disk);
   disk.rename(segmentPath(directory, 3), segmentPath(directory, 5));

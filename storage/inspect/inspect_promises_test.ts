@@ -83,7 +83,7 @@ async function hold(
 }
 
 for (const segment of SEGMENTS) {
-  Deno.test(`inspecting segment ${segment} with a flipped bit agrees with opening`, async () => {
+  Deno.test(`inspection predicts recovery of segment ${segment} with a flipped bit`, async () => {
     const sound = new SimulatedDisk();
     const bytes = sound.fileSize(segmentPath(await writeTestLog(sound), segment))!;
     for (let position = 0; position < bytes; position++) {
@@ -95,7 +95,7 @@ for (const segment of SEGMENTS) {
     }
   });
 
-  Deno.test(`inspecting segment ${segment} with a lost end agrees with opening`, async () => {
+  Deno.test(`inspection predicts recovery of segment ${segment} when truncated`, async () => {
     const sound = new SimulatedDisk();
     const bytes = sound.fileSize(segmentPath(await writeTestLog(sound), segment))!;
     assert(bytes > 32);

@@ -15,7 +15,7 @@ export function isLogDirectory(disk: Disk, directory: string): boolean {
   return names.includes(MARK_FILE) || segmentIds(names).length > 0;
 }
 
-/** Directories of all logs below a root, in the order of a store. */
+/** The directories of all logs below a storage root: streams first, then each of `SUBROOTS`. */
 export function logDirectories(disk: Disk, root: string): string[] {
   return ["", ...SUBROOTS].flatMap((subroot) => {
     const parent = subroot === "" ? root : `${root}/${subroot}`;

@@ -16,7 +16,7 @@ async function felix(here: string, ...args: string[]) {
   return { code, out: text(stdout), err: text(stderr) };
 }
 
-Deno.test("felix log, as a process", async () => {
+Deno.test("felix log handles arguments, paths and exit codes as a subprocess", async () => {
   await using folder = await temporaryFolder();
   const directory = await writeTestLog(new RealDisk(), `${folder.path}/root`);
   const dumped = await felix(`${folder.path}/root`, "log", "dump", directory, "--json");

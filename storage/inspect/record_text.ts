@@ -18,7 +18,7 @@ const KIND_NAMES: Readonly<Record<RecordKind, string>> = {
   [RecordKind.trim]: "trim",
 };
 
-/** Offset, time, kind, size and payload, which is text where it is printable, else hex. */
+/** Formats offset, time, kind, size and payload. The payload is text if printable, else hex. */
 export function recordLine(record: LogRecord): string {
   const { offset, timestampMicros, kind, tag, payload } = record;
   const batch = tag === null
@@ -50,7 +50,7 @@ export function recordJson(record: LogRecord): string {
   });
 }
 
-/** A time in microseconds as ISO 8601; the number itself where there is no such date. */
+/** Formats a time in microseconds as ISO 8601, or as a plain number if it is out of range. */
 function isoTime(micros: number): string {
   const date = new Date(Math.floor(micros / 1000));
   if (Number.isNaN(date.getTime())) return `${micros}us`;
@@ -72,7 +72,7 @@ function printable(payload: Uint8Array): string | null {
 const DECODING = { fatal: true, ignoreBOM: true };
 const decoder = new TextDecoder("utf-8", DECODING);
 
-/** `partial`: the last character may be incomplete and is then left out. */
+/** Decodes UTF-8; `null` if invalid. With `partial`, an incomplete last character is dropped. */
 function decode(bytes: Uint8Array, partial = false): string | null {
   try {
     // A streaming decoder buffers the incomplete character, so it cannot be reused.

@@ -31,7 +31,7 @@ export interface RepairRequest {
   readonly settings: LogSettings;
   /** Wall clock, microseconds since 1970. */
   readonly nowMicros: () => number;
-  /** Written into the lock file. */
+  /** Identifies this process in the lock file. */
   readonly owner: string;
   /** No other broker has a replica of the log. */
   readonly isLastReplica: boolean;

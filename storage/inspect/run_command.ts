@@ -30,7 +30,7 @@ export interface CommandHost {
   readonly nowMicros: () => number;
   /** Absolute directory against which relative paths are resolved. */
   readonly here: string;
-  /** Written into the lock file while a repair runs. */
+  /** Identifies this process in the lock file while a repair runs. */
   readonly owner: string;
   /** Writes to stdout; the text includes its line break. */
   out(text: string): void;
@@ -151,7 +151,7 @@ async function repair(
   return inspection.sound ? 0 : 1;
 }
 
-/** Refuses a directory that is not that of one log. */
+/** Throws unless `directory` is the directory of a single log. */
 function checkLog({ disk }: CommandHost, directory: string): void {
   if (isLogDirectory(disk, directory)) return;
   const isRoot = logDirectories(disk, directory).length > 0;

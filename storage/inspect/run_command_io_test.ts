@@ -1,5 +1,5 @@
-// The command `felix log`, run in this process: what it prints, its exit codes, and that only a
-// repair that was asked for changes a byte. Damage is made on a simulated disk; locks are real.
+// Tests `felix log` in this process: its output, its exit codes, and that only an explicit repair
+// changes files. Damage is created on a simulated disk; locks are real.
 
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
@@ -89,7 +89,7 @@ Deno.test("dump --json prints an object for each record, and the damage last", a
   assertStringIncludes(text.err, "segment 1, byte 32: RecordChecksum");
 });
 
-Deno.test("verify prints a table and what opening would cut, and changes nothing", async () => {
+Deno.test("verify prints a table and planned truncations, and changes nothing", async () => {
   const { disk, directory, bytes } = await tornLog();
   const before = contents(disk);
   const { code, lines } = await run(disk, "verify", directory);
@@ -142,7 +142,7 @@ Deno.test("repair lists the damaged records and drops them only with --yes", asy
   assertStringIncludes(dumped[4]!, "placed order 4");
 });
 
-Deno.test("a repaired segment keeps extensions and uses the oldest version", async () => {
+Deno.test("a repaired segment retains record metadata and uses the oldest format", async () => {
   for (const [more, version] of [[{}, 4], [{ extension: Uint8Array.of(1, 97) }, 7]] as const) {
     const disk = new SimulatedDisk();
     const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: "test" });
@@ -204,7 +204,7 @@ Deno.test("repair is refused while another process holds the root's lock", async
   }
 });
 
-Deno.test("verify of a root looks at every log below it", async () => {
+Deno.test("verify of a storage root checks every log below it", async () => {
   await using folder = await temporaryFolder();
   const disk = new RealDisk();
   const kinds = ["streams", "caches", "counters", "groups", "dead-letters"] as const;
@@ -267,7 +267,7 @@ Deno.test("invalid arguments are rejected with the usage text", async () => {
   assertEquals([help.code, help.err], [0, ""]);
 });
 
-Deno.test("payloads of every sort take one line each, cut at 80 characters", async () => {
+Deno.test("dump prints any payload on one line, shortened to 80 characters", async () => {
   const disk = new SimulatedDisk();
   const store = await LogStore.open({ disk, root: ROOT, nowMicros: () => 1, owner: "test" });
   const key = { tenant: "t", namespace: "n", name: "s", shard: 0 };

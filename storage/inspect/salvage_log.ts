@@ -49,7 +49,7 @@ async function replace(
       to.close();
     }
   }
-  // These derived files describe the old records.
+  // Remove the derived files, which describe the old records.
   const derived = [MARK_FILE, PRODUCERS_FILE, LANDMARKS_FILE, SNAPSHOT_FILE];
   for (const name of [indexFileName(segment), ...derived]) {
     if (disk.fileSize(`${directory}/${name}`) !== null) disk.unlink(`${directory}/${name}`);

@@ -32,7 +32,10 @@ export type SavedPart =
 export interface SavedSegment {
   readonly segment: number;
   readonly base: number | null;
-  /** The oldest version that its records allow, so that the release that wrote them can read it. */
+  /**
+   * The oldest format version that can hold its records, so that the release that wrote them can
+   * still read it.
+   */
   readonly version: number;
   readonly parts: readonly SavedPart[];
 }
@@ -44,7 +47,7 @@ export interface SalvagePlan {
   readonly segments: readonly SavedSegment[];
 }
 
-/** Plans the repair of the log that `view` shows; the segments in `damaged` do not verify. */
+/** Plans the repair of the log in `view`. `damaged` lists the segments that fail verification. */
 export async function planSalvage(
   view: DirectoryView,
   damaged: ReadonlySet<number>,
@@ -82,7 +85,7 @@ class SegmentSalvage {
   next: number | null = null;
   /** Whether the segment ends in invalid data. */
   isCutShort = false;
-  /** Lost offsets are filled with generation starts. */
+  /** At least the version needed for generation-start records, which fill lost offsets. */
   version = versionFor(RecordKind.generationStart);
   readonly parts: SavedPart[] = [];
 

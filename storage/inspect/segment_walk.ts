@@ -33,9 +33,9 @@ export function chainBreak(segment: number, base: number, expected: number): Dam
   return { segment, position: 0, kind: "OffsetOutOfOrder", detail };
 }
 
-/** A position in a segment; made by `SegmentWalk.begin`. */
+/** A cursor over the records of a segment. Created by `SegmentWalk.begin`. */
 export class SegmentWalk {
-  /** Byte after the last good record, or 0 without a good header. */
+  /** Byte position after the last valid record; 0 if the segment header is invalid. */
   position: number;
   /** Offset after the last good record. */
   next: number;
@@ -46,7 +46,7 @@ export class SegmentWalk {
 
   private constructor(
     readonly segment: number,
-    /** `null`: the segment's header does not verify, and there is nothing to walk. */
+    /** The segment's header; `null` if it is invalid, in which case no records are read. */
     readonly header: { readonly base: number; readonly version: number } | null,
     file: DiskFile,
     readonly length: number,
@@ -81,7 +81,7 @@ export class SegmentWalk {
     this.damage = null;
   }
 
-  /** Moves past the next record and returns whether it was valid; synchronously if possible. */
+  /** Advances past the next record and returns whether it was valid, synchronously if possible. */
   advance(): boolean | Promise<boolean> {
     const { header, position, next, length } = this;
     if (header === null || this.damage !== null || position >= length) return false;

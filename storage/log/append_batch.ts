@@ -1,5 +1,6 @@
-// The input of one append, given either as one object per record or as a body with columns. A batch
-// is fully validated before any byte is written, and both forms encode to the same bytes.
+// The input of one append, given either as one object per record or as a `RecordRun` (one buffer of
+// length-prefixed payloads). A batch is fully validated before any byte is written, and both forms
+// encode to the same bytes.
 
 import {
   BODY_PREFIX_BYTES,
@@ -22,7 +23,7 @@ import { StorageError } from "../storage_error.ts";
 import type { EncodeSpace } from "./encode_buffer.ts";
 import type { LogState } from "./log_state.ts";
 
-/** Records to be appended; a run comes from another log. */
+/** Records to append: one object per record, or a `RecordRun`, as read from another log. */
 export type NewRecords = readonly NewRecord[] | RecordRun;
 
 /** Batches with a lower `version` contain only plain records. */
@@ -49,7 +50,9 @@ export interface AppendBatch {
   asRun(nowMicros: number): RecordRun;
 }
 
-/** Checks `records`; `label` names their log. Errors: `too_large`, `invalid_range`. */
+/**
+ * Validates `records` as a batch. `label` names the log in errors: `too_large`, `invalid_range`.
+ */
 export function batchOfRecords(records: NewRecords, label: string): AppendBatch {
   if (records instanceof RecordRun) return batchOfRun(records, label);
   let size = 0;
@@ -66,8 +69,8 @@ export function batchOfRecords(records: NewRecords, label: string): AppendBatch 
 }
 
 /**
- * Checks the `count` records of `body`, which ends with the last of them; `label` names their log.
- * Errors: `too_large`, `invalid_range`.
+ * Validates that `body` holds exactly `count` length-prefixed payloads. `label` names the log in
+ * errors: `too_large`, `invalid_range`.
  */
 export function batchOfBody(
   body: Uint8Array,
@@ -79,7 +82,7 @@ export function batchOfBody(
   return batchOfRun(run, label);
 }
 
-/** Refuses a run whose body is not its records and nothing else. */
+/** Validates a run: its body must hold exactly its records, with no trailing bytes. */
 function batchOfRun(run: RecordRun, label: string): AppendBatch {
   const { body, length: count, extensions } = run;
   checkCount(count, label);

@@ -29,7 +29,8 @@ export async function truncateLog(state: LogState, offset: number): Promise<void
     const kept = state.segmentOf(Math.max(offset - 1, state.base));
     await removeAfter(state, kept);
     const firstMark = await reopenCut(state, kept, offset);
-    // History last: after a crash in between, opening drops the generations beyond the tail.
+    // Truncate the generation history last: after a crash before this point, opening the log drops
+    // the generations beyond the tail.
     await state.generations.cut(offset);
     return firstMark;
   });
@@ -41,7 +42,8 @@ export async function truncateLog(state: LogState, offset: number): Promise<void
 export async function resetLog(state: LogState, base: number): Promise<void> {
   state.generations.checkCut(base);
   await cutting(state, 0, async () => {
-    // History first: after a crash, leftover entries would be applied to the new records.
+    // Clear the generation history first: after a crash, leftover entries would be applied to the
+    // new records.
     await state.generations.cut(0);
     await removeAfter(state, null);
     await moveRecordedBase(state.environment.disk, state.directory, base);
@@ -51,8 +53,8 @@ export async function resetLog(state: LogState, base: number): Promise<void> {
 }
 
 /**
- * Runs `work`, which removes every record from `cut` on and returns the first producer mark of the
- * resulting active segment.
+ * Runs `work`, which removes every record from `cut` on, then rebuilds the derived state. `work`
+ * returns the `firstMark` of the resulting active segment (see `openProducers`).
  */
 async function cutting(
   state: LogState,

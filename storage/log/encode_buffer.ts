@@ -4,17 +4,17 @@
 const FIRST_BYTES = 64 * 1024;
 const RETAINED_BYTES = 4 * 1024 * 1024;
 
-/** Bytes to encode into. */
+/** A buffer to encode records into. */
 export interface EncodeSpace {
   readonly bytes: Uint8Array;
   readonly view: DataView;
 }
 
-/** Hands out space; the space is valid until the next call. */
+/** Provides a reusable encode buffer, which is valid until the next call to `take`. */
 export class EncodeBuffer {
   #kept: EncodeSpace | null = null;
 
-  /** Space of at least `size` bytes. */
+  /** Returns a buffer of at least `size` bytes. */
   take(size: number): EncodeSpace {
     if (size > RETAINED_BYTES) return space(size);
     let kept = this.#kept?.bytes.length ?? FIRST_BYTES;

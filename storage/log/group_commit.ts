@@ -44,8 +44,8 @@ export class GroupCommit {
   }
 
   /**
-   * Resolves when everything below `target` is durable. `isUrgent`: a client waits for it.
-   * Rejects with `stale_generation` if a cut has removed some of those records.
+   * Resolves when all records below `target` are durable. `isUrgent`: a client is waiting. Rejects
+   * with `stale_generation` if a truncation has removed some of those records.
    */
   wait(target: number, isUrgent = false): Promise<void> {
     if (this.failure !== null) return Promise.reject(this.failure);

@@ -11,7 +11,7 @@ const QUICK_FLUSHES = { least: 4, most: 128 };
 
 /** Tracks the fsync latency of one disk, across its logs. */
 export class InlineSyncPolicy {
-  /** Logs that are being flushed or about to be. */
+  /** Number of logs that are flushing or about to flush. */
   #logs = 0;
   #quick = 0;
   #needed = QUICK_FLUSHES.least;

@@ -62,7 +62,7 @@ Deno.test("a disk with 10 ms fsyncs blocks the process at most once", async () =
   await slow.store.close();
 });
 
-Deno.test("a disk that is slow every 20th fsync blocks the process only twice", async () => {
+Deno.test("a disk on which every 20th fsync is slow blocks the process only twice", async () => {
   const world = await World.open();
   let slow = 0;
   for (let round = 0; round < 200; round++) {
@@ -100,7 +100,7 @@ Deno.test("a 3 ms delay suspends inline syncs for only four flushes", async () =
   await world.store.close();
 });
 
-Deno.test("a flush with several waiters, or none, never runs inline", async () => {
+Deno.test("a flush with several waiters, or no waiting client, never runs inline", async () => {
   const world = await World.open();
   await world.append(4);
   const together = async (other: number): Promise<number[]> =>

@@ -27,7 +27,7 @@ export interface BodyShape {
   readonly isTimed?: boolean;
 }
 
-/** Consecutive records of a log. */
+/** Consecutive records of a log, as length-prefixed payloads in one buffer. */
 export interface LogBody {
   /** Offset of the first record. */
   readonly first: number;
@@ -49,10 +49,12 @@ export interface LogBody {
 }
 
 const NOTHING = new Uint8Array(0);
-/** Up to this size a loop copies faster than `set`, which needs a view. */
+/** Up to this size, a byte loop copies faster than `set`, which needs a `subarray`. */
 const SHORT_BYTES = 64;
 
-/** Gathers records into bodies. */
+/**
+ * Packs records into bodies (buffers of length-prefixed payloads) within the `BodyShape` limits.
+ */
 export class BodyCollector {
   readonly bodies: LogBody[] = [];
   /** The pending records for the next body lie back to back in `#bytes`. */
@@ -64,7 +66,7 @@ export class BodyCollector {
   #payloadBytes = 0;
   #timestampMicros = 0;
   #publisher: string | null = null;
-  /** Where in `#bytes` each pending record's key and headers start and end, in turn. */
+  /** Start and end position in `#bytes` of each pending record's key and headers, as pairs. */
   readonly #blockBounds: number[] = [];
   #blockBytes = 0;
 

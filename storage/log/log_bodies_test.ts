@@ -67,7 +67,7 @@ function appendOf(kind: number, payload: Uint8Array): NewRecord[] {
   return [{ payload, tag }, { payload, kind: RecordKind.batchContinuation }];
 }
 
-Deno.test("bodies match records for every kind and offset, across rolls", async () => {
+Deno.test("readBodies matches read for every record kind and offset, across segments", async () => {
   const one = fc.tuple(
     fc.nat(6),
     fc.oneof(

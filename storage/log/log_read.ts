@@ -1,6 +1,6 @@
-// Reading records of an open log in offset order (spec/storage.md §9). Rules: every record that is
-// returned was verified; a page is short only at the end of the log or of its budget; an index that
-// turns out wrong costs a scan and never changes what is read.
+// Reads records of an open log in offset order (spec/storage.md §9). Every returned record has been
+// verified. A page ends only at the end of the log or at a read limit. A wrong index costs a scan
+// but never changes the result.
 
 import { claimedSize, RECORD_HEADER_BYTES, RecordCursor } from "../format/record.ts";
 import type { LogRecord } from "../format/record.ts";
@@ -20,17 +20,17 @@ import type { StoredPage } from "./stored_records.ts";
 
 /** Bounds of one read. */
 export interface ReadLimits {
-  /** Payload bytes after which the page ends; it holds one record at least. 1 MiB when absent. */
+  /** The page ends after this many payload bytes, but holds at least one record. Default: 1 MiB. */
   readonly maxBytes?: number;
   /** Maximum records; defaults to the store's `maxRecordsPerRead`. */
   readonly maxRecords?: number;
-  /** Offset before which the page ends. */
+  /** Exclusive end offset of the page. */
   readonly until?: number;
 }
 
-/** Records of a log. */
+/** One page of records read from a log. */
 export interface LogPage {
-  /** As stored, consecutive from the offset that was asked for. */
+  /** The records as stored, consecutive from the requested offset. */
   readonly records: LogRecord[];
   /** Offset at which to continue reading. */
   readonly next: number;
@@ -40,7 +40,7 @@ const DEFAULT_PAGE_BYTES = 1024 * 1024;
 const MIN_WINDOW_BYTES = 8 * 1024;
 const MAX_WINDOW_BYTES = 1024 * 1024;
 
-/** Records of a log as bodies. */
+/** One page of records, packed into bodies (buffers of length-prefixed payloads). */
 export interface BodyPage {
   /** In offset order. Offsets are consecutive within a body but may skip between bodies. */
   readonly bodies: readonly LogBody[];
@@ -50,7 +50,7 @@ export interface BodyPage {
 
 /** A page of records for appending to another log. */
 export interface RunPage {
-  /** Consecutive from the offset that was asked for. */
+  /** The records, consecutive from the requested offset. */
   readonly records: RecordRun;
   /** Offset at which to continue reading. */
   readonly next: number;
@@ -61,7 +61,7 @@ interface Budget {
   records: number;
   readonly until: number;
   readonly windowBytes: number;
-  /** End the page with the first window instead of issuing another disk read. */
+  /** Whether the page ends with the first buffered disk read instead of issuing another. */
   readonly oneWindow: boolean;
 }
 
@@ -80,8 +80,8 @@ export function readLog(state: LogState, start: number, limits: ReadLimits): Pro
 }
 
 /**
- * Like `readLog`, for a loop that has to reach an offset: an empty page is an error, because the
- * log has failed or was truncated, and reading again would never end.
+ * Like `readLog`, but throws on an empty page, which means that the log has failed or was
+ * truncated. For loops that read up to an offset and would otherwise never end.
  */
 export async function readSome(
   state: LogState,
@@ -151,7 +151,7 @@ export function readRun(state: LogState, start: number, limits: ReadLimits): Pro
   });
 }
 
-/** Reads records with their headers, from one segment; `null`: there is none at `start`. */
+/** Reads records in their on-disk encoding from one segment; `null` if there is none at `start`. */
 export function readStored(
   state: LogState,
   start: number,
@@ -182,7 +182,7 @@ async function untilNotCut<Page>(
       if (state.cuts !== cuts) continue;
       if (error instanceof StorageError && !state.closed) {
         state.checkHeld(start);
-        // A cut in progress removes the files that a read may be looking at.
+        // Ignore failures during a roll or truncation, which may remove files that are being read.
         if (state.restructuring === null) state.noteReadFailure(error);
       }
       throw error;
@@ -217,7 +217,8 @@ async function readOnce(
   };
   let next = start;
   while (next < budget.until && budget.bytes > 0 && budget.records > 0) {
-    // Retention passed this read: end the page, so the next one fails instead of skipping records.
+    // Retention removed the next record: end the page, so that the next read fails instead of
+    // skipping records.
     if (next < state.base) break;
     // Continue only at a segment boundary; stopping mid-segment means that the page is full.
     if (oneWindow && next > start && next !== state.segmentOf(next).base) break;
@@ -276,7 +277,7 @@ export function recordBefore(
   });
 }
 
-/** The index of a sealed segment: its file, or where that is unusable a scan of the segment. */
+/** Loads the index of a sealed segment from its file, or rebuilds it if the file is unusable. */
 async function loadIndex(state: LogState, segment: Segment, file: DiskFile): Promise<SparseIndex> {
   const { disk, settings } = state.environment;
   const bytes = await readWhole(disk, segment.indexPath);
@@ -340,7 +341,7 @@ async function collect(
   return offset;
 }
 
-/** Whether the window holds the record at `position`, if the length it claims is right. */
+/** Whether the window holds the whole record at `position`, going by its unverified length. */
 function isWhole(window: FileWindow, position: number): boolean {
   if (!window.holds(position, RECORD_HEADER_BYTES)) return false;
   return window.holds(position, claimedSize(window.view, position - window.start));

@@ -12,14 +12,14 @@ import type { LogEnvironment } from "./settings.ts";
 
 /** The segments and metadata of an open log. */
 export class LogState {
-  /** Segments that are not written to any more, oldest first; each holds a record or more. */
+  /** The sealed (read-only) segments, oldest first. Each holds at least one record. */
   sealed: Segment[];
   active: ActiveSegment;
   /** Segments that are no longer readable and await unlinking, oldest first. */
   condemned: Segment[] = [];
   /** The error that failed the log; cleared only by reopening it. */
   failure: StorageError | null = null;
-  /** The first read that met corruption or an I/O error. */
+  /** The error of the first read that hit corruption or an I/O error. */
   readFailure: StorageError | null = null;
   /** Why the disk refused the latest append, if it did. */
   writeFailure: StorageError | null = null;
@@ -32,12 +32,12 @@ export class LogState {
   syncing: Promise<void> | null = null;
   /** The roll or truncation in progress; no sync may start during it. */
   restructuring: Promise<void> | null = null;
-  /** Snapshots that are being read: no record from their positions on may be removed. */
+  /** Open backup snapshots. No record at or after a snapshot's position may be removed. */
   readonly readers: Set<{ readonly position: number }> = new Set();
   readonly commits: GroupCommit;
   /** Idempotent-producer state; `null` if the log was opened without tracking it. */
   producers: ProducerTable | null = null;
-  /** The newest trim and commit among the records. */
+  /** The log's newest trim and commit records. */
   landmarks: Landmarks = new Landmarks();
   /** The generation history, ballot and commit offset; set when the log is opened. */
   generations!: Generations;
@@ -78,7 +78,7 @@ export class LogState {
     return sum;
   }
 
-  /** End of what may be read: the tail, or on a failed log what is known to be durable. */
+  /** End of the readable offsets: the tail, or the durable offset if the log has failed. */
   get readable(): number {
     return this.failure === null ? this.tail : Math.min(this.tail, this.commits.durable);
   }
@@ -121,7 +121,7 @@ export class LogState {
     this.environment.warn?.(`a log cannot be read: ${reason.message}`);
   }
 
-  /** Restores the file after a write of which a part may have landed. @throws {StorageError} */
+  /** Rolls back a failed, possibly partial write by truncating the file. @throws {StorageError} */
   takeBack(reason: unknown): void {
     const { active, environment } = this;
     environment.counters.writeFailed(reason);

@@ -18,7 +18,7 @@ interface OpenFile extends OpenSegment {
   dropped: boolean;
 }
 
-/** Open files by path. */
+/** An LRU cache of open segment files, by path. */
 export class OpenSegments {
   readonly #files = new Map<string, OpenFile>();
 
@@ -34,12 +34,12 @@ export class OpenSegments {
     return typeof this.#limit === "number" ? this.#limit : this.#limit();
   }
 
-  /** Files open now. */
+  /** Number of open files. */
   get size(): number {
     return this.#files.size;
   }
 
-  /** Runs `read` with the file of `path`, opened if it is not. */
+  /** Runs `read` with the file at `path`, opening it if necessary. */
   async use<Result>(path: string, read: (open: OpenSegment) => Promise<Result>): Promise<Result> {
     const open = this.#files.get(path) ??
       { file: this.disk.open(path, "read"), index: null, users: 0, dropped: false };
@@ -55,7 +55,7 @@ export class OpenSegments {
     }
   }
 
-  /** Forgets a file, because it is going away or is about to be written. */
+  /** Evicts a file that is about to be removed or written. */
   drop(path: string): void {
     const open = this.#files.get(path);
     if (open === undefined) return;

@@ -12,12 +12,12 @@ import type { LogKind } from "../../store.ts";
 /** Root of the test logs on a simulated disk. */
 export const ROOT = "/felix";
 
-/** A record with a text. */
+/** Builds a record whose payload is `text`. */
 export function textRecord(text: string): NewRecord {
   return { payload: new TextEncoder().encode(text) };
 }
 
-/** Writes the log and resolves to its directory; the store is closed again. */
+/** Writes the test log, closes its store and resolves to the log's directory. */
 export async function writeTestLog(
   disk: Disk,
   root: string = ROOT,

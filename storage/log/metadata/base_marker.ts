@@ -1,12 +1,13 @@
-// The recorded base of a replicated log: an empty file `base.OFFSET` (spec/storage.md §5.8). It
-// tells a lost first segment from one that retention removed. Rule: it is never below the base that
-// a restart finds. The offset is in the name, so it moves atomically and needs no free space.
+// The recorded base offset of a replicated log: an empty file `base.OFFSET` (spec/storage.md §5.8).
+// It distinguishes a lost first segment from one that retention removed, and is never below the
+// base that a restart finds. The offset is in the file name, so an update is atomic and needs no
+// free space.
 
 import type { Disk } from "../../disk/disk.ts";
 
 const NAME = /^base\.(\d+)$/;
 
-/** The base recorded in a log's directory; `null`: none is. */
+/** The base offset recorded in a log's directory; `null` if there is none. */
 export function recordedBase(disk: Disk, directory: string): number | null {
   const name = disk.list(directory)?.find((each) => NAME.test(each));
   return name === undefined ? null : Number(NAME.exec(name)![1]);

@@ -70,7 +70,8 @@ export async function readPromises(
     const held = `the log ends at ${tail}, offset ${commit} was committed`;
     throw new StorageError("corruption", `${label}: records are missing: ${held}`);
   }
-  // The ballot is written first, so an older one means that the newer generation has no leader.
+  // The `ballot` file is written before `replica`, so if its generation is older, the newer
+  // generation has no known leader.
   if (ballot.generation >= replica.generation) return { ...ballot, commit };
   return { ...ballot, generation: replica.generation, leader: null, commit };
 }
@@ -93,9 +94,9 @@ export interface PromisedLog {
 
 /** The generation history, ballot and commit offset of an open log. */
 export class Generations {
-  /** Oldest first. */
+  /** The generation history, oldest first. */
   #history: readonly Epoch[];
-  /** Changes of the history that are queued or running. */
+  /** Number of history changes that are queued or running. */
   #historyWrites = 0;
   /** Whether the history file lists a generation that failed to start. */
   #isStale = false;
@@ -140,7 +141,7 @@ export class Generations {
     return generations;
   }
 
-  /** The generation that began last, with or without a record. */
+  /** The most recently started generation, even if it has no record yet. */
   get latest(): Epoch | undefined {
     return this.#history.at(-1);
   }
@@ -172,7 +173,7 @@ export class Generations {
     return this.#promises.generation;
   }
 
-  /** Node id of the accepted leader of that generation; `null` if there is none yet. */
+  /** Node id of the leader of the highest accepted generation; `null` if there is none yet. */
   get leader(): string | null {
     return this.#promises.leader;
   }
@@ -250,7 +251,8 @@ export class Generations {
    */
   async label(from: number, epochs: readonly Epoch[]): Promise<void> {
     this.state.check();
-    // A follower calls this for every batch, which must not wait while the commit offset is saved.
+    // Fast path: a follower calls this for every batch and must not queue behind a write of the
+    // commit offset.
     const newest = this.#history.at(-1);
     const isKnown = newest !== undefined && newest.start < from &&
       epochs.every(({ generation }) => generation <= newest.generation);
@@ -269,7 +271,10 @@ export class Generations {
     this.#isStale = true;
   }
 
-  /** Persists `forget`, so that new records are not attributed to a dropped generation. */
+  /**
+   * Persists the history after `forget`, so that new records are not attributed to a dropped
+   * generation.
+   */
   async settle(): Promise<void> {
     await this.#changeHistory(() => this.#saveHistory(this.#history));
   }

@@ -10,7 +10,7 @@ import { isControl, Landmarks } from "./landmarks.ts";
 import { observeLog } from "../log_read.ts";
 import type { LogState } from "../log_state.ts";
 
-/** Name of the file. */
+/** Name of the file that holds the offsets of the newest trim and commit records. */
 export const LANDMARKS_FILE = "landmarks";
 const MAX_STEP_RECORDS = 64;
 
@@ -21,7 +21,7 @@ export async function openLandmarks(state: LogState, firstMark: number | null): 
   state.landmarks.controlRun = { from: await findEventsEnd(state), to: state.tail };
 }
 
-/** Reads backwards from the tail, in growing steps, to the offset after the last event. */
+/** Finds the offset after the last event by reading backwards from the tail in growing steps. */
 async function findEventsEnd(state: LogState): Promise<number> {
   const oldest = versionFor(RecordKind.generationStart);
   let end = state.tail;
@@ -34,7 +34,7 @@ async function findEventsEnd(state: LogState): Promise<number> {
     try {
       await observeLog(state, { observe }, from, end);
     } catch (error) {
-      // Damage in a sealed segment fails its readers, not the opening of the log.
+      // Damage in a sealed segment must fail reads of it, but not prevent opening the log.
       if (error instanceof CorruptionError) return end;
       throw error;
     }

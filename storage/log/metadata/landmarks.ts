@@ -12,7 +12,7 @@ export interface Trim extends TrimBody {
   readonly offset: number;
 }
 
-/** Whether a record takes an offset but holds no event. */
+/** Whether a record of this kind occupies an offset but holds no event. */
 export function isControl(kind: RecordKind | undefined): boolean {
   return kind === RecordKind.trim || kind === RecordKind.generationStart;
 }
@@ -23,9 +23,12 @@ export class Landmarks {
   trim: Trim | null = null;
   /** Offset of the newest commit; -1 if the log has none. */
   commit = -1;
-  /** The previous trim: a follower may learn of its commit in a batch that holds a newer one. */
+  /**
+   * The previous trim. A follower may learn that it is committed from a batch that holds a newer
+   * trim.
+   */
   #earlier: Trim | null = null;
-  /** The newest run of control records, from its first offset to after its last. */
+  /** Offsets [from, to) of the newest run of consecutive trim and generation-start records. */
   controlRun: { from: number; to: number } = { from: 0, to: 0 };
 
   /** Observes the record at `offset`. Call in offset order. */

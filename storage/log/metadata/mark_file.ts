@@ -1,6 +1,6 @@
 // A log's `durable.mark` file: how much of its newest segment is known to be fsynced
-// (spec/storage.md §5.1). It is written after a flush and may lag but never lead, so a failed write
-// is harmless unless the mark has to move backwards.
+// (spec/storage.md §5.1). It is written after a flush and may lag behind the log but never be ahead
+// of it, so a failed write is harmless unless the mark has to move backwards.
 
 import type { Disk, DiskFile } from "../../disk/disk.ts";
 import { readWhole } from "../../disk/whole_file.ts";
@@ -13,16 +13,16 @@ import type { DurableMark } from "../../format/durable_mark.ts";
 import { StorageError } from "../../storage_error.ts";
 import { writeAll } from "../../disk/write_all.ts";
 
-/** Name of the file. */
+/** Name of the file that records how much of the log is fsynced. */
 export const MARK_FILE = "durable.mark";
 
-/** Reads the mark of a log directory; `null` when there is none that verifies. */
+/** Reads the durable mark of a log directory; `null` if it is missing or invalid. */
 export async function readMark(disk: Disk, directory: string): Promise<DurableMark | null> {
   const bytes = await readWhole(disk, `${directory}/${MARK_FILE}`);
   return bytes === null ? null : decodeDurableMark(bytes);
 }
 
-/** The open mark of a log. */
+/** A log's open `durable.mark` file. */
 export class MarkFile {
   readonly #file: DiskFile;
   readonly #buffer = new ArrayBuffer(DURABLE_MARK_BYTES);
@@ -35,7 +35,8 @@ export class MarkFile {
   }
 
   /**
-   * Opens or creates the file and durably writes `mark`, unless it already holds it (`isThere`).
+   * Opens or creates the file and durably writes `mark`. `isThere`: the file already holds `mark`,
+   * so nothing is written.
    */
   static async open(
     disk: Disk,
@@ -52,7 +53,7 @@ export class MarkFile {
     return opened;
   }
 
-  /** Moves the mark forward, after a flush; a failure only makes it lag. */
+  /** Advances the mark after a flush. A failed write is ignored: the mark then only lags. */
   advance(mark: DurableMark): void {
     try {
       this.#write(mark);
@@ -74,7 +75,7 @@ export class MarkFile {
     await this.#file.sync();
   }
 
-  /** Makes the mark durable, unless it was not moved, and closes the file. */
+  /** Fsyncs the mark if it has changed, and closes the file. */
   async close(): Promise<void> {
     try {
       if (!this.#isSynced) await this.#file.sync();

@@ -13,7 +13,7 @@ import { readDerived, removeDerived, saveDerived } from "./derived_file.ts";
 import { observeLog } from "../log_read.ts";
 import type { LogState } from "../log_state.ts";
 
-/** Name of the file. */
+/** Name of the file that holds the idempotent-producer state. */
 export const PRODUCERS_FILE = "producers";
 
 /**

@@ -22,7 +22,7 @@ export class SnapshotFile {
     this.#path = `${state.directory}/${SNAPSHOT_FILE}`;
   }
 
-  /** Changes when a truncation or reset starts, and when it ends. */
+  /** A counter that changes at the start and at the end of each truncation or reset. */
   get cuts(): number {
     return this.#state.cuts;
   }
@@ -47,8 +47,9 @@ export class SnapshotFile {
   }
 
   /**
-   * Replaces the snapshot with what `encode` makes for the records below `next`, which are durable.
-   * Does nothing if the log was ever cut after `cuts` was read, or if `encode` returns `null`.
+   * Replaces the snapshot with the result of `encode` for the records below `next`, which must be
+   * durable. Does nothing if the log was truncated or reset after `cuts` was read, or if `encode`
+   * returns `null`.
    * @throws {StorageError}
    */
   async save(

@@ -6,7 +6,10 @@ import { StorageError } from "../../storage_error.ts";
 import { readPromises } from "./generations.ts";
 import type { LogState } from "../log_state.ts";
 
-/** Notes corruption as the log's read failure. Files that are removed meanwhile are skipped. */
+/**
+ * Verifies the metadata and records any corruption in `state.readFailure`. Files that are removed
+ * meanwhile are skipped.
+ */
 export async function verifyMetadata(state: LogState): Promise<void> {
   const { environment: { disk }, directory, label } = state;
   try {
