@@ -1,7 +1,7 @@
-// Evidence that a replicated log has lost data although it opens without error: a missing
-// directory, a truncated or missing segment, a data directory restored from a backup
-// (spec/storage.md §5.8). All of it is empty files, which earlier releases ignore. Rule: a finding
-// is durable before opening the log erases the evidence for it.
+// Detects that a replicated log has lost data although it opens without error: a missing directory,
+// a truncated or missing segment, or a data directory restored from a backup (spec/storage.md
+// §5.8). All state is stored as empty marker files, which earlier releases ignore. A finding is
+// made durable before opening the log erases the evidence for it.
 
 import type { Disk } from "./disk/disk.ts";
 import { baseMarkerPath, recordedBase } from "./log/metadata/base_marker.ts";
@@ -10,14 +10,17 @@ import { readMark } from "./log/metadata/mark_file.ts";
 import { segmentFileName, segmentIds } from "./recovery/directory_view.ts";
 import { StorageError } from "./storage_error.ts";
 
-/** Below the root: one entry for each replicated log, and the directory's own identity. */
+/**
+ * Subdirectory of the root with a marker file for each replicated log, and one that records the
+ * directory's identity.
+ */
 const INVENTORY = "replicas";
 const IDENTITY = "identity.";
-/** Below the root: created by an operator who has restored the data directory. */
+/** Marker file in the root, created by an operator who has restored the data directory. */
 const RESTORED = "restored";
-/** Below the root: logs that were replaced, kept for an operator. */
+/** Subdirectory of the root that holds replaced logs, for an operator to inspect. */
 const SET_ASIDE = "set-aside";
-/** In a log's directory: the log may lack records that it acknowledged. */
+/** Marker file in a log's directory: the log may lack records that it acknowledged. */
 const UNVERIFIED = "unverified";
 
 /** The replicated logs of one root, named by directory. Every method may throw `StorageError`. */
@@ -27,14 +30,14 @@ export class ReplicaInventory {
   readonly #path: string;
   #creating: Promise<void> | null = null;
 
-  /** Touches no file yet. */
+  /** Does not access the disk. */
   constructor(disk: Disk, root: string) {
     this.#disk = disk;
     this.#root = root;
     this.#path = `${root}/${INVENTORY}`;
   }
 
-  /** Logs that were set aside and that no operator has removed yet. */
+  /** Number of logs in `set-aside/` that an operator has not removed yet. */
   get setAsideLogs(): number {
     return this.#disk.list(`${this.#root}/${SET_ASIDE}`)?.length ?? 0;
   }
@@ -61,7 +64,10 @@ export class ReplicaInventory {
     return this.#exists(this.#entryOf(directory));
   }
 
-  /** Why a log that is about to be opened may lack its newest records; `null`: no sign of that. */
+  /**
+   * The reason why a log that is about to be opened may lack its newest records; `null` if there is
+   * no sign of loss.
+   */
   async findLostTail(directory: string): Promise<string | null> {
     const names = this.#disk.list(directory) ?? [];
     if (names.includes(UNVERIFIED)) return "it was restored or found incomplete earlier";
@@ -97,7 +103,10 @@ export class ReplicaInventory {
     await this.#remove(this.#entryOf(directory));
   }
 
-  /** Forgets recorded bases, after a release that does not maintain them has used the root. */
+  /**
+   * Removes the recorded base offsets. Call it after an older release, which does not maintain
+   * them, has used the root.
+   */
   async forgetBases(directories: Iterable<string>): Promise<void> {
     if (this.#disk.list(this.#path) === null) return;
     for (const directory of directories) {
@@ -117,7 +126,7 @@ export class ReplicaInventory {
     await this.#remove(`${directory}/${UNVERIFIED}`);
   }
 
-  /** Moves a closed log out of the way; resolves to where it is now. */
+  /** Moves a closed log to `set-aside/` and resolves to its new directory. */
   async setAside(directory: string): Promise<string> {
     const parent = `${this.#root}/${SET_ASIDE}`;
     await this.#disk.makeDirectory(parent);

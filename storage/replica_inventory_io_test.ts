@@ -59,7 +59,7 @@ Deno.test("inventory: a deliberately removed log is not reported missing", async
   assertEquals(await store.replicas.findLostTail(directory), null);
 });
 
-Deno.test("inventory: a copied or marked data directory is unverified, once", async () => {
+Deno.test("inventory: a copied or restored data directory is marked unverified once", async () => {
   using folder = temporary();
   const [original, copy] = [`${folder.path}/original`, `${folder.path}/copy`];
   await (await replicated(new RealDisk(), original)).store.close();

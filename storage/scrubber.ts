@@ -10,7 +10,7 @@ const PAGE_BYTES = 256 * 1024;
 /** Minimum charge per read, so that many tiny logs are throttled too. */
 const MIN_READ_BYTES = 16 * 1024;
 
-/** How much a scrub reads. */
+/** Limits on the rate of background verification. */
 export interface ScrubLimits {
   /** Bytes to read per step. */
   readonly budgetBytes: number;
@@ -57,7 +57,7 @@ export class Scrubber {
   }
 }
 
-/** Advances `pass`; resolves to the bytes read. */
+/** Verifies the next page of `log` and advances `pass`. Resolves to the bytes read. */
 async function verifyPage(log: SegmentLog, pass: Pass, maxBytes: number): Promise<number> {
   const from = Math.max(pass.next, log.base);
   try {

@@ -34,7 +34,7 @@ Deno.test("scrub: each step keeps to its byte budget; damage is reported once", 
 });
 
 for (const [suffix, position] of [[".log", 100], [".log", 0], ["ballot", 9]] as const) {
-  Deno.test(`scrub: the next pass finds byte ${position} of ${suffix} changed`, async () => {
+  Deno.test(`scrub: the next pass detects a change to byte ${position} of ${suffix}`, async () => {
     const { corrupt, damagedAfter } = await tenRecords();
     assertEquals(await damagedAfter(10, 0), 0);
     corrupt(suffix, position);

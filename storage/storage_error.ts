@@ -19,7 +19,7 @@ export type StorageCode =
   | "offset_mismatch"
   | "locked";
 
-/** Why bytes on disk do not verify (spec/storage.md §3.1, §3.2). */
+/** Kinds of format error in a segment file (spec/storage.md §3.1, §3.2). */
 export type FormatKind =
   | "Truncated"
   | "SegmentMagic"
@@ -71,7 +71,9 @@ export class TrimmedError extends StorageError {
   }
 }
 
-/** A conditional append found another tail; nothing was written. */
+/**
+ * A conditional append found that the log's tail is not the expected offset; nothing was written.
+ */
 export class OffsetMismatchError extends StorageError {
   override readonly name = "OffsetMismatchError";
 

@@ -35,14 +35,14 @@ const KINDS: readonly LogKind[] = ["streams", "caches", "counters", "groups", "d
 /** Options for `LogStore.open`. */
 export interface StoreOptions {
   readonly disk: Disk;
-  /** Absolute path; made if it is missing. */
+  /** Absolute path of the storage root, which is created if missing. */
   readonly root: string;
   readonly settings?: Partial<LogSettings>;
   /** Per-kind overrides of the fsync mode in `settings`. */
   readonly fsyncOf?: Partial<Record<LogKind, FsyncMode>>;
-  /** Free space that new data may not use; absent: none. */
+  /** Free disk space that new data may not use. If absent, there is no reserve. */
   readonly reserve?: ReserveSettings;
-  /** Shards whose logs may use the reserve, as those of groups do. */
+  /** Selects the shards whose logs may use the disk reserve, as consumer group logs always may. */
   readonly mayUseReserve?: (key: ShardKey) => boolean;
   /** Wall clock, microseconds since 1970. */
   readonly nowMicros: () => number;
@@ -55,7 +55,7 @@ export interface StoreOptions {
   readonly warn?: (what: string) => void;
 }
 
-/** A log that would not open. */
+/** A log that would fail to open, and the error. */
 export interface UnopenedLog {
   readonly directory: string;
   readonly error: StorageError;
@@ -68,7 +68,10 @@ interface Slot {
   retention: RetentionPolicy;
 }
 
-/** Suffix of the lock file's text. Older releases, which ignore recorded bases, omit it. */
+/**
+ * Suffix of the lock file's text, which shows that this release maintains the `base.OFFSET` files.
+ * Older releases omit it.
+ */
 const OWNER_SUFFIX = "\nrecords bases\n";
 
 /** Maximum logs closed concurrently, since each may need to reopen its files. */
@@ -79,15 +82,15 @@ export class LogStore {
   /** Creates the guard that retention consults before it removes records of a log. */
   guardOf: ((key: ShardKey, log: SegmentLog, policy?: RetentionPolicy) => RetentionGuard) | null =
     null;
-  /** Gives a log's owner the chance to tighten its policy for one pass of retention. */
+  /** Lets a log's owner tighten the retention policy for one retention pass. */
   policyOf:
     | ((key: ShardKey, log: SegmentLog, policy: RetentionPolicy) => Promise<RetentionPolicy>)
     | null = null;
   /** Called after each pass of retention. */
   onRetained: (() => void) | null = null;
-  /** Evidence of lost data in replicated logs. */
+  /** Detects lost data in replicated logs. */
   readonly replicas: ReplicaInventory;
-  /** The free space of the volume; its owner calls `measure` regularly. */
+  /** Tracks the volume's free space. The store's owner must call `measure` regularly. */
   readonly reserve: DiskReserve;
   /** Counts of running and completed fsyncs, for detecting a hung disk. */
   readonly syncs: { readonly pending: number; readonly completed: number };
@@ -190,7 +193,7 @@ export class LogStore {
     return this.#environment.disk.list(this.directoryOf(kind, key)) !== null;
   }
 
-  /** Looks at every log below the root and names those that would not open; changes nothing. */
+  /** Checks every log below the root and returns those that would fail to open. Read-only. */
   async verify(): Promise<UnopenedLog[]> {
     const { disk, settings, plans } = this.#environment;
     const refusals: UnopenedLog[] = [];
@@ -209,7 +212,7 @@ export class LogStore {
     return refusals;
   }
 
-  /** Verifies some more of the open logs; `nowMs` is monotonic. */
+  /** Runs one step of background verification of the open logs. `nowMs` is a monotonic time. */
   scrub(limits: ScrubLimits, nowMs: number): Promise<void> {
     return this.#scrubber.step(this.logs, limits, nowMs);
   }
@@ -282,7 +285,10 @@ export class LogStore {
     return this.#slots.get(this.directoryOf(kind, key))?.retention ?? null;
   }
 
-  /** Changes an open log's policy: the segment size at once, removals at the next pass. */
+  /**
+   * Changes an open log's retention policy. The segment size changes immediately; records are
+   * removed in the next retention pass.
+   */
   setRetention(kind: LogKind, key: ShardKey, retention: RetentionPolicy): void {
     const slot = this.#slots.get(this.directoryOf(kind, key));
     if (slot === undefined) return;

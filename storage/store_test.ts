@@ -5,7 +5,7 @@ import { SimulatedDisk } from "./disk/simulated_disk.ts";
 import { StorageError } from "./storage_error.ts";
 import { LogStore } from "./store.ts";
 
-Deno.test("writes that a full disk refuses are counted, for a new segment as well", async () => {
+Deno.test("writes rejected by a full disk are counted, also when creating a segment", async () => {
   const disk = new SimulatedDisk();
   const settings = { segmentBytes: 100 };
   const store = await LogStore.open({

@@ -1,5 +1,5 @@
 /**
- * Certificates for development and tests: an authority, and what it signs.
+ * Certificates for development and tests: creates a CA and issues certificates from it.
  * @module
  */
 export {

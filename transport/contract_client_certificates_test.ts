@@ -86,7 +86,7 @@ mutual("a key of another certificate is refused before dialling", async (transpo
 });
 
 eachEngine(
-  "an allow-list of cipher suites is enforced, or refused at the start",
+  "a cipher suite allow-list is enforced, or rejected if unsupported",
   async (engine) => {
     // Deno's client prefers AES-256.
     const options = { cipherSuites: ["TLS_CHACHA20_POLY1305_SHA256"] };

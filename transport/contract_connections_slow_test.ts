@@ -53,16 +53,16 @@ async function acceptAll(listener: Listener): Promise<Connection[]> {
   }
 }
 
-eachEngine("a connection is dialled from localHostname", async (transport) => {
+eachEngine("an outgoing connection binds to localHostname", async (transport) => {
   await withPair(transport, async ({ listener, server }) => {
     assertMatch(server.remoteAddress, /^127\.0\.1\.7:/);
-    // Reserved for documentation: no machine has it.
+    // This address is reserved for documentation, so no machine has it.
     const nowhere = connect(transport, listener.port, { localHostname: "192.0.2.1" });
     assertEquals((await failureOf(nowhere)).code, "bind_failed");
   }, { client: { localHostname: "127.0.1.7" } });
 });
 
-eachTransport("close carries its code and reason to the other side", async (transport) => {
+eachTransport("close delivers its code and reason to the peer", async (transport) => {
   for (const closer of ["client", "server"] as const) {
     await withPair(transport, async ({ client, server }) => {
       const [near, far] = closer === "client" ? [client, server] : [server, client];
@@ -274,7 +274,7 @@ eachEngine("both sides detect a silent peer as lost", async (transport) => {
   const far = await server.acceptBidirectional();
   assert(far !== null);
   await readExactly(far, 1);
-  await pause(1500); // idle, and kept alive
+  await pause(1500); // The idle connection must have been kept alive.
   await far.write(bytesOf("y"));
   assertEquals(textOf(await readExactly(stream, 1)), "y");
   const reading = failureOf(stream.read(new Uint8Array(8)));

@@ -90,7 +90,7 @@ eachTransport(
 );
 
 eachTransport(
-  "one half ends while the other stays open",
+  "one direction of a stream can end while the other stays open",
   (transport) =>
     withPair(transport, async ({ client, server }) => {
       const [near, far] = await opened(client, server);
@@ -103,12 +103,12 @@ eachTransport(
       await far.finish();
       assertEquals(textOf(await readAll(near)), "late 0 late 1 late 2 late 3 late 4 ");
       assertEquals((await failureOf(near.write(bytesOf("x")))).code, "stream_closed");
-      await near.finish(); // again: nothing happens
+      await near.finish(); // A second `finish` is a no-op.
     }),
 );
 
 eachTransport(
-  "a stream that is opened and ended without a byte arrives as an end",
+  "a stream that is opened and finished without data reads as end-of-stream",
   (transport) =>
     withPair(transport, async ({ client, server }) => {
       const near = await client.openBidirectional();
@@ -161,7 +161,7 @@ eachTransport(
 );
 
 eachTransport(
-  "reset ends the stream: as a reset where the engine can, else as an end",
+  "a reset reaches the peer as a reset, or as end-of-stream if unsupported",
   (transport) =>
     withPair(transport, async ({ client, server }) => {
       const [near, far] = await opened(client, server);
@@ -182,7 +182,7 @@ eachTransport(
 );
 
 eachTransport(
-  "a thousand streams one after the other leak no credit",
+  "a thousand sequential streams leak no stream credit",
   (transport) =>
     withPair(transport, async ({ client, server }) => {
       const serving = echo(server);
@@ -198,7 +198,7 @@ eachTransport(
 );
 
 eachTransport(
-  "cancelled and reset streams give their credit back",
+  "cancelled and reset streams release their stream credit",
   (transport) =>
     withPair(transport, async ({ client, server }) => {
       for (let round = 0; round < 40; round++) {
@@ -218,7 +218,7 @@ eachTransport(
 );
 
 eachTransport(
-  "one more stream than the peer allows waits for one to end",
+  "opening a stream beyond the peer's limit waits until another one ends",
   (transport) =>
     withPair(transport, async ({ client, server }) => {
       const held: [ByteStream, ByteStream][] = [];
@@ -256,7 +256,7 @@ eachTransport(
       });
       await pause(200);
       assert(!late, "a third one-way stream must wait");
-      await server.openBidirectional(); // the other kind is unaffected
+      await server.openBidirectional(); // The limit does not affect bidirectional streams.
       const first = await client.acceptUnidirectional();
       assert(first !== null);
       assertEquals(textOf(await readExactly(first, 1)), "0");
@@ -284,7 +284,7 @@ eachTransport(
 );
 
 eachTransport(
-  "many streams at once do not mix",
+  "data of many concurrent streams is never mixed up",
   (transport) =>
     withPair(transport, async ({ client, server }) => {
       const serving = (async () => {
@@ -310,7 +310,7 @@ eachTransport(
 );
 
 eachTransport(
-  "a reader that pauses stops its writer, and loses nothing",
+  "a paused reader applies backpressure to its writer and loses no data",
   (transport) =>
     withPair(transport, async ({ client, server }) => {
       const chunk = pattern(65_536, 7);

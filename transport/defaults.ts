@@ -20,7 +20,7 @@ export function timerMs(ms: number): number {
   return Math.min(ms, LONGEST_TIMER_MS);
 }
 
-/** `CommonOptions` with defaults applied; each engine handles the windows itself. */
+/** `CommonOptions` with defaults applied. Each engine handles flow-control windows itself. */
 export interface ConnectionSettings {
   readonly alpn: readonly string[];
   readonly keepAliveMs: number;
@@ -29,7 +29,10 @@ export interface ConnectionSettings {
   readonly maxUnidirectionalStreams: number;
 }
 
-/** Fills in defaults. A keep-alive of 0, or of half the idle timeout or more, becomes a third. */
+/**
+ * Fills in defaults. A keep-alive interval that is 0, or at least half the idle timeout, is
+ * replaced by a third of the idle timeout.
+ */
 export function connectionSettings(options: CommonOptions): ConnectionSettings {
   const idleTimeoutMs = options.idleTimeoutMs ?? DEFAULT_IDLE_TIMEOUT_MS;
   const asked = options.keepAliveMs ?? DEFAULT_KEEP_ALIVE_MS;

@@ -45,7 +45,7 @@ async function resolve(hostname: string): Promise<string[]> {
   return [...new Set(addresses)];
 }
 
-/** Tries `addresses` in order, each after the one before failed or took `STAGGER_MS`. */
+/** Tries `addresses` in order, starting each when the previous one fails or after `STAGGER_MS`. */
 export function firstOf(
   addresses: readonly string[],
   dial: (address: string, signal: AbortSignal) => Promise<Connection>,

@@ -23,7 +23,7 @@ function silent(signal: AbortSignal, givenUp: () => void): Promise<Connection> {
   });
 }
 
-Deno.test("an address that fails at once is followed by the next", async () => {
+Deno.test("when an address fails immediately, the next one is tried", async () => {
   const connection = await firstOf(
     ["a", "b"],
     (address) => address === "a" ? failing("timeout") : Promise.resolve(made(address, [])),
@@ -31,7 +31,7 @@ Deno.test("an address that fails at once is followed by the next", async () => {
   assertEquals(connection.remoteAddress, "b");
 });
 
-Deno.test("a silent address is overtaken by the next one and cancelled", async () => {
+Deno.test("an unresponsive address is cancelled when the next one connects first", async () => {
   const givenUp: string[] = [];
   const connection = await firstOf(
     ["a", "b"],
@@ -44,7 +44,7 @@ Deno.test("a silent address is overtaken by the next one and cancelled", async (
   assertEquals(givenUp, ["a"]);
 });
 
-Deno.test("a connection that comes too late is closed", async () => {
+Deno.test("a connection that completes after another has won is closed", async () => {
   const closed: string[] = [];
   let late: (connection: Connection) => void = () => {};
   await firstOf(

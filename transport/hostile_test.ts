@@ -18,7 +18,7 @@ import {
 import { udpRelay } from "./test_support/udp_relay.ts";
 import type { Listener, Transport } from "./mod.ts";
 
-/** Sends datagrams to `port` and waits until they are out. */
+/** Sends datagrams to `port` and waits until all have been sent. */
 async function throwAt(port: number, datagrams: Iterable<Uint8Array>): Promise<void> {
   const socket = createSocket("udp4");
   socket.on("error", () => {});
@@ -89,7 +89,7 @@ eachQuicEngine(
     })();
     await throwAt(listener.port, flood);
     await pause(50);
-    listener.stopAccepting(); // must not wait for unanswered attempts
+    listener.stopAccepting(); // Stopping must not wait for unanswered connection attempts.
     await refusing;
     await listener.close();
     const next = await listen(transport);

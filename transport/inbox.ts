@@ -1,6 +1,6 @@
 // A queue between the network and code that awaits its next item.
 
-/** Items in arrival order. */
+/** An asynchronous FIFO queue. */
 export class Inbox<Item> {
   readonly #items: Item[] = [];
   readonly #takers: ((item: Item | null) => void)[] = [];

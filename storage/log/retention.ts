@@ -36,7 +36,9 @@ export function partBytes({ maxBytes }: RetentionPolicy, segmentBytes: number): 
   return Math.min(segmentBytes, Math.max(MIN_PART_BYTES, Math.ceil(maxBytes / PARTS)));
 }
 
-/** The bytes that size retention always leaves of a log, however large its segments are. */
+/**
+ * The minimum number of bytes that size-based retention leaves in a log, whatever its segment size.
+ */
 export function keptBytes(maxBytes: number): number {
   return Math.max(maxBytes - partBytes({ maxBytes }, Infinity), Math.floor(maxBytes / 2));
 }
@@ -80,7 +82,10 @@ export function countExpired(
   return count;
 }
 
-/** The lowest offset that is uncommitted or that a snapshot has yet to read. */
+/**
+ * Records below this offset may be removed: they are committed, and no open snapshot still needs
+ * them.
+ */
 export function removableBelow(state: LogState): number {
   return Math.min(state.generations.floor, ...Array.from(state.readers, (at) => at.position));
 }
@@ -92,7 +97,7 @@ export function condemn(state: LogState, count: number): number {
   return going;
 }
 
-/** How many sealed segments hold nothing but records below `offset`. */
+/** Number of sealed segments that hold only records below `offset`. */
 export function countBelow(state: LogState, offset: number): number {
   let count = 0;
   while (count < state.sealed.length && state.sealed[count]!.next <= offset) count++;
@@ -111,7 +116,7 @@ export async function removeCondemned(state: LogState): Promise<number> {
       await moveRecordedBase(state.environment.disk, state.directory, recorded);
     }
     await removeSegment(state, segment);
-    // A concurrent truncation may already have removed it.
+    // A concurrent truncation may already have removed the segment from this list.
     state.condemned = state.condemned.filter((other) => other !== segment);
     bytes += segment.bytes;
   }

@@ -51,7 +51,7 @@ export async function rollSegment(state: LogState, version: number): Promise<voi
   });
 }
 
-/** Makes the next segment of a log. */
+/** Creates the next segment of a log. */
 export async function newActive(
   state: LogState,
   version: number,
@@ -74,7 +74,7 @@ export async function newActive(
   }
 }
 
-/** Writes the index file of a sealed segment, if the disk allows. */
+/** Writes the index file of a sealed segment. A storage error is only counted. */
 export async function writeIndex(state: LogState, path: string, index: SparseIndex): Promise<void> {
   try {
     await writeFileSynced(state.environment.disk, path, index.encode());

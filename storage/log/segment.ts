@@ -9,22 +9,22 @@ import type { FoundSegment } from "../recovery/recovery_plan.ts";
 import { StorageError } from "../storage_error.ts";
 import { writeAll } from "../disk/write_all.ts";
 
-/** A segment; sealed ones do not change. */
+/** A segment of a log. Sealed segments are immutable. */
 export interface Segment {
   readonly id: number;
   readonly path: string;
   readonly indexPath: string;
   readonly version: number;
-  /** Offset of its first record. */
+  /** Offset of the segment's first record. */
   readonly base: number;
-  /** Offset after its last record. */
+  /** Offset after the segment's last record. */
   next: number;
   bytes: number;
-  /** Time of its newest record, microseconds; 0 when it has none. */
+  /** Timestamp of the segment's newest record, in microseconds; 0 if it is empty. */
   newestTimestampMicros: number;
 }
 
-/** The segment that records go into. */
+/** The segment to which new records are appended. */
 export interface ActiveSegment extends Segment {
   readonly file: DiskFile;
   readonly index: SparseIndex;

@@ -42,7 +42,7 @@ import { EXTENDED_VERSION } from "../format/record.ts";
 export interface StagedAppend {
   /** Offset of the first record. */
   readonly first: number;
-  /** Offset after the last one: what `commit` waits for. */
+  /** Offset after the last record; `commit` waits for this offset. */
   readonly next: number;
 }
 
@@ -54,7 +54,7 @@ const FULL_REPLICAS = {
 
 /** An open log; made by `SegmentLog.open`. */
 export class SegmentLog {
-  /** Whether a guard held the log above its size limit at the last retention pass. */
+  /** Whether a `RetentionGuard` kept the log above its size limit in the last retention pass. */
   isOverfull = false;
   /** The file in which a cache stores its index snapshot. */
   readonly snapshotFile: SnapshotFile;
@@ -117,7 +117,7 @@ export class SegmentLog {
     return this.#state.base;
   }
 
-  /** When the newest record was appended, microseconds since 1970; 0: it is not known. */
+  /** Append time of the newest record, in Unix microseconds; 0 if unknown. */
   get newestMicros(): number {
     return this.#state.active.newestTimestampMicros;
   }
@@ -127,7 +127,7 @@ export class SegmentLog {
     return this.#state.commits.durable;
   }
 
-  /** End of what may be read: the tail, or on a failed log what is known to be durable. */
+  /** End of the readable offsets: the tail, or the durable offset if the log has failed. */
   get readable(): number {
     return this.#state.readable;
   }
@@ -143,7 +143,7 @@ export class SegmentLog {
     return to === this.tail ? from : this.tail;
   }
 
-  /** The newest trim and commit that are written, durable or not. */
+  /** The newest trim and commit records, which may not be durable yet. */
   get landmarks(): Readonly<Pick<Landmarks, "trim" | "commit">> {
     return this.#state.landmarks;
   }
@@ -178,7 +178,10 @@ export class SegmentLog {
     return this.#state.failure;
   }
 
-  /** The first read that met corruption or an I/O error; other records may still be readable. */
+  /**
+   * The error of the first read that hit corruption or an I/O error. Other records may still be
+   * readable.
+   */
   get readFailure(): StorageError | null {
     return this.#state.readFailure;
   }
@@ -204,7 +207,7 @@ export class SegmentLog {
     this.#reserve?.check(bytes, isFollower);
   }
 
-  /** Whether `checkSpace` refuses everything, because the log's other replicas have no space. */
+  /** Whether `checkSpace` rejects all writes, because the disks of most replicas are full. */
   get areReplicasFull(): boolean {
     return this.#reserve === FULL_REPLICAS;
   }
@@ -227,9 +230,9 @@ export class SegmentLog {
 
   /**
    * Like `stage`, without an object per record: `body` holds `count` records, each a big-endian u32
-   * length and its payload, which are plain unless there are `columns`. If a promise is returned,
-   * `body` must not change until it resolves. Also fails with `invalid_range` unless `body` holds
-   * exactly `count` records.
+   * length and its payload, and `columns` gives their kinds, tags and extensions. If a promise is
+   * returned, `body` must not change until it resolves. Also fails with `invalid_range` unless
+   * `body` holds exactly `count` records.
    */
   stageBody(
     body: Uint8Array,
@@ -243,8 +246,8 @@ export class SegmentLog {
   }
 
   /**
-   * Stages records from a backup, which keep their offsets and times. Their bytes must not change
-   * until it resolves. Otherwise as `stage`.
+   * Like `stage`, for records from a backup, which retain their offsets and timestamps. Their bytes
+   * must not change until the call resolves.
    */
   stageStored(batch: StoredBatch): StagedAppend | Promise<StagedAppend> {
     return this.#operations.run(() => this.#stage(batch, batch.first));
@@ -256,8 +259,8 @@ export class SegmentLog {
   }
 
   /**
-   * Resolves once the records below `next` are as durable as the fsync mode requires. `isAlone`
-   * allows a fast fsync to run inline.
+   * Resolves once the records below `next` are as durable as the fsync mode requires. With
+   * `isAlone`, the fsync may block the main thread if the disk is fast.
    */
   commit({ next }: Pick<StagedAppend, "next">, isAlone = true): Promise<void> {
     const { environment, commits, failure } = this.#state;
@@ -284,12 +287,18 @@ export class SegmentLog {
     return this.durable;
   }
 
-  /** Reads from `start` on (spec/storage.md §9); generation starts and commits come as stored. */
+  /**
+   * Reads records from `start` on (spec/storage.md §9), including generation starts and commit
+   * records as they are stored.
+   */
   read(start: number, limits: ReadLimits = {}): Promise<LogPage> {
     return readLog(this.#state, start, limits);
   }
 
-  /** Reads at least one record from `start` on; `busy` or the log's failure if there is none. */
+  /**
+   * Reads at least one record from `start` on. If there is none, throws `busy` or the log's
+   * failure.
+   */
   readSome(start: number, limits: ReadLimits = {}): Promise<LogPage> {
     return readSome(this.#state, start, limits);
   }
@@ -307,7 +316,7 @@ export class SegmentLog {
     return readRun(this.#state, start, limits);
   }
 
-  /** Reads the segment headers and the ballot again; corruption shows as `readFailure`. */
+  /** Re-verifies the segment headers and the ballot. Corruption is reported in `readFailure`. */
   verifyMetadata(): Promise<void> {
     return verifyMetadata(this.#state);
   }
@@ -328,7 +337,7 @@ export class SegmentLog {
     });
   }
 
-  /** Removes sealed segments that hold nothing but records below `offset`. */
+  /** Removes the sealed segments that hold only records below `offset`. */
   async trimBefore(offset: number): Promise<void> {
     this.#state.check();
     await this.#remove(countBelow(this.#state, offset));
@@ -399,7 +408,8 @@ export class SegmentLog {
   }
 
   /**
-   * Removes every record. The next gets offset `base`, which must not be below the commit offset.
+   * Removes every record. The next record gets offset `base`, which must not be below the commit
+   * offset.
    */
   async reset(base: number): Promise<void> {
     await this.#operations.run(async () => {
@@ -476,7 +486,7 @@ export class SegmentLog {
     return this.#advance(batch, now, newest);
   }
 
-  /** A restore writes at the disk's full speed, which would block the event loop. */
+  /** Writes on another thread: a restore runs at full disk speed and would block the event loop. */
   async #writeStored(batch: StoredBatch): Promise<StagedAppend> {
     const state = this.#state;
     try {

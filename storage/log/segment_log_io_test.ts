@@ -162,14 +162,14 @@ Deno.test("rejected operations change nothing", async () => {
   });
 });
 
-Deno.test("settings out of range are refused by name", async () => {
+Deno.test("an out-of-range setting is rejected with an error that names it", async () => {
   await withFolder(async (directory) => {
     const open = () => SegmentLog.open(environment({ segmentBytes: 0 }), directory, "l");
     await assertRejects(open, StorageError, "segmentBytes");
   });
 });
 
-Deno.test("where segments are smaller than a record, each record has one", async () => {
+Deno.test("if segments are smaller than a record, each record gets its own segment", async () => {
   await withFolder(async (directory) => {
     const log = await SegmentLog.open(environment({ segmentBytes: 1 }), directory, "l");
     for (const text of ["a", "b", "c"]) await log.append([plain(text)]);
@@ -239,7 +239,7 @@ Deno.test("retention limits hold for any segment size, even on an idle log", asy
   }
 });
 
-Deno.test("lowering the size limit keeps the newest records, also for running reads", async () => {
+Deno.test("lowering the size limit retains the newest records, even during reads", async () => {
   await withFolder(async (directory) => {
     const shared = environment({});
     let log = await SegmentLog.open(shared, directory, "l");
@@ -369,7 +369,7 @@ Deno.test("reading a flipped byte in a sealed segment reports its location", asy
   });
 });
 
-Deno.test("nextChange resolves for callers that asked before the change", async () => {
+Deno.test("nextChange resolves for callers that began waiting before the change", async () => {
   await withFolder(async (directory) => {
     const log = await SegmentLog.open(environment(), directory, "l");
     const change = log.nextChange();

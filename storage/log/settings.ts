@@ -15,7 +15,7 @@ export type FsyncMode = "none" | "periodic" | "on_commit";
 
 /** Settings of a log. */
 export interface LogSettings {
-  /** `on_commit`: before an append is acknowledged. */
+  /** The fsync mode. `on_commit` fsyncs before an append is acknowledged. */
   readonly fsync: FsyncMode;
   /** A non-empty segment is rolled before it exceeds this size; 1 or more. */
   readonly segmentBytes: number;
@@ -39,7 +39,7 @@ export const DEFAULT_LOG_SETTINGS: LogSettings = {
   repairChecksumTail: false,
 };
 
-/** Refuses settings out of range with `invalid_config`. */
+/** Throws `invalid_config` if a setting is out of range. */
 export function checkLogSettings(settings: LogSettings): void {
   for (const name of ["segmentBytes", "indexSpacingBytes", "maxRecordsPerRead"] as const) {
     const value = settings[name];
@@ -57,7 +57,10 @@ export interface LogEnvironment {
   readonly encodeBuffer: EncodeBuffer;
   readonly openSegments: OpenSegments;
   readonly counters: StorageCounters;
-  /** Shared by the logs of one disk. If absent, fsyncs never run inline. */
+  /**
+   * Decides when an fsync may block the main thread; shared by the logs of one disk. If absent,
+   * fsyncs never run inline.
+   */
   readonly pace?: InlineSyncPolicy;
   /** Used by `checkSpace`. If absent, the log may use the reserved space. */
   readonly reserve?: DiskReserve;

@@ -19,19 +19,22 @@ import type { Segment } from "./segment.ts";
 
 const DRAFT_FILE = "segment.tmp";
 
-/** Removes the copy of a shortening that did not finish. */
+/** Removes the temporary segment copy left by an unfinished `shortenOldest`. */
 export function removeDraft(disk: Disk, directory: string): void {
   const path = `${directory}/${DRAFT_FILE}`;
   if (disk.fileSize(path) !== null) disk.unlink(path);
 }
 
-/** A sealed segment, and the record that is to become its first. */
+/** A plan to drop the start of a sealed segment, so that `first` becomes its first record. */
 export interface Shortening {
   readonly segment: Segment;
   readonly first: IndexEntry;
 }
 
-/** What brings a log within its size limit once its `removed` oldest segments are gone, if any. */
+/**
+ * Plans how to shorten the oldest remaining segment so that the log meets its size limit after its
+ * `removed` oldest segments are deleted; `null` if that is unnecessary or impossible.
+ */
 export async function planShortening(
   state: LogState,
   removed: number,
@@ -67,7 +70,7 @@ export async function shortenOldest(
     const index = await copy(state, segment, first, file).finally(() => file.close());
     return await operations.run(async () => {
       if (!isAllowed()) return 0;
-      // After a crash, an older mark could claim more bytes of the segment than the copy has.
+      // After a crash, a stale durable mark could claim more bytes than the shortened segment has.
       await state.mark.persist();
       if (isAllowed()) await moveRecordedBase(disk, directory, first.offset);
       if (!isAllowed()) return 0;

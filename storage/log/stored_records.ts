@@ -1,5 +1,5 @@
-// Records exactly as a segment stores them, which is how a backup carries them (spec/backup.md §2).
-// Rule: every record is verified when it is read, and again before it is appended.
+// Records in their on-disk encoding, which backups also use (spec/backup.md §2). Every record is
+// verified when it is read, and again before it is appended.
 
 import { crc32 } from "../format/crc32.ts";
 import {
@@ -29,7 +29,7 @@ export interface StoredPage {
   readonly fingerprint: number;
 }
 
-/** Collects the records of one read, without copying them. They must lie in one window. */
+/** Collects the records of one read without copying. They must lie in one `FileWindow`. */
 export class StoredCollector {
   #window: Uint8Array = new Uint8Array(0);
   #start = -1;

@@ -5,7 +5,7 @@
 import type { RememberedBatch } from "../format/producer_snapshot.ts";
 import { advance, isRecordSequence } from "./record_sequence.ts";
 
-/** Words of a batch: first offset (2), length, whether there is a digest, digest (2). */
+/** 32-bit words per batch: first offset (2), length, has-digest flag, digest (2). */
 const WORDS = 6;
 const TWO_TO_32 = 0x1_0000_0000;
 
@@ -23,7 +23,7 @@ export class BatchWindow {
     this.lastSequence = firstSequence - 1n;
   }
 
-  /** Batches held. */
+  /** Number of batches in the window. */
   get size(): number {
     return this.#size;
   }
@@ -34,7 +34,10 @@ export class BatchWindow {
     return isRecordSequence(last) ? advance(last, this.#length(this.#size - 1)) : last + 1n;
   }
 
-  /** Adds the batch after the newest. Set `lastSequence` afterwards if it counts records. */
+  /**
+   * Adds a batch as the newest. For a Kafka producer, whose sequences count records, the caller
+   * must set `lastSequence` afterwards.
+   */
   push(first: number, length: number, digest: bigint | null): void {
     if (this.#size === this.limit) {
       this.#oldest = (this.#oldest + 1) % this.#capacity;
@@ -53,7 +56,7 @@ export class BatchWindow {
     words[at + 5] = digest === null ? 0 : Number(digest & 0xFFFF_FFFFn);
   }
 
-  /** The batch with `sequence`; `null` when it is not held. */
+  /** The batch with `sequence`; `null` if it is not in the window. */
   find(sequence: bigint): RememberedBatch | null {
     if (isRecordSequence(this.lastSequence)) return this.#findByRecords(sequence);
     const age = this.lastSequence - sequence;

@@ -1,4 +1,4 @@
-// The window of one producer against a plain list.
+// Property test of a producer's `BatchWindow` against a plain list.
 
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";

@@ -12,9 +12,9 @@ import { epochOf, isRecordSequence, startsEpoch } from "./record_sequence.ts";
 
 /** A batch as its producer sends it. */
 export interface OfferedBatch {
-  /** Unsigned 64-bit. */
+  /** The producer's id, an unsigned 64-bit integer. */
   readonly producerId: bigint;
-  /** Number of the batch, per producer and shard from 0; u64. */
+  /** The batch's sequence number, counted from 0 per producer and shard; u64. */
   readonly sequence: bigint;
   /** The records' payloads, 1 or more. Read only to compare with an earlier batch. */
   readonly payloads: readonly Uint8Array[];
@@ -49,14 +49,14 @@ export type Admission =
   /** Reject: the producer is not tracked, so it must restart at sequence 0 with a new id. */
   | { readonly kind: "unknown_producer" };
 
-/** The parts of a record that the table looks at. `LogRecord` and `NewRecord` have them. */
+/** The record fields that `ProducerTable` reads. `LogRecord` and `NewRecord` both have them. */
 export interface ObservedRecord {
   readonly kind?: RecordKind;
   readonly tag?: BatchTag | null;
   readonly payload: Uint8Array;
 }
 
-/** Bounds of a table. */
+/** Size limits of a `ProducerTable`. */
 export interface ProducerLimits {
   /** Maximum producers tracked; 1 or more. */
   readonly producers: number;
@@ -75,21 +75,24 @@ interface Opened {
   readonly tag: BatchTag;
   readonly first: number;
   held: number;
-  /** `null` for a Kafka producer, or if restored from a snapshot without digests. */
+  /**
+   * Digest of the payloads so far; `null` for a Kafka producer, or if restored from a snapshot
+   * without digests.
+   */
   readonly digest: BatchDigest | null;
 }
 
 /**
- * The idempotent producers of one shard. Feed it every record that carries a producer mark, in
- * offset order, when it is appended and when it is recovered; other records may be left out.
+ * The idempotent producers of one shard. Call `observe` for every record of a producer batch, in
+ * offset order, both on append and on recovery; other records may be left out.
  */
 export class ProducerTable {
-  /** Least recently active first. */
+  /** Each producer's recent batches, least recently active producer first. */
   readonly #producers = new Map<bigint, BatchWindow>();
   #opened: Opened | null = null;
   /** All records below this offset have been observed. */
   #seenBelow = 0;
-  /** Whether the log has lost its oldest records, and with them perhaps a producer. */
+  /** Whether the log's oldest records were removed, so that a producer may have been forgotten. */
   #isTruncated = false;
 
   constructor(private readonly limits: ProducerLimits = PRODUCER_LIMITS) {}
@@ -158,8 +161,8 @@ export class ProducerTable {
 
   /**
    * Like `admit`, for a Kafka producer, whose `sequence` is from `packSequence`. Such a producer
-   * cannot always start again at 0, so with `mayResume` an unknown one continues at any sequence if
-   * the table may have forgotten it. An older epoch is `sequence_expired`.
+   * cannot always restart at 0, so with `mayResume` an unknown producer may continue at any
+   * sequence if the table may have forgotten it. An older epoch is `sequence_expired`.
    */
   admitRecords(
     { producerId, sequence, length }: BatchTag,
@@ -221,8 +224,9 @@ export class ProducerTable {
   }
 
   /**
-   * A table with the state of a snapshot that fits the log (`snapshotFits`). Feed it the records
-   * from `snapshot.asOf` on, then `forgetBelow` the log's base: retention may have gone further.
+   * Builds a table from a snapshot that passes `snapshotFits`. Then `observe` the records from
+   * `snapshot.asOf` on, and call `forgetBelow` with the log's base, since retention may have
+   * removed records after the snapshot was taken.
    */
   static restore(
     snapshot: ProducerSnapshot,

@@ -1,5 +1,5 @@
-// Idempotent producers: the scenarios of spec/semantics.md §12, and that the state is a function of
-// the log alone, however it is reached.
+// Tests idempotent producers: the scenarios of spec/semantics.md §12, and that the state depends
+// only on the log's records, whether it was built live, replayed or restored.
 
 import { assertEquals, assertThrows } from "@std/assert";
 import fc from "fast-check";
@@ -93,13 +93,13 @@ Deno.test("ID2: a sequence gap is rejected with the expected sequence", () => {
   assertEquals(shard.tail, 1);
 });
 
-Deno.test("ID3: a new producer begins at 0", () => {
+Deno.test("ID3: a new producer must start at sequence 0", () => {
   const shard = new Shard();
   assertEquals(shard.publish(offer(1n, 3, "a")), { kind: "unknown_producer" });
   assertEquals(shard.tail, 0);
 });
 
-Deno.test("ID4: 64 batches are remembered", () => {
+Deno.test("ID4: the last 64 batches of each producer are tracked", () => {
   const shard = new Shard();
   for (let sequence = 0; sequence <= 70; sequence++) shard.publish(offer(1n, sequence, "a"));
   assertEquals(shard.publish(offer(1n, 0, "a")), { kind: "sequence_expired" });
@@ -222,7 +222,7 @@ const allKinds: Admission["kind"][] = [
 
 interface Publish {
   readonly producer: number;
-  /** Distance from the expected sequence. */
+  /** How far the batch's sequence is ahead of the expected one. */
   readonly ahead: number;
   readonly payloads: readonly Uint8Array[];
   /** Records after which the leader stops. */
@@ -261,7 +261,7 @@ function cuts(log: readonly NewRecord[]): number[] {
   return [...log.keys()].filter((at) => log[at]!.kind !== RecordKind.batchContinuation);
 }
 
-Deno.test("the state is a function of the retained records, however it was reached", () => {
+Deno.test("producer state depends only on the retained records, live or after recovery", () => {
   const seen = new Set<string>();
   fc.assert(
     fc.property(histories, (history) => {

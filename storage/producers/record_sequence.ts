@@ -8,13 +8,13 @@ const MARK = 1n << 63n;
 
 /** The position of a batch among the records of its producer. */
 export interface RecordSequence {
-  /** 0 to 32,767. */
+  /** The producer epoch, 0 to 32,767. */
   readonly epoch: number;
   /** Sequence of the batch's first record; below 2^31. */
   readonly first: number;
 }
 
-/** The `sequence` of the batch's tag. */
+/** Packs a Kafka epoch and record sequence into the `sequence` of a batch tag. */
 export function packSequence({ epoch, first }: RecordSequence): bigint {
   return MARK | BigInt(epoch * 2 ** 32 + first);
 }
@@ -34,7 +34,7 @@ export function startsEpoch(sequence: bigint): boolean {
   return (sequence & 0xFFFF_FFFFn) === 0n;
 }
 
-/** The packed sequence `records` later, or earlier if negative, in the same epoch. */
+/** Advances a packed sequence by `records` (backwards if negative) within the same epoch. */
 export function advance(sequence: bigint, records: number): bigint {
   const first = Number(sequence & 0xFFFF_FFFFn) + records + SEQUENCE_LIMIT;
   return packSequence({ epoch: epochOf(sequence), first: first % SEQUENCE_LIMIT });

@@ -1,4 +1,4 @@
-// Producers that number records, as Kafka's do.
+// Tests idempotent producers whose sequences count records instead of batches, as in Kafka.
 
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -30,7 +30,7 @@ class Shard {
   }
 }
 
-Deno.test("a retried batch gets its first offset, across a wrap and restarts", () => {
+Deno.test("a retry gets the original offset, even after sequence wraparound or restart", () => {
   const lengths = fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1, maxLength: 20 });
   fc.assert(fc.property(lengths, fc.nat(60), fc.nat(20), (lengths, beforeWrap, restartAt) => {
     const shard = new Shard();
@@ -69,7 +69,7 @@ Deno.test("an unknown producer resumes only if the log may have forgotten it", (
   assertEquals(shard.offer(0, 0, 5).kind, "sequence_gap");
 });
 
-Deno.test("a torn batch is resumed, and a batch of another length is no duplicate", () => {
+Deno.test("a partial batch is resumed; a retry of another length is not a duplicate", () => {
   const shard = new Shard();
   shard.offer(0, 0, 2);
   shard.offer(0, 2, 5, { held: 3 });

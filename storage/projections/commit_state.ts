@@ -14,20 +14,23 @@ import { StorageError, TrimmedError } from "../storage_error.ts";
 export interface StateValue {
   /** `null` if the key has no value. */
   readonly value: Uint8Array | null;
-  /** Offset of the commit that wrote it. */
+  /** Offset of the commit record that wrote the value; `null` if the key has no value. */
   readonly version: number | null;
-  /** Offset of the newest commit that the answer reflects; `null`: there is none. */
+  /** Offset of the newest commit record that this result reflects; `null` if there is none. */
   readonly asOf: number | null;
 }
 
-/** The commit state of one log. Records that were queried must never be truncated. */
+/**
+ * The keyed state derived from one log's commit records. Records that `get` has applied must never
+ * be truncated.
+ */
 export class CommitState {
   readonly #log: SegmentLog;
-  /** The commit that wrote each key, oldest first. */
+  /** Offset of the commit record that last wrote each key, oldest first. */
   readonly #versions = new Map<string, number>();
   /** The log's base when old keys were last dropped. */
   #base = 0;
-  /** Every record below has been applied. */
+  /** All records below this offset have been applied. */
   #next = 0;
   #asOf = -1;
   #reading: Promise<void> | null = null;

@@ -11,11 +11,11 @@ import type { Throttle } from "./throttle.ts";
 /** A log is compacted when it holds more than this many times its live bytes. */
 const WASTE_FACTOR = 4;
 
-/** Saves an index beside its log. */
+/** Saves snapshots of a projection's index next to its log. */
 export interface Snapshots {
   /** Whether a new snapshot is worth writing. */
   isDue(writes: OrderedWrites): boolean;
-  /** Writes one, and calls `step` with the bytes of each part. @throws {StorageError} */
+  /** Writes a snapshot, calling `step` with the size of each part. @throws {StorageError} */
   save(
     writes: OrderedWrites,
     logBytes: () => number,
@@ -25,15 +25,16 @@ export interface Snapshots {
 
 /** A projection whose log can be compacted. */
 export interface Compactable {
-  /** Absent or `null`: its index is always replayed. */
+  /** Saves index snapshots. If absent or `null`, the index is always rebuilt by replay. */
   readonly snapshots?: Snapshots | null;
   /**
-   * Re-appends the live records below `cut`. Calls `spend` after each step; it rejects on abort.
+   * Re-appends the live records below `cut`. After each step it calls `spend`, which throttles the
+   * work and rejects if compaction is stopped.
    */
   copyBelow(cut: number, spend: (bytes: number) => Promise<void>): Promise<void>;
-  /** Whether anything live still lies below `cut`. */
+  /** Whether any live record still lies below `cut`. */
   holdsBelow(cut: number): boolean;
-  /** Resolves when no read of a record replaced before this call is still in flight. */
+  /** Resolves once all reads that are in flight, which may be of replaced records, have ended. */
   readersGone(): Promise<unknown>;
 }
 
@@ -70,7 +71,9 @@ export class Compactor {
     this.#environment = environment;
   }
 
-  /** Starts a pass, or else a snapshot, if one is due and neither runs. */
+  /**
+   * Starts a compaction pass if one is due, or else an index snapshot, unless either is running.
+   */
   consider(target: Compactable, writes: OrderedWrites): void {
     if (this.#running !== null || this.#stop.signal.aborted) return;
     const { logBytes, liveBytes } = this;
@@ -88,7 +91,7 @@ export class Compactor {
     this.logBytes = Math.min(this.logBytes, this.#log.bytes);
   }
 
-  /** Resolves when no pass runs. */
+  /** Resolves when no compaction pass or snapshot is running. */
   async idle(): Promise<void> {
     while (this.#running !== null) await this.#running;
   }

@@ -14,7 +14,7 @@ import type { Compactable, CompactionEnvironment } from "./compactor.ts";
 import type { Write } from "./ordered_writes.ts";
 import { Projection } from "./projection.ts";
 
-/** A smaller log is not compacted (spec/storage.md §14.1). */
+/** A log smaller than this is not compacted (spec/storage.md §14.1). */
 const FLOOR_BYTES = 64 * 1024;
 const MIN_SUM = -(2n ** 63n);
 const MAX_SUM = 2n ** 63n - 1n;
@@ -23,9 +23,9 @@ const CHECKPOINTS_PER_STEP = 64;
 
 /** A counter's sum and expiry. */
 export interface CounterState {
-  /** The total of its adds. */
+  /** The counter's value: the total of its adds. */
   readonly sum: bigint;
-  /** Milliseconds since the Unix epoch; 0: never. */
+  /** Expiry time in Unix milliseconds; 0: never. */
   readonly expiresAtMs: number;
 }
 
@@ -37,7 +37,7 @@ class Counter implements CounterState {
     readonly expiresAtMs: number,
     /** Offset of the oldest record that the sum needs. */
     readonly since: number,
-    /** Payload size of that record. */
+    /** Payload size of the record at offset `since`. */
     readonly bytes: number,
   ) {}
 
@@ -52,7 +52,7 @@ interface Change {
   readonly state: CounterState | null;
 }
 
-/** Decides a write from the key's newest state; `null`: write nothing. */
+/** Computes the change to write from the key's newest state; `null`: write nothing. */
 type Decide = (state: CounterState | null) => Change | null;
 
 function live(state: CounterState | null, nowMs: number): CounterState | null {
@@ -172,7 +172,7 @@ export class CounterLog implements Compactable {
     }
   }
 
-  /** Resolves when no compaction runs. */
+  /** Resolves when no compaction is running. */
   compacted(): Promise<void> {
     return this.projection.compactor.idle();
   }
@@ -260,7 +260,10 @@ export class CounterLog implements Compactable {
   };
 }
 
-/** A key's state around a write. `after` is `null` if it was deleted or nothing was written. */
+/**
+ * A key's state before and after a write. `after` is `null` if the key was deleted or nothing was
+ * written.
+ */
 interface Written {
   readonly before: CounterState | null;
   readonly after: CounterState | null;
@@ -294,7 +297,7 @@ class CounterWrite implements Write {
     const { key, decide, committed, staged, resolve, reject } = this.#request;
     const previous = staged.get(key);
     const newest = previous ? previous.#change!.state : committed.get(key) ?? null;
-    // A copy: a committed sum changes in place.
+    // Copy the state, because a committed sum is updated in place.
     const before = this.#before = newest && { sum: newest.sum, expiresAtMs: newest.expiresAtMs };
     this.#change = decide(before);
     if (this.#change === null) {

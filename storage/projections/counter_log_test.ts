@@ -142,7 +142,7 @@ Deno.test("expired and deleted counters free memory and disk; others keep their 
   await counters.addAt("kept", 5n, 1000, 0);
   for (let at = 0; at < 300; at++) await counters.addAt(`k${at}`, 1n, at % 2 ? 10 : null, 0);
   for (let at = 0; at < 300; at += 2) await counters.delete(`k${at}`, 0);
-  // The sweep finds this counter expired, but must not delete its next window.
+  // The sweep finds this counter expired, but must not delete it, since an add has restarted it.
   const restarted = counters.addAt("k1", 2n, 1000, 10);
   counters.sweep(10, 1000);
   await restarted;

@@ -59,16 +59,16 @@ interface Waiter {
 
 /** Batches and orders the writes of one log, which must have no other writer. */
 export class OrderedWrites {
-  /** Every record below has been applied. */
+  /** All records below this offset have been applied. */
   applied: number;
-  /** Whether a write failed after it reached the log, so that it may be there and not applied. */
+  /** Whether a write failed after reaching the log, so that the log may hold unapplied records. */
   hasLostWrites = false;
 
   readonly #log: SegmentLog;
   readonly #onApplied: () => void;
   #committer: LogCommitter;
   #gathered: Write[] = [];
-  /** In the log and not applied, oldest first. */
+  /** Batches that are in the log but not yet applied, oldest first. */
   #batches: Batch[] = [];
   #waiters: Waiter[] = [];
   /** Another log operation in progress; writes queue until it ends. */
@@ -180,7 +180,7 @@ export class OrderedWrites {
     this.#settleWaiters(batch.first, storageError(error));
   }
 
-  /** Holds back staging until `work` resolves. It must not reject. */
+  /** Delays staging until `work` resolves. `work` must not reject. */
   #hold(work: Promise<void>): void {
     const busy: Promise<void> = Promise.all([this.#busy, work]).then(() => {
       if (this.#busy !== busy) return;

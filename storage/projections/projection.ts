@@ -40,14 +40,14 @@ export class Projection {
     return this.#log === log;
   }
 
-  /** Replays up to `until`, below which the log is never truncated. @throws {StorageError} */
+  /** Replays the records below `until`, which must never be truncated. @throws {StorageError} */
   catchUp(until: number): Promise<void> {
     return this.#replay.catchUp(until);
   }
 
   /**
-   * Reads any unread records and becomes the only writer. `committer` decides when writes are
-   * committed; by default the local log does. @throws {StorageError}
+   * Replays the remaining records and makes this projection the log's only writer. `committer`
+   * decides when writes are committed; by default the local log does. @throws {StorageError}
    */
   async begin(committer: LogCommitter = localCommitter(this.#log)): Promise<void> {
     if (!this.#isBegun) {

@@ -1,6 +1,6 @@
 // Replays a log into an index up to a given offset (spec/storage.md §13.1), so that a follower
 // keeps its index ready for failover. If the log's base passes the replay position, the index is
-// rebuilt from the new base, after which compaction has rewritten all live records.
+// rebuilt from the new base: compaction has rewritten all live records at or after it.
 
 import type { LogRecord } from "../format/record.ts";
 import type { SegmentLog } from "../log/segment_log.ts";
@@ -24,14 +24,14 @@ export class Replay {
   #isEmpty = true;
   #reading: Promise<void> = Promise.resolve();
 
-  /** `index` is empty. */
+  /** `index` must be empty. */
   constructor(log: SegmentLog, index: Replayed) {
     this.#log = log;
     this.#index = index;
     this.#next = log.base;
   }
 
-  /** Replays up to `until`, below which the log is never truncated. @throws {StorageError} */
+  /** Replays the records below `until`, which must never be truncated. @throws {StorageError} */
   catchUp(until: number): Promise<void> {
     const reading = this.#reading.then(() => this.#read(until));
     this.#reading = reading.catch(() => {});

@@ -6,7 +6,7 @@ export class Throttle {
   readonly #bytesPerSecond: number;
   readonly #nowMs: () => number;
   readonly #sleep: (ms: number, signal: AbortSignal) => Promise<void>;
-  /** The time at which the rate will have covered all bytes spent so far. */
+  /** The time until which the bytes charged so far use up the allowed rate. */
   #paidAtMs = 0;
 
   /** `bytesPerSecond`: 0 = unlimited. `sleep` must resolve early, without an error, on abort. */
@@ -25,7 +25,7 @@ export class Throttle {
     return this.#sleep(0, signal);
   }
 
-  /** Charges `bytes` and waits until the rate covers them. */
+  /** Charges `bytes` against the rate limit and waits until the limit allows them. */
   async spend(bytes: number, signal: AbortSignal): Promise<void> {
     if (this.#bytesPerSecond === 0) return;
     const now = this.#nowMs();

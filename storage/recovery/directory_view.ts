@@ -85,7 +85,7 @@ export class DirectoryView {
     this.#lengths.set(segment, length);
   }
 
-  /** Closes the files that were looked at. */
+  /** Closes the files that this view opened. */
   close(): void {
     for (const file of this.#files.values()) file.close();
     this.#files.clear();

@@ -16,7 +16,7 @@ export class FileWindow {
   end = 0;
 
   /**
-   * Reads `file` up to `length` bytes, at least `windowBytes` at a time where there are as many.
+   * Reads the first `length` bytes of `file`, at least `windowBytes` at a time except at the end.
    */
   constructor(
     readonly file: DiskFile,

@@ -74,11 +74,11 @@ export async function applyPlan(
     counters.recoveryTruncatedBytes += cut.discardedBytes;
   }
   if (plan.newest === null) {
-    // The log restarts empty; the old mark must not apply to its new first segment.
+    // The log restarts empty; the old durable mark must not apply to its new first segment.
     if (removeIfThere(disk, `${directory}/${MARK_FILE}`)) await disk.syncDirectory(directory);
     return;
   }
-  // The newest segment is scanned at every open: an index file of it could only be stale.
+  // The newest segment is scanned on every open, so its index file could only be stale.
   removeIfThere(disk, `${directory}/${indexFileName(plan.newest.id)}`);
 }
 

@@ -25,11 +25,11 @@ export interface FoundSegment {
   readonly id: number;
   readonly version: number;
   readonly base: number;
-  /** Offset after its last record. */
+  /** Offset after the segment's last record. */
   readonly next: number;
   readonly bytes: number;
   readonly newestTimestampMicros: number;
-  /** Built by a full scan; `null` if the index file is valid. */
+  /** The index built by a full scan; `null` if the index file is valid. */
   readonly index: SparseIndex | null;
   /** Offset of the first producer-batch, commit or trim record that the scan saw. */
   readonly firstMark: number | null;
@@ -41,7 +41,7 @@ export interface RecoveryPlan {
   readonly cuts: readonly PlannedCut[];
   /** Sealed segments whose index file must be rewritten. */
   readonly indexes: readonly FoundSegment[];
-  /** Oldest first. */
+  /** The sealed segments, oldest first. */
   readonly sealed: readonly FoundSegment[];
   /** The segment to append to; `null` if the log has no files. */
   readonly newest: FoundSegment | null;
@@ -50,7 +50,7 @@ export interface RecoveryPlan {
 /** A recovery plan; `isSettled` if opening the log needs no writes. */
 export type DirectoryPlan = RecoveryPlan & { readonly isSettled: boolean };
 
-/** Whether no repair is needed and the mark covers every byte of the newest segment. */
+/** Whether no repair is needed and the durable mark covers every byte of the newest segment. */
 export function isSettled(plan: RecoveryPlan, mark: DurableMark | null): boolean {
   const { removals, cuts, indexes, newest } = plan;
   return removals.length + cuts.length + indexes.length === 0 && newest !== null &&

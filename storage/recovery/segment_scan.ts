@@ -11,14 +11,17 @@ import { CorruptionError } from "../storage_error.ts";
 import type { FormatKind } from "../storage_error.ts";
 import { FileWindow } from "./file_window.ts";
 
-/** This also matches trims, whose kind includes the commit bit. */
+/**
+ * Kind bits of producer-batch and commit records. Also matches trim records, whose kind includes
+ * the commit bit.
+ */
 const MARKS = RecordKind.batchStart | RecordKind.batchContinuation | RecordKind.commit;
 
 /** Which invalid data may be treated as a torn write. */
 export interface TailRepair {
   /** An invalid last record may be truncated even if it could have been fsynced. */
   readonly checksumTail: boolean;
-  /** Bytes from here on were never reported synced; `null`: that is not known. */
+  /** Byte position from which data was never reported as fsynced; `null` if unknown. */
   readonly unsyncedFrom: number | null;
 }
 
@@ -47,7 +50,7 @@ export interface SegmentScan {
   readonly header: SegmentHeader;
   /** Offset after the last valid record. */
   readonly next: number;
-  /** Bytes that are valid. */
+  /** Length of the valid prefix of the file. */
   readonly validBytes: number;
   /** Time of the newest record; 0 when none was seen. */
   readonly newestTimestampMicros: number;
@@ -72,7 +75,7 @@ export function readSegmentHeader(
   return header;
 }
 
-/** Scans a segment; corruption is thrown. */
+/** Scans a segment. Throws `CorruptionError` for invalid data that is not a torn write. */
 export async function scanSegment(request: ScanRequest): Promise<SegmentScan> {
   const { file, length, label, segment, from } = request;
   const header = readSegmentHeader(file, length, label, segment);
@@ -111,7 +114,7 @@ export async function scanSegment(request: ScanRequest): Promise<SegmentScan> {
 /** Why a record is invalid. */
 export interface RecordFailure {
   readonly kind: FormatKind;
-  /** Size of the record by its verified header; 0 when the header does not verify. */
+  /** The record's size according to its header; 0 if the header checksum is invalid. */
   readonly claimed: number;
 }
 

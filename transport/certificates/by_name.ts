@@ -1,11 +1,11 @@
-// Certificate functions for the main entry point. Their dependencies are imported by a dynamic name
-// that no module graph follows, so programs that make no certificates do not fetch them. Needs
-// Deno.
+// Certificate functions for the main entry point. Their dependencies are imported through
+// variables, which static analysis does not follow, so programs that create no certificates do not
+// download them. Requires Deno.
 
 import { type CertificateMaker, certificateMaker } from "./maker.ts";
 import type { X509 } from "./x509.ts";
 
-/** Versions as in the repository's `deno.json`. */
+/** These versions must match the repository's `deno.json`. */
 const METADATA_SHIM: string = "npm:reflect-metadata@0.2.2";
 const LIBRARY: string = "npm:@peculiar/x509@2.2.0";
 

@@ -62,7 +62,10 @@ async function ensureAuthority(
   return authority;
 }
 
-/** Whether `pair` matches, is signed by `issuer`, is not expiring, and has exactly `names`. */
+/**
+ * Whether `pair`'s key matches its certificate, which is signed by `issuer`, is not about to
+ * expire, and lists exactly `names`.
+ */
 async function isGood(
   x509: X509,
   pair: KeyedCertificate,
@@ -80,7 +83,7 @@ async function isGood(
   return present.size === names.length && names.every((name) => present.has(name));
 }
 
-/** One spelling per name: DNS names in lower case, IPv6 literals compressed. */
+/** Normalizes a name: DNS names to lower case, IPv6 literals to their compressed form. */
 function canonicalName(name: string): string {
   if (!isIpLiteral(name)) return name.toLowerCase();
   return name.includes(":") ? new URL(`http://[${name}]`).hostname.slice(1, -1) : name;
@@ -91,7 +94,10 @@ async function readPair(certFile: string, keyFile: string): Promise<KeyedCertifi
   return cert === null || key === null ? null : { cert, key };
 }
 
-/** Key first: a certificate without its key would be found broken and issued again. */
+/**
+ * Writes the key before the certificate. A certificate without its key counts as broken and is
+ * reissued.
+ */
 async function writePair(certFile: string, keyFile: string, pair: KeyedCertificate): Promise<void> {
   await writeWhole(keyFile, pair.key, 0o600);
   await writeWhole(certFile, pair.cert, 0o644);

@@ -95,7 +95,7 @@ Deno.test("a certificate is reissued only when it is about to expire", () =>
     }
   }));
 
-Deno.test("broken or foreign certificate files are replaced", () =>
+Deno.test("broken certificate files, or those from another CA, are replaced", () =>
   withDirectory(async (directory) => {
     const made = await ensureDevelopmentCertificates(directory);
     const other = await createCertificateAuthority("Other");

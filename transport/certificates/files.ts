@@ -13,7 +13,7 @@ export async function readIfThere(path: string): Promise<string | null> {
   }
 }
 
-/** Puts `text` at `path` with `mode`, atomically and flushed to disk. */
+/** Atomically and durably writes `text` to `path` with permissions `mode`. */
 export async function writeWhole(path: string, text: string, mode: number): Promise<void> {
   const temporary = `${path}.${crypto.randomUUID()}.tmp`;
   const file = await Deno.open(temporary, { write: true, createNew: true, mode });

@@ -1,6 +1,6 @@
-// Makes X.509 certificates: a certificate authority, and leaves that it signs. ECDSA P-256, keys in
-// PKCS #8. Rule: a leaf always says CA:FALSE, because the published client's verifier refuses one
-// that does not (`spec/wire.md §1.1`).
+// Creates X.509 certificates: a CA, and leaf certificates signed by it. Keys are ECDSA P-256 in
+// PKCS #8. A leaf always has CA:FALSE, because the published client's verifier rejects one without
+// it (`spec/wire.md §1.1`).
 
 import { isIpLiteral } from "../address.ts";
 import { signerOf } from "./signer.ts";
@@ -16,7 +16,10 @@ export interface KeyedCertificate {
 
 /** Parameters of a leaf certificate. */
 export interface CertificateRequest {
-  /** DNS names and IP literals it is valid for; the first is the common name too. At least one. */
+  /**
+   * DNS names and IP literals for which the certificate is valid; at least one. The first is also
+   * the common name.
+   */
   readonly names: readonly string[];
   /** Start of validity; default one hour ago, to allow for clock skew. */
   readonly validFrom?: Date;
@@ -31,7 +34,7 @@ const AUTHORITY_DAYS = 3650;
 const KEY_ALGORITHM = { name: "ECDSA", namedCurve: "P-256" } as const;
 const SIGNING_ALGORITHM = { name: "ECDSA", hash: "SHA-256" } as const;
 
-/** Makes a self-signed certificate authority, valid for ten years, that signs leaves only. */
+/** Creates a self-signed CA that is valid for ten years and can sign only leaf certificates. */
 export async function createAuthority(x509: X509, commonName: string): Promise<KeyedCertificate> {
   const keys = await generateKeys();
   const now = Date.now();
@@ -57,7 +60,7 @@ export async function createAuthority(x509: X509, commonName: string): Promise<K
 /**
  * Makes a certificate signed by `authority`.
  * @throws {TypeError} `names` is empty
- * @throws {TransportError} `bad_certificate`: the authority cannot sign
+ * @throws {TransportError} `bad_certificate`: the CA cannot sign
  */
 export async function issue(
   x509: X509,
@@ -75,7 +78,8 @@ export async function issue(
   const certificate = await x509.X509CertificateGenerator.create({
     serialNumber: serialNumber(),
     subject: new x509.Name([{ CN: [commonName] }]).toJSON(),
-    // Not as text: verifiers compare the encoded names, including their string types.
+    // Pass the issuer's encoded name, not its text: verifiers compare the encoded names, including
+    // their string types.
     issuer: issuer.subjectName,
     notBefore: request.validFrom ?? new Date(now - CLOCK_LATE_MS),
     notAfter: new Date(Math.min(endMs, issuer.notAfter.getTime())),

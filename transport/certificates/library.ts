@@ -1,4 +1,5 @@
-// Certificate functions whose dependencies are part of the program's module graph.
+// Certificate functions that import their dependencies by literal name, so that bundlers include
+// them.
 
 import { type CertificateMaker, certificateMaker } from "./maker.ts";
 import type { X509 } from "./x509.ts";
@@ -13,7 +14,7 @@ const maker: CertificateMaker = certificateMaker(async () => {
   return library as X509;
 });
 
-/** Makes a self-signed certificate authority, valid for ten years, that signs leaves only. */
+/** Creates a self-signed CA that is valid for ten years and can sign only leaf certificates. */
 export const createCertificateAuthority: CertificateMaker["createCertificateAuthority"] =
   maker.createCertificateAuthority;
 /** Issues a certificate signed by a CA. @throws {TypeError} `names` is empty */

@@ -1,5 +1,5 @@
-// Certificate functions on a lazily loaded library. The caller supplies the loader, which decides
-// whether the dependencies are bundled or fetched on demand.
+// Builds the certificate functions on a lazily loaded X.509 library. The caller supplies the
+// loader, which decides whether the dependencies are bundled or fetched on demand.
 
 import { type DevelopmentCertificates, ensureCertificates } from "./development.ts";
 import { type CertificateRequest, createAuthority, issue, type KeyedCertificate } from "./issue.ts";

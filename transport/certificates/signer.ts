@@ -1,5 +1,5 @@
-// Loads a CA's signing key and algorithm. A CA whose certificates no client would accept is
-// rejected before anything is signed.
+// Loads a CA's signing key and algorithm. If no client would accept certificates from this CA, it
+// is rejected before anything is signed.
 
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import type { KeyObject } from "node:crypto";
@@ -18,7 +18,7 @@ const PRIVATE_KEY = /-----BEGIN ([A-Z ]*PRIVATE KEY)-----[^]*?-----END \1-----/;
 
 type Scheme = EcdsaParams & { readonly namedCurve?: string };
 
-/** By the name of a key's curve, or else its type. */
+/** Signature schemes, by the name of the key's curve or, if it has none, by key type. */
 const SCHEMES: Readonly<Record<string, Scheme>> = {
   prime256v1: { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" },
   secp384r1: { name: "ECDSA", namedCurve: "P-384", hash: "SHA-384" },

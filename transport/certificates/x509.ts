@@ -1,12 +1,12 @@
 // Types of the X.509 library. Types only, so that a program that makes no certificates does not
 // need the package.
 
-/** An extension that this package passes through. */
+/** An X.509 extension, which this package treats as opaque. */
 export interface Extension {
   readonly critical: boolean;
 }
 
-/** The extension that says which hosts a certificate is for. */
+/** The subject alternative name extension, which lists the hosts that a certificate is for. */
 export interface AlternativeNames extends Extension {
   readonly names: { readonly items: readonly { readonly value: string }[] };
 }

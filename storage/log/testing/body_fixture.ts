@@ -1,7 +1,7 @@
 // Builds and parses bodies (each record a big-endian u32 length and its payload) for tests. It is
 // independent of the log's implementation, so that it can check it.
 
-/** The body of `payloads`. */
+/** Encodes `payloads` as a body: each payload preceded by its u32 length. */
 export function bodyOf(payloads: readonly Uint8Array[]): Uint8Array {
   const size = payloads.reduce((sum, { length }) => sum + 4 + length, 0);
   const body = new Uint8Array(size);

@@ -1,7 +1,7 @@
-// The entries of a cache log by key, in a `KeyTable`. After startup most are still rows of a
-// snapshot; a row moves to the table on first access and then counts as used. A key is never both
-// in the table and in an unused row. Every lookup creates a new `CacheEntry`, so entries are
-// compared by offset.
+// The entries of a cache log by key, in a `KeyTable`. After startup most entries are still rows of
+// the index snapshot; a row is loaded into the table on first access and then marked as used. A key
+// is never both in the table and in an unused row. Every lookup creates a new `CacheEntry`, so
+// entries are compared by offset.
 
 import type { KeySnapshot, SnapshotRow, SnapshotRows } from "../../format/key_snapshot.ts";
 import { CacheEntry } from "./cache_entry.ts";
@@ -12,29 +12,32 @@ import type { ValueMemory } from "./value_memory.ts";
 /** The columns. `EXPIRY` is negated once `findExpired` has reported the entry. */
 const [OFFSET, VERSION, EXPIRY, BYTES] = [0, 1, 2, 3];
 const COLUMNS = 4;
-/** Rows that share a lower bound of their expiries. */
+/** Rows per block. Each block tracks a lower bound of its rows' expiry times. */
 const BLOCK_ROWS = 64;
-/** Once half of a snapshot is used, each lookup in it moves this many more rows, to free it. */
+/**
+ * Once half of a snapshot's rows are loaded, each further load moves this many extra rows to the
+ * table, so that the snapshot can be freed.
+ */
 const DRAIN_ROWS = 4;
 
 /** A map of entries that can start from a snapshot. */
 export class CacheEntries {
   readonly #values: ValueMemory;
   readonly #table: KeyTable;
-  /** By block of the table: no unreported entry in it expires before this. */
+  /** For each block of rows, a lower bound of the expiry times not yet reported. */
   readonly #blockExpiriesMs: number[] = [];
   /** The block at which `findExpired` resumes. */
   #nextBlock = 0;
-  /** `null` once every row is used. */
+  /** The index snapshot; `null` once all of its rows have been loaded into the table. */
   #snapshot: KeySnapshot | null = null;
   #isUsed = new Uint8Array(0);
   #unused = 0;
-  /** Every row of the snapshot below this is used. */
+  /** All snapshot rows below this one have been loaded into the table. */
   #firstUnused = 0;
-  /** No unused row expires before this. */
+  /** No row that remains in the snapshot expires before this time. */
   #nextExpiryMs = 0;
 
-  /** `values` holds the values of the entries. */
+  /** `values` is the shared memory budget for the entries' values. */
   constructor(values: ValueMemory) {
     this.#values = values;
     this.#table = new KeyTable(COLUMNS, values.held, (row) => this.#table.drop(row));
@@ -45,7 +48,7 @@ export class CacheEntries {
     return this.#table.size + this.#unused;
   }
 
-  /** Forgets everything, and starts from `snapshot` if there is one. */
+  /** Removes all entries, then starts from `snapshot` if one is given. */
   reset(snapshot: KeySnapshot | null = null): void {
     this.#table.clear();
     this.#blockExpiriesMs.length = 0;
@@ -115,7 +118,7 @@ export class CacheEntries {
     }
   }
 
-  /** Whether the record of an entry lies below `offset`. */
+  /** Whether any entry's record lies below `offset`. */
   holdsBelow(offset: number): boolean {
     this.loadRows(Infinity);
     for (let row = 0; row < this.#table.size; row++) {
@@ -124,7 +127,7 @@ export class CacheEntries {
     return false;
   }
 
-  /** Every entry as it is now, for a new snapshot. */
+  /** A point-in-time copy of all entries, for writing a new snapshot. */
   capture(): SnapshotRows {
     this.loadRows(Infinity);
     const rows = this.#table.copyRows();
@@ -163,7 +166,7 @@ export class CacheEntries {
     return found;
   }
 
-  /** The row of a key in the table, after moving it there from the snapshot; -1: it has none. */
+  /** The table row of a key, loading it from the snapshot if necessary; -1 if the key is absent. */
   #find(key: string): number {
     const known = this.#table.find(key);
     const snapshot = this.#snapshot;
@@ -213,7 +216,7 @@ export class CacheEntries {
     this.#nextExpiryMs = nextMs;
   }
 
-  /** Moves a row of the snapshot to the table, and returns its row there. */
+  /** Moves a snapshot row into the table and returns its table row. */
   #load(stored: number, key: string = this.#snapshot!.keyAt(stored)): number {
     const snapshot = this.#snapshot!;
     const row = this.#table.add(key);

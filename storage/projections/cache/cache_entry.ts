@@ -14,7 +14,7 @@ export class CacheEntry {
   constructor(
     readonly key: string,
     readonly offset: number,
-    /** Offset of the put that wrote the value; a compaction keeps it. */
+    /** Offset of the put that wrote the value. Compaction preserves it. */
     readonly version: number,
     /** Unix milliseconds; 0 = never. */
     readonly expiresAtMs: number,

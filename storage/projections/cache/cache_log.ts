@@ -24,11 +24,11 @@ import { PackedEntries } from "./packed_entries.ts";
 import { Projection } from "../projection.ts";
 import type { ValueMemory } from "./value_memory.ts";
 
-/** A smaller log is not compacted (spec/storage.md §14.1). */
+/** A log smaller than this is not compacted (spec/storage.md §14.1). */
 const FLOOR_BYTES = 1024 * 1024;
 /** Records processed per compaction step. */
 const COPIES_PER_STEP = 64;
-/** Values at most this many records apart share a read, of at most `RUN_BYTES`. */
+/** Values at most this many records apart are fetched in one read of up to `RUN_BYTES`. */
 const NEAR_RECORDS = 16;
 const RUN_BYTES = 1024 * 1024;
 
@@ -39,8 +39,8 @@ export interface CacheEnvironment extends CompactionEnvironment {
   /** Milliseconds since the Unix epoch. */
   readonly nowMs: () => number;
   /**
-   * For a log with many keys whose values are rarely read: it holds none in memory, packs its
-   * index, and encodes records in memory from `allocate`.
+   * Set for a log with many keys whose values are rarely read. Such a log caches no values, uses a
+   * compact index (`PackedEntries`), and encodes records into memory from `allocate`.
    */
   readonly packed?: { readonly allocate: Allocate };
   /** Logs with fewer records get no index snapshot; default 65 536. */
@@ -49,9 +49,9 @@ export interface CacheEnvironment extends CompactionEnvironment {
 
 /** A key's value and version. */
 export interface VersionedValue {
-  /** Must not be modified. */
+  /** The value's bytes, which must not be modified. */
   readonly value: Uint8Array;
-  /** Offset of the put that wrote it. */
+  /** Offset of the put that wrote the value. */
   readonly version: number;
 }
 
@@ -60,18 +60,21 @@ export class CacheLog implements CacheIndex, Compactable {
   readonly #log: SegmentLog;
   readonly #environment: CacheEnvironment;
   readonly #entries: CacheEntries | PackedEntries;
-  /** `#entries`, unless they are packed. */
+  /** The same object as `#entries`; `null` for a packed log. */
   readonly #table: CacheEntries | null;
-  /** `null` for a packed log, or if a `replayed` callback needs the whole log replayed. */
+  /**
+   * Saves and restores the index snapshot. `null` for a packed log, or if a `replayed` callback
+   * needs the whole log replayed.
+   */
   readonly snapshots: IndexSnapshots | null;
-  /** For a packed log, every entry with a TTL; otherwise only those that have expired. */
+  /** The expiry queue: every entry with a TTL for a packed log, otherwise only expired entries. */
   readonly #expiry: ExpiryQueue<CacheEntry>;
   /** Keeps the index in sync with the log. */
   readonly projection: Projection;
   readonly #watchers: CacheWatchers;
   #observer: Replayed | null = null;
   readonly #reads = new Set<Promise<unknown>>();
-  /** Newest write of each key that is in the log and not applied. */
+  /** For each key, the newest write that is in the log but not yet applied to the index. */
   readonly staged: Map<string, CacheWrite> = new Map();
 
   private constructor(log: SegmentLog, environment: CacheEnvironment, replayed?: Replayed) {
@@ -131,7 +134,7 @@ export class CacheLog implements CacheIndex, Compactable {
     return this.projection.writes.applied;
   }
 
-  /** The oldest change that can be replayed. */
+  /** Offset of the oldest change that can be replayed. */
   get base(): number {
     return this.#log.base;
   }
@@ -204,8 +207,8 @@ export class CacheLog implements CacheIndex, Compactable {
   }
 
   /**
-   * The values of many keys, expired or not, with one read for those close together in the log. The
-   * values must not be modified.
+   * Reads the values of many keys, including expired ones. Values that are close together in the
+   * log are fetched in one read. The values must not be modified.
    * @throws {StorageError}
    */
   valuesOf(keys: readonly string[]): Promise<Map<string, Uint8Array>> {
@@ -253,7 +256,7 @@ export class CacheLog implements CacheIndex, Compactable {
     return this.#write({ op: "put", key, value, expiresAtMs, nowMs, condition });
   }
 
-  /** Removes a key. Resolves to the value that it had; `null` if it was missing or expired. */
+  /** Removes a key. Resolves to its previous value; `null` if it was missing or expired. */
   async delete(key: string, nowMs: number): Promise<Uint8Array | null> {
     return (await this.#write({ op: "delete", key, nowMs, condition: null })).value;
   }
@@ -327,7 +330,7 @@ export class CacheLog implements CacheIndex, Compactable {
     });
   }
 
-  /** Resolves when no compaction runs. */
+  /** Resolves when no compaction is running. */
   compacted(): Promise<void> {
     return this.projection.compactor.idle();
   }
@@ -438,7 +441,7 @@ export class CacheLog implements CacheIndex, Compactable {
     if (change === null) return;
     if (change.op === "delete") replayed?.(change.key, null, record.offset);
     else if (change.version === null) replayed?.(change.key, change.value, record.offset);
-    // A compaction's copy is no change if its original is still in the log.
+    // A put copied by compaction is not a change if its original has already been replayed.
     else if (this.#entries.get(change.key)?.version !== change.version) {
       replayed?.(change.key, change.value, change.version);
     }
@@ -475,7 +478,7 @@ export class CacheLog implements CacheIndex, Compactable {
     return values;
   }
 
-  /** Makes compaction wait for a read. */
+  /** Tracks a read in flight, so that compaction waits for it before removing records. */
   #reading<Result>(read: Promise<Result>): Promise<Result> {
     this.#reads.add(read);
     const done = (): void => void this.#reads.delete(read);

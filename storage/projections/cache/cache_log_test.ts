@@ -38,7 +38,7 @@ Deno.test("CA4, CA5: a restart does not reset a TTL", async () => {
   await world.stop();
 });
 
-Deno.test("CA6, CA7: a put replaces the TTL, and sweeps spare renewed keys", async () => {
+Deno.test("CA6, CA7: a put replaces the TTL, and expiry sweeps skip renewed keys", async () => {
   const world = await World.open();
   await world.put("for ever", "1", 10_000);
   await world.put("renewed", "1", 10_000);
@@ -148,7 +148,7 @@ Deno.test("CA12: a put during compaction wins over the rewritten value", async (
   await world.stop();
 });
 
-Deno.test("CA27, CA28: conditions are decided in the order of the log", async () => {
+Deno.test("CA27, CA28: write conditions are evaluated in log order", async () => {
   const world = await World.open();
   const putIf = (value: string, condition: "absent" | { version: number }, ttl: number | null) =>
     world.cache.putIf("k", text(value), ttl, condition, world.now);

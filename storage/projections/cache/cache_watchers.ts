@@ -5,7 +5,7 @@
 import { StorageError } from "../../storage_error.ts";
 import type { CacheEntry } from "./cache_entry.ts";
 
-/** Changes that may wait for a slow reader (spec/semantics.md §6.4). */
+/** Maximum number of changes queued for a slow reader (spec/semantics.md §6.4). */
 const CAPACITY_CHANGES = 1024;
 /** Maximum bytes of current values read per page. */
 const PAGE_BYTES = 1024 * 1024;
@@ -13,7 +13,7 @@ const PAGE_BYTES = 1024 * 1024;
 /** One change of a key. */
 export interface CacheChange {
   readonly key: string;
-  /** `null` for a removal. Must not be modified. */
+  /** The new value, which must not be modified; `null` for a removal. */
   readonly value: Uint8Array | null;
   readonly offset: number;
   /** Expiry in Unix milliseconds; 0 = never. For a removal, nonzero only if the value expired. */
@@ -145,7 +145,10 @@ interface WatchSettings {
 export class CacheWatch {
   /** Offset at which the live changes start. */
   readonly resumeOffset: number;
-  /** The changes asked for are compacted away: current values come first. */
+  /**
+   * Whether the requested changes were removed by compaction, so that the watch starts with the
+   * current values instead.
+   */
   readonly resnapshot: boolean;
   /** Number of current values delivered before the live changes. */
   readonly currentValues: number;
@@ -182,7 +185,10 @@ export class CacheWatch {
     return this.#past !== null;
   }
 
-  /** Offset of the first missed change; `null` until all earlier changes have been taken. */
+  /**
+   * Offset of the first change that the watch missed; `null` if it missed none, or until all
+   * earlier changes have been taken.
+   */
   get missed(): number | null {
     const empty = this.#past === null && this.#pageAt === this.#page.length &&
       this.#liveAt === this.#live.length;
@@ -307,7 +313,8 @@ export class CacheWatch {
         const value = await this.#cache.valueOf(held);
         return { key, value, offset: held.offset, expiresAtMs: held.expiresAtMs };
       } catch (error) {
-        // A compaction may have moved it; a newer value comes with the live changes.
+        // Compaction may have moved the record; retry there. A newer value arrives as a live
+        // change.
         const moved = this.#cache.entryOf(key);
         if (moved === undefined || moved.offset === held.offset || moved.version !== version) {
           throw error;

@@ -72,7 +72,7 @@ Deno.test("CA18: a watch from an offset gets every later change once, under writ
   await world.stop();
 });
 
-Deno.test("CA19: changes that are compacted away are answered with current values", async () => {
+Deno.test("CA19: a watch from a compacted offset receives the current values instead", async () => {
   const world = await World.open({ floor: 500 });
   for (let at = 0; at < 200; at++) await world.put(`k${at % 2}`, `${at}`);
   await world.put("expired", "v", 1);
@@ -89,7 +89,7 @@ Deno.test("CA19: changes that are compacted away are answered with current value
   await world.stop();
 });
 
-Deno.test("CA20: current values come first, even if there are none", async () => {
+Deno.test("CA20: a watch delivers current values before live changes, even if none", async () => {
   const world = await World.open({ valueBytes: 0 });
   await world.put("a", "1");
   await world.put("b", "2");
@@ -107,7 +107,7 @@ Deno.test("CA20: current values come first, even if there are none", async () =>
   await world.stop();
 });
 
-Deno.test("CA23: an overflow ends the watch; the next resumes without a gap", async () => {
+Deno.test("CA23: a queue overflow ends a watch; a new watch resumes without a gap", async () => {
   const world = await World.open();
   const watch = world.watch({ prefix: "k" });
   await world.put("other", "v");

@@ -25,7 +25,7 @@ export type CacheRequest =
   | {
     readonly op: "put";
     readonly key: string;
-    /** The write copies it. */
+    /** The value to store. The write copies it. */
     readonly value: Uint8Array;
     readonly expiresAtMs: number;
     readonly nowMs: number;
@@ -44,7 +44,7 @@ export type CacheRequest =
     readonly nowMs: number;
     readonly condition: { readonly version: number } | null;
   }
-  /** A delete that does not read what it removes. */
+  /** A delete that does not read or return the old value. */
   | { readonly op: "erase"; readonly key: string }
   /** Writes nothing; returns the key's value after all earlier writes. */
   | { readonly op: "read"; readonly key: string; readonly nowMs: number }
@@ -53,7 +53,7 @@ export type CacheRequest =
 
 /** The parts of a cache log that its writes work on. */
 export interface CacheIndex {
-  /** Newest write of each key that is in the log and not applied. */
+  /** For each key, the newest write that is in the log but not yet applied to the index. */
   readonly staged: Map<string, CacheWrite>;
   readonly allocate?: Allocate | undefined;
   entryOf(key: string): CacheEntry | undefined;
@@ -185,7 +185,7 @@ export class CacheWrite implements Write {
     this.#value = payload.subarray(payload.length - value.length);
   }
 
-  /** Whether the key has an entry, or will have when everything in the log is applied. */
+  /** Whether the key has an entry, expired or not, once all staged writes are applied. */
   #holdsAnything(): boolean {
     const staged = this.#index.staged.get(this.key);
     return staged === undefined

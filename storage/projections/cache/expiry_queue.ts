@@ -9,14 +9,14 @@ export interface Expiring {
   expired(nowMs: number): boolean;
 }
 
-/** Entries by their expiry. */
+/** A priority queue of entries, earliest expiry first. */
 export class ExpiryQueue<Entry extends Expiring> {
   readonly #isCurrent: (entry: Entry) => boolean;
   #heap: Entry[] = [];
   /** Heap size at which replaced entries are purged. */
   #cleanAt = MIN_CLEAN;
 
-  /** `isCurrent`: the entry has not been replaced. */
+  /** `isCurrent` returns whether an entry has not been replaced. */
   constructor(isCurrent: (entry: Entry) => boolean) {
     this.#isCurrent = isCurrent;
   }

@@ -4,13 +4,13 @@
 
 /** The null handle. */
 export const NO_HANDLE = 0;
-/** A larger value has a buffer of its own. */
+/** A value larger than this gets its own buffer instead of space in a slab. */
 export const MAX_SLAB_VALUE_BYTES = 4096;
 
 const SLAB_BYTES = 64 * 1024;
 /** In a slab, each value follows its handle and its length. */
 const HEADER_BYTES = 6;
-/** Words of metadata per handle. Those of `NO_HANDLE` are the sentinel of the LRU ring. */
+/** 32-bit words of metadata per handle. The words of `NO_HANDLE` are the LRU ring's sentinel. */
 const WORDS = 6;
 const [SLAB, START, NEWER, OLDER, ROW, COST] = [0, 1, 2, 3, 4, 5];
 /** The `START` of a value that has a buffer of its own. */
@@ -23,15 +23,15 @@ export type Evict = (row: number) => void;
 interface Slab {
   readonly bytes: Uint8Array;
   readonly buffer: ArrayBufferLike;
-  /** Bytes that are written. */
+  /** Position at which the next value is written. */
   end: number;
-  /** Bytes of values that are held, with their headers. */
+  /** Bytes of the live values in this slab, including their headers. */
   usedBytes: number;
 }
 
 /** Value storage shared by many key tables. */
 export class HeldValues {
-  /** Sum of the costs of the values. */
+  /** Total bytes charged to the memory budget for the stored values. */
   costBytes = 0;
   #words = new Uint32Array(MIN_HANDLES * WORDS);
   #owners: (Evict | null)[] = [null];
@@ -41,7 +41,7 @@ export class HeldValues {
   readonly #large = new Numbered<Uint8Array>();
   /** The slab that is being filled; -1: none. */
   #open = -1;
-  /** Where the search for a sparse slab resumes. */
+  /** The slab at which the search for a sparsely used slab resumes. */
   #hand = 0;
   #usedBytes = 0;
 
@@ -91,7 +91,9 @@ export class HeldValues {
     this.#words[handle * WORDS + ROW] = row;
   }
 
-  /** Evicts the least recently used value through its owner. There must be one. */
+  /**
+   * Evicts the least recently used value by calling its owner. At least one value must be stored.
+   */
   evictOldest(): void {
     const handle = this.#words[NEWER]!;
     this.#owners[handle]!(this.#words[handle * WORDS + ROW]!);
@@ -170,7 +172,10 @@ export class HeldValues {
     while (this.slabBytes > 1.25 * this.#usedBytes + 2 * SLAB_BYTES) this.#evacuate(this.#sparse());
   }
 
-  /** The next closed slab that is at least a fifth unused. One exists if the average slab is. */
+  /**
+   * Finds the next full slab that is at least a fifth unused. One exists whenever a fifth of all
+   * slab space is unused.
+   */
   #sparse(): number {
     for (;;) {
       const number = this.#hand = (this.#hand + 1) % this.#slabs.end;
@@ -179,7 +184,7 @@ export class HeldValues {
     }
   }
 
-  /** Copies the values of a slab to the open one, and frees it. */
+  /** Moves the live values of a slab to the slab being filled, and frees the old slab. */
   #evacuate(number: number): void {
     const { bytes, buffer, end, usedBytes } = this.#slabs.at(number)!;
     const view = new DataView(buffer);

@@ -60,7 +60,7 @@ export class IndexSnapshots implements Snapshots {
     const { cuts } = this.#log.snapshotFile;
     while (this.#entries.loadRows(ROWS_PER_STEP)) await step(0);
     const captured = Promise.withResolvers<{ rows: SnapshotRows; bytes: number } | null>();
-    // Sealing makes the records durable, and spares the next start a scan of them.
+    // Sealing the segment makes the records durable, and saves the next startup from scanning them.
     const next = await writes.seal((failure) => {
       const isExact = failure === null && this.#isExact(writes);
       captured.resolve(isExact ? { rows: this.#entries.capture(), bytes: logBytes() } : null);

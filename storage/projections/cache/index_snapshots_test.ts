@@ -62,7 +62,10 @@ class Shard {
     await this.cache.compacted();
   }
 
-  /** Starts again after `change`, and compares with a replay; returns the keys restored. */
+  /**
+   * Restarts after `change`, compares the index with a full replay, and returns the number of keys
+   * restored from the snapshot.
+   */
   async restart(change: () => Promise<unknown> = () => Promise.resolve()): Promise<number> {
     await this.cache.close();
     await change();
@@ -135,7 +138,7 @@ Deno.test("S18: truncation, stale files and damage never corrupt the index", asy
   assert(restored > 0);
 });
 
-Deno.test("S18: the same last record from another leader does not revive a snapshot", async () => {
+Deno.test("S18: a snapshot is ignored if another leader rewrote the same last record", async () => {
   await using shard = await Shard.open();
   await shard.fill(["a", "b", "ab", "äö"]);
   const file = shard.file!;
@@ -182,7 +185,7 @@ Deno.test("a cache with a replay callback neither writes nor reads snapshots", a
   assertEquals(told, KEYS);
 });
 
-Deno.test("S18: an index that missed a write of unknown outcome is not saved", async () => {
+Deno.test("S18: an index that may lack a write with an unknown outcome is not saved", async () => {
   let commits = 0;
   await using shard = await Shard.open({
     commit: () =>

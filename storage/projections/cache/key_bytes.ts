@@ -2,12 +2,12 @@
 // 0x80 plus two bytes. Every string round-trips, even with lone surrogates. Neither this encoding
 // nor the hash is ever persisted.
 
-/** Random, so that clients cannot choose colliding keys. */
+/** Hash seed; random, so that clients cannot choose colliding keys. */
 const SEED = Math.random() * 2 ** 32 | 0;
 /** Limits the argument count of one `String.fromCharCode` call. */
 const UNITS_PER_CALL = 4096;
 
-/** The most bytes that one UTF-16 unit takes. */
+/** Maximum encoded size of one UTF-16 code unit. */
 export const MAX_UNIT_BYTES = 3;
 
 /** Hashes a key; valid only in this process. Hash and version together identify an entry. */
@@ -48,7 +48,7 @@ export function matchKey(bytes: Uint8Array, start: number, end: number, prefix: 
 export interface KeyRange {
   readonly prefix: string;
   readonly after?: string | undefined;
-  /** May be lowered during an iteration. */
+  /** Exclusive upper bound. It may be lowered during an iteration. */
   before?: string | undefined;
 }
 
@@ -63,7 +63,7 @@ export function isKeyIn(bytes: Uint8Array, start: number, end: number, range: Ke
     (after === undefined || compareKey(bytes, start, end, after) > 0);
 }
 
-/** Orders as `<` does for strings. */
+/** Compares the encoded key with `other` in JavaScript string order. */
 function compareKey(bytes: Uint8Array, start: number, end: number, other: string): number {
   let index = 0;
   for (let at = start; at < end; at++) {

@@ -1,4 +1,4 @@
-// A key as bytes is in a range exactly when it is as a string.
+// Range checks on encoded keys agree with the same checks on strings.
 
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";

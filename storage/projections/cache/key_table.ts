@@ -1,6 +1,6 @@
-// An off-heap table of one cache shard's keys. Each key has a row of numbers and optionally an
-// in-memory value, found through a hash table with linear probing. Rows are 0 to `size - 1` without
-// gaps, so a removal moves the last row into the hole.
+// An off-heap table of one cache shard's keys. Each key has a row of numeric columns and optionally
+// an in-memory value, found through a hash table with linear probing. Rows are 0 to `size - 1`
+// without gaps, so a removal moves the last row into the hole.
 
 import { StorageError } from "../../storage_error.ts";
 import { type Evict, type HeldValues, NO_HANDLE } from "./held_values.ts";
@@ -23,7 +23,7 @@ const MAX_KEY_BYTES = 2 ** 32 - 1;
 /** Growth factor; small, because unused capacity adds to the memory cost per key. */
 const GROWTH = 1.25;
 
-/** The keys and numbers of a `KeyTable` at one moment. */
+/** A point-in-time view of the keys and column values of a `KeyTable`. */
 export type KeyRows = Pick<KeyTable, "size" | "keyAt" | "get">;
 
 /** A map from keys to rows. */
@@ -97,7 +97,7 @@ export class KeyTable {
     return this.#lastRow = row;
   }
 
-  /** Removes a row and its value. The last row takes its number. */
+  /** Removes a row and its value. The last row moves into its place. */
   remove(row: number): void {
     this.drop(row);
     const words = this.#words;
@@ -138,12 +138,12 @@ export class KeyTable {
     return isKeyIn(this.#keys, words[at + KEY_START]!, words[at + KEY_END]!, range);
   }
 
-  /** One number of a row. */
+  /** Reads a numeric column of a row. */
   get(row: number, column: number): number {
     return this.#doubles[row * this.#width + FIRST_COLUMN + column]!;
   }
 
-  /** Changes one number of a row. */
+  /** Writes a numeric column of a row. */
   set(row: number, column: number, number: number): void {
     this.#doubles[row * this.#width + FIRST_COLUMN + column] = number;
   }
@@ -154,7 +154,7 @@ export class KeyTable {
     return handle === NO_HANDLE ? null : this.#values.get(handle);
   }
 
-  /** Gives a value to a row that has none; see `HeldValues.add`. */
+  /** Stores a value in memory for a row that has none; see `HeldValues.add`. */
   hold(row: number, value: Uint8Array, costBytes: number): void {
     this.#words[this.#wordsAt(row) + HANDLE] = this.#values.add(value, costBytes, this.#evict, row);
   }
@@ -178,7 +178,7 @@ export class KeyTable {
     for (let row = 0; row < this.size; row++) this.drop(row);
   }
 
-  /** A copy that later changes do not affect. */
+  /** Returns a copy of the keys and columns that later changes do not affect. */
   copyRows(): KeyRows {
     const copy = new KeyTable(this.#width - FIRST_COLUMN, this.#values, this.#evict);
     copy.size = this.size;
@@ -234,7 +234,8 @@ export class KeyTable {
 
   #resizeRows(): void {
     const rows = Math.ceil(GROWTH * this.size) + MIN_ROWS;
-    // A transfer frees the old buffer now; the collector would wait until the heap has grown.
+    // A transfer frees the old buffer now; the garbage collector would wait until the heap has
+    // grown.
     const buffer = this.#doubles.buffer.transferToFixedLength(8 * this.#width * rows);
     this.#doubles = new Float64Array(buffer);
     this.#words = new Uint32Array(buffer);

@@ -1,4 +1,5 @@
-// The key table and the slabs of its values against a map, through growth, shrinking and eviction.
+// Property tests of the key table and its value slabs against a `Map`, through growth, shrinking
+// and eviction.
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -49,7 +50,7 @@ Deno.test("a key table behaves like an LRU map", () => {
   fc.assert(property, { numRuns: 50 });
 });
 
-Deno.test("sparse slabs are freed, and a view keeps its value", () => {
+Deno.test("sparse slabs are freed, and earlier views of their values stay valid", () => {
   const values = new HeldValues();
   const add = (_: unknown, at: number): number =>
     values.add(new Uint8Array(100).fill(at), 1, () => {}, at);

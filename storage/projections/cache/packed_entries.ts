@@ -21,7 +21,7 @@ const [OFFSET, VERSION] = [2, 3];
 const MIN_SLOTS = 8;
 const MIN_KEY_BYTES = 256;
 
-/** A map of entries. */
+/** A compact, off-heap map from keys to cache entries. */
 export class PackedEntries {
   size = 0;
   #words = new Int32Array(MIN_SLOTS * WORDS);
@@ -128,7 +128,7 @@ export class PackedEntries {
     return this.#words[slot * WORDS + BYTES] !== 0;
   }
 
-  /** The slot that holds a key, or the empty one that would. */
+  /** The slot that holds a key, or else the empty slot where it would be inserted. */
   #find(key: string, hash: number): number {
     const mask = this.#mask;
     let slot = hash & mask;
@@ -168,7 +168,7 @@ export class PackedEntries {
     );
   }
 
-  /** Copies the entries into buffers that fit them, with room for more. */
+  /** Rehashes the entries into right-sized buffers with spare capacity. */
   #rebuild(moreKeyBytes: number): void {
     const [old, oldKeys] = [this.#words, this.#keys];
     const keyBytes = this.#keyBytes + moreKeyBytes;
@@ -188,7 +188,7 @@ export class PackedEntries {
       for (let from = start; from < start + old[at + KEY_BYTES]!;) keys[end++] = oldKeys[from++]!;
     }
     this.#keysEnd = end;
-    // Frees them now; the collector would wait until the JavaScript heap has grown.
+    // Free the old buffers now; the garbage collector would wait until the heap has grown.
     for (const { buffer } of [old, oldKeys]) buffer.transfer(0);
   }
 }

@@ -1,4 +1,4 @@
-// The packed index against a Map.
+// Property test of `PackedEntries` against a `Map`.
 
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";

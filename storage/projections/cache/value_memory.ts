@@ -4,7 +4,7 @@
 import type { CacheEntry } from "./cache_entry.ts";
 import { HeldValues } from "./held_values.ts";
 
-/** What a held value is charged besides its key and bytes. */
+/** Bytes charged for each cached value in addition to its key and contents. */
 const OVERHEAD_BYTES = 160;
 
 /** The memory for values that all cache logs of a broker share. */
@@ -14,15 +14,18 @@ export class ValueMemory {
   /** Handles of the entries passed to `hold`. */
   readonly #handles = new Map<CacheEntry, number>();
 
-  /** `budgetBytes`: 0 or more. */
+  /** `budgetBytes` is the memory limit for cached values; 0 or more. */
   constructor(readonly budgetBytes: number) {}
 
-  /** Bytes of the values held. */
+  /** Bytes currently charged to the budget. */
   get bytes(): number {
     return this.held.costBytes;
   }
 
-  /** Evicts values until this one fits, and returns its cost; `null` if it alone is too large. */
+  /**
+   * Evicts values until `value` fits, and returns its cost in bytes; `null` if it exceeds the whole
+   * budget.
+   */
   makeRoom(key: string, value: Uint8Array): number | null {
     const cost = OVERHEAD_BYTES + 2 * key.length + value.length;
     if (cost > this.budgetBytes) return null;
@@ -31,7 +34,7 @@ export class ValueMemory {
   }
 
   /**
-   * Holds `value` for `entry`, which has none, unless it alone is too large.
+   * Caches `value` for `entry`, which must have none, unless it exceeds the whole budget.
    *
    * @deprecated A cache log holds its values without entries.
    */

@@ -8,12 +8,12 @@ import type { CacheWatch, KeyFilter, WatchStart } from "../cache_watchers.ts";
 import { Throttle } from "../../throttle.ts";
 import { ValueMemory } from "../value_memory.ts";
 
-/** When the tests begin, Unix milliseconds. */
+/** The initial time of the test clock, in Unix milliseconds. */
 export const T0 = 1_700_000_000_000;
 const KEY = { tenant: "t1", namespace: "default", name: "prices", shard: 0 };
-/** Its UTF-8 bytes. */
+/** Encodes a string as UTF-8. */
 export const text = (value: string): Uint8Array => new TextEncoder().encode(value);
-/** The text of a value. */
+/** Decodes a value as UTF-8; `null` stays `null`. */
 export const string = (value: Uint8Array | null): string | null =>
   value === null ? null : new TextDecoder().decode(value);
 
