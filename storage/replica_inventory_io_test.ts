@@ -37,7 +37,7 @@ function temporary() {
   return { path, [Symbol.dispose]: () => Deno.removeSync(path, { recursive: true }) };
 }
 
-Deno.test("inventory: no power loss during a trim or reset looks like a lost segment", async () => {
+Deno.test("inventory: a crash in a trim or reset is not mistaken for a lost segment", async () => {
   const disk = new SimulatedDisk();
   const { log } = await replicated(disk);
   const crashes: SimulatedDisk[] = [];

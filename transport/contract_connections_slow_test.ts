@@ -300,7 +300,7 @@ eachEngine("by default a dead peer is noticed after six seconds of silence", asy
   assertEquals((await server.closed).by, "lost");
   const tookMs = performance.now() - started;
   assertGreater(tookMs, 3000);
-  assertLess(tookMs, 12_000); // six seconds, one keep-alive, and a busy machine
+  assertLess(tookMs, 12_000); // 6 s timeout + one keep-alive + slack for a busy machine
   await listener.close();
   await relay.close();
 });

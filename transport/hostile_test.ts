@@ -55,7 +55,7 @@ function* noise(): Generator<Uint8Array> {
 
 async function assertServes(transport: Transport, listener: Listener): Promise<void> {
   const accepting = (async () => {
-    for (;;) { // noise that looks like a first contact comes up here as well
+    for (;;) { // noise that resembles an Initial packet arrives here too
       const incoming = await listener.accept();
       const connection = await incoming?.accept().catch(() => null);
       if (connection) return connection;
@@ -71,7 +71,7 @@ async function assertServes(transport: Transport, listener: Listener): Promise<v
   await Promise.all([client.closed, server.closed]);
 }
 
-eachQuicEngine("noise on the port does not keep a client out", async (transport) => {
+eachQuicEngine("random datagrams do not stop a client from connecting", async (transport) => {
   const listener = await listen(transport);
   await throwAt(listener.port, noise());
   await pause(20);

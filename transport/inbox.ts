@@ -21,7 +21,7 @@ export class Inbox<Item> {
     return new Promise((resolve) => this.#takers.push(resolve));
   }
 
-  /** Ends all current and future waits. */
+  /** Closes the inbox: pending and future `take` calls resolve to `null`. */
   close(): void {
     this.#isClosed = true;
     for (const taker of this.#takers.splice(0)) taker(null);

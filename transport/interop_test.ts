@@ -116,7 +116,7 @@ each("a stream finished late still ends", async ({ client, server }) => {
   }
 });
 
-eachEngine("client certificates and resets are as `Transport` says", async (transport) => {
+eachEngine("clientCa is rejected if clients cannot be verified", async (transport) => {
   if (transport.canVerifyClients) return;
   const failure = await failureOf(listen(transport, { clientCa: certificates.authority.cert }));
   assertEquals(failure.code, "unsupported");

@@ -30,11 +30,14 @@ export interface SendStream {
    * `connection_closed`, `stream_closed` (after `finish`)
    */
   write(bytes: Uint8Array): Promise<void>;
-  /** Ends the stream cleanly (FIN) after everything written; resolves when the engine took it. */
+  /**
+   * Ends the stream cleanly (FIN) after all earlier writes; resolves when the engine has accepted
+   * the FIN.
+   */
   finish(): Promise<void>;
   /**
-   * Ends the stream at once. quiche and TCP send RESET_STREAM with `applicationCode`; the
-   * native engine can only send a clean end (`Transport.canReset` says which).
+   * Ends the stream at once. quiche and TCP send RESET_STREAM with `applicationCode`; the native
+   * engine can only send a clean end (see `Transport.canReset`).
    */
   reset(applicationCode: number): void;
 }
@@ -54,7 +57,10 @@ export interface CloseInfo {
 
 /** One connection. */
 export interface Connection {
-  /** `true` over TCP, WebSocket included, where no read transfers memory; absent over QUIC. */
+  /**
+   * `true` over TCP, including WebSocket, where `read` never detaches the caller's buffer; absent
+   * over QUIC.
+   */
   readonly isTcp?: boolean;
   /** Peer address as `host:port`. */
   readonly remoteAddress: string;
@@ -81,7 +87,7 @@ export interface Connection {
 export interface IncomingConnection {
   /** Completes the handshake. @throws {TransportError} `handshake_failed` */
   accept(): Promise<Connection>;
-  /** Refuses it before the handshake (CONNECTION_REFUSED). */
+  /** Refuses the connection before the handshake (CONNECTION_REFUSED). */
   refuse(): void;
 }
 
@@ -118,11 +124,13 @@ export interface CommonOptions {
   readonly maxBidirectionalStreams?: number;
   /** One-way streams that the peer may have open at once; default 1024. */
   readonly maxUnidirectionalStreams?: number;
-  /** Receive window of a connection in bytes; not in the native engine. */
+  /** Receive window of a connection in bytes. The native engine does not support it. */
   readonly connectionWindowBytes?: number;
-  /** Receive window of a stream in bytes; not in the native engine. */
+  /** Receive window of a stream in bytes. The native engine does not support it. */
   readonly streamWindowBytes?: number;
-  /** Bytes that may wait for the socket before writes wait; TCP engine only, default 512 KiB. */
+  /**
+   * Bytes that may be queued for the socket before writes block. TCP engine only; default 512 KiB.
+   */
   readonly sendWindowBytes?: number;
 }
 
@@ -136,7 +144,10 @@ export interface ListenOptions extends CommonOptions {
   readonly cert: string;
   /** Private key in PEM (PKCS #8). */
   readonly key: string;
-  /** CA in PEM: clients must present a certificate issued by it. Not in the native engine. */
+  /**
+   * CA in PEM: clients must present a certificate issued by it. The native engine does not support
+   * it.
+   */
   readonly clientCa?: string;
   /**
    * IANA names of the TLS 1.3 cipher suites that clients may use; a handshake that negotiates
@@ -147,14 +158,17 @@ export interface ListenOptions extends CommonOptions {
   readonly webSocket?: {
     /** Origins of the pages that may connect; `http://localhost:*` stands for any port. */
     readonly origins: readonly string[];
-    /** Also accepts `ws://` from loopback addresses. Not with `clientCa` or `cipherSuites`. */
+    /** Also accepts `ws://` from loopback addresses. Ignored with `clientCa` or `cipherSuites`. */
     readonly plaintext?: boolean;
     /** IP addresses and CIDR ranges of proxies whose `X-Forwarded-For` sets `remoteAddress`. */
     readonly trustedProxies?: readonly string[];
-    /** Called with the origin of each request that is refused for it. */
+    /** Called with the origin of each request that is refused because its origin is not allowed. */
     readonly onRefusedOrigin?: (origin: string) => void;
   };
-  /** With `webSocket`: takes the connections whose first request is for a path below `prefix`. */
+  /**
+   * With `webSocket`: an HTTP server for the connections whose first request is for a path below
+   * `prefix`.
+   */
   readonly http?: { readonly prefix: string; serve(connection: HttpConnection): void };
 }
 
@@ -165,15 +179,18 @@ export interface ListenOptions extends CommonOptions {
 export interface HttpConnection {
   /** A paused `Socket` of `node:net` or `node:tls`, whose errors the listener handles. */
   readonly socket: unknown;
-  /** What has been read from it. */
+  /** The bytes that the listener has already read from the socket. */
   readonly received: Uint8Array;
-  /** Whether it comes from one of `trustedProxies`. */
+  /** Whether the connection comes from one of `trustedProxies`. */
   readonly isProxy: boolean;
-  /** The address of the client of a request that has this `X-Forwarded-For`. */
+  /** The client's IP address for a request with this `X-Forwarded-For` header. */
   clientOf(forwardedFor: string | undefined): string;
   /** Whether a page of this origin may use the listener; calls `onRefusedOrigin` if not. */
   admitsOrigin(origin: string): boolean;
-  /** Returns the socket for an upgrade, which a proxy may send on a connection that it reuses. */
+  /**
+   * Hands the socket back to the listener for a WebSocket upgrade, which a proxy may send on a
+   * reused connection.
+   */
   upgrade(startLine: string, fields: ReadonlyMap<string, string>, rest: Uint8Array): void;
 }
 
@@ -199,7 +216,7 @@ export interface ConnectOptions extends CommonOptions {
   readonly signal?: AbortSignal;
 }
 
-/** An engine: QUIC, or its streams over TCP. */
+/** A transport engine: QUIC itself, or QUIC-style streams over TCP or WebSocket. */
 export interface Transport {
   /** Which engine this is. */
   readonly name: "native" | "quiche" | "tcp" | "websocket";

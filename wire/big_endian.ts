@@ -1,5 +1,5 @@
-// Big-endian integers read off bytes without a `DataView`, which costs more than a small frame.
-// Bytes beyond the end read as zero: callers check their lengths.
+// Reads big-endian integers without a `DataView`, which costs more to create than a small frame
+// does to decode. Bytes beyond the end read as zero, so callers must check lengths.
 
 /** The 16 bits at `at`. */
 export function read16(bytes: Uint8Array, at: number): number {

@@ -3,7 +3,7 @@
 // leaves no partial output.
 
 const utf8 = new TextEncoder();
-/** Up to this length a loop is cheaper than a call into the runtime. */
+/** For text up to this length, a loop is cheaper than calling `TextEncoder`. */
 const SHORT_TEXT_UNITS = 32;
 
 /** An append-only buffer of big-endian fields. */
@@ -22,7 +22,7 @@ export class ByteWriter {
     this.#view = new DataView(this.buffer.buffer);
   }
 
-  /** Makes room for `bytes` more bytes. */
+  /** Ensures capacity for `bytes` more bytes. */
   ensure(bytes: number): void {
     const needed = this.length + bytes;
     if (needed <= this.buffer.length) return;
@@ -107,8 +107,8 @@ export class ByteWriter {
   }
 
   /**
-   * Hands the written bytes to the caller and switches to a new buffer, sized by what was taken and
-   * no larger than the previous one.
+   * Hands the written bytes to the caller and switches to a new buffer of twice their size, but at
+   * least the initial size and no larger than the previous buffer.
    */
   take(): Uint8Array<ArrayBuffer> {
     const taken = this.written();

@@ -5,7 +5,7 @@
 /** What a client may do after an error (spec/wire.md §7.1). */
 export type RetryClass = "retry" | "retry_after" | "redirect" | "outcome_unknown" | "fatal";
 
-/** Codes of this version (spec/wire.md §7.2). */
+/** The error codes that this version knows (spec/wire.md §7.2). */
 export type ErrorCode =
   | "unauthenticated"
   | "forbidden"

@@ -34,7 +34,7 @@ const TABLE = [
   [20, "below_baseline", "fatal"],
 ] as const;
 
-Deno.test("every code has its number and its class", () => {
+Deno.test("every error code has the specified number and default retry class", () => {
   assertEquals(Object.keys(DEFAULT_RETRY).length, TABLE.length);
   for (const [number, code, retry] of TABLE) {
     assertEquals([codeNumber(code), codeName(number), DEFAULT_RETRY[code]], [number, code, retry]);
@@ -52,7 +52,7 @@ Deno.test("an unknown error number round-trips through its name", () => {
   }
 });
 
-Deno.test("retry classes have their bytes; unknown ones are fatal", () => {
+Deno.test("retry classes map to their wire bytes, and unknown ones are fatal", () => {
   const classes = ["retry", "retry_after", "redirect", "outcome_unknown", "fatal"] as const;
   for (const [index, retry] of classes.entries()) {
     assertEquals([retryByte(retry), retryFromByte(index + 1)], [index + 1, retry]);

@@ -86,5 +86,8 @@ export const FEATURE_HI_SUBSCRIBE_END = 0x80;
 /** Second word: supports `ack_durability` on `stream_shards_view`. */
 export const FEATURE_HI_ACK_DURABILITY = 0x100;
 
-/** In `deno_features`, of this implementation only: JSON publishes may have `blocks`. */
+/**
+ * Bit of `deno_features`, which is specific to this implementation: JSON publishes may have
+ * `blocks`.
+ */
 export const DENO_FEATURE_JSON_BLOCKS = 0x01;

@@ -1,21 +1,21 @@
 // The flag bits of a frame header (spec/wire.md §2.2). `flags = 0` is a JSON message; otherwise one
-// base bit says what the payload is and modifier bits change its layout.
+// base flag gives the payload's type, and modifier flags change its layout.
 
-/** Base, client to broker: a publish batch (§5.1). */
+/** Base flag, client to broker: a publish batch (§5.1). */
 export const FLAG_BINARY_PUBLISH_BATCH = 0x0001;
-/** Base, broker to client: an event batch of one subscription, legacy (§5.6). */
+/** Base flag, broker to client: a legacy event batch, which names one subscription (§5.6). */
 export const FLAG_BINARY_EVENT_BATCH = 0x0002;
-/** Base, broker to client: a shared event batch (§5.6). */
+/** Base flag, broker to client: a shared event batch, which names no subscription (§5.6). */
 export const FLAG_BINARY_EVENT_BATCH_SHARED = 0x0004;
 /** Modifier of a publish: it has a request id and ack mode, and expects an ack (§5.3). */
 export const FLAG_BINARY_PUBLISH_ACKED = 0x0008;
-/** Base, broker to client: the answer to an acked publish (§5.5). */
+/** Base flag, broker to client: the response to an acked publish (§5.5). */
 export const FLAG_BINARY_PUBLISH_ACK = 0x0010;
 /** Modifier of an event batch: the offset of its first event. */
 export const FLAG_EVENT_BATCH_OFFSETS = 0x0020;
-/** Modifier of a publish: a routing key in front (§5.2). */
+/** Modifier of a publish: it includes a routing key (§5.2). */
 export const FLAG_BINARY_PUBLISH_KEYED = 0x0040;
-/** Modifier of an ack: the batch was forwarded, its owner is named. */
+/** Modifier of an ack: the batch was forwarded, and the ack names the broker that appended it. */
 export const FLAG_BINARY_PUBLISH_ACK_OWNER = 0x0080;
 /** Modifier of an acked publish: producer id and sequence (§5.4). */
 export const FLAG_BINARY_PUBLISH_IDEMPOTENT = 0x0100;
@@ -31,7 +31,7 @@ export const FLAG_BINARY_PUBLISH_ACK_OFFSET = 0x1000;
 export const FLAG_EVENT_BATCH_PUBLISHER = 0x2000;
 /** Modifier of an event batch: append time of every event. */
 export const FLAG_EVENT_BATCH_TIMESTAMPS = 0x4000;
-/** Modifier of a publish or event batch: an extension word in front (spec/wire.md §2.4). */
+/** Modifier of a publish or event batch: it starts with an extension word (spec/wire.md §2.4). */
 export const FLAG_EXTENDED = 0x8000;
 
 /** Bit of the extension word: every record has a block with its key and headers. */

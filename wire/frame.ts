@@ -1,5 +1,5 @@
 // The frame header: magic, version, flags, length (spec/wire.md §2.1). Encoders append one whole
-// frame to a writer; a length that is known only at the end is filled in there.
+// frame to a writer; if the length is not known in advance, `endFrame` fills it in.
 
 import { FLAG_BINARY_PUBLISH_ACK, FLAG_EXTENDED, KNOWN_FLAGS, ORIGINAL_FLAGS } from "./flags.ts";
 import type { ByteWriter } from "./byte_writer.ts";
@@ -9,7 +9,7 @@ import { WireError } from "./wire_error.ts";
 export const HEADER_BYTES = 12;
 /** "FLX1". */
 export const MAGIC = 0x464c5831;
-/** Protocol version; never bumped, capabilities are negotiated. */
+/** Protocol version. It is never incremented, because capabilities are negotiated instead. */
 export const VERSION = 1;
 /** Default cap on a frame's payload (spec/wire.md §1.7). */
 export const DEFAULT_MAX_PAYLOAD_BYTES: number = 16 * 1024 * 1024;
@@ -64,7 +64,7 @@ export function assertKnownFlags(flags: number): void {
 }
 
 /**
- * Decodes the one frame that `bytes` begin with.
+ * Decodes the frame at the start of `bytes`.
  * @throws {WireError} `incomplete`, `invalid_magic`, `unsupported_version`, `unknown_flags`
  */
 export function decodeFrame(bytes: Uint8Array): Frame {

@@ -6,9 +6,11 @@ import { DEFAULT_MAX_PAYLOAD_BYTES, HEADER_BYTES, MAGIC, VERSION } from "./frame
 import type { Frame } from "./frame.ts";
 import { WireError } from "./wire_error.ts";
 
-/** Bounds of a reader. */
+/** Size limits of a `FrameReader`. */
 export interface FrameReaderOptions {
-  /** Largest payload read; a larger one is refused on its header. Default 16 MiB. */
+  /**
+   * Maximum payload size. A larger frame is rejected as soon as its header arrives. Default 16 MiB.
+   */
   readonly maxPayloadBytes?: number;
   /** Initial and idle size of the buffer; default 2048. */
   readonly initialBufferBytes?: number;
@@ -25,7 +27,7 @@ const FREE_BYTES = 65536;
 
 /** Splits a byte stream into frames. */
 export class FrameReader {
-  /** Largest payload read. */
+  /** Maximum payload size of a frame. */
   maxPayloadBytes: number;
   readonly #initialBytes: number;
   readonly #maxBytes: number;
@@ -35,15 +37,16 @@ export class FrameReader {
   /** Unread bytes lie from `#start` to `#end`. */
   #start = 0;
   #end = 0;
-  /** Size that the buffer has when it holds no unfinished frame. */
+  /** Target size of the buffer when it holds no partial frame. */
   #wantedBytes: number;
   #smallReads = 0;
   /**
-   * Total size of the latest consecutive large frames; the next may allocate this much up front.
+   * Total size of the latest consecutive large frames. The next large frame may allocate this much
+   * before its bytes arrive.
    */
   #largeBytes = 0;
 
-  /** An empty reader. */
+  /** Creates an empty reader. */
   constructor(options: FrameReaderOptions = {}) {
     this.maxPayloadBytes = options.maxPayloadBytes ?? DEFAULT_MAX_PAYLOAD_BYTES;
     this.#initialBytes = Math.max(HEADER_BYTES, options.initialBufferBytes ?? 2048);

@@ -114,7 +114,7 @@ export async function keyMatches(x509: X509, pair: KeyedCertificate): Promise<bo
     const publicKey = await certificate.publicKey.export(KEY_ALGORITHM, ["verify"], crypto);
     return await crypto.subtle.verify(SIGNING_ALGORITHM, publicKey, signature, data);
   } catch {
-    return false; // unreadable, or of another kind: not ours
+    return false; // unreadable, or a key type that this module does not create
   }
 }
 

@@ -5,7 +5,9 @@ import { connectionSettings } from "../defaults.ts";
 import type { Connection } from "../transport.ts";
 import { type Endpoint, MemoryConnection } from "./memory_connection.ts";
 
-/** The client's and the server's end; the server sees `clientAddress`, an IP address. */
+/**
+ * Creates the client and server ends. The server sees the IP address `clientAddress` as its peer.
+ */
 export function localPair(clientAddress: string): [client: Connection, server: Connection] {
   const endpoint = (address: string): Endpoint => ({
     host: {

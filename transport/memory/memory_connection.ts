@@ -11,7 +11,7 @@ const RETRANSMIT_MS = 200;
 
 /** A process on an in-memory network. */
 export interface MemoryHost {
-  /** Its IP address. */
+  /** The host's IP address. */
   readonly address: string;
   /** Monotonic milliseconds. */
   nowMs(): number;
@@ -33,7 +33,7 @@ type Kind = "maxBidirectionalStreams" | "maxUnidirectionalStreams";
 /** The streams of one kind. */
 class Streams {
   readonly incoming = new Inbox<ByteStream>();
-  /** One item for each stream opened here that the peer has finished with. */
+  /** Stream credit: one item for each locally opened stream that the peer has closed. */
   readonly credits = new Inbox<true>();
   opened = 0;
 }
@@ -134,7 +134,7 @@ export class MemoryConnection implements Connection {
     if (++streams.opened > peer.#local.settings[kind]) await streams.credits.take();
     if (this.#end !== null) throw endedError(this.#end);
     const isOneWay = kind === "maxUnidirectionalStreams";
-    // As in QUIC, the peer learns of a stream with its first packet.
+    // As in QUIC, the peer learns of a stream when its first packet arrives.
     let isAnnounced = false;
     const near: MemoryStream = new MemoryStream({
       send: (packet) =>

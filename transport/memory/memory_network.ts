@@ -23,12 +23,12 @@ interface Socket extends Endpoint {
   readonly connections: Set<Connection>;
 }
 
-/** Hosts that reach each other by IP address and port. */
+/** A simulated network of hosts that reach each other by IP address and port. */
 export class MemoryNetwork {
   readonly #sockets = new Map<string, Socket>();
   #nextPort = 10_000;
 
-  /** The engine that `host` listens and connects with. */
+  /** Creates the transport with which `host` listens and connects. */
   transport(host: MemoryHost): Transport {
     return {
       name: "native",
@@ -39,7 +39,7 @@ export class MemoryNetwork {
     };
   }
 
-  /** Frees the ports of a host that has died. Its peers find out by their idle timeouts. */
+  /** Frees the ports of a host that has died. Its peers notice only through their idle timeouts. */
   release(host: MemoryHost): void {
     for (const [address, socket] of this.#sockets) {
       if (socket.host === host) this.#sockets.delete(address);

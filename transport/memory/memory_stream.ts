@@ -10,7 +10,7 @@ const WINDOW_BYTES = 1024 * 1024;
 export interface StreamCarrier {
   /** Runs `packet` on the other end of the stream when it arrives there. */
   send(packet: (remote: MemoryStream) => void): void;
-  /** Called when both halves have ended; may be repeated. */
+  /** Called when both halves have ended, possibly more than once. */
   release(): void;
 }
 
@@ -24,7 +24,7 @@ export class MemoryStream implements ByteStream {
   #readFailure: TransportError | null = null;
   #writeFailure: TransportError | null = null;
   #creditBytes = WINDOW_BYTES;
-  /** Read, and not yet returned to the writer as credit. */
+  /** Bytes that have been read but not yet returned to the writer as credit. */
   #consumedBytes = 0;
   #lastWrite: Promise<void> = Promise.resolve();
   readonly #waiters: (() => void)[] = [];

@@ -1,6 +1,6 @@
-// A connection of the built-in engine. It retains every open stream (T3) and records how it ended,
-// which failing streams report. `closed` never rejects, and every promise of the engine has a
-// handler (T2).
+// A connection of Deno's built-in QUIC engine. It holds a reference to every open stream (T3) and
+// records how the connection ended, so that failing streams can report the cause. `closed` never
+// rejects, and every promise of the engine has a handler (T2).
 
 import { formatAddress } from "../address.ts";
 import { endedError, messageOf } from "../ended.ts";
@@ -16,7 +16,7 @@ import { NativeStream } from "./native_stream.ts";
 
 const WAIT = { waitUntilAvailable: true } as const;
 
-/** A connection of the built-in engine, either side. */
+/** A client or server connection of Deno's built-in QUIC engine. */
 export class NativeConnection implements Connection {
   readonly remoteAddress: string;
   readonly peerCertificate = null;
@@ -31,8 +31,8 @@ export class NativeConnection implements Connection {
     this.#quic = quic;
     const { hostname, port } = quic.remoteAddr;
     this.remoteAddress = formatAddress(hostname, port);
-    // The pending operation behind `closed` is what keeps this object, and through it every live
-    // stream, from the garbage collector.
+    // The pending operation behind `closed` prevents this object, and through it every live stream,
+    // from being garbage-collected.
     this.closed = quic.closed.then(
       ({ closeCode, reason }) => this.#onEnd({ by: "peer", applicationCode: closeCode, reason }),
       (error) => this.#onEnd({ by: "lost", applicationCode: 0, reason: messageOf(error) }),
@@ -88,8 +88,8 @@ export class NativeConnection implements Connection {
   }
 
   /**
-   * Maps a stream error whose cause is not the stream itself. The engine fails streams before it
-   * reports why the connection was lost.
+   * Maps a stream error that the connection may have caused. Waits for `closed`, because the engine
+   * fails streams before it reports why the connection was lost.
    */
   async failureAfter(error: unknown): Promise<TransportError> {
     if (this.#info === null && !(error instanceof Deno.errors.NotConnected)) {

@@ -7,7 +7,7 @@ import { TransportError } from "../transport.ts";
 const STOPPED = /stopped by peer: error (\d+)/;
 const RESET = /reset by peer: error (\d+)/;
 
-/** A rejection that concerns one stream only, or `null` where the connection is the cause. */
+/** Converts an error that affects only one stream; `null` if the connection is the cause. */
 export function streamError(error: unknown): TransportError | null {
   if (error instanceof TransportError) return error;
   const message = messageOf(error);

@@ -15,7 +15,7 @@ import { NativeConnection } from "./native_connection.ts";
 /** Milliseconds for CONNECTION_CLOSE packets to leave before `close` lets a process exit. */
 const CLOSE_GRACE_MS = 20;
 
-/** Makes the endpoint present a certificate from now on. */
+/** Starts listening with a certificate, which the endpoint presents to new connections. */
 type Listen = (cert: string, key: string) => Deno.QuicListener;
 
 /** A listening socket of the built-in engine. */
@@ -24,7 +24,10 @@ export class NativeListener implements RenewableListener {
   readonly port: number;
   readonly #endpoint: Deno.QuicEndpoint;
   readonly #listen: Listen;
-  /** One per certificate. Connections arrive at the first; none may be garbage-collected. */
+  /**
+   * One listener per certificate. Connections arrive at the first, but all must stay referenced so
+   * that they are not garbage-collected.
+   */
   readonly #listeners: Deno.QuicListener[] = [];
   readonly #connections = new Set<Connection>();
   readonly #waiting = new Set<(incoming: IncomingConnection | null) => void>();
@@ -47,7 +50,7 @@ export class NativeListener implements RenewableListener {
       this.#waiting.add(resolve);
       this.#listeners[0]!.incoming().then(
         (incoming) => {
-          if (!this.#waiting.delete(resolve)) return incoming.refuse(); // stopped meanwhile
+          if (!this.#waiting.delete(resolve)) return incoming.refuse(); // the listener has stopped
           resolve({
             accept: () => this.#complete(incoming),
             refuse: () => refuse(incoming),
@@ -113,6 +116,6 @@ function refuse(incoming: Deno.QuicIncoming): void {
   try {
     incoming.refuse();
   } catch {
-    // Already answered, or the socket is closed.
+    // The connection was already accepted or refused, or the socket is closed.
   }
 }

@@ -1,7 +1,7 @@
-// One stream of the built-in engine, any kind; a one-way stream lacks a half and is typed as such
-// by the connection. Rules: a read goes through a BYOB reader into the caller's memory; nothing is
-// allocated before a half is used; the connection holds the stream until both halves have ended,
-// because a stream that is garbage-collected reaches the peer as a clean end (T3).
+// One stream of Deno's built-in QUIC engine. A one-way stream lacks one half, and the connection
+// types it accordingly. Reads go through a BYOB reader into the caller's memory, and nothing is
+// allocated until a half is used. The connection holds a reference to the stream until both halves
+// have ended, because the peer sees a garbage-collected stream as cleanly finished (T3).
 
 import { type ByteStream, TransportError } from "../transport.ts";
 import { finishedError } from "../ended.ts";
@@ -22,7 +22,7 @@ const ignore = (): void => {};
 export interface StreamOwner {
   /** The error to report for a stream that failed with `error`. */
   failureAfter(error: unknown): Promise<TransportError>;
-  /** Both halves have ended. */
+  /** Called when both halves of `stream` have ended, so that the connection can release it. */
   forget(stream: NativeStream): void;
 }
 
@@ -82,7 +82,7 @@ export class NativeStream implements ByteStream {
     this.#writer.abort(reason).catch(ignore);
   }
 
-  // One closure per stream and kind instead of one per call.
+  // These handlers are fields, so that they are allocated once per stream, not per call.
   readonly #onRead = (
     result: ReadableStreamReadResult<Uint8Array<ArrayBuffer>>,
   ): Uint8Array<ArrayBuffer> | null => {
@@ -93,7 +93,7 @@ export class NativeStream implements ByteStream {
   };
 
   readonly #onReadError = async (error: unknown): Promise<never> => {
-    if (error instanceof TypeError) throw error; // a misuse: an empty or detached buffer
+    if (error instanceof TypeError) throw error; // caller error: empty or detached buffer
     this.#end(READ_ENDED);
     throw streamError(error) ?? await this.#connection.failureAfter(error);
   };

@@ -91,8 +91,9 @@ async function connect(options: ConnectOptions): Promise<Connection> {
 }
 
 /**
- * A dedicated endpoint lets a handshake be aborted at once, but needs permission to bind. Without
- * it the engine creates its own, and an abandoned handshake lasts until the idle timeout.
+ * Creates a dedicated endpoint, so that a handshake can be aborted immediately. Returns `null`
+ * without permission to bind; the engine then creates its own endpoint, and an abandoned handshake
+ * lasts until the idle timeout.
  */
 function dialingEndpoint({ hostname, localHostname }: ConnectOptions): Deno.QuicEndpoint | null {
   if (localHostname !== undefined) return bound(localHostname, 0);

@@ -58,7 +58,7 @@ export class ByteQueue {
     return total;
   }
 
-  /** Drops everything. */
+  /** Discards all queued bytes. */
   clear(): void {
     this.#pages = [];
     this.#start = this.#free = this.#length = 0;

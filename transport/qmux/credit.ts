@@ -1,11 +1,12 @@
-// Credit that this side grants, in bytes or streams. The limit rises only when it is announced, so
-// a peer that does not read its socket runs out of credit instead of piling up control frames.
+// Flow-control credit that this side grants, in bytes or streams. The limit rises only when it is
+// announced, so a peer that does not read its socket runs out of credit instead of making control
+// frames pile up on this side.
 
 /** A sliding window of credit. */
 export class Credit {
-  /** Total that the application has consumed. */
+  /** Total credit that the peer has used. */
   used = 0;
-  /** Total that the application is done with. */
+  /** Total credit that the application has released, by consuming or discarding the data. */
   released = 0;
   #limit: number;
 
@@ -23,7 +24,10 @@ export class Credit {
     return this.released + this.window - this.#limit;
   }
 
-  /** Whether a new limit is worth a frame: it gains much, or the peer is running short. */
+  /**
+   * Whether to announce a new limit: it would rise by a quarter of the window, or by at least the
+   * credit that the peer has left.
+   */
   get isDue(): boolean {
     const { gain } = this;
     return gain > 0 && (gain * 4 >= this.window || gain >= this.remaining);

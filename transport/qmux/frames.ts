@@ -4,7 +4,7 @@
 /** Largest record in bytes, without its size prefix. */
 export const MAX_RECORD_BYTES = 16_382;
 
-/** Frame types. Those of QMux itself exceed 2^53. */
+/** Frame type codes. The QMux-specific codes exceed 2^53, so they are bigints. */
 export const FRAME = {
   padding: 0x00,
   resetStream: 0x04,
@@ -94,12 +94,14 @@ class Cursor {
     return this.source.length - this.#at;
   }
 
-  /** Rounding is harmless for sizes, limits and stream ids: no connection gets that far. */
+  /**
+   * Reads a varint. Rounding above 2^53 is harmless: sizes, limits and stream ids never get there.
+   */
   number(): number {
     return varintAt(this.source, this.#skip(varintLength(this.source[this.#at] ?? 0)));
   }
 
-  /** A `bigint` only where a `number` would be rounded. */
+  /** Reads a varint exactly, as a `bigint` if a `number` would be rounded. */
   exact(): number | bigint {
     const value = this.number();
     if (Number.isSafeInteger(value)) return value;

@@ -17,7 +17,10 @@ export class RecordReader {
   /** `onRecord` gets a view that is valid only during the call. */
   constructor(readonly onRecord: (record: Uint8Array) => void) {}
 
-  /** Takes the next bytes. @throws {ProtocolViolation} */
+  /**
+   * Parses the next received bytes and calls `onRecord` for each complete record. @throws
+   * {ProtocolViolation}
+   */
   push(bytes: Uint8Array): void {
     for (let at = 0; at < bytes.length;) {
       if (this.#filled === 0) {
@@ -47,7 +50,10 @@ export class RecordReader {
   }
 }
 
-/** Length of the prefix and the record; of the prefix alone while that is incomplete. */
+/**
+ * Total length of the record at `at` with its size prefix, or only the prefix's length if the
+ * prefix is incomplete.
+ */
 function neededBytes(bytes: Uint8Array, at: number, available: number): number {
   const prefix = varintLength(bytes[at]!);
   if (available < prefix) return prefix;

@@ -8,7 +8,7 @@ import type { TransportParameters } from "./frames.ts";
 const HEADER_BYTES = 32;
 const EMPTY = new Uint8Array(0);
 
-/** Most stream data in one frame. */
+/** Maximum bytes of stream data in one frame. */
 export const MAX_DATA_BYTES = MAX_RECORD_BYTES - HEADER_BYTES;
 
 /** Collects size-prefixed records. */

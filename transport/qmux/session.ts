@@ -1,6 +1,6 @@
-// One QMux connection as a state machine without socket or clock (spec/wire.md §1.10). A shell
-// feeds it bytes and ticks and takes its output. Control frames are derived from state when the
-// output is taken, never queued, so no input can make the output grow without bound (T4).
+// One QMux connection as a state machine without socket or clock (spec/wire.md §1.10). An I/O
+// driver feeds it bytes and ticks and takes its output. Control frames are derived from state when
+// the output is taken, never queued, so no input can make the output grow without bound (T4).
 
 import { type ConnectionSettings, connectionSettings, timerMs } from "../defaults.ts";
 import { endedError } from "../ended.ts";
@@ -15,16 +15,16 @@ import { QmuxStream, type StreamOwner } from "./stream.ts";
 
 const DEFAULT_STREAM_WINDOW_BYTES = 2 * 1024 * 1024;
 const DEFAULT_SEND_WINDOW_BYTES = 512 * 1024;
-/** Keeps limits exact as `number`s. */
+/** Largest window; small enough that flow-control limits stay exact as `number`s. */
 const MAX_WINDOW_BYTES = 2 ** 40;
 /** A stream gets at most this share of the connection's window, so it cannot block others (T11). */
 const MAX_STREAM_SHARE = 1 / 8;
 const MAX_REASON_BYTES = 1024;
-/** The peer's idle timeout cannot make this side ping more often. */
+/** Minimum ping interval, however short an idle timeout the peer announces. */
 const MIN_PEER_TICK_MS = 100;
 const SOON = Promise.resolve();
 
-/** A session's callbacks to its shell. */
+/** A session's callbacks to its I/O driver. */
 export interface SessionEvents {
   /** The peer's parameters have arrived: streams can be opened. */
   onEstablished(): void;
@@ -34,14 +34,14 @@ export interface SessionEvents {
   onEnd(info: CloseInfo, hasCloseFrame: boolean): void;
 }
 
-/** Streams are counted separately for each direction. */
+/** Whether a stream is two-way or one-way. Each kind has its own stream limit. */
 export type Direction = "bidirectional" | "unidirectional";
 
 interface StreamCounts {
   /** Streams that the peer may open. */
   readonly credit: Credit;
   readonly incoming: Inbox<QmuxStream>;
-  /** Streams that this side has opened, and may open. */
+  /** Number of streams that this side has opened, and the peer's limit on that number. */
   opened: number;
   limit: number;
   readonly waiting: { resolve(stream: ByteStream): void; reject(error: TransportError): void }[];
@@ -57,7 +57,7 @@ function streamCounts(maxStreams: number): StreamCounts {
   };
 }
 
-/** One end of a QMux connection. Its parameters are in the output from the start. */
+/** One end of a QMux connection. The constructor queues its transport parameters as output. */
 export class QmuxSession {
   readonly #events: SessionEvents;
   readonly #settings: ConnectionSettings;
@@ -75,7 +75,7 @@ export class QmuxSession {
   /** Streams that wait for connection credit. */
   readonly #blocked = new Set<QmuxStream>();
   readonly #changed = new Set<QmuxStream>();
-  /** Streams that got data in this turn. */
+  /** Streams that received data in this turn of the event loop. */
   readonly #readable: QmuxStream[] = [];
   #peer: TransportParameters | null = null;
   #ended: CloseInfo | null = null;
@@ -108,7 +108,8 @@ export class QmuxSession {
       credit: new Credit(connectionWindowBytes),
       sparePages: [],
       wantsToSend: (stream) => {
-        // Usually no other stream waits for its turn, and one frame holds the whole write.
+        // Fast path: usually no other stream is waiting to send, and one frame holds the whole
+        // write.
         if (this.#sendable.size + this.#blocked.size === 0) this.#sendFrame(stream);
         if (stream.canSend(Infinity)) this.#sendable.add(stream);
         this.#sendData();
@@ -120,7 +121,8 @@ export class QmuxSession {
       },
     };
     this.#output.parameters({
-      // The smaller announced timeout would bind both sides; each applies its own instead (T12).
+      // Announce no timeout: the smaller announced value would apply to both sides, but each side
+      // applies its own (T12).
       idleTimeoutMs: 0,
       connectionWindowBytes,
       localWindowBytes: this.#streamWindowBytes,
@@ -140,12 +142,12 @@ export class QmuxSession {
     });
   }
 
-  /** The next stream that the peer opened; `null` after the end. */
+  /** The next stream that the peer opened; `null` once the session has ended. */
   accept(direction: Direction): Promise<ByteStream | null> {
     return this.#counts[direction].incoming.take();
   }
 
-  /** Takes size-prefixed records, split anywhere. Keeps no reference to `bytes`. */
+  /** Processes received bytes, which may split records anywhere. Keeps no reference to `bytes`. */
   receive(bytes: Uint8Array): void {
     if (this.#ended !== null) return;
     this.#silentMs = 0;
@@ -157,7 +159,8 @@ export class QmuxSession {
       const reason = `QMux protocol violation: ${error.message}`;
       this.#end({ by: "lost", applicationCode: 0, reason }, [FRAME.transportClose, error.code, 0]);
     }
-    // Defer the reads: further chunks of this turn are then copied straight into their buffers.
+    // Complete reads in a microtask, so that further chunks received in this turn are copied
+    // straight into the readers' buffers.
     if (!wasReadable && this.#readable.length > 0) void SOON.then(this.#settleReads);
     if (this.#owner.credit.isDue) this.#events.onOutput();
   }
@@ -186,7 +189,10 @@ export class QmuxSession {
     return timerMs(Math.min(own, forPeer));
   }
 
-  /** Pings, or gives up on a silent peer. A stall of this process counts as one tick (T12). */
+  /**
+   * Sends a ping, or ends the session if the peer has been silent for the idle timeout. A stall of
+   * this process counts as only one tick (T12).
+   */
   tick(): void {
     const { idleTimeoutMs } = this.#settings;
     if (this.#silentMs >= idleTimeoutMs) return this.lose(`no answer for ${idleTimeoutMs} ms`);
@@ -262,7 +268,10 @@ export class QmuxSession {
     }
   }
 
-  /** The stream that a frame about our `half` names; `undefined` if it has been retired. */
+  /**
+   * Finds or opens the stream for a frame that concerns its local `half`; `undefined` if the stream
+   * has been retired.
+   */
   #streamFor(id: number, half: "sending" | "receiving"): QmuxStream | undefined {
     const isLocal = id % 2 === this.#initiatorBit;
     const direction = directionOf(id);
@@ -276,7 +285,7 @@ export class QmuxSession {
     if (index - credit.used >= credit.remaining) {
       throw new ProtocolViolation(VIOLATION.streamLimit, "too many streams");
     }
-    // A stream also opens those of its kind with lower ids (RFC 9000 §3.2).
+    // Opening a stream implicitly opens all lower-numbered streams of its kind (RFC 9000 §3.2).
     const sendWindowBytes = isOneWay ? null : this.#peer!.localWindowBytes;
     while (credit.used <= index) {
       incoming.put(this.#add(4 * credit.used++ + id % 4, this.#streamWindowBytes, sendWindowBytes));
@@ -303,7 +312,10 @@ export class QmuxSession {
     return stream;
   }
 
-  /** Fills the output, one frame per stream in turn; those that lacked credit go first (T11). */
+  /**
+   * Fills the output round-robin, one frame per stream. Streams that were blocked on connection
+   * credit go first (T11).
+   */
   #sendData(): void {
     while (this.#output.length < this.#sendWindowBytes) {
       const creditBytes = this.#sendLimit - this.#sentBytes;

@@ -132,7 +132,7 @@ Deno.test("qmux: a small write overtakes a bulk write (T11)", async () => {
   assertEquals(sent.map((frame) => frame.kind === "stream" && frame.id), [0, 0, 4]);
 });
 
-Deno.test("qmux: streams arrive intact beside unread, cancelled and reset ones (T11)", async () => {
+Deno.test("qmux: unread, cancelled and reset streams do not disturb others (T11)", async () => {
   const plans = fc.record({
     windowBytes: fc.constantFrom(2000, 50_000, 1_000_000),
     sendWindowBytes: fc.constantFrom(1, 100_000),

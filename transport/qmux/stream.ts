@@ -45,7 +45,7 @@ export class QmuxStream implements ByteStream {
   readonly #credit: Credit;
   readonly #unread: ByteQueue;
   #read: PendingRead | null = null;
-  /** Reported once `#unread` is empty. */
+  /** The error that a read reports once `#unread` is empty. */
   #readFailure: TransportError | null = null;
   /** A FIN or RESET_STREAM has arrived. */
   #hasFinalSize: boolean;
@@ -104,7 +104,8 @@ export class QmuxStream implements ByteStream {
       this.#sending = "finishing";
       return this.#enqueue(FIN);
     }
-    // A peer that has read enough may stop the stream before its FIN: no write was lost.
+    // A peer that has read enough may stop the stream before our FIN. That is not an error unless a
+    // write was lost.
     const failure = this.#writeFailure;
     const isClean = failure === null ||
       (failure.code === "stream_stopped" && !this.#hasFailedWrite);
@@ -164,7 +165,7 @@ export class QmuxStream implements ByteStream {
     if (this.#writes.length > 0) this.#owner.wantsToSend(this);
   }
 
-  /** The connection has ended. With `keepsUnread`, what has arrived can still be read. */
+  /** Handles the end of the connection. With `keepsUnread`, received data remains readable. */
   onConnectionEnd(failure: TransportError, keepsUnread: boolean): void {
     if (this.#sending !== "ended") this.#abortSending(0, failure);
     if (this.#isReadDone) return;

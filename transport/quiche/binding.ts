@@ -1,7 +1,7 @@
 // Types and loader of the quiche binding. The native module loads on first use, so only a process
-// that uses this engine needs `--allow-ffi`. No module graph follows its dynamic name;
-// `packages.ts` has it fetched with the program. These types were checked against the module, and
-// no other member is used.
+// that uses this engine needs `--allow-ffi`. It is imported through a variable, which static
+// analysis does not follow; `packages.ts` ensures that it is downloaded with the program. These
+// types were checked against the module, and no other member is used.
 
 import { TransportError } from "../transport.ts";
 
@@ -100,15 +100,21 @@ export interface Quiche {
 export const SHUTDOWN_READ = 0;
 export const SHUTDOWN_WRITE = 1;
 
-/** The version as in the repository's `deno.json`; elsewhere npm has installed it. */
+/**
+ * The binding's specifier for Deno, whose version must match the repository's `deno.json`. Other
+ * runtimes use the package that npm installed.
+ */
 const BINDING: string = "npm:@matrixai/quic@1.2.12/dist/native/index.js";
 const INSTALLED: string = "@matrixai/quic/dist/native/index.js";
 
-/** Node would search for a missing package again at every dial that falls back to QUIC. */
+/**
+ * The cached import. Otherwise Node would search for a missing package again on every dial that
+ * falls back to QUIC.
+ */
 let loading: Promise<unknown> | undefined;
 
 /**
- * Loads the native module; later calls get the loaded one.
+ * Loads the native module once; later calls return the same module.
  *
  * @throws {TransportError} `unsupported`: no `--allow-ffi`, or no build for this platform
  */

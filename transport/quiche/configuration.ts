@@ -21,9 +21,12 @@ const DEFAULT_ALPN = "felix/1";
 /** Receive window of a connection and of a stream (`spec/wire.md §1.3`, client listeners). */
 const DEFAULT_WINDOW_BYTES = 16 * 1024 * 1024;
 
-/** Datagrams sent: the size that every QUIC path carries (RFC 9000 §14); no MTU discovery here. */
+/**
+ * Maximum size of a sent datagram. Every QUIC path supports it (RFC 9000 §14), and this engine does
+ * no MTU discovery.
+ */
 export const MAX_SEND_BYTES = 1200;
-/** Datagrams accepted: whatever UDP can carry. */
+/** Maximum size of a received datagram: the UDP limit. */
 const MAX_RECEIVE_BYTES = 65_527;
 
 /**
@@ -42,8 +45,8 @@ export function listenConfiguration(quiche: Quiche, options: ListenOptions): Qui
 }
 
 /**
- * Configuration of a dialler. Without `caCerts` nothing is trusted: the binding knows no platform
- * store.
+ * Builds the configuration of a client connection. Without `caCerts` no certificate is trusted,
+ * because the binding cannot use the platform's trust store.
  *
  * @throws {TransportError} `bad_certificate`
  */
@@ -79,7 +82,7 @@ function build(quiche: Quiche, options: CommonOptions, identity: Identity): Quic
   config.setInitialMaxStreamDataBidiLocal(streamBytes);
   config.setInitialMaxStreamDataBidiRemote(streamBytes);
   config.setInitialMaxStreamDataUni(streamBytes);
-  // Upper bounds too: quiche would otherwise widen the windows by itself.
+  // Set the maximums too; otherwise quiche would grow the windows automatically.
   config.setMaxConnectionWindow(connectionBytes);
   config.setMaxStreamWindow(streamBytes);
   config.setInitialMaxStreamsBidi(settings.maxBidirectionalStreams);

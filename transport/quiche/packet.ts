@@ -16,7 +16,7 @@ const LONG_FORM = 0x80;
 const FIXED_BIT = 0x40;
 const TYPE_BITS = 0x30;
 
-/** Header of a packet in long form. */
+/** A QUIC long header. */
 export interface LongHeader {
   readonly version: number;
   /** Whether it is of the type `Initial` (in QUIC version 1). */
@@ -43,7 +43,7 @@ export function idKey(id: Uint8Array): string {
   return String.fromCharCode(...id);
 }
 
-/** The header in long form, or `null` where there is none. */
+/** Parses a long header; `null` if the datagram has none. */
 export function longHeader(datagram: Buffer): LongHeader | null {
   const first = datagram[0];
   if (first === undefined || (first & LONG_FORM) === 0 || datagram.length < 7) return null;

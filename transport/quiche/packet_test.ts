@@ -30,7 +30,7 @@ Deno.test("a long header's connection ids are parsed", () => {
   }));
 });
 
-Deno.test("a short header is matched by the length of our own ids", () => {
+Deno.test("a short header's connection id is parsed with the local id length", () => {
   const id = Uint8Array.from({ length: LOCAL_ID_BYTES }, (_, index) => 240 + index);
   const packet = Buffer.alloc(40);
   packet[0] = 0x41;

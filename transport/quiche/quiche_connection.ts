@@ -40,11 +40,11 @@ export interface ConnectionParts {
   readonly peer: Host;
   readonly isServer: boolean;
   readonly settings: ConnectionSettings;
-  /** Called once when nothing of the connection needs the socket any more. */
+  /** Called once, when the connection no longer needs the socket. */
   onReleased(): void;
 }
 
-/** A connection of the quiche engine, either side. */
+/** A client or server connection of the quiche engine. */
 export class QuicheConnection implements Connection, StreamOwner {
   readonly quic: QuicheNative;
   readonly remoteAddress: string;
@@ -114,12 +114,15 @@ export class QuicheConnection implements Connection, StreamOwner {
     this.#close(true, applicationCode, reason);
   }
 
-  /** Closes it with a code of QUIC's own, such as CONNECTION_REFUSED (RFC 9000 §20.1). */
+  /**
+   * Closes the connection with a QUIC transport error code, such as CONNECTION_REFUSED (RFC 9000
+   * §20.1).
+   */
   closeTransport(code: number, reason: string): void {
     this.#close(false, code, reason);
   }
 
-  /** A datagram for this connection; it is decrypted in place. */
+  /** Processes a received datagram, which is decrypted in place. */
   receive(datagram: Uint8Array, from: Host): void {
     if (this.#released) return;
     const { peer } = this.#parts;
@@ -129,8 +132,8 @@ export class QuicheConnection implements Connection, StreamOwner {
     try {
       this.quic.recv(datagram, this.#receiveInfo);
       this.#lastReceivedMs = performance.now();
-      // A client is confirmed by the first packet after its own handshake has ended; until then the
-      // server may still refuse its certificate.
+      // A client treats the handshake as confirmed at the first packet after its own side has
+      // completed; until then the server may still reject its certificate.
       if (wasEstablished) this.#confirmed = true;
     } catch (error) {
       this.#lastError = error; // quiche closes the connection itself if the error is fatal
@@ -147,7 +150,8 @@ export class QuicheConnection implements Connection, StreamOwner {
   }
 
   isQuiet(): boolean {
-    // With anything unacknowledged quiche's next deadline is a probe, long before the idle timeout.
+    // While any packet is unacknowledged, quiche's next deadline is a probe timeout, which is much
+    // earlier than the idle timeout.
     const timeoutMs = this.quic.timeout();
     return timeoutMs !== null && timeoutMs > QUIET_MS;
   }
@@ -188,7 +192,7 @@ export class QuicheConnection implements Connection, StreamOwner {
     this.#emit();
   };
 
-  /** Second half of a round: sends what is due. */
+  /** Second half of a round: sends the pending packets. */
   readonly #emit = (): void => {
     this.#immediate = null;
     if (this.#released) return;
@@ -257,7 +261,7 @@ export class QuicheConnection implements Connection, StreamOwner {
 
   #close(application: boolean, code: number, reason: string): void {
     if (this.#info !== null) return;
-    this.#flush(); // what was written before goes first
+    this.#flush(); // send earlier writes before the close
     try {
       this.quic.close(application, code, new TextEncoder().encode(reason));
     } catch {
@@ -291,7 +295,10 @@ export class QuicheConnection implements Connection, StreamOwner {
     this.#resolveClosed(this.#info!);
   }
 
-  /** Sets the timer for quiche's next deadline or the peer's silence, unless it is due earlier. */
+  /**
+   * Arms the timer for the earliest of quiche's next deadline, the idle timeout and `wakeBy`,
+   * unless it is already set to fire sooner.
+   */
   #arm(): void {
     if (this.#released) return;
     const now = performance.now();
@@ -311,7 +318,7 @@ export class QuicheConnection implements Connection, StreamOwner {
     this.#timer = null;
     this.#wakeMs = Infinity;
     if (this.#released) return;
-    this.quic.onTimeout(); // looks at the clock itself
+    this.quic.onTimeout(); // quiche checks which timers are due
     const silentMs = performance.now() - this.#lastReceivedMs;
     if (this.#info === null && silentMs > this.#parts.settings.idleTimeoutMs + LATE_MS) {
       this.#end({ by: "lost", applicationCode: 0, reason: "timed out" });
@@ -323,7 +330,7 @@ export class QuicheConnection implements Connection, StreamOwner {
     if (this.#info !== null || !this.#established) return;
     if (!this.#sentSinceTick) this.quic.sendAckEliciting();
     this.#sentSinceTick = false;
-    // Unread events would pile up in quiche.
+    // Drain the events, which would otherwise pile up in quiche.
     while (this.quic.pathEventNext() !== null);
     while (this.quic.retiredScidNext() !== null);
     this.schedule();

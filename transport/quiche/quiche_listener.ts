@@ -137,7 +137,7 @@ export class QuicheListener implements RenewableListener {
   }
 
   #negotiateVersion(header: LongHeader, from: Host): void {
-    if (header.version === 0) return; // itself a version negotiation
+    if (header.version === 0) return; // never answer a version negotiation
     try {
       const space = this.#socket!.space();
       const length = this.#quiche.negotiateVersion(header.source, header.destination, space);
@@ -154,7 +154,7 @@ export class QuicheListener implements RenewableListener {
       return;
     }
     if (this.#waiting.size >= MAX_WAITING) this.#dropStale();
-    if (this.#waiting.size >= MAX_WAITING) return; // the client tries again by itself
+    if (this.#waiting.size >= MAX_WAITING) return; // the client retransmits
     this.#waiting.set(key, {
       key,
       peer,
@@ -182,7 +182,7 @@ export class QuicheListener implements RenewableListener {
   #dropStale(): void {
     const oldest = performance.now() - DEFAULT_HANDSHAKE_TIMEOUT_MS;
     for (const waiting of this.#waiting.values()) {
-      if (waiting.sinceMs > oldest) return; // in order of arrival
+      if (waiting.sinceMs > oldest) return; // the remaining ones are newer
       this.#waiting.delete(waiting.key);
     }
   }
@@ -221,7 +221,7 @@ export class QuicheListener implements RenewableListener {
     try {
       quic = this.#quiche.Connection.accept(id, null, socket.local, waiting.peer, this.#config);
     } catch {
-      return null; // an address or id that quiche does not take
+      return null; // quiche rejected the address or id
     }
     const connection: QuicheConnection = new QuicheConnection({
       quic,

@@ -17,13 +17,15 @@ export interface StreamOwner {
   readonly flushes: number;
   /** Whether everything sent on the connection has been acknowledged. */
   isQuiet(): boolean;
-  /** Milliseconds after which what was sent has been acknowledged, if nothing was lost. */
+  /** Milliseconds within which sent data is acknowledged, if no packet is lost. */
   settleMs(): number;
-  /** `stream` has bytes that quiche did not take yet. */
+  /** Registers `stream` as blocked: it has bytes that quiche has not accepted yet. */
   blocked(stream: QuicheStream): void;
-  /** Calls `onWritable` of blocked streams again at `dueMs` (`performance.now()`) at the latest. */
+  /**
+   * Ensures that blocked streams get an `onWritable` call by `dueMs` (a `performance.now()` time).
+   */
   wakeBy(dueMs: number): void;
-  /** Both halves of `stream` have ended. */
+  /** Called when both halves of `stream` have ended, so that the connection can release it. */
   forget(stream: QuicheStream): void;
 }
 
@@ -57,13 +59,16 @@ export class QuicheStream implements ByteStream {
   #readHalf: Half;
   #writeHalf: Half;
   #finSeen = false;
-  /** Nothing more will be received: ended, reset, stopped, or never readable. */
+  /**
+   * Whether nothing more can arrive, because the stream ended, was reset or stopped, or is
+   * send-only.
+   */
   #receiveDone: boolean;
   #pendingRead: PendingRead | null = null;
   #pendingWrites: PendingWrite[] | null = null;
   #sentAtFlush = -1;
   #sentAtMs = -Infinity;
-  /** Whether the peer reset it; quiche retains such a stream until it is read once more. */
+  /** Whether the peer reset the stream. quiche retains such a stream until it is read once more. */
   wasReset = false;
 
   constructor(owner: StreamOwner, id: number, reads: boolean, writes: boolean) {
@@ -145,7 +150,7 @@ export class QuicheStream implements ByteStream {
     this.#settle();
   }
 
-  /** Bytes, an end or a reset have arrived; returns whether a reader was woken. */
+  /** Called when data, a FIN or a reset has arrived. Returns whether a reader was woken. */
   onReadable(): boolean {
     if (this.#readHalf !== "open") {
       this.#discard(true);
@@ -171,7 +176,7 @@ export class QuicheStream implements ByteStream {
     return this.#pendingWrites !== null;
   }
 
-  /** quiche may take more; returns whether a writer was woken. */
+  /** Called when quiche may accept more data. Returns whether a writer was woken. */
   onWritable(): boolean {
     const writes = this.#pendingWrites;
     if (writes === null) return false;
@@ -208,7 +213,10 @@ export class QuicheStream implements ByteStream {
     this.#failWrites(failure);
   }
 
-  /** A view of what arrived, `null` at the end, `undefined` where nothing has arrived yet. */
+  /**
+   * Reads received bytes into `into`; `null` at the end of the stream, `undefined` if nothing has
+   * arrived yet.
+   */
   #receive(into: Uint8Array<ArrayBuffer>): Uint8Array<ArrayBuffer> | null | undefined {
     if (this.#readHalf === "ended") return null;
     if (this.#readHalf === "dropped") throw finishedError();
@@ -228,7 +236,7 @@ export class QuicheStream implements ByteStream {
       throw failure;
     }
     if (result === null) return undefined;
-    this.#owner.schedule(); // the window may be due for an update
+    this.#owner.schedule(); // may need to send a window update
     if (result[1]) this.#finSeen = this.#receiveDone = true;
     if (result[0] > 0) return into.subarray(0, result[0]);
     return this.#finSeen ? this.#receive(into) : undefined;
@@ -250,7 +258,7 @@ export class QuicheStream implements ByteStream {
       }
     } catch (error) {
       this.#streamError(error);
-      this.#receiveDone = true; // reset by the peer, or gone: nothing more will come
+      this.#receiveDone = true; // the stream was reset or is gone
     }
     if (notifyPeer && discarded > 0 && !this.#receiveDone) {
       this.#receiveDone = true;
@@ -332,8 +340,8 @@ export class QuicheStream implements ByteStream {
       this.wasReset = this.#receiveDone = true;
       return new TransportError("stream_reset", "peer reset the stream", Number(reset[1]));
     }
-    // A stream that vanished while still open here was stopped: quiche answers STOP_SENDING itself
-    // and drops the stream once that is acked.
+    // If quiche no longer knows a stream that is still open here, the peer stopped it: quiche
+    // answers STOP_SENDING itself and drops the stream once that is acked.
     if (GONE.test(message) && this.#writeHalf === "open" && this.#owner.failure === null) {
       return new TransportError("stream_stopped", "peer stopped reading");
     }

@@ -27,7 +27,7 @@ import { type BindUdp, bindUdp } from "./udp_socket.ts";
 /** quiche over the binding that `@matrixai/quic` ships. Needs `--allow-ffi` and `--allow-net`. */
 export const quicheTransport: RenewableTransport & QuicTransport = createQuicheTransport(bindUdp);
 
-/** The engine on a given kind of UDP socket. */
+/** Creates the quiche engine on the UDP sockets that `bind` provides. */
 export function createQuicheTransport(bind: BindUdp): RenewableTransport & QuicTransport {
   return {
     name: "quiche",
@@ -55,7 +55,7 @@ async function connect(options: ConnectOptions, bind: BindUdp): Promise<Connecti
   const name = options.serverName ?? options.hostname;
   const id = crypto.getRandomValues(new Uint8Array(LOCAL_ID_BYTES));
   connection = new QuicheConnection({
-    // quiche compares names only; an address is compared below.
+    // quiche verifies only DNS names; `assertAddress` verifies an IP address below.
     quic: quiche.Connection.connect(
       isIpLiteral(name) ? null : name,
       id,
@@ -95,7 +95,7 @@ async function handshake(connection: QuicheConnection, options: ConnectOptions):
   try {
     await connection.established;
   } catch (error) {
-    await connection.closed; // the socket is free again
+    await connection.closed; // wait until the socket is released
     if (givenUp !== null) throw givenUp;
     const code = /timed out/.test(messageOf(error)) ? "timeout" : "handshake_failed";
     throw new TransportError(code, `${target}: ${messageOf(error)}`, 0, { cause: error });

@@ -32,7 +32,7 @@ export class StreamTable {
 
   constructor(owner: StreamOwner, isServer: boolean) {
     this.#owner = owner;
-    // RFC 9000 §2.1: bit 0 says who opened it, bit 1 whether it is one-way.
+    // RFC 9000 §2.1: bit 0 of an id gives the initiator, bit 1 whether the stream is one-way.
     const local = isServer ? 1 : 0;
     this.#kinds = [kind(true, local, 1 - local), kind(false, local + 2, 3 - local)];
   }
@@ -43,7 +43,7 @@ export class StreamTable {
     if (known !== undefined) return known;
     const kind = this.#kinds[(id & 2) === 0 ? 0 : 1];
     if (id < kind.nextPeerId || ((id ^ kind.nextPeerId) & 1) !== 0) return null;
-    // Opening a stream opens all lower ones of its kind (RFC 9000 §3.2).
+    // Opening a stream implicitly opens all lower-numbered streams of its kind (RFC 9000 §3.2).
     let stream: QuicheStream;
     do {
       stream = new QuicheStream(this.#owner, kind.nextPeerId, true, kind.bidirectional);
@@ -84,7 +84,7 @@ export class StreamTable {
     if (this.#live.delete(stream.id) && stream.wasReset) this.#reap.add(stream.id);
   }
 
-  /** The connection has ended. */
+  /** Fails all streams, pending opens and accepts, because the connection has ended. */
   end(failure: TransportError): void {
     for (const stream of this.#live.values()) stream.onConnectionEnd(failure);
     this.#live.clear();

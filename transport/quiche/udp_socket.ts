@@ -19,7 +19,7 @@ export interface UdpSocket {
   readonly local: Host;
   /** A buffer for the next packet, of at least `MAX_SEND_BYTES`. */
   space(): Uint8Array;
-  /** Sends the first `length` bytes of what `space` returned last. */
+  /** Sends the first `length` bytes of the buffer that `space` last returned. */
   send(length: number, to: Host): void;
   /** Releases the socket. Idempotent. */
   close(): void;
@@ -52,7 +52,7 @@ export const bindNodeUdp: BindUdp = (hostname, port, on) => {
   const family = hostname.includes(":") ? 6 : 4;
   const socket = createSocket({
     type: family === 6 ? "udp6" : "udp4",
-    // Only literals come here, so that no packet waits for a resolver.
+    // Hosts are always IP literals here, so skip the DNS resolver, which would delay packets.
     lookup: (host, _options, callback) => callback(null, host, family),
   });
   return new Promise((resolve, reject) => {
@@ -67,7 +67,7 @@ export const bindNodeUdp: BindUdp = (hostname, port, on) => {
   });
 };
 
-/** Packets are cut from a slab that is left to the garbage collector when it is used up. */
+/** Allocates packet buffers from a slab. A full slab is left to the garbage collector. */
 class PacketSlab {
   #slab = Buffer.allocUnsafeSlow(SLAB_BYTES);
   #at = 0;

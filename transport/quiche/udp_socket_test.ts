@@ -1,4 +1,4 @@
-// Both kinds of UDP socket under the quiche engine, and the engine on the one that is not default.
+// Tests both UDP socket implementations, and the quiche engine on `node:dgram`.
 
 import { assertEquals } from "@std/assert";
 import { certificates } from "../test_support/certificates.ts";
@@ -36,13 +36,13 @@ for (const [name, bind] of KINDS) {
       assertEquals(taken.code, "bind_failed");
       left.close();
       right.close();
-      left.send(1, right.local); // after the end: nothing happens
+      left.send(1, right.local); // a send after close is a no-op
     },
   });
 }
 
 Deno.test({
-  name: "the engine runs on node:dgram",
+  name: "the quiche engine works on node:dgram sockets",
   fn: () => {
     const transport = createQuicheTransport(bindNodeUdp);
     return withPair(transport, async ({ client, server }) => {

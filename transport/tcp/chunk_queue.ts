@@ -1,10 +1,11 @@
-// Paces a socket's chunks. Deno delivers all buffered data, at times megabytes, before any promise
-// continues, with a new buffer per chunk. Passed on at once, most would be copied through stream
-// queues and load the garbage collector. Every chunk is still passed on, in order, within the turn.
+// Spaces out the delivery of a socket's chunks. Deno delivers all buffered data, at times
+// megabytes, before any promise continues, with a new buffer per chunk. If they were all passed on
+// immediately, most would be copied through stream queues and load the garbage collector. Every
+// chunk is still passed on, in order, within the same turn of the event loop.
 
-/** Smaller chunks are not worth waiting for or freeing. */
+/** Only a chunk of at least this size is followed by a pause and has its buffer freed. */
 const LARGE_BYTES = 16_384;
-/** Microtasks that a stream's reader gets to handle a chunk and read again. */
+/** Number of microtasks that a stream's reader gets to handle a chunk and read again. */
 const READER_STEPS = 12;
 
 /** Passes a socket's chunks on one at a time, and frees them. */
@@ -18,7 +19,7 @@ export class ChunkQueue {
     this.#receive = receive;
   }
 
-  /** Takes a chunk that nothing else uses. */
+  /** Queues or delivers a chunk. The queue takes ownership of its buffer. */
   push(chunk: Uint8Array<ArrayBuffer>): void {
     if (this.#isPacing) return void this.#chunks.push(chunk);
     const isLarge = chunk.length >= LARGE_BYTES;

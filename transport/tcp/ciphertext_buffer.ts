@@ -14,7 +14,7 @@ interface TcpHandle {
 const IS_TESTED_RUNTIME = "Deno" in globalThis && Deno.build.os === "linux" &&
   Deno.version.deno.startsWith("2.9.");
 
-/** One for all sockets: the TLS layer has copied its contents before the next read starts. */
+/** One buffer serves all sockets: the TLS layer copies its contents before the next read starts. */
 let shared: Uint8Array | undefined;
 
 /** Makes an established TLS socket reuse one buffer for its ciphertext; returns whether it does. */
@@ -23,7 +23,7 @@ export function reuseCiphertextBuffer(socket: Socket): boolean {
   if (tcp === null) return false;
   const buffer = shared ??= new Uint8Array(65_536);
   const decrypt = tcp.onread;
-  // The handle looks its callback up when it starts to read.
+  // Restart reading, because the handle looks up its callback only when reading starts.
   tcp.readStop();
   tcp.useUserBuffer(buffer);
   tcp.onread = (bytes = buffer) => decrypt.call(tcp, bytes);

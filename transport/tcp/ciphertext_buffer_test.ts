@@ -1,4 +1,4 @@
-// TLS sockets that share one ciphertext buffer receive their own bytes, and their end.
+// TLS sockets that share one ciphertext buffer each receive their own data and end-of-stream.
 
 import { assertEquals } from "@std/assert";
 import { once } from "node:events";

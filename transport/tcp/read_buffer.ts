@@ -4,7 +4,7 @@
 import type { OnReadOpts } from "node:net";
 import { setImmediate } from "node:timers";
 
-/** The most that one TLS record holds. */
+/** Maximum plaintext size of one TLS record. */
 const RECORD_BYTES = 16_384;
 const GATHERED_BYTES = 16 * RECORD_BYTES;
 const READ_BYTES = 65_536;

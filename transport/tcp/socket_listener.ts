@@ -12,13 +12,13 @@ import { reuseCiphertextBuffer, tcpHandleOf } from "./ciphertext_buffer.ts";
 import { checkCertificate, connectionKey, MIN_TLS_VERSION, refusalOfPeer } from "./tls_options.ts";
 import type { PeerRequirements } from "./tls_options.ts";
 
-/** Smaller chunks are joined, since each write costs a TLS record and a system call. */
+/** Chunks smaller than this are joined, since each write costs a TLS record and a system call. */
 const JOINED_BYTES = 64 * 1024;
 const KEEP_ALIVE_MS = 30_000;
 
-/** Takes the input of a socket. */
+/** Receives the input of a socket. */
 export interface SocketReceiver {
-  /** The receiver may keep `bytes`. */
+  /** Handles received bytes. The receiver may retain `bytes`. */
   receive(bytes: Uint8Array): void;
   /** Called once, when either side has closed. */
   end(): void;
@@ -32,9 +32,9 @@ export interface ByteSocket {
   readonly localHost: string;
   /** Stops or resumes reading; bytes that were already read still arrive. */
   setPaused(isPaused: boolean): void;
-  /** Calls `done` when the system has taken the bytes. One write at a time. */
+  /** Writes `chunks` and calls `done` once the OS has accepted them. One write at a time. */
   write(chunks: readonly Uint8Array[], done: () => void): void;
-  /** Closes it, and discards what was not written. */
+  /** Closes the socket and discards unwritten data. */
   close(): void;
 }
 
@@ -44,11 +44,14 @@ export interface SocketListenOptions {
   readonly hostname: string;
   /** Port to bind; 0: any. */
   readonly port: number;
-  /** Certificate chain and key in PEM, and what clients must meet; `null`: plain text. */
+  /** Certificate chain and key in PEM, and the requirements on clients; `null`: no TLS. */
   readonly tls: { readonly cert: string; readonly key: string } & PeerRequirements | null;
-  /** Admits a connection until the result is called, or refuses it with `null`. */
+  /**
+   * Decides whether to admit a connection. Returns `null` to refuse it, or else a function that the
+   * listener calls when the connection has ended.
+   */
   admit(remoteHost: string): (() => void) | null;
-  /** Takes an established connection. */
+  /** Called with each established connection; returns the receiver for its input. */
   serve(socket: ByteSocket): SocketReceiver;
   /** Called when a TLS handshake has failed. */
   onHandshakeFailed(remoteHost: string, reason: string): void;
@@ -60,7 +63,7 @@ export interface SocketListener {
   readonly port: number;
   /** Presents this certificate to new connections. @throws {TransportError} `bad_certificate` */
   renewCertificate(cert: string, key: string): void;
-  /** Stops accepting and ends the handshakes. Established connections stay open. */
+  /** Stops accepting and aborts handshakes in progress. Established connections stay open. */
   close(): void;
 }
 
@@ -85,7 +88,8 @@ export async function listenToSockets(options: SocketListenOptions): Promise<Soc
     secure.emit("connection", socket);
   });
   try {
-    // The handler stays: a failed `accept` (no descriptors left) must not end the process.
+    // Leave the error handler installed: a failed `accept` (no descriptors left) must not crash the
+    // process.
     await new Promise<void>((resolve, reject) => {
       server.on("error", reject).listen({ host, port }, resolve);
     });
@@ -105,7 +109,7 @@ export async function listenToSockets(options: SocketListenOptions): Promise<Soc
   };
 }
 
-/** A server that does not listen: it is handed the sockets that were admitted. */
+/** Creates a TLS server that does not listen itself; admitted sockets are handed to it. */
 function tlsServer(
   tls: NonNullable<SocketListenOptions["tls"]>,
   arrivals: ReadonlyMap<string, Arrival>,
@@ -175,7 +179,7 @@ function serve(socket: Socket, options: SocketListenOptions, release: () => void
     },
     close: () => void socket.destroy(),
   });
-  // Views of a plain array are much cheaper to make than views of a Buffer.
+  // Subarrays of a plain `Uint8Array` are much cheaper to create than those of a `Buffer`.
   socket.on("data", ({ buffer, byteOffset, length }: Uint8Array) => {
     receiver.receive(new Uint8Array(buffer, byteOffset, length));
   });

@@ -42,7 +42,7 @@ async function start(tls: SocketListenOptions["tls"], isPaused = false) {
 }
 
 for (const tls of [null, certificates.server]) {
-  Deno.test(`a paused socket stops its sender, ${tls ? "with" : "without"} TLS`, async () => {
+  Deno.test(`a paused socket blocks its sender, ${tls ? "with" : "without"} TLS`, async () => {
     await using server = await start(tls, true);
     using socket = await server.dial();
     const sent = (async () => {

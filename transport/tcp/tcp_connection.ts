@@ -22,7 +22,10 @@ import { reuseCiphertextBuffer } from "./ciphertext_buffer.ts";
 /** Milliseconds that the peer gets to read a close frame and close its side. */
 const LINGER_MS = 1000;
 
-/** The outcome of the exchange of parameters. `onFailed` may also follow `onEstablished`. */
+/**
+ * Callbacks for the exchange of QMux transport parameters. `onFailed` may also be called after
+ * `onEstablished`.
+ */
 export interface Handshake {
   onEstablished(connection: TcpConnection): void;
   onFailed(reason: string): void;
@@ -91,9 +94,12 @@ export class TcpConnection implements Connection {
     this.#flush();
   }
 
-  /** Takes input; public for the bytes that arrived together with a WebSocket upgrade. */
+  /**
+   * Processes received bytes. Public so that callers can pass bytes that arrived together with a
+   * WebSocket upgrade.
+   */
   receive({ buffer, byteOffset, length }: Uint8Array): void {
-    // Views of a plain array are much cheaper to make than views of a Buffer.
+    // Subarrays of a plain `Uint8Array` are much cheaper to create than those of a `Buffer`.
     const bytes = new Uint8Array(buffer, byteOffset, length);
     if (this.#framing === undefined) return this.#session.receive(bytes);
     this.#framing.decode(bytes, this.#session);

@@ -46,10 +46,12 @@ const TLS_HANDSHAKE = 22;
 /** A socket between its arrival and the end of its handshake. */
 interface Arrival {
   readonly key: string;
-  /** Replaced by the TLS socket once there is one. */
+  /** The TCP socket, replaced by the TLS socket after the TLS handshake. */
   socket: Socket;
   deadline: ReturnType<typeof setTimeout>;
-  /** An HTTP server has it, so its end is no failure. */
+  /**
+   * Whether the socket was handed to an HTTP server, so that its close is not a handshake failure.
+   */
   isHttp?: boolean;
   outcome?: { resolve(connection: Connection): void; reject(error: TransportError): void };
 }
@@ -60,7 +62,7 @@ export class TcpListener implements RenewableListener {
   port = 0;
   #options: ListenOptions;
   readonly #server: Server = createServer({ pauseOnConnect: true, noDelay: true });
-  /** Does not listen: it is handed the sockets that the application accepts. */
+  /** A TLS server that does not listen itself; accepted sockets are handed to it. */
   #tls!: TlsServer;
   readonly #arrivals = new Map<string, Arrival>();
   /** Arrivals that `accept` has not returned yet. */
@@ -76,7 +78,8 @@ export class TcpListener implements RenewableListener {
     const server = listener.#server;
     const { hostname: host, port } = options;
     try {
-      // The handler stays: a failed `accept` (no descriptors left) must not end the process.
+      // Leave the error handler installed: a failed `accept` (no descriptors left) must not crash
+      // the process.
       await new Promise<void>((resolve, reject) => {
         server.on("error", reject).listen({ host, port }, resolve);
       });
@@ -265,7 +268,8 @@ export class TcpListener implements RenewableListener {
         arrival.outcome?.resolve(connection);
       },
     };
-    // WebSocket clients come in thousands, and frequent pings to them would be most of the load.
+    // Ping less often: with thousands of WebSocket clients, frequent pings would be most of the
+    // load.
     const keepAliveMs = Math.ceil((this.#options.idleTimeoutMs ?? DEFAULT_IDLE_TIMEOUT_MS) / 3);
     const options = framing === undefined ? this.#options : { ...this.#options, keepAliveMs };
     return new TcpConnection(arrival.socket, "server", options, handshake, framing, client);

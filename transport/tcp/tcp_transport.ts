@@ -41,11 +41,11 @@ export const tcpTransport: RenewableTransport = {
 
 /** The layer between a TCP connection and its QMux records: TLS or WebSocket. */
 export interface Carrier {
-  /** For error messages. */
+  /** The layer's name in error messages. */
   readonly name: string;
   /** ALPN ids to offer; `null` for a connection without TLS. */
   readonly alpn: string[] | null;
-  /** QMux records follow the TLS handshake at once, so `prepare` reads nothing. */
+  /** Whether QMux records directly follow the TLS handshake, so that `prepare` reads nothing. */
   readonly isBare?: boolean;
   /** Takes a connected socket, and calls `begin` or `fail`. */
   prepare(
@@ -142,8 +142,8 @@ function openSocket(
 }
 
 /**
- * Parsing the built-in roots takes tens of milliseconds and a megabyte, so all dials with the same
- * certificates share one context. The least recently used one comes first.
+ * TLS contexts by certificates, least recently used first. Dials with the same certificates share
+ * one, because parsing the built-in roots takes tens of milliseconds and a megabyte.
  */
 const contexts = new Map<string, SecureContext>();
 const MAX_CONTEXTS = 16;
@@ -161,7 +161,10 @@ function contextOf({ caCerts = [], clientCertificate }: ConnectOptions): SecureC
   return context;
 }
 
-/** Deno lists them only with `--allow-sys`; without it, `caCerts` are the only roots. */
+/**
+ * The runtime's built-in root CAs. Deno exposes them only with `--allow-sys`; without it, `caCerts`
+ * are the only roots.
+ */
 function builtInRoots(): readonly string[] {
   const isAllowed = !("Deno" in globalThis) ||
     Deno.permissions.querySync({ name: "sys" }).state === "granted";

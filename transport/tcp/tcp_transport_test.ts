@@ -19,7 +19,7 @@ function sendUntilClosed(socket: Socket, bytes: Uint8Array | string): Promise<un
   return new Promise((resolve) => socket.on("close", resolve));
 }
 
-Deno.test("tcp: clients of other protocols fail the handshake without waiting for it", async () => {
+Deno.test("tcp: clients of other protocols are rejected without a handshake timeout", async () => {
   const listener = await listen(tcpTransport);
   const { port } = listener;
   const strays = [
@@ -63,7 +63,7 @@ Deno.test("tcp: a client that stalls beyond its idle timeout stays connected (T1
   }, { client: { idleTimeoutMs: 300, keepAliveMs: 20 } }));
 
 Deno.test({
-  name: "tcp: needs no permission but the network",
+  name: "tcp: the engine needs only the network permission",
   permissions: { net: true },
   fn: () => withPair(tcpTransport, async () => {}),
 });

@@ -7,7 +7,7 @@ import type { TLSSocket } from "node:tls";
 import { messageOf } from "../ended.ts";
 import { type CommonOptions, TransportError } from "../transport.ts";
 
-/** The minimum that QUIC requires. */
+/** TLS 1.3, the same minimum version as in QUIC. */
 export const MIN_TLS_VERSION = "TLSv1.3";
 
 /** The ALPN ids on TCP: those of QUIC, prefixed with the QMux version. */
@@ -29,13 +29,13 @@ export function checkCertificate(cert: string, key?: string): void {
 
 /** What a listener requires of its clients. */
 export interface PeerRequirements {
-  /** CA in PEM whose certificates clients must present. */
+  /** CA in PEM that must have issued the clients' certificates. */
   readonly clientCa?: string | undefined;
   /** The allowed cipher suites, by their standard names. */
   readonly cipherSuites?: readonly string[] | undefined;
 }
 
-/** Why a client is refused after its handshake; `null`: it is not. */
+/** The reason to refuse a client after its TLS handshake; `null` if it is acceptable. */
 export function refusalOfPeer(
   socket: TLSSocket,
   { clientCa, cipherSuites }: PeerRequirements,
@@ -45,7 +45,7 @@ export function refusalOfPeer(
     return "the client certificate was not verified";
   }
   if (cipherSuites === undefined) return null;
-  // Deno ignores the `ciphers` option for TLS 1.3, so the outcome is checked instead.
+  // Deno ignores the `ciphers` option for TLS 1.3, so check the negotiated suite instead.
   const suite = socket.getCipher()?.standardName;
   return cipherSuites.includes(suite ?? "") ? null : `the cipher suite ${suite} is not allowed`;
 }

@@ -10,7 +10,7 @@ import {
 /** The certificates that this package's tests use. */
 export interface TestCertificates {
   readonly authority: KeyedCertificate;
-  /** For `localhost`, `127.0.0.1` and `::1`. */
+  /** Server certificate for `localhost`, `127.0.0.1` and `::1`. */
   readonly server: KeyedCertificate;
   /** Issued by the server's CA. */
   readonly client: KeyedCertificate;
@@ -42,5 +42,5 @@ async function makeCertificates(): Promise<TestCertificates> {
   };
 }
 
-/** Made once per test file. */
+/** The test certificates, generated once per test file. */
 export const certificates: TestCertificates = await makeCertificates();

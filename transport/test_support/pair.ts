@@ -21,7 +21,7 @@ import type {
 import { MemoryNetwork } from "../memory.ts";
 import { certificates } from "./certificates.ts";
 
-/** The engines; the contract holds for each. */
+/** All engines. The contract tests run against each of them. */
 const ENGINES: readonly Transport[] = [
   nativeTransport,
   quicheTransport,
@@ -80,7 +80,7 @@ export function listen(
   });
 }
 
-/** Dials `port` on loopback, trusting the test authority. */
+/** Dials `port` on loopback, trusting the test CA. */
 export function connect(
   transport: Transport,
   port: number,

@@ -1,4 +1,5 @@
-// A TCP relay on loopback that can go silent without closing: a peer whose machine has died.
+// A TCP relay on loopback that can stop forwarding without closing, to simulate a peer whose
+// machine has died.
 
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import type { UdpRelay } from "./udp_relay.ts";

@@ -5,11 +5,11 @@ import { createSocket, type Socket } from "node:dgram";
 
 /** A running relay. */
 export interface UdpRelay {
-  /** Where a client dials. */
+  /** The port that clients connect to. */
   readonly port: number;
   /** Drops everything from now on, in both directions. */
   silence(): void;
-  /** Datagrams that went towards the server so far, the first 64 at most. */
+  /** The first datagrams (at most 64) that were forwarded to the server. */
   readonly toServer: readonly Uint8Array[];
   close(): Promise<void>;
 }
@@ -44,7 +44,7 @@ export async function udpRelay(targetPort: number): Promise<UdpRelay> {
 
 function bound(): Promise<Socket> {
   const socket = createSocket("udp4");
-  socket.on("error", () => {}); // a lost packet
+  socket.on("error", () => {}); // treated as packet loss
   return new Promise((resolve) => socket.bind(0, "127.0.0.1", () => resolve(socket)));
 }
 

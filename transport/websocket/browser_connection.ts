@@ -1,6 +1,6 @@
-// A QMux session on the standard `WebSocket`. Output is sent from microtasks, because browsers slow
-// the timers of hidden tabs down: such a tab still answers pings at once. The API has no
-// back-pressure, so QMux credit bounds the input and `bufferedAmount` the output (T4).
+// A QMux session on the standard `WebSocket`. Output is sent from microtasks, because browsers
+// throttle the timers of hidden tabs; this way a hidden tab still answers pings immediately. The
+// API has no backpressure, so QMux credit bounds the input and `bufferedAmount` the output (T4).
 
 import { MAX_RECORD_BYTES } from "../qmux/frames.ts";
 import { RecordReader } from "../qmux/record_reader.ts";
@@ -14,9 +14,9 @@ import type {
   SendStream,
 } from "../transport.ts";
 
-/** No output is taken from the session while the browser holds this much. */
+/** Sending pauses while the browser has at least this many bytes buffered. */
 const MAX_BUFFERED_BYTES = 1024 * 1024;
-/** There is no event for a drained buffer. */
+/** Interval for polling `bufferedAmount`, since there is no event for a drained buffer. */
 const DRAIN_POLL_MS = 4;
 
 /** A client connection on a standard `WebSocket`. */
@@ -32,7 +32,7 @@ export class BrowserConnection implements Connection {
   #isScheduled = false;
   #hasEnded = false;
 
-  /** `socket` is open. `onEstablished` is called when the server's parameters have arrived. */
+  /** `socket` must be open. `onEstablished` is called when the server's parameters have arrived. */
   constructor(
     socket: WebSocket,
     readonly remoteAddress: string,
@@ -95,7 +95,7 @@ export class BrowserConnection implements Connection {
   #schedule(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
-    // Not `queueMicrotask`, which the fake timers of test runners replace.
+    // Avoid `queueMicrotask`, which the fake timers of test runners replace.
     void Promise.resolve().then(() => {
       this.#isScheduled = false;
       clearTimeout(this.#drainPoll);

@@ -1,5 +1,5 @@
-// Dials with the standard `WebSocket`. Browsers do not tell a page why a handshake failed, so the
-// error lists what to check; only for a URL that has worked before is the server taken to be down.
+// Dials with the standard `WebSocket`. Browsers do not report why a handshake failed, so the error
+// lists what to check. The server is assumed to be down only if the URL has worked before.
 
 import { DEFAULT_HANDSHAKE_TIMEOUT_MS, timerMs } from "../defaults.ts";
 import { messageOf } from "../ended.ts";

@@ -1,5 +1,5 @@
-// The address of a client behind proxies (spec/wire.md §1.11). A client can write anything into
-// `X-Forwarded-For`, so an entry counts only if a listed proxy appended it.
+// Determines the address of a client behind proxies (spec/wire.md §1.11). A client can write
+// anything into `X-Forwarded-For`, so an entry counts only if a trusted proxy appended it.
 
 import { BlockList, isIP } from "node:net";
 
@@ -19,13 +19,16 @@ export class TrustedProxies {
     }
   }
 
-  /** Whether the socket's `peer` is listed. */
+  /** Whether the socket address `peer` is a trusted proxy. */
   has(peer: string): boolean {
     const address = ipOf(peer);
     return address !== null && this.#list.check(address, familyOf(address));
   }
 
-  /** The first address that is not listed: the socket's `peer`, then the header from the right. */
+  /**
+   * The client's address: the first that is not a trusted proxy, checking the socket's `peer` and
+   * then the header's entries from right to left.
+   */
   clientOf(peer: string, forwardedFor: string | undefined): string {
     let client = ipOf(peer);
     if (client === null) return peer;

@@ -1,9 +1,9 @@
-// Which entry of `X-Forwarded-For` is the client.
+// Tests which entry of `X-Forwarded-For` is taken as the client's address.
 
 import { assertEquals } from "@std/assert";
 import { TrustedProxies } from "./forwarded_for.ts";
 
-Deno.test("X-Forwarded-For is read from the right, as far as listed proxies wrote it", () => {
+Deno.test("X-Forwarded-For is read right to left, up to the first untrusted address", () => {
   const proxies = new TrustedProxies(["10.0.0.0/8", "192.0.2.1", "fd00::/8"]);
   const rows = [
     ["10.0.0.1", "203.0.113.7", "203.0.113.7"],

@@ -15,7 +15,7 @@ const MASK_BYTES = 4;
 /** Length of the QMux size prefix that is put in front of a received message. */
 const PREFIX_BYTES = 2;
 
-/** Where decoded input goes. */
+/** Receives the records decoded from WebSocket frames. */
 export interface RecordSink {
   /** Takes a size-prefixed record, valid only during the call. */
   receive(record: Uint8Array): void;
@@ -30,7 +30,7 @@ export class WebSocketFraming {
   readonly #message = new Uint8Array(PREFIX_BYTES + MAX_RECORD_BYTES);
   readonly #control = new Uint8Array(MAX_CONTROL_BYTES);
   #headerBytes = 0;
-  /** Where the current frame's payload goes; `null` while its header is read. */
+  /** The buffer for the current frame's payload; `null` while its header is being read. */
   #payload: Uint8Array | null = null;
   #payloadBytes = 0;
   /** Length of the current message's fragments so far; `null` between messages. */
@@ -52,7 +52,7 @@ export class WebSocketFraming {
     return this.#closeStatus !== null;
   }
 
-  /** Takes bytes from the socket, split anywhere. */
+  /** Decodes bytes from the socket, which may split frames anywhere. */
   decode(bytes: Uint8Array, sink: RecordSink): void {
     for (let at = 0; at < bytes.length && this.#closeStatus === null;) {
       if (this.#payload === null) {
@@ -68,7 +68,10 @@ export class WebSocketFraming {
     }
   }
 
-  /** Frames for size-prefixed records and any pong owed; with `isLast`, a Close frame too. */
+  /**
+   * Encodes size-prefixed records and any pending pong as WebSocket frames. With `isLast`, appends
+   * a Close frame.
+   */
   encode(records: Uint8Array, isLast: boolean): Uint8Array {
     const frames: [opcode: number, payload: Uint8Array][] = [];
     if (this.#pong !== null) frames.push([OPCODE.pong, this.#pong]);
@@ -150,7 +153,10 @@ export class WebSocketFraming {
   }
 }
 
-/** At least 2, so a stale second byte cannot make a header of one byte look complete. */
+/**
+ * Length of a frame header. Always at least 2, so a stale second byte cannot make a one-byte header
+ * look complete.
+ */
 function headerLength(header: Uint8Array): number {
   return 2 + extendedLengthBytes(header) + (header[1]! >= MASKED ? MASK_BYTES : 0);
 }

@@ -3,12 +3,15 @@
 
 import { type CommonOptions, type ConnectOptions, TransportError } from "../transport.ts";
 
-/** The ALPN ids of TCP with `-` for `/`, which a subprotocol cannot contain (RFC 6455 §4.1). */
+/**
+ * The WebSocket subprotocols: the TCP engine's ALPN ids with `/` replaced by `-`, since a
+ * subprotocol cannot contain `/` (RFC 6455 §4.1).
+ */
 export function subprotocolsOf({ alpn = [] }: CommonOptions): string[] {
   return (alpn.length === 0 ? ["felix/1"] : alpn).map((id) => `qmux-02.${id.replaceAll("/", "-")}`);
 }
 
-/** The URL for `options`. @throws {TransportError} `dial_failed` if they do not make one */
+/** The URL to dial. @throws {TransportError} `dial_failed` if `options` do not form a valid URL */
 export function urlOf({ hostname, port, webSocket = {} }: ConnectOptions): URL {
   const host = hostname.includes(":") ? `[${hostname}]` : hostname;
   const base = `${webSocket.plaintext ? "ws" : "wss"}://${host}:${port}`;

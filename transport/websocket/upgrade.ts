@@ -7,7 +7,7 @@ import type { Socket } from "node:net";
 
 /** ALPN id of connections that begin with an upgrade. */
 export const HTTP_ALPN = "http/1.1";
-/** Allows for cookies, which browsers send unconditionally. */
+/** Maximum size of an HTTP head. It allows for cookies, which browsers always send. */
 export const MAX_HEAD_BYTES = 16 * 1024;
 const ACCEPT_SUFFIX = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 const HEAD_END = "\r\n\r\n";
@@ -15,13 +15,13 @@ const HEAD_END = "\r\n\r\n";
 /** The start line and header fields of a request or response. */
 export interface HttpHead {
   readonly startLine: string;
-  /** By lower-case name; repeated fields are joined with commas. */
+  /** Header values by lower-case name; repeated fields are joined with commas. */
   readonly fields: ReadonlyMap<string, string>;
 }
 
 /**
- * Calls `onHead` once, with the bytes after the head and the head's own; with `null` if the head is
- * too large.
+ * Reads an HTTP head, then calls `onHead` once with the parsed head (`null` if it is too large),
+ * the bytes that follow it, and its raw bytes.
  */
 export function readHead(
   socket: Socket,
@@ -65,11 +65,14 @@ export interface UpgradeAnswer {
   readonly response: string;
   /** Why the request is refused; absent if the connection is now a WebSocket. */
   readonly refusal?: string;
-  /** The request's origin, if that is the reason. */
+  /** The request's origin, if the request was refused because of it. */
   readonly refusedOrigin?: string;
 }
 
-/** Answers an upgrade request. One without `Origin` is not from a browser, so it is not checked. */
+/**
+ * Answers an upgrade request. A request without `Origin` is not from a browser, so the origin check
+ * is skipped.
+ */
 export function answerUpgrade(
   head: HttpHead | null,
   protocols: readonly string[],
@@ -140,7 +143,7 @@ export function requestUpgrade(url: URL, protocols: readonly string[]): UpgradeR
   };
 }
 
-/** `listed` is an origin, or ends with `:*` for any port of its host. */
+/** Whether `origin` matches `listed`, which is an origin or ends with `:*` for any port. */
 export function matchesOrigin(listed: string, origin: string): boolean {
   return listed === origin || listed === `${origin.replace(/:\d+$/, "")}:*`;
 }

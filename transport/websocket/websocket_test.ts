@@ -83,7 +83,7 @@ Deno.test("websocket: only listed origins, and clients without one, are upgraded
   await listener.close();
 });
 
-Deno.test("websocket: other requests get a status that says why", async () => {
+Deno.test("websocket: an invalid request gets a status that explains the refusal", async () => {
   const listener = await listen(webSocketTransport);
   const cases: [request: string, status: number][] = [
     ["GET / HTTP/1.1\r\n\r\n", 426],
@@ -170,7 +170,7 @@ function browserTransport(): Transport {
   return { ...webSocketTransport, ...browserDialer() };
 }
 
-Deno.test("browser dialer: carries bulk both ways, and the close code", () =>
+Deno.test("browser dialer: transfers bulk data both ways and delivers the close code", () =>
   withPair(browserTransport(), async ({ client, server }) => {
     const near = await client.openBidirectional();
     const writing = Promise.all([near.write(sent), near.finish()]);
@@ -185,7 +185,7 @@ Deno.test("browser dialer: carries bulk both ways, and the close code", () =>
     assertEquals({ ...await server.closed }, { by: "peer", applicationCode: 7, reason: "enough" });
   }, { server: PLAIN, client: PLAIN }));
 
-Deno.test("a server pings WebSocket clients by its idle timeout, not its keep-alive", async () => {
+Deno.test("the ping interval for WebSocket clients follows the idle timeout only", async () => {
   const Original = WebSocket;
   let messages = 0;
   globalThis.WebSocket = class extends Original {
@@ -228,7 +228,7 @@ Deno.test("browser dialer: writes wait while the socket's buffer is full (T4)", 
     const prototype = WebSocket.prototype;
     const original = Object.getOwnPropertyDescriptor(prototype, "bufferedAmount")!;
     Object.defineProperty(prototype, "bufferedAmount", { get: () => 2 ** 30 });
-    // Smaller than the stream's window, larger than the send window.
+    // This write fits in the stream's window but exceeds the send window.
     const writing = stream.write(sent.subarray(0, 1_500_000)).then(() => "written");
     const first = await Promise.race([writing, pause(50)]);
     Object.defineProperty(prototype, "bufferedAmount", original);

@@ -1,6 +1,6 @@
-// The WebSocket engine for Deno, Node and Bun: the TCP engine with an HTTP upgrade in front and
-// frames around its records. It does not use the runtime's `WebSocket`, which cannot be given a
-// CA, a client certificate or a message limit.
+// The WebSocket engine for Deno, Node and Bun: the TCP engine plus an HTTP upgrade and WebSocket
+// frames around its records. It does not use the runtime's `WebSocket`, which cannot be given a CA,
+// a client certificate or a message limit.
 
 import { dialHost } from "../dial.ts";
 import { TcpListener } from "../tcp/tcp_listener.ts";

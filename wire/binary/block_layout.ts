@@ -8,7 +8,7 @@ import { WireError } from "../wire_error.ts";
 
 const strictUtf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
-/** Bytes of the word in front of an extended frame's payload. */
+/** Size of the extension word that precedes an extended frame's payload. */
 export const EXTENSION_WORD_BYTES = 4;
 
 /** Refuses an extended frame whose layout this version does not know. */
@@ -82,8 +82,9 @@ export function walkBlock(
 }
 
 /**
- * Validates `count` records of an extended frame at `start`, each prefixed by `timeBytes`, and
- * copies them into the plain layout and a separate run of blocks (`null` if all are empty).
+ * Validates `count` records of an extended frame at `start`, each prefixed by `timeBytes`. Returns
+ * a copy of the records in the plain layout, and separately their key-and-header blocks (`null` if
+ * all are empty).
  */
 export function splitRecords(
   payload: Uint8Array,

@@ -75,7 +75,7 @@ export interface EventBatch extends EventBatchHead {
 export interface EventRecords extends EventBatchHead {
   /** The events back to back, each after a prefix of `prefixBytes` that ends in its u32 length. */
   readonly records: Uint8Array;
-  /** 4, or 12 where every event has its append time in front. */
+  /** Size of each event's prefix: 4 (its length), or 12 (its append time and length). */
   readonly prefixBytes: 4 | 12;
   /** Total payload size, excluding prefixes. */
   readonly payloadBytes: number;

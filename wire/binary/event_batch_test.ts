@@ -79,7 +79,7 @@ Deno.test("a truncated batch is rejected, and trailing bytes are ignored", () =>
   }));
 });
 
-Deno.test("a publish becomes an event frame by a header written in front of its records", () => {
+Deno.test("writing a header before a publish's records turns them into an event frame", () => {
   const offsets = fc.option(fc.maxSafeNat(), { nil: undefined });
   fc.assert(fc.property(payloads, offsets, (events, baseOffset) => {
     const out = new ByteWriter(1);
@@ -98,7 +98,7 @@ Deno.test("a publish becomes an event frame by a header written in front of its 
     });
     const end = bodyStart + records.length;
     assertEquals(buffer.subarray(start, end).toHex(), encoded.written().toHex());
-    // Nothing around the frame was touched.
+    // The bytes around the frame are unchanged.
     assert([...buffer.subarray(0, start), ...buffer.subarray(end)].every((byte) => byte === 0xee));
   }));
 });

@@ -75,7 +75,7 @@ function published(...blocks: Uint8Array[]): wire.PublishFrame {
   return wire.decodePublish(flags, payload);
 }
 
-Deno.test("blocks have the bytes of the examples", () => {
+Deno.test("record blocks encode to the bytes of the spec's examples", () => {
   const a = { name: "a", value: utf8("1") };
   const rows: [wire.RecordBlock, string][] = [
     [{ headers: [a] }, H],
@@ -92,7 +92,7 @@ Deno.test("blocks have the bytes of the examples", () => {
   }
 });
 
-Deno.test("extended publishes and event batches have the bytes of the examples", () => {
+Deno.test("extended publishes and event batches match the spec's examples", () => {
   for (const [input, bytes] of PUBLISHES) {
     assertEquals(encoded(wire.encodePublish, input), frameOf(bytes));
     const { flags, payload } = wire.decodeFrame(frameOf(bytes));
@@ -165,7 +165,7 @@ Deno.test("one malformed block invalidates the whole frame", () => {
   }
 });
 
-Deno.test("an unknown extension is refused, on an acked publish with its request id", () => {
+Deno.test("an unknown extension is rejected, with the request id if the publish is acked", () => {
   for (const word of [0, 2, 3]) {
     const payload = (bytes: string) => frameOf(bytes).subarray(12).with(3, word);
     const acked = payload(PUBLISHES[1]![1]);
@@ -179,7 +179,7 @@ Deno.test("an unknown extension is refused, on an acked publish with its request
   }
 });
 
-Deno.test("a reserved name is found in any record, and only as the start of a name", () => {
+Deno.test("a reserved header prefix is found in any record, only at a name's start", () => {
   const value = utf8("felix.");
   const reserved = (name: string) => {
     const block = wire.encodeRecordBlock({ key: value, headers: [{ name, value }] });

@@ -28,7 +28,7 @@ export type PublishAckMode = 0 | 1 | 2;
 
 const SERVED_FLAGS = FLAG_BINARY_PUBLISH_BATCH | FLAG_BINARY_PUBLISH_ACKED |
   FLAG_BINARY_PUBLISH_KEYED | FLAG_BINARY_PUBLISH_IDEMPOTENT | FLAG_EXTENDED;
-/** Request id and ack mode in front of an acked publish. */
+/** Size of the request id and ack mode that precede an acked publish. */
 const ACK_PREFIX_BYTES = 9;
 
 const strictUtf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
@@ -60,7 +60,7 @@ export class PublishFrame {
     readonly count: number,
     /** `count` records, each a u32 length and its bytes. */
     readonly records: Uint8Array,
-    /** Bytes of the records without their lengths. */
+    /** Total size of the records, excluding their length prefixes. */
     readonly payloadBytes: number,
     /** Keys and headers: `count` blocks, laid out as `records`; `null` if no record has one. */
     readonly blocks: Uint8Array | null = null,
@@ -213,7 +213,7 @@ export function recordViews(records: Uint8Array, count: number): Uint8Array[] {
 export interface PublishFields {
   /** Routing key; absent or `null` = none. */
   readonly key?: Uint8Array | null;
-  /** Needed when `ack` is not 0. */
+  /** The request id; required if `ack` is not 0. */
   readonly requestId?: bigint | number;
   /** Ack mode; 0 (none) when absent. */
   readonly ack?: PublishAckMode;
@@ -279,7 +279,7 @@ export function encodePublish(out: ByteWriter, publish: PublishInput): void {
   endFrame(out, start);
 }
 
-/** As `encodePublish`, with the names encoded before by `encodeScope`. */
+/** Like `encodePublish`, with the stream's names already encoded by `encodeScope`. */
 export function encodePublishScoped(
   out: ByteWriter,
   scope: Uint8Array,

@@ -16,13 +16,13 @@ import { WireError } from "../wire_error.ts";
 
 /** Why a publish failed. */
 export interface PublishAckError {
-  /** Text; cut to 65,535 bytes on a character boundary. */
+  /** The error message; truncated to 65,535 bytes on a character boundary. */
   readonly message: string;
   /** Error code, sent together with `retry`. If absent, only the message is sent. */
   readonly code?: string;
   /** Retry class. */
   readonly retry?: RetryClass;
-  /** Detail; sent only with a code. */
+  /** A more specific reason for the error; sent only together with `code`. */
   readonly reason?: string;
   /** Milliseconds to wait before a retry; 0 = unspecified. */
   readonly retryAfterMs?: bigint;
@@ -42,7 +42,7 @@ export interface PublishAckOwner {
 export interface PublishAck {
   /** Request id of the publish. */
   readonly requestId: bigint;
-  /** Offset of the first record; only on success and where there is a log. */
+  /** Offset of the first record; present only on success, and only if the stream has a log. */
   readonly offset?: bigint;
   /** Present if the publish failed. */
   readonly error?: PublishAckError;

@@ -77,7 +77,7 @@ Deno.test("an ack truncated at any byte is rejected", () => {
   }));
 });
 
-Deno.test("parts that exclude each other are refused", () => {
+Deno.test("an ack with mutually exclusive fields is rejected", () => {
   const ok = new Uint8Array(64);
   const failed = Uint8Array.of(1, ...new Uint8Array(63));
   for (const flags of [0, 0x0001, 0x0410, 0x0210, 0x0610, 0x0018, 0x0030, 0x8010]) {

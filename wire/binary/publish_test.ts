@@ -56,7 +56,7 @@ Deno.test("any publish round-trips", () => {
   }));
 });
 
-Deno.test("names encoded once give the same frame", () => {
+Deno.test("pre-encoded stream names produce the same frame", () => {
   fc.assert(fc.property(publishes, (publish) => {
     const scope = new ByteWriter(1);
     encodeScope(scope, publish.tenant, publish.namespace, publish.stream);
@@ -131,7 +131,7 @@ Deno.test("flags that are invalid for a publish are rejected", () => {
   }
 });
 
-Deno.test("names that are not UTF-8 are refused; a key is only bytes", () => {
+Deno.test("names that are not UTF-8 are rejected, but a key may be any bytes", () => {
   const field = "0002c328";
   const rest = "00000000";
   for (const names of [`${field}00000000`, `0000${field}0000`, `00000000${field}`]) {

@@ -7,9 +7,9 @@ import { read32 } from "../big_endian.ts";
 
 /** One header of a record. */
 export interface RecordHeader {
-  /** 1 to 65,535 bytes of UTF-8; a name may come more than once. */
+  /** The header name: 1 to 65,535 bytes of UTF-8. A name may occur more than once. */
   readonly name: string;
-  /** Any bytes. */
+  /** The header value: arbitrary bytes. */
   readonly value: Uint8Array;
 }
 
