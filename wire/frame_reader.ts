@@ -127,7 +127,10 @@ export class FrameReader {
     this.#move(this.#capacityFor(this.pendingBytes));
   }
 
-  /** Copies `bytes` in, for callers that do not read into `space`. Handle frames in between. */
+  /**
+   * Copies `bytes` in, for callers that do not read into `space`. Take frames with `next` between
+   * calls.
+   */
   push(bytes: Uint8Array): void {
     for (let at = 0; at < bytes.length;) {
       const space = this.space();
@@ -154,7 +157,7 @@ export class FrameReader {
     return held > pending && held >= FREE_BYTES && held <= bytes * 4 ? held : bytes;
   }
 
-  /** Whether a long unfinished frame can be completed where it is, which spares moving it. */
+  /** Whether a large partial frame can be completed in place, which avoids moving it. */
   #fitsInPlace(pending: number): boolean {
     if (pending < MOVED_BYTES) return false;
     const frame = HEADER_BYTES + this.#checkHeader(this.#start);

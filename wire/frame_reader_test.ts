@@ -26,7 +26,7 @@ function encode(frames: readonly Frame[]): Uint8Array {
   return out.written();
 }
 
-/** A read as a QUIC stream does it: the memory is transferred and comes back as another buffer. */
+/** Simulates a QUIC stream read, which transfers the memory and returns it as a new buffer. */
 function read(reader: FrameReader, source: Uint8Array, most: number): number {
   const space = reader.space();
   assert(space.length >= 1, "room for one byte at least");
@@ -84,7 +84,7 @@ Deno.test("frames are reassembled intact from any chunking", () => {
   );
 });
 
-Deno.test("views live until the next `space` (W3)", () => {
+Deno.test("payload views stay valid until the next call of `space` (W3)", () => {
   fc.assert(
     fc.property(framesArbitrary, cuts, (frames, lengths) => {
       const reader = new FrameReader();
@@ -249,7 +249,7 @@ Deno.test("consecutive large frames reuse the buffer", () => {
   assertEquals(reader.bufferBytes, 64 * KIB);
 });
 
-Deno.test("frames that come in small reads share one buffer", () => {
+Deno.test("frames that arrive in small reads share one buffer", () => {
   const reader = new FrameReader({ maxBufferBytes: 512 * KIB });
   const frame = encode([{ flags: 0, payload: payloadOf(300 * KIB, 1) }]);
   const sizes = new Set<number>();
@@ -308,7 +308,7 @@ Deno.test("`filled` rejects a view that did not come from `space`", () => {
   assertEquals(reader.pendingBytes, 3);
 });
 
-Deno.test("a large frame that comes slowly is not copied with every read", () => {
+Deno.test("a large frame that arrives slowly is not copied on every read", () => {
   const reader = new FrameReader();
   const frame = { flags: 0, payload: payloadOf(4096 * KIB, 3) };
   const bytes = encode([frame]);

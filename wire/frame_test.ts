@@ -50,7 +50,7 @@ Deno.test("each invalid frame yields a specific error code", () => {
   assertEquals(codeOf(() => assertKnownFlags(0x7fff)), "read");
 });
 
-Deno.test("flag bits are those of the specification, each once", () => {
+Deno.test("flag bits match the specification and are distinct", () => {
   const bits = Object.entries(flags).filter(([name]) => name.startsWith("FLAG_"));
   assertEquals(bits.length, 16);
   assertEquals(
@@ -60,7 +60,7 @@ Deno.test("flag bits are those of the specification, each once", () => {
   assertEquals(flags.ORIGINAL_FLAGS, 7);
 });
 
-Deno.test("feature bits are those of the specification, each once and unsigned", () => {
+Deno.test("feature bits match the specification and are distinct and unsigned", () => {
   const low = Object.entries(features).filter(([name]) => /^FEATURE_(?!HI_)/.test(name));
   const high = Object.entries(features).filter(([name]) => name.startsWith("FEATURE_HI_"));
   assertEquals([low.length, high.length], [32, 9]);

@@ -75,7 +75,10 @@ export function finalize(value: bigint): bigint {
   return toBigInt(halves);
 }
 
-/** Jump consistent hash (Lamping and Veach), in doubles in exactly this order. */
+/**
+ * Jump consistent hash (Lamping and Veach). The floating-point operations must stay in exactly this
+ * order.
+ */
 function jump(value: bigint, shards: number): number {
   let key = value;
   let bucket = -1;
@@ -89,7 +92,8 @@ function jump(value: bigint, shards: number): number {
 }
 
 /**
- * The shard of a key; `null` = no key, which is shard 0. `shards` from 0 (taken as 1) to 2^32 - 1.
+ * The shard of a key. A `null` key goes to shard 0. `shards` ranges from 0 (treated as 1) to 2^32 -
+ * 1.
  *
  * @example
  * ```ts

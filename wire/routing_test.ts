@@ -40,7 +40,7 @@ const widths = fc.oneof(
   fc.constantFrom(2, 2 ** 20 - 1, 2 ** 20, 2 ** 20 + 1, 2 ** 31, 2 ** 32 - 1),
 );
 
-Deno.test("hash and finalizer are those of the reference for any key", () => {
+Deno.test("the hash and finalizer match the reference for any key", () => {
   fc.assert(
     fc.property(keys, (key) => {
       assertEquals(fnv1a64(key), referenceHash(key));

@@ -35,7 +35,7 @@ for (const [, name, body] of source.matchAll(/^export interface (\w+) \{\n([\s\S
   interfaces.set(name!, members);
 }
 
-/** Shapes that have a name are interfaces or unions of that name. */
+/** An exported shape corresponds to the interface or union with the same name. */
 const NAMED = new Map<JsonShape, string>(
   Object.entries(shapes).map(([constant, shape]) => [
     shape,
@@ -89,7 +89,7 @@ function pascal(type: string): string {
     "Message";
 }
 
-Deno.test("every table has an interface with the same members", () => {
+Deno.test("every message schema has an interface with the same members", () => {
   for (const { type, members } of SCHEMAS.values()) {
     const declared = interfaces.get(pascal(type));
     assert(declared !== undefined, `no interface ${pascal(type)}`);
@@ -109,7 +109,7 @@ Deno.test("every shared object shape has an interface with the same members", ()
   assertEquals(objects, 35);
 });
 
-Deno.test("every message is in the union and every interface of a message has a table", () => {
+Deno.test("every message is in the Message union, and every interface has a schema", () => {
   const union = Deno.readTextFileSync(new URL("messages/messages.ts", import.meta.url))
     .split("export type Message =")[1]!.split(";")[0]!;
   const named = [...union.matchAll(/\w+Message/g)].map(([name]) => name).sort();

@@ -15,7 +15,7 @@ export type WireErrorCode =
 export interface WireErrorDetail {
   /** Request id of an acked publish whose prefix was readable (`malformed_body`). */
   readonly requestId?: bigint;
-  /** Ack mode of that publish. */
+  /** Ack mode of an acked publish whose prefix was readable (`malformed_body`). */
   readonly ackMode?: 1 | 2;
   /** A JSON message of a type that this version does not know. */
   readonly unknownType?: { readonly requestType: string; readonly requestId?: bigint };

@@ -107,7 +107,7 @@ export class WebSocketFraming {
 
   #beginFrame(sink: RecordSink): void {
     const header = this.#header;
-    const opcode = header[0]! & 0x7f; // With the reserved bits, which no known opcode has.
+    const opcode = header[0]! & 0x7f; // includes the reserved bits: setting one is invalid
     const length = payloadLength(header);
     const violate = (status: number, what: string): void =>
       this.#close(status, `WebSocket protocol violation: ${what}`, sink);

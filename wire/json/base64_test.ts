@@ -4,7 +4,7 @@ import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { base64Length, decodeBase64, encodeBase64 } from "./base64.ts";
 
-/** Sizes around the groups of three and around where the runtime's conversion takes over. */
+/** Sizes near a multiple of three, and near the threshold for the runtime's conversion. */
 const bytes: fc.Arbitrary<Uint8Array> = fc.oneof(
   fc.uint8Array({ maxLength: 10 }),
   fc.uint8Array({ minLength: 250, maxLength: 262 }),
@@ -19,13 +19,13 @@ const decodeText = (text: string): Uint8Array | null => {
   return decodeBase64(around, 2, around.length - 2);
 };
 
-Deno.test("bytes are written as the runtime writes them and read back", () => {
+Deno.test("base64 output matches the runtime's encoder and round-trips", () => {
   fc.assert(fc.property(bytes, fc.nat(5), (value, at) => {
     const into = new Uint8Array(at + base64Length(value.length) + 3).fill(0x2a);
     const end = encodeBase64(value, into, at);
     assertEquals(end, at + base64Length(value.length));
     assertEquals(new TextDecoder().decode(into.subarray(at, end)), value.toBase64());
-    // Nothing outside was touched.
+    // The bytes outside the output range are unchanged.
     assert(into.every((byte, index) => (index >= at && index < end) || byte === 0x2a));
     const back = decodeBase64(into, at, end);
     assert(back !== null && back.toHex() === value.toHex());
@@ -71,7 +71,7 @@ Deno.test("arbitrary text decodes as in a strict reference decoder", () => {
   fc.assert(
     fc.property(text, (input) => {
       let expected: string | null = null;
-      // Strict: only what an encoder would have written.
+      // The reference is strict: it accepts only text that an encoder would produce.
       if (/^[A-Za-z0-9+/]*={0,2}$/.test(input)) {
         const value = new TextEncoder().encode(input).length % 4 === 0
           ? decodeLoosely(input)

@@ -48,11 +48,12 @@ function hashOfType(payload: Uint8Array): number {
   return -1;
 }
 
-/** Reads a message; `inside`: its type has been read and its other members come next. */
+/** Reads a message. `inside`: the opening brace and `type` member have already been consumed. */
 function readMessage(reader: JsonReader, schema: MessageSchema, inside: boolean): Message {
   const { type, members } = schema;
   const message: Fields = { type };
-  // The broker copies the job bytes that it retains; a buffer each would cost more than decoding.
+  // Job bytes share one buffer: the broker copies those that it retains, and allocating a buffer
+  // per job would cost more than decoding.
   reader.sharesBytes = type === "deno.job_add";
   let sawType = inside;
   let seen = inside ? readInOrder(reader, members, message, 0) : 0;

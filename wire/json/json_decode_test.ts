@@ -78,7 +78,7 @@ Deno.test("signed integers are exact and in range", () => {
   for (const value of bad) assertMalformed(counter(value));
 });
 
-Deno.test("small integers have their own range", () => {
+Deno.test("16- and 32-bit integers are checked against their own range", () => {
   const auth = (member: string): string => `{"type":"auth","tenant_id":"t","token":"x",${member}}`;
   const message = decode(auth('"client_flags":65535,"client_features":4294967295'));
   assert(message.type === "auth");
@@ -204,7 +204,7 @@ Deno.test("the outer value is one object and nothing follows it", () => {
   }
 });
 
-Deno.test("null is absent on an optional member and malformed on others", () => {
+Deno.test("null counts as absent for an optional member and is malformed otherwise", () => {
   const get = (members: string): string =>
     `{"type":"cache_get","tenant_id":"t","namespace":"n","cache":"c","key":"k"${members}}`;
   assertEquals(Object.hasOwn(decode(get(',"request_id":null')), "request_id"), false);

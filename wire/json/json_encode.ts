@@ -89,7 +89,9 @@ function writeValue(out: ByteWriter, shape: JsonShape, value: unknown): void {
   }
 }
 
-/** Writes `value`, or throws if it differs from `cut`, the same value reduced to its range. */
+/**
+ * Writes `value`. `cut` is `value` wrapped or clamped to its type's range; throws if they differ.
+ */
 function writeInteger<T extends bigint | number>(out: ByteWriter, value: T, cut: T): void {
   if (value !== cut) throw new RangeError(`the integer ${value} is out of range`);
   out.ascii(String(value));
@@ -127,7 +129,7 @@ function writeBase64(out: ByteWriter, value: Uint8Array): void {
   out.u8(QUOTE);
 }
 
-/** Text in quotes; lone surrogates, which no JSON may hold, become U+FFFD. */
+/** Writes a quoted JSON string. Lone surrogates, which the protocol forbids, become U+FFFD. */
 function writeText(out: ByteWriter, text: string): void {
   const { length } = text;
   out.ensure(length * 3 + 2);

@@ -53,7 +53,7 @@ Deno.test("a lone surrogate is written as U+FFFD, keeping the JSON valid", () =>
   );
 });
 
-Deno.test("a subscription with an end is written as spec/wire.md §5.7 has it", () => {
+Deno.test("a subscribe message with an end is encoded as in spec/wire.md §5.7", () => {
   assertEquals(
     textOf({
       type: "subscribe",
@@ -90,7 +90,7 @@ Deno.test("members are written in schema order, whatever the object's order", ()
   );
 });
 
-Deno.test("members at their default are written or left out as the tables say", () => {
+Deno.test("members with default values are written or omitted as the schema says", () => {
   const poll = {
     type: "group_poll",
     tenant_id: "t",

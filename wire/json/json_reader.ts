@@ -23,16 +23,16 @@ const MAX_I64 = 0x7fff_ffff_ffff_ffffn;
 
 const strictUtf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
-/** A position in JSON text. Every method moves past what it read or throws `malformed`. */
+/** A cursor over JSON text. Every method consumes what it reads or throws `malformed`. */
 export class JsonReader {
   /** Position of the next byte. */
   at = 0;
-  /** Whether `base64` returns views of one buffer. */
+  /** Whether `base64` returns views of one shared buffer instead of allocating for each value. */
   sharesBytes = false;
   #depth = 0;
   #shared: Uint8Array | null = null;
 
-  /** `bytes`: the text. */
+  /** `bytes` is the JSON text in UTF-8. */
   constructor(readonly bytes: Uint8Array) {}
 
   /** Skips white space and returns the next byte without consuming it; -1 at the end. */
@@ -58,7 +58,7 @@ export class JsonReader {
     return true;
   }
 
-  /** As `take`, for the beginning of an object with its first member. */
+  /** Like `take`, for bytes that open an object and hold its first member. */
   enter(start: Uint8Array): boolean {
     if (!this.take(start)) return false;
     this.#depth++;
@@ -93,7 +93,7 @@ export class JsonReader {
     return this.#next(CLOSE_LIST);
   }
 
-  /** Nothing but white space may follow. */
+  /** Throws unless only white space remains. */
   end(): void {
     if (this.peek() !== -1) throw malformed("bytes after the message");
   }
@@ -165,7 +165,10 @@ export class JsonReader {
     return decoded;
   }
 
-  /** Decodes into a shared buffer at the position of the text, which is always long enough. */
+  /**
+   * Decodes into the shared buffer at the same position as the encoded text, which is never shorter
+   * than its value.
+   */
   #sharedBase64(start: number, end: number): Uint8Array | null {
     const size = decodedLength(this.bytes, start, end);
     if (size < 0) return null;
@@ -195,7 +198,7 @@ export class JsonReader {
     else this.#skipNumber();
   }
 
-  /** Base64 letters may be escaped like any others (`\/`). */
+  /** Reads base64 that contains JSON escapes, such as `\/`. */
   #escapedBase64(start: number): Uint8Array {
     this.at = start - 1;
     const text = new TextEncoder().encode(this.text());
@@ -287,7 +290,10 @@ export class JsonReader {
     return ++this.at;
   }
 
-  /** Where text that begins at `start` ends; -1 if it is not plain ASCII without escapes. */
+  /**
+   * Position of the closing quote of the string at `start`; -1 if the string has escapes or
+   * non-ASCII bytes.
+   */
   #plainEnd(start: number): number {
     const { bytes } = this;
     for (let at = start; at < bytes.length; at++) {
@@ -376,7 +382,7 @@ const ESCAPES: ReadonlyMap<number, string> = new Map([
   [0x74, "\t"],
 ]);
 
-/** Text of plain ASCII. Calls of up to 8 char codes are the cheapest way to make short text. */
+/** Decodes ASCII bytes. For short text, `String.fromCharCode` with up to 8 arguments is fastest. */
 function asciiText(bytes: Uint8Array, start: number, end: number): string {
   if (end - start > SHORT_TEXT) return strictUtf8.decode(bytes.subarray(start, end));
   const char = String.fromCharCode;

@@ -72,7 +72,7 @@ Deno.test("any JSON is read, with white space too", () => {
   }));
 });
 
-Deno.test("pieces of JSON are read exactly when JSON.parse reads them", () => {
+Deno.test("random JSON fragments are accepted exactly when JSON.parse accepts them", () => {
   const pieces = fc.array(fc.oneof(fragment, value), { maxLength: 8 }).map((parts) =>
     parts.join("")
   );
@@ -127,7 +127,7 @@ Deno.test("each method moves exactly past its value", () => {
   }
 });
 
-Deno.test("each method refuses other values", () => {
+Deno.test("each reader method rejects values of other types", () => {
   const rows: [(reader: JsonReader) => unknown, string[]][] = [
     [(reader) => reader.u32(0xffff), ["65536", "-1", "1.0", "1e1", "01", '"1"', "null", "", "x"]],
     [(reader) => reader.u32(0xffff_ffff), ["4294967296", "99999999999", "0.0", "00"]],

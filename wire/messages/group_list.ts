@@ -22,19 +22,22 @@ export interface GroupListRequest {
 
 /** One group on one shard. */
 export interface GroupListEntry {
-  /** Name. */
+  /** Name of the consumer group. */
   readonly group: string;
   /** Shard index. */
   readonly shard: number;
-  /** All records below this offset are finished; `null` if none is and no seek has occurred. */
+  /**
+   * The group has finished all records below this offset; `null` if it has finished none and has
+   * never been repositioned.
+   */
   readonly committed: number | null;
   /** Offset after the shard's last record. */
   readonly tail: number;
-  /** Records claimed, delayed or being dead-lettered. */
+  /** Number of records that are claimed, delayed or being dead-lettered. */
   readonly in_flight: number;
   /** Records awaiting redelivery. */
   readonly owed: number;
-  /** Dead letters. */
+  /** Number of dead letters. */
   readonly dead_letters: number;
   /** Age in milliseconds of the oldest active claim; 0 if there is none. */
   readonly oldest_claim_ms: number;
@@ -50,7 +53,10 @@ export interface GroupListEntry {
 export interface GroupListAnswer {
   /** Sorted by name, then by shard. */
   readonly groups: readonly GroupListEntry[];
-  /** The shards that this broker serves, if requested. A group has no entry for an unread shard. */
+  /**
+   * The shards that this broker serves, if requested. `groups` has no entry for a shard that the
+   * group has not read.
+   */
   readonly shards?: readonly { readonly shard: number; readonly tail: number }[];
   /** If there are more groups, the `after` value for the next request. */
   readonly next?: string;

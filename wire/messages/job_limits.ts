@@ -4,26 +4,32 @@ import type { JobContent } from "./messages_job.ts";
 
 /** Upper bounds, all inclusive. */
 export const JOB_LIMITS = {
-  /** Jobs in one request. */
+  /** Maximum number of jobs in one request. */
   batch: 1024,
-  /** Jobs in one `deno.job_wait`. */
+  /** Maximum number of jobs in one `deno.job_wait`. */
   waitBatch: 128,
-  /** UTF-16 units of an id, or of the name of a schedule, producer or configured group. */
+  /**
+   * Maximum length, in UTF-16 units, of a job id or of the name of a schedule, producer or
+   * configured group.
+   */
   nameLength: 128,
   priority: 7,
-  /** Payload, key and headers of a job. */
+  /** Maximum total size of a job's payload, key and headers. */
   jobBytes: 8_000_000,
-  /** Payload, key and headers of a schedule's job, which the broker holds in memory. */
+  /**
+   * Maximum total size of the payload, key and headers of a schedule's job, which the broker holds
+   * in memory.
+   */
   scheduledBytes: 65_536,
   resultBytes: 65_536,
-  /** Stored steps of one job, and their bytes. */
+  /** Maximum number of stored steps of one job; `stepBytes` limits their size. */
   steps: 1000,
   stepBytes: 4 * 1024 * 1024,
-  /** A job's progress with its log lines. */
+  /** Maximum size of a job's progress, including its log lines. */
   progressBytes: 65_536,
-  /** Stored length of an error with its stack and causes, in UTF-16 units. */
+  /** Maximum stored length of an error with its stack and causes, in UTF-16 units. */
   errorLength: 4096,
-  /** A delay, a de-duplication window or a Unix time: about 1,100 years. */
+  /** Maximum delay, de-duplication window or Unix time: about 1,100 years. */
   timeMs: 35_000_000_000_000,
 } as const;
 
@@ -33,7 +39,7 @@ export const POSITION_ID: RegExp = /^(\d{1,4})@(\d{1,15})$/;
 /** The first header of a job's record, which the broker adds. */
 export const JOB_STAMP_HEADER = "felix.deno.job";
 
-/** Starts the id of a child job, whose outcome is retained for as long as its id is. */
+/** Prefix of a child job's id. The job's outcome is retained for as long as its id is. */
 export const CHILD_ID_PREFIX = "felix.child.";
 
 /** Describes why an id or name is invalid; `null` if it is valid. */

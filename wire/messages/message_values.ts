@@ -25,7 +25,7 @@ export type StateChange =
 export interface AckDurability {
   /** When the ack is sent: once the records are queued, or once they are written. */
   readonly ack_at: "enqueue" | "write";
-  /** Which replicas have the records by then. */
+  /** Which replicas have the records when the ack is sent. */
   readonly copies: "leader" | "quorum";
   /** The log's fsync mode; absent if the stream has no log. */
   readonly fsync?: "none" | "periodic" | "on_commit";
@@ -33,9 +33,9 @@ export interface AckDurability {
 
 /** A record that a group dead-lettered. */
 export interface DeadLetterRecord {
-  /** Its offset. */
+  /** The record's offset. */
   readonly offset: bigint;
-  /** Its bytes. */
+  /** The record's payload. */
   readonly payload: Uint8Array;
   /** Deliveries before it was dead-lettered; 0 = unknown. */
   readonly attempts: number;
@@ -83,7 +83,10 @@ export interface StreamRecord {
   readonly publisher?: string;
   /** Append time, microseconds since the Unix epoch. */
   readonly timestamp_micros: bigint;
-  /** This implementation only, after `with_blocks`: its key and headers, if it has any. */
+  /**
+   * The record's key and headers, if it has any and the request had `with_blocks`. This
+   * implementation only.
+   */
   readonly block?: Uint8Array;
 }
 
@@ -107,9 +110,12 @@ export interface GroupRecord {
   readonly job_id?: string;
   /** The schedule that added the job, if the poll had `tell_jobs`. */
   readonly schedule?: string;
-  /** Unix time of that schedule's tick. */
+  /** Unix time in milliseconds of the schedule tick that added the job. */
   readonly tick_ms?: bigint;
-  /** The job's previous worker was lost. Report its start before calling the handler. */
+  /**
+   * Whether the job's previous worker was lost. If so, the worker must report the job's start
+   * before calling the handler.
+   */
   readonly was_lost?: boolean;
 }
 
@@ -119,7 +125,7 @@ export interface ShardAssignment {
   readonly generation: bigint;
   /** Leading broker. */
   readonly leader: string;
-  /** Replicas. */
+  /** Node ids of the brokers that hold replicas of the shard. */
   readonly replicas: readonly string[];
   /** Whether the shard is being drained. */
   readonly draining: boolean;
@@ -133,7 +139,7 @@ export interface ShardFence {
   readonly took: readonly string[];
   /** Replicas that have not accepted the fence yet. */
   readonly pending: readonly string[];
-  /** Tries so far. */
+  /** Number of fencing attempts so far. */
   readonly attempts: number;
   /** Milliseconds until the next try. */
   readonly retry_in_ms?: bigint;
@@ -141,9 +147,9 @@ export interface ShardFence {
 
 /** The lease of a shard. */
 export interface ShardLease {
-  /** Whether it is held. */
+  /** Whether this broker holds the lease. */
   readonly held: boolean;
-  /** Milliseconds left. */
+  /** Milliseconds until the lease expires. */
   readonly remaining_ms?: bigint;
 }
 
@@ -161,7 +167,7 @@ export interface ShardReplica {
   readonly fence: boolean;
   /** Replication state, such as `shipping`, `stalled` or `halted`. */
   readonly state: string;
-  /** Why it halted. */
+  /** Why replication to this replica halted. */
   readonly halted?: string;
 }
 
@@ -183,11 +189,11 @@ export interface ShardView {
   readonly detail?: string;
   /** Assignment epoch. */
   readonly generation?: bigint;
-  /** Assignment. */
+  /** The brokers that the shard is assigned to. */
   readonly assignment?: ShardAssignment;
   /** Fencing progress, while a new leader is fencing the replicas. */
   readonly fence?: ShardFence;
-  /** Lease. */
+  /** The state of this broker's lease. */
   readonly lease?: ShardLease;
   /** Offset of the next record to be written. */
   readonly tail?: bigint;
@@ -195,7 +201,7 @@ export interface ShardView {
   readonly committed?: bigint;
   /** Newest generation accepted. */
   readonly accepted_generation?: bigint;
-  /** Replicas. */
+  /** Replication status of each replica. */
   readonly replicas: readonly ShardReplica[];
   /** Oldest retained offset of a durable stream's shard. */
   readonly oldest?: bigint;
@@ -265,6 +271,6 @@ export interface SubscriptionInfo {
   readonly position?: bigint;
   /** Offset of the next record to be written. */
   readonly tail: bigint;
-  /** Milliseconds since it began. */
+  /** Milliseconds since the subscription began. */
   readonly age_ms: bigint;
 }

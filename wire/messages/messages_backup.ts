@@ -1,13 +1,13 @@
 // Backup and restore of a shard's logs (spec/backup.md). A stream carries one transfer, and its
 // records travel in frames with the flag `FLAG_LOG_BYTES`.
 
-/** On a stream that carries a transfer: the frame holds records as a log stores them. */
+/** Frame flag on a backup or restore stream: the frame holds records in their on-disk encoding. */
 export const FLAG_LOG_BYTES = 0x0001;
 
 /** The logs that a shard may have. */
 export type BackupLogName = BackupLog["log"];
 
-/** A shard of any tenant. */
+/** Identifies a shard of a stream or cache, in any tenant. */
 export interface BackupShard {
   /** Whether `name` is a stream or a cache. */
   readonly kind: "stream" | "cache";
@@ -27,7 +27,7 @@ export interface BackupShard {
 export interface BackupEpoch {
   /** The generation. */
   readonly generation: bigint;
-  /** Offset of its first record. */
+  /** Offset of the generation's first record. */
   readonly start: bigint;
 }
 
@@ -35,13 +35,16 @@ export interface BackupEpoch {
 export interface BackupLog {
   /** Which log of the shard. */
   readonly log: "streams" | "groups" | "dead-letters" | "caches" | "counters";
-  /** Its oldest offset. */
+  /** The log's oldest offset. */
   readonly base: bigint;
-  /** Offset after its newest record. */
+  /** Offset after the log's newest record. */
   readonly next: bigint;
   /** The generations that wrote its records, oldest first. */
   readonly epochs: readonly BackupEpoch[];
-  /** For an incremental backup: the offset at which the previous one ends and the pages start. */
+  /**
+   * For an incremental backup: the offset at which the previous backup ends and the transferred
+   * records start.
+   */
   readonly first?: bigint;
 }
 
@@ -55,17 +58,20 @@ export interface HeldLog {
   readonly fingerprint: number;
 }
 
-/** Asks what there is to back up; answered by `deno.backup_catalog`. */
+/** Asks for the catalog of everything to back up; answered by `deno.backup_catalog`. */
 export interface BackupListMessage {
   /** Message type. */
   readonly type: "deno.backup_list";
 }
 
-/** What a broker serves. */
+/** The catalog of the data that a broker serves, in response to `deno.backup_list`. */
 export interface BackupCatalogMessage {
   /** Message type. */
   readonly type: "deno.backup_catalog";
-  /** JSON, as `GET /v1/backup` responds. Absent in a cluster, where that route is the source. */
+  /**
+   * The catalog as JSON, in the format of `GET /v1/backup`. Absent in a cluster, where the catalog
+   * comes from that route.
+   */
   readonly document?: string;
 }
 
@@ -103,7 +109,7 @@ export interface RestoreOpenMessage {
   readonly bytes?: bigint;
 }
 
-/** Announces a log, whose records follow; not answered. */
+/** Announces a log whose records follow. The broker sends no response. */
 export interface RestoreLogMessage {
   /** Message type. */
   readonly type: "deno.restore_log";

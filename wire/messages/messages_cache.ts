@@ -1,5 +1,5 @@
-// Caches, watches and counters (spec/wire.md §4.6).
-// Members carry their names on the wire; integers of 64 bits are `bigint`.
+// Caches, watches and counters (spec/wire.md §4.6). Members are named as on the wire; 64-bit
+// integers are `bigint`.
 
 import type { CacheCondition } from "./message_values.ts";
 
@@ -83,7 +83,7 @@ export interface CacheValueMessage {
   readonly version?: bigint;
 }
 
-/** Stores a value on a condition. */
+/** Stores a value if a condition holds. */
 export interface CachePutIfMessage {
   /** Message type. */
   readonly type: "cache_put_if";
@@ -105,7 +105,7 @@ export interface CachePutIfMessage {
   readonly request_id: bigint;
 }
 
-/** Removes a value of one version. */
+/** Removes a value if it has the given version. */
 export interface CacheDeleteIfMessage {
   /** Message type. */
   readonly type: "cache_delete_if";
@@ -117,7 +117,7 @@ export interface CacheDeleteIfMessage {
   readonly cache: string;
   /** Key. */
   readonly key: string;
-  /** Version of the value. */
+  /** The version that the value must have. */
   readonly version: bigint;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
@@ -127,7 +127,7 @@ export interface CacheDeleteIfMessage {
 export interface CacheConditionResultMessage {
   /** Message type. */
   readonly type: "cache_condition_result";
-  /** Whether it was written. */
+  /** Whether the condition held and the write was applied. */
   readonly applied: boolean;
   /** Version of the value. */
   readonly version?: bigint;
@@ -153,7 +153,7 @@ export interface CacheWatchMessage {
   readonly shard?: number;
   /** Offset of the first change to deliver. */
   readonly from_offset?: bigint;
-  /** Whether current values come first. */
+  /** Whether the watch delivers the current values before live changes. */
   readonly retained: boolean;
   /** Subscription id. */
   readonly subscription_id?: bigint;
@@ -163,23 +163,23 @@ export interface CacheWatchMessage {
   readonly log_id?: string;
 }
 
-/** Accepts a watch. */
+/** Confirms that a watch has started. */
 export interface CacheWatchStartedMessage {
   /** Message type. */
   readonly type: "cache_watch_started";
   /** Subscription id. */
   readonly subscription_id: bigint;
-  /** Where the watch begins. */
+  /** Offset at which the live changes start. */
   readonly resume_offset: bigint;
   /** Whether history was compacted away and current values come first. */
   readonly resnapshot: boolean;
-  /** How many current values come first. */
+  /** Number of current values that are delivered before live changes. */
   readonly retained_count?: bigint;
   /** This implementation only: opaque id of the log, if it was asked for. */
   readonly log_id?: string;
 }
 
-/** One change; `value` absent = removed. */
+/** One change of a watched key; `value` is absent if the key was removed. */
 export interface CacheEventMessage {
   /** Message type. */
   readonly type: "cache_event";
@@ -277,7 +277,9 @@ export interface CounterValueMessage {
   readonly type: "counter_value";
   /** The value. */
   readonly value?: bigint;
-  /** Milliseconds until it expires; only in the response to `deno.counter_add_expiring`. */
+  /**
+   * Milliseconds until the counter expires; only in the response to `deno.counter_add_expiring`.
+   */
   readonly remaining_ms?: bigint;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
@@ -305,13 +307,13 @@ export interface CacheKeysMessage {
   readonly limit: number;
 }
 
-/** Keys without their values. */
+/** A page of cache keys, without their values. */
 export interface CacheKeyPageMessage {
   /** Message type. */
   readonly type: "deno.cache_key_page";
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
-  /** Ascending by UTF-16 code unit. */
+  /** The keys, in ascending order of UTF-16 code units. */
   readonly keys: readonly string[];
   /** Whether further keys match. */
   readonly more: boolean;

@@ -1,5 +1,5 @@
-// Consumer groups and operator inspection (spec/wire.md §4.7, §4.11).
-// Members carry their names on the wire; integers of 64 bits are `bigint`.
+// Consumer groups and operator inspection (spec/wire.md §4.7, §4.11). Members are named as on the
+// wire; 64-bit integers are `bigint`.
 
 import type {
   DeadLetterRecord,
@@ -11,7 +11,7 @@ import type {
   SubscriptionInfo,
 } from "./message_values.ts";
 
-/** Claims records. */
+/** Claims records for a consumer group member. */
 export interface GroupPollMessage {
   /** Message type. */
   readonly type: "group_poll";
@@ -41,11 +41,16 @@ export interface GroupPollMessage {
   readonly max_attempts?: number;
   /** This implementation only: asks for `log_id` and `visible_ms` in the answer. */
   readonly tell_claim?: boolean;
-  /** Asks for keys, headers and ids, and for `limited` (spec/jobs.md §6). */
+  /**
+   * Asks for each job's key, headers and id, and for `limited` in the response (spec/jobs.md §6).
+   */
   readonly tell_jobs?: boolean;
   /** Random id of a worker, which reports when its handlers start (spec/jobs.md §4). */
   readonly worker?: number;
-  /** With `worker`: its free slots. Further records count as prefetched; absent: none do. */
+  /**
+   * With `worker`: the worker's number of free slots. Records beyond that count as prefetched; if
+   * absent, none do.
+   */
   readonly free?: number;
   /** With `worker`: the group is a job queue, so its claims and outcomes are journaled. */
   readonly queue?: boolean;
@@ -77,7 +82,7 @@ export interface GroupAckMessage {
   readonly result?: Uint8Array;
   /** This implementation only: why the job's result could not be sent. */
   readonly result_error?: string;
-  /** This implementation only: `token` of the poll's answer (spec/jobs.md §4). */
+  /** This implementation only: the `token` from the poll's response (spec/jobs.md §4). */
   readonly token?: number;
 }
 
@@ -109,7 +114,7 @@ export interface GroupNackMessage {
   readonly log_id?: string;
   /** This implementation only: the delivery does not count as an attempt. */
   readonly unstarted?: boolean;
-  /** This implementation only: `token` of the poll's answer (spec/jobs.md §4). */
+  /** This implementation only: the `token` from the poll's response (spec/jobs.md §4). */
   readonly token?: number;
   /** This implementation only: the error with its stack and causes, for the job's history. */
   readonly detail?: string;
@@ -141,7 +146,7 @@ export interface GroupExtendMessage {
   readonly request_id: bigint;
   /** This implementation only: the log that the record was claimed from. */
   readonly log_id?: string;
-  /** This implementation only: `token` of the poll's answer (spec/jobs.md §4). */
+  /** This implementation only: the `token` from the poll's response (spec/jobs.md §4). */
   readonly token?: number;
   /** This implementation only: the worker has prefetched the record but not started it. */
   readonly unstarted?: boolean;
@@ -171,7 +176,7 @@ export interface GroupDeadLetterMessage {
   readonly log_id?: string;
   /** Attempt number of the delivery; with durable claims, a superseded one is rejected. */
   readonly attempts?: number;
-  /** This implementation only: `token` of the poll's answer (spec/jobs.md §4). */
+  /** This implementation only: the `token` from the poll's response (spec/jobs.md §4). */
   readonly token?: number;
   /** This implementation only: the error with its stack and causes, for the job's history. */
   readonly detail?: string;
@@ -297,7 +302,7 @@ export interface GroupDeleteMessage {
   readonly request_id: bigint;
 }
 
-/** Claimed records. */
+/** The records that a `group_poll` claimed. */
 export interface GroupRecordsMessage {
   /** Message type. */
   readonly type: "group_records";
@@ -319,7 +324,7 @@ export interface GroupRecordsMessage {
 export interface GroupExtendedMessage {
   /** Message type. */
   readonly type: "group_extended";
-  /** Milliseconds granted. */
+  /** The claim's new timeout in milliseconds, as granted by the broker. */
   readonly visible_ms: bigint;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
@@ -357,25 +362,25 @@ export interface GroupInfoMessage {
   readonly committed?: bigint;
   /** Offset of the next record to be written. */
   readonly tail: bigint;
-  /** Records claimed. */
+  /** Number of records that are currently claimed. */
   readonly in_flight: bigint;
   /** Records awaiting redelivery. */
   readonly owed: bigint;
-  /** Dead letters. */
+  /** Number of dead letters. */
   readonly dead_letters: bigint;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
   /** Finished records above `committed`, if the request asked for it. */
   readonly finished?: bigint;
-  /** Whether claims survive a failover; absent: leader. */
+  /** Whether claims survive a failover (`durable`) or not (`leader`, the default). */
   readonly claims?: "leader" | "durable";
 }
 
-/** Whether the group existed. */
+/** The response to `group_delete`. */
 export interface GroupDeletedMessage {
   /** Message type. */
   readonly type: "group_deleted";
-  /** Whether it existed. */
+  /** Whether the group existed. */
   readonly existed: boolean;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
@@ -389,7 +394,7 @@ export interface ShardInspectMessage {
   readonly tenant_id: string;
   /** Namespace. */
   readonly namespace: string;
-  /** Name. */
+  /** Name of the stream or cache. */
   readonly name: string;
   /** Whether `name` is a stream or a cache. */
   readonly kind: "stream" | "cache";
@@ -423,7 +428,7 @@ export interface SubscriptionsListMessage {
   readonly request_id: bigint;
 }
 
-/** Subscriptions in order. */
+/** A page of subscriptions, in response to `subscriptions_list`. */
 export interface SubscriptionsListInfoMessage {
   /** Message type. */
   readonly type: "subscriptions_list_info";

@@ -20,17 +20,17 @@ export interface JobContent {
   readonly payload: Uint8Array;
   /** Key and headers, as in an extended frame. */
   readonly block?: Uint8Array;
-  /** 0 (the default) to 7; higher runs first. */
+  /** The job's priority, 0 (the default) to 7; higher runs first. */
   readonly priority?: number;
-  /** Deliveries before it becomes a dead letter; absent: the group's limit. */
+  /** Maximum deliveries before the job is dead-lettered; absent: the group's limit. */
   readonly attempts?: number;
-  /** De-duplicates the job. Required with a due time. */
+  /** The job's id, used for de-duplication. Required if the job has a due time. */
   readonly id?: string;
   /** How long the id de-duplicates other jobs after this one entered the stream. */
   readonly dedupe_ms?: bigint;
-  /** Due this long after the leader received it. */
+  /** The job is due this many milliseconds after the leader receives it. */
   readonly delay_ms?: bigint;
-  /** Due at this Unix time. */
+  /** The job is due at this Unix time in milliseconds. */
   readonly at_ms?: bigint;
   /** Replaces a delayed job with the same id. */
   readonly replace?: boolean;
@@ -48,9 +48,9 @@ export interface JobReceipt {
 
 /** A failed attempt. */
 export interface JobFailure {
-  /** Its number, from 1. */
+  /** The attempt number, starting at 1. */
   readonly attempt: number;
-  /** Unix time. */
+  /** Unix time of the failure, in milliseconds. */
   readonly at_ms: bigint;
   /** The error that the consumer reported; the first line is a summary. */
   readonly text: string;
@@ -58,17 +58,19 @@ export interface JobFailure {
 
 /** A job as one group sees it. */
 export interface JobEntry {
-  /** Its state. */
+  /** The job's state. */
   readonly state: JobState;
-  /** The id that it was added with. */
+  /** The id that the job was added with. */
   readonly id?: string;
   /** Offset of the job's record; absent while it is delayed. */
   readonly offset?: bigint;
-  /** Absent once retention has removed the record, or if it was not asked for. */
+  /**
+   * The job's payload; absent once retention has removed the record, or if it was not requested.
+   */
   readonly payload?: Uint8Array;
   /** Key and headers. */
   readonly block?: Uint8Array;
-  /** 0 to 7. */
+  /** The job's priority, 0 to 7. */
   readonly priority: number;
   /** Attempts so far; 0 for a job that was finished by a broker of 0.2.0 or earlier. */
   readonly attempts: number;
@@ -76,49 +78,52 @@ export interface JobEntry {
   readonly due_ms?: bigint;
   /** The result sent with the job's ack. */
   readonly result?: Uint8Array;
-  /** Why its ack carried no result. */
+  /** Why the job's ack carried no result. */
   readonly result_error?: string;
-  /** Why it is dead. */
+  /** Why the job was dead-lettered. */
   readonly reason?: string;
   /** For a job without an offset: distinguishes it from other jobs with the same id. */
   readonly nonce?: number;
-  /** `id` now refers to a newer job. */
+  /** Whether `id` has since been reused by a newer job. */
   readonly superseded?: boolean;
-  /** Unix time at which it was added. */
+  /** Unix time at which the job was added. */
   readonly added_ms?: bigint;
-  /** Unix time of its latest delivery. */
+  /** Unix time of the job's latest delivery. */
   readonly started_ms?: bigint;
-  /** Unix time at which it was completed or cancelled, or died. */
+  /** Unix time at which the job was completed, cancelled or dead-lettered. */
   readonly finished_ms?: bigint;
-  /** Its most recent failed attempts, oldest first. */
+  /** The job's most recent failed attempts, oldest first. */
   readonly errors?: readonly JobFailure[];
-  /** With the state `retrying`: it has not failed, but is parked. */
+  /**
+   * With the state `retrying`: the job has not failed, but is waiting for its children or the end
+   * of a sleep.
+   */
   readonly parked?: boolean;
-  /** Its steps, oldest first, if they were asked for. */
+  /** The job's stored steps, oldest first, if they were requested. */
   readonly steps?: readonly Uint8Array[];
-  /** Its progress entry; not in lists. */
+  /** The job's latest progress entry; omitted in job lists. */
   readonly progress?: Uint8Array;
-  /** Changes with `progress`. */
+  /** A version number that changes whenever `progress` does. */
   readonly progress_version?: bigint;
-  /** `payload` or `result` was cut to `preview_bytes`. */
+  /** Whether `payload` or `result` was truncated to `preview_bytes`. */
   readonly truncated?: boolean;
 }
 
 /** When a schedule adds its job: exactly one of `cron` and `every_ms`. */
 export interface ScheduleRule {
-  /** Five fields, or six with seconds first. */
+  /** A cron expression: five fields, or six with seconds first. */
   readonly cron?: string;
   /** IANA zone of `cron`; default UTC. */
   readonly time_zone?: string;
-  /** At each multiple of this interval since the Unix epoch. */
+  /** Ticks at each multiple of this interval since the Unix epoch. */
   readonly every_ms?: bigint;
   /** Which missed ticks run after an outage; default `one`. */
   readonly missed?: "one" | "none" | "all";
-  /** No tick is before this Unix time. */
+  /** The schedule does not tick before this Unix time. */
   readonly start_ms?: bigint;
-  /** No tick is after this Unix time. */
+  /** The schedule does not tick after this Unix time. */
   readonly end_ms?: bigint;
-  /** Maximum number of jobs that it adds. */
+  /** Maximum number of jobs that the schedule adds. */
   readonly count?: number;
   /** Skips a tick while the previous job is unfinished. */
   readonly skip_overlap?: boolean;
@@ -126,21 +131,21 @@ export interface ScheduleRule {
 
 /** A stored schedule. */
 export interface ScheduleEntry {
-  /** Its name. */
+  /** The schedule's name. */
   readonly name: string;
   /** When the schedule adds its job. */
   readonly rule: ScheduleRule;
-  /** Payload of its jobs. */
+  /** Payload of the jobs that the schedule adds. */
   readonly payload: Uint8Array;
-  /** Unix time of its next tick, if it has one. */
+  /** Unix time of the schedule's next tick, if there is one. */
   readonly next_ms?: bigint;
-  /** Key and headers of its jobs. */
+  /** Key and headers of the jobs that the schedule adds. */
   readonly block?: Uint8Array;
-  /** Priority of its jobs. */
+  /** Priority of the jobs that the schedule adds. */
   readonly priority?: number;
-  /** Delivery limit of its jobs. */
+  /** Delivery limit of the jobs that the schedule adds. */
   readonly attempts?: number;
-  /** With `count`: the jobs that it has added. */
+  /** If the rule has a `count`: the number of jobs that the schedule has added so far. */
   readonly fired?: number;
 }
 
@@ -172,9 +177,9 @@ export interface GroupLimits {
   readonly key_rate_max?: number;
   /** The window of `key_rate_max`. */
   readonly key_rate_per_ms?: number;
-  /** Bound of the first retry delay, which workers apply. */
+  /** Upper bound of the first retry delay. The broker only stores it; workers apply it. */
   readonly backoff_ms?: number;
-  /** Bound of all retry delays. */
+  /** Upper bound of all retry delays. */
   readonly max_backoff_ms?: number;
 }
 
@@ -194,15 +199,21 @@ export interface JobAddMessage {
   readonly request_id: bigint;
   /** The group that retention waits for, unless the shard has one already. */
   readonly group?: string;
-  /** Random id of the producer, which has at most one request in flight. */
+  /**
+   * The consumer group whose unfinished jobs retention must preserve, unless the shard already has
+   * such a group.
+   */
   readonly producer: string;
-  /** Rises with each new request of the producer; a retry repeats it. */
+  /** Increases with each new request of the producer; a retry repeats the same number. */
   readonly sequence: number;
   /** 1 to 1,024 jobs. */
   readonly jobs: readonly JobContent[];
-  /** The shard count that the jobs were routed by; `stale_width` if the stream has another. */
+  /**
+   * The shard count that the client routed the jobs by. The request fails with `stale_width` if the
+   * stream's count differs.
+   */
   readonly shards?: number;
-  /** With `shards`: the mapping that they were routed by; default `modulo`. */
+  /** With `shards`: the key-to-shard mapping that the client used; default `modulo`. */
   readonly routing?: RoutingMapping;
 }
 
@@ -212,7 +223,7 @@ export interface JobAddedMessage {
   readonly type: "deno.job_added";
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
-  /** In the order of the request. */
+  /** One receipt per job, in the order of the request. */
   readonly jobs: readonly JobReceipt[];
   /** The log that the offsets belong to, if the request had `shards`. */
   readonly log_id?: string;
@@ -224,11 +235,11 @@ export interface JobAck {
   readonly offset: bigint;
   /** Attempt number of the delivery being acknowledged. */
   readonly attempts: number;
-  /** At most 64 KiB. */
+  /** The job's result; at most 64 KiB. */
   readonly result?: Uint8Array;
   /** Why the job's result could not be sent. */
   readonly result_error?: string;
-  /** `token` of the poll's answer. */
+  /** The `token` from the poll's response. */
   readonly token?: number;
 }
 
@@ -250,7 +261,7 @@ export interface JobAckMessage {
   readonly group: string;
   /** The log that the jobs were claimed from. */
   readonly log_id?: string;
-  /** At most 1,024. */
+  /** The acks; at most 1,024. */
   readonly acks: readonly JobAck[];
 }
 
@@ -308,7 +319,7 @@ export interface JobPromoteMessage {
   readonly log_id?: string;
 }
 
-/** Cancels some jobs that are not running; answered by `deno.queue_drained`. */
+/** Cancels one batch of a queue's jobs that are not running; answered by `deno.queue_drained`. */
 export interface QueueDrainMessage {
   /** Message type. */
   readonly type: "deno.queue_drain";
@@ -326,7 +337,7 @@ export interface QueueDrainMessage {
   readonly group: string;
   /** Cancels delayed jobs too. */
   readonly delayed: boolean;
-  /** `next` of the previous answer. */
+  /** To continue a drain: the `next` of the previous response. */
   readonly before?: bigint;
 }
 
@@ -336,19 +347,24 @@ export interface QueueDrainedMessage {
   readonly type: "deno.queue_drained";
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
-  /** Jobs that were cancelled. */
+  /** Number of jobs that this step cancelled. */
   readonly count: number;
-  /** The end of the stream when the drain began; absent: nothing is left to cancel. */
+  /**
+   * The stream's end offset when the drain began, to pass as `before` in the next request; absent:
+   * nothing is left to cancel.
+   */
   readonly next?: bigint;
 }
 
-/** Answers a cancel, a promote, or a change of a schedule. */
+/** The response to a job cancel or promote, or to a change of a schedule. */
 export interface JobChangedMessage {
   /** Message type. */
   readonly type: "deno.job_changed";
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
-  /** The job is cancelled now or was promoted, or the schedule existed before. */
+  /**
+   * Whether the job is now cancelled or was promoted; for a schedule, whether it existed before.
+   */
   readonly found: boolean;
   /** The steps of a cancelled job, which name its children. */
   readonly steps?: readonly Uint8Array[];
@@ -382,7 +398,7 @@ export interface JobGetMessage {
   readonly log_id?: string;
   /** Adds the job's steps to the response. */
   readonly with_steps?: boolean;
-  /** With `wait_ms`: the wait also ends when the job's progress has another version. */
+  /** With `wait_ms`: also ends the wait when the job's progress version differs from this one. */
   readonly progress_version?: bigint;
 }
 
@@ -402,7 +418,7 @@ export interface JobListMessage {
   readonly request_id: bigint;
   /** Consumer group. */
   readonly group: string;
-  /** Their state. */
+  /** The state of the jobs to list. */
   readonly state: JobState;
   /** `next` of the previous page. */
   readonly after?: string;
@@ -410,21 +426,21 @@ export interface JobListMessage {
   readonly descending?: boolean;
   /** With the state `retrying`: lists parked jobs instead. */
   readonly parked?: boolean;
-  /** Cuts each payload and result to this length. */
+  /** Truncates each payload and result to this many bytes. */
   readonly preview_bytes?: number;
 }
 
-/** Jobs, by offset or due time. */
+/** A page of jobs, ordered by offset or due time. */
 export interface JobPageMessage {
   /** Message type. */
   readonly type: "deno.job_page";
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
-  /** May be empty although there is a next page. */
+  /** The jobs. The page may be empty even if `next` is set. */
   readonly jobs: readonly JobEntry[];
-  /** Absent on the last page. */
+  /** The `after` value for the next request; absent on the last page. */
   readonly next?: string;
-  /** The list is in descending order, as was asked. */
+  /** Confirms that the list is in descending order, as requested. */
   readonly descending?: boolean;
 }
 
@@ -468,7 +484,7 @@ export interface QueueDescribeMessage {
   readonly group: string;
 }
 
-/** Settings of a group, and its jobs by state. */
+/** A group's settings and its job counts by state. */
 export interface QueueInfoMessage {
   /** Message type. */
   readonly type: "deno.queue_info";
@@ -486,7 +502,7 @@ export interface QueueInfoMessage {
   readonly retrying: bigint;
   /** Dead letters. */
   readonly dead: bigint;
-  /** Waiting for children or the end of a sleep; absent: 0. */
+  /** Jobs that are waiting for their children or the end of a sleep; absent: 0. */
   readonly parked?: bigint;
 }
 
@@ -504,9 +520,9 @@ export interface SchedulePutMessage {
   readonly shard: number;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
-  /** The group that retention waits for, as in `deno.job_add`. */
+  /** The consumer group whose unfinished jobs retention must preserve, as in `deno.job_add`. */
   readonly group?: string;
-  /** Its name. */
+  /** The schedule's name. */
   readonly name: string;
   /** When the schedule adds its job. */
   readonly rule: ScheduleRule;
@@ -528,7 +544,7 @@ export interface ScheduleDeleteMessage {
   readonly shard: number;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
-  /** Its name. */
+  /** The schedule's name. */
   readonly name: string;
 }
 
@@ -552,15 +568,15 @@ export interface ScheduleListMessage {
   readonly after?: string;
 }
 
-/** Schedules, by name. */
+/** A page of schedules, ordered by name. */
 export interface SchedulePageMessage {
   /** Message type. */
   readonly type: "deno.schedule_page";
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
-  /** One page. */
+  /** The schedules of this page. */
   readonly schedules: readonly ScheduleEntry[];
-  /** Absent on the last page. */
+  /** The `after` value for the next request; absent on the last page. */
   readonly next?: string;
 }
 
@@ -626,6 +642,6 @@ export interface QueuePageMessage {
   readonly queues: readonly QueueEntry[];
   /** Addresses of the other brokers that lead durable shards of the namespace. */
   readonly leaders: readonly string[];
-  /** Where the list continues; absent: it has ended. */
+  /** The `after` value for the next request; absent on the last page. */
   readonly next?: string;
 }

@@ -10,7 +10,7 @@ export interface JobChange {
   readonly at_ms: bigint;
   /** Offset of the job's record; absent while it is delayed. */
   readonly offset?: bigint;
-  /** The id that it was added with. */
+  /** The id that the job was added with. */
   readonly id?: string;
 }
 
@@ -42,11 +42,11 @@ export interface JobSaveMessage {
   readonly steps: readonly Uint8Array[];
   /** Replaces the job's progress entry. */
   readonly progress?: Uint8Array;
-  /** Asks for the stored entries, if they have at most this many bytes. */
+  /** Asks for the job's stored steps in the response, if they total at most this many bytes. */
   readonly load_bytes?: number;
 }
 
-/** The entries are committed. */
+/** Confirms that the steps and progress of a `deno.job_save` are committed. */
 export interface JobSavedMessage {
   /** Message type. */
   readonly type: "deno.job_saved";
@@ -86,13 +86,16 @@ export interface JobParkMessage {
   readonly log_id?: string;
   /** The job is delivered again after this time. */
   readonly delay_ms: bigint;
-  /** Parks it; this many wake-ups end the delay, and 0 means none do. Absent: it is retrying. */
+  /**
+   * If set, the job is parked until `delay_ms` has passed or this many wake-ups have arrived; 0
+   * ignores wake-ups. If absent, the job counts as retrying.
+   */
   readonly wakes?: number;
-  /** No other job of its key is delivered during the delay. */
+  /** Whether other jobs with the same key are also held back during the delay. */
   readonly whole_key?: boolean;
 }
 
-/** Counts wake-ups for a parked or running job; answered by `deno.job_changed`. */
+/** Sends wake-ups to a parked or running job; answered by `deno.job_changed`. */
 export interface JobWakeMessage {
   /** Message type. */
   readonly type: "deno.job_wake";
@@ -114,7 +117,9 @@ export interface JobWakeMessage {
   readonly count: number;
 }
 
-/** Sets how long children keep their ids and outcomes; answered by `deno.job_changed`. */
+/**
+ * Sets how long the ids and outcomes of child jobs are retained; answered by `deno.job_changed`.
+ */
 export interface JobHoldMessage {
   /** Message type. */
   readonly type: "deno.job_hold";
@@ -130,9 +135,9 @@ export interface JobHoldMessage {
   readonly request_id: bigint;
   /** Consumer group. */
   readonly group: string;
-  /** At most 1,024 ids of children. */
+  /** The ids of the child jobs; at most 1,024. */
   readonly ids: readonly string[];
-  /** Time from now. */
+  /** How long to retain them, in milliseconds from now. */
   readonly hold_ms: bigint;
 }
 
@@ -152,7 +157,10 @@ export interface QueueEventsMessage {
   readonly request_id: bigint;
   /** Consumer group. */
   readonly group: string;
-  /** `next` of the previous response; absent: starts now, and does not wait. */
+  /**
+   * The `next` of the previous response. If absent, the broker responds immediately with a cursor
+   * for the current time.
+   */
   readonly after?: string;
   /** Maximum wait for a change. */
   readonly wait_ms: number;
@@ -164,11 +172,11 @@ export interface QueueEventPageMessage {
   readonly type: "deno.queue_event_page";
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
-  /** At most 1,024. */
+  /** The state changes; at most 1,024. */
   readonly events: readonly JobChange[];
   /** Cursor for the next request. */
   readonly next: string;
-  /** Changes before these were missed. */
+  /** Whether some changes before these were missed. */
   readonly gap?: boolean;
 }
 
@@ -186,11 +194,14 @@ export interface ScheduleSetMessage {
   readonly shard: number;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
-  /** The group that retention waits for, unless the shard has one already. */
+  /**
+   * The consumer group whose unfinished jobs retention must preserve, unless the shard already has
+   * such a group.
+   */
   readonly group?: string;
   /** Name of the schedule. */
   readonly name: string;
-  /** When it ticks. */
+  /** When the schedule adds its job. */
   readonly rule: ScheduleRule;
   /** The job that each tick adds. */
   readonly job: JobContent;

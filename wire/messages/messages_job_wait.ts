@@ -24,7 +24,10 @@ export interface JobWaitMessage {
   readonly ids: readonly string[];
   /** For each of `ids`, its `nonce`; 0 or absent: the newest job with the id. */
   readonly nonces?: readonly number[];
-  /** The longest wait. It also ends when the client finishes its side of the stream. */
+  /**
+   * Maximum wait in milliseconds. The wait also ends when the client finishes its side of the
+   * stream.
+   */
   readonly wait_ms: number;
   /** The log that all of `offsets` were added to. */
   readonly log_id?: string;
@@ -38,7 +41,7 @@ export interface JobWaitedMessage {
   readonly request_id: bigint;
   /** The index of each entry of `jobs` in the request. */
   readonly ended: readonly number[];
-  /** Their final states, without payloads. */
+  /** The final states of the jobs that have ended, without payloads. */
   readonly jobs: readonly JobEntry[];
   /** The indexes of jobs that the shard does not know. */
   readonly unknown: readonly number[];

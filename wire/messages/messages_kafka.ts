@@ -1,5 +1,6 @@
 // Kafka consumer groups for native clients (spec/wire.md §4.11), an extension of this
-// implementation. Coordinators report committed offsets and leaders report ends; lag joins them.
+// implementation. Coordinators report committed offsets and leaders report end offsets; the client
+// combines the two to compute lag.
 
 /** Maximum topics in one `deno.kafka_ends`. */
 export const MAX_KAFKA_END_TOPICS = 16;
@@ -32,7 +33,7 @@ export interface KafkaGroupsMessage {
 export interface KafkaGroupEntry {
   /** Group id. */
   readonly group: string;
-  /** Kafka's name for its state, such as `Stable`. */
+  /** Kafka's name for the group's state, such as `Stable`. */
   readonly state: string;
   /** Number of members. */
   readonly members: number;
@@ -48,13 +49,13 @@ export interface KafkaGroupPageMessage {
   readonly type: "deno.kafka_group_page";
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
-  /** What the token may read. */
+  /** The groups and topics that the client's token may read. */
   readonly groups: readonly KafkaGroupEntry[];
   /** Addresses of the tenant's other coordinators. */
   readonly leaders: readonly string[];
   /** False while some of the tenant's groups have no coordinator. */
   readonly complete: boolean;
-  /** Where the list continues; absent: it has ended. */
+  /** The `after` value for the next request; absent on the last page. */
   readonly next?: string;
 }
 
@@ -70,7 +71,7 @@ export interface KafkaTopicGroup {
 export interface KafkaTopicEnds {
   /** Topic. */
   readonly topic: string;
-  /** One for each partition that the broker leads. */
+  /** The end offset of each partition that the broker leads. */
   readonly offsets: readonly KafkaOffset[];
 }
 
@@ -84,7 +85,7 @@ export interface KafkaEndsMessage {
   readonly namespace: string;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
-  /** Each topic with a group that the token may read on it. */
+  /** The topics, each with a group that the client's token is allowed to read on that topic. */
   readonly topics: readonly KafkaTopicGroup[];
 }
 
@@ -94,7 +95,7 @@ export interface KafkaEndsInfoMessage {
   readonly type: "deno.kafka_ends_info";
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
-  /** One past the newest event of each partition. */
+  /** For each topic, the offset after the newest event of each partition. */
   readonly topics: readonly KafkaTopicEnds[];
   /** Addresses of the other leaders of these topics. */
   readonly leaders: readonly string[];

@@ -22,7 +22,7 @@ const text: Arbitrary = fc.oneof(
   fc.string({ unit: fc.constantFrom('"', "\\", "/", "\n", "\b", "\f", "\u0000", "\u001f", "é") }),
   fc.string({ unit: "grapheme-ascii", minLength: 33, maxLength: 80 }),
 );
-/** Bytes, some of them long enough for the runtime's conversion. */
+/** Byte arrays, some long enough to use the runtime's base64 conversion. */
 const bytes: Arbitrary = fc.oneof(
   { weight: 9, arbitrary: fc.uint8Array({ maxLength: 48 }) },
   { weight: 1, arbitrary: fc.uint8Array({ minLength: 760, maxLength: 1100 }) },
@@ -67,7 +67,7 @@ function valueOf(shape: JsonShape): Arbitrary {
   }
 }
 
-/** An object as a decoder makes it: members with a default are always there. */
+/** Generates objects as the decoder returns them: members with a default are always present. */
 function objectOf(members: readonly JsonMember[], tag?: string, word?: string): Arbitrary {
   const model: Record<string, Arbitrary> = {};
   if (tag !== undefined) model[tag] = fc.constant(word);
@@ -95,7 +95,7 @@ function payloadOf(message: Message): Uint8Array {
   return frame.slice(HEADER_BYTES);
 }
 
-/** Cuts the text of an object into its members, each with its name. */
+/** Splits the JSON text of an object into its `"name":value` members. */
 function membersOf(text: string): string[] {
   const members: string[] = [];
   let depth = 0;
@@ -129,7 +129,7 @@ for (const { type, members } of SCHEMAS.values()) {
   const runs = { numRuns: 60 };
   const messages = objectOf(members, "type", type) as fc.Arbitrary<Message>;
 
-  Deno.test(`${type} reads back as it was written`, () => {
+  Deno.test(`${type} round-trips`, () => {
     fc.assert(
       fc.property(messages, (message) => {
         const payload = payloadOf(message);
@@ -161,7 +161,7 @@ for (const { type, members } of SCHEMAS.values()) {
     );
   });
 
-  Deno.test(`${type} refuses what its table does not allow`, () => {
+  Deno.test(`${type} rejects duplicate, missing and null members`, () => {
     fc.assert(
       fc.property(messages, fc.nat(), (message, choice) => {
         const cut = membersOf(new TextDecoder().decode(payloadOf(message)));
@@ -192,13 +192,13 @@ function assertMalformed(members: readonly string[], why: string): void {
   assertEquals(code, "malformed", why);
 }
 
-Deno.test("a table has at most 30 members and no name twice", () => {
+Deno.test("a message schema has at most 30 members, all with distinct names", () => {
   for (const { type, members } of SCHEMAS.values()) {
     const names = members.map(({ name }) => name);
     assertEquals(names.length <= 30 && !names.includes("type"), true, type);
     assertEquals(new Set(names).size, names.length, type);
   }
-  // Every message of spec/wire.md §4 and spec/jobs.md §6, and one of spec/wire.md §4.
+  // Every message of spec/wire.md §4 and spec/jobs.md §6.
   assertEquals(SCHEMAS.size, 131);
 });
 

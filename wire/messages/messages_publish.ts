@@ -1,5 +1,5 @@
-// Publishing in JSON and idempotent producers (spec/wire.md §4.4).
-// Members carry their names on the wire; integers of 64 bits are `bigint`.
+// Publishing in JSON and idempotent producers (spec/wire.md §4.4). Members are named as on the
+// wire; 64-bit integers are `bigint`.
 
 import type { ErrorDetail, RefusedReason } from "./message_values.ts";
 import type { RoutingMapping } from "../routing.ts";
@@ -100,7 +100,7 @@ export interface ProducerInitMessage {
   readonly request_id: bigint;
 }
 
-/** A producer id. */
+/** The response to `producer_init`, with a new producer id. */
 export interface ProducerInitOkMessage {
   /** Message type. */
   readonly type: "producer_init_ok";
@@ -110,7 +110,7 @@ export interface ProducerInitOkMessage {
   readonly producer_id: bigint;
 }
 
-/** Publishes a numbered batch of a producer. */
+/** Publishes a batch of an idempotent producer, identified by its sequence number. */
 export interface PublishIdempotentMessage {
   /** Message type. */
   readonly type: "publish_idempotent";
@@ -132,7 +132,7 @@ export interface PublishIdempotentMessage {
   readonly request_id: bigint;
   /** Producer id, 64 random bits. */
   readonly producer_id: bigint;
-  /** Number of the batch of this producer on this shard, from 0. */
+  /** Sequence number of the batch, counted from 0 per producer and shard. */
   readonly sequence: bigint;
 }
 
@@ -148,7 +148,7 @@ export interface PublishRefusedMessage {
   readonly message: string;
 }
 
-/** Publishes only at an expected offset. */
+/** Publishes only if the shard's next offset is the expected one. */
 export interface PublishIfMessage {
   /** Message type. */
   readonly type: "publish_if";

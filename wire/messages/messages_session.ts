@@ -1,5 +1,5 @@
-// Session messages and generic responses (spec/wire.md §3, §4.2). Members carry their names on the
-// wire; integers of 64 bits are `bigint`.
+// Session messages and generic responses (spec/wire.md §3, §4.2). Members are named as on the wire;
+// 64-bit integers are `bigint`.
 
 import type { AckDurability, BrokerAddress, ErrorDetail, ShardOwner } from "./message_values.ts";
 import type { RoutingMapping } from "../routing.ts";
@@ -18,13 +18,13 @@ export interface AuthMessage {
   readonly client_features?: number;
   /** Second word of the client's features. */
   readonly client_features_hi?: number;
-  /** Frame extensions that the client can read; counts only with `FLAG_EXTENDED`. */
+  /** Frame extensions that the client can read; ignored unless `FLAG_EXTENDED` is set. */
   readonly client_flags_ext?: number;
   /** This implementation only: the private features that the client knows. */
   readonly deno_features?: number;
 }
 
-/** Accepts an `auth` that brought `client_flags` (§3.2). */
+/** Accepts an `auth` that included `client_flags` (§3.2). */
 export interface AuthOkMessage {
   /** Message type. */
   readonly type: "auth_ok";
@@ -34,13 +34,13 @@ export interface AuthOkMessage {
   readonly server_features?: number;
   /** Second word of the broker's features. */
   readonly server_features_hi?: number;
-  /** Frame extensions that the broker accepts; counts only with `FLAG_EXTENDED`. */
+  /** Frame extensions that the broker accepts; ignored unless `FLAG_EXTENDED` is set. */
   readonly server_flags_ext?: number;
   /** All client ports of the broker. */
   readonly listener_ports?: readonly number[];
   /** Maximum acked publishes that may be in flight. */
   readonly publish_window?: number;
-  /** This implementation only: those of the client's private features that the broker serves. */
+  /** This implementation only: the client's private features that the broker also supports. */
   readonly deno_features?: number;
 }
 
@@ -80,7 +80,7 @@ export interface UnsupportedMessage {
 export interface ExtensionMessage {
   /** Message type. */
   readonly type: "extension";
-  /** Name. */
+  /** Name of the extension. */
   readonly name: string;
   /** Request id, chosen by the client and echoed. */
   readonly request_id?: bigint;
@@ -94,7 +94,7 @@ export interface TopologyMessage {
   readonly type: "topology";
 }
 
-/** Brokers that serve and have a client address. */
+/** The response to `topology`: the serving brokers that have a client address. */
 export interface TopologyViewMessage {
   /** Message type. */
   readonly type: "topology_view";
@@ -162,7 +162,7 @@ export interface ShardOwnersMessage {
   readonly tenant_id: string;
   /** Namespace. */
   readonly namespace: string;
-  /** Name. */
+  /** Name of the stream or cache. */
   readonly name: string;
   /** Whether `name` is a stream or a cache. */
   readonly kind: "stream" | "cache";

@@ -26,15 +26,15 @@ export interface PolledGroup {
 export interface ConnectionEntry {
   /** The client's address. */
   readonly peer: string;
-  /** Tenant of its latest token. */
+  /** Tenant of the connection's latest token. */
   readonly tenant_id: string;
-  /** Subject of its latest token. */
+  /** Subject of the connection's latest token. */
   readonly principal: string;
-  /** Milliseconds since it was accepted. */
+  /** Milliseconds since the connection was accepted. */
   readonly age_ms: bigint;
-  /** Its open subscriptions and cache watches. */
+  /** Number of the connection's open subscriptions and cache watches. */
   readonly subscriptions: number;
-  /** The groups of that tenant that it polled most recently. */
+  /** The groups of `tenant_id` that the connection polled most recently. */
   readonly groups: readonly PolledGroup[];
 }
 
@@ -46,7 +46,7 @@ export interface BrokerStatsInfoMessage {
   readonly request_id: bigint;
   /** The broker that answered; empty outside a cluster. */
   readonly node_id: string;
-  /** Milliseconds since it started, on a monotonic clock. */
+  /** Milliseconds since the broker started, on a monotonic clock. */
   readonly uptime_ms: bigint;
   /** Records that clients published. */
   readonly published: bigint;
@@ -62,20 +62,23 @@ export interface BrokerStatsInfoMessage {
   readonly failed_logs: number;
   /** Logs in which corruption was found. */
   readonly damaged_logs: number;
-  /** Used and available bytes of the data directory's file system, if known. */
+  /** Size of the data directory's file system (used plus available bytes), if known. */
   readonly disk_bytes?: bigint;
-  /** Available bytes of that file system. */
+  /** Available bytes of the data directory's file system. */
   readonly disk_free_bytes?: bigint;
   /** The listener whose certificate expires first, if known. */
   readonly certificate_listener?: string;
-  /** When that certificate expires, in milliseconds since the Unix epoch. */
+  /** When the certificate of `certificate_listener` expires, in Unix milliseconds. */
   readonly certificate_expires_at_ms?: bigint;
   /** The broker's release. */
   readonly version?: string;
-  /** Resident memory of its process. */
+  /** Resident memory of the broker's process. */
   readonly memory_bytes?: bigint;
   /** Open client connections. */
   readonly connection_count?: number;
-  /** With `with_connections`: as many as fit, those that have polled a group first. */
+  /**
+   * With `with_connections`: as many client connections as fit in the response, starting with those
+   * that have polled a group.
+   */
   readonly connections?: readonly ConnectionEntry[];
 }

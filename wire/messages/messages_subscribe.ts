@@ -1,5 +1,5 @@
-// Subscribing, event streams, commits, bounded reads (spec/wire.md §4.5, §4.8, §4.9).
-// Members carry their names on the wire; integers of 64 bits are `bigint`.
+// Subscribing, event streams, commits, bounded reads (spec/wire.md §4.5, §4.8, §4.9). Members are
+// named as on the wire; 64-bit integers are `bigint`.
 
 import type { StateChange, StreamRecord, SubscribeStart } from "./message_values.ts";
 
@@ -19,7 +19,7 @@ export interface SubscribeMessage {
   readonly start?: SubscribeStart;
   /** Shard index. */
   readonly shard?: number;
-  /** Broker-side queue, in published batches. */
+  /** Capacity of the subscription's queue on the broker, in published batches. */
   readonly queue_capacity?: number;
   /** Exclusive end offset: the subscription ends before it. */
   readonly end?: bigint;
@@ -35,9 +35,9 @@ export interface SubscribedMessage {
   readonly subscription_id: bigint;
   /** First offset delivered. */
   readonly start_offset?: bigint;
-  /** Tail at registration. */
+  /** The shard's tail when the subscription was registered. */
   readonly live_offset?: bigint;
-  /** Broker-side queue, in published batches. */
+  /** Capacity of the subscription's queue on the broker, in published batches. */
   readonly queue_capacity?: number;
   /** This implementation only: opaque id of the log, if it was asked for. */
   readonly log_id?: string;
@@ -55,7 +55,10 @@ export interface SubscribeCursorErrorMessage {
   readonly available: bigint;
   /** Headers of the trim that hid the offset. */
   readonly trim_headers?: Uint8Array;
-  /** This implementation only: records already read from `available` on have been lost. */
+  /**
+   * This implementation only: a failover lost records from `available` on that the client has
+   * already read.
+   */
   readonly diverged?: boolean;
 }
 
@@ -115,7 +118,7 @@ export interface ShardMovedMessage {
   readonly generation: bigint;
 }
 
-/** Last frame of an event stream: the stream is gone. */
+/** Last frame of an event stream: the stream was deleted. */
 export interface StreamDeletedMessage {
   /** Message type. */
   readonly type: "stream_deleted";
@@ -205,7 +208,7 @@ export interface StateValueMessage {
   readonly value: Uint8Array | null;
   /** Version of the value. */
   readonly version?: bigint;
-  /** Offset of the last commit reflected. */
+  /** Offset of the newest commit that this result reflects. */
   readonly as_of?: bigint;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
@@ -293,7 +296,7 @@ export interface TrimBeforeMessage {
   readonly before: bigint;
   /** Write only if this is the shard's next offset. */
   readonly expected_offset: bigint;
-  /** Opaque bytes kept with the trim. */
+  /** Opaque bytes that are stored with the trim record. */
   readonly headers?: Uint8Array;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;

@@ -321,10 +321,10 @@ export const BACKUP_SHARD: JsonShape = object(
 
 const LOG_NAME = required("log", word("streams", "groups", "dead-letters", "caches", "counters"));
 
-/** Where a generation began. */
+/** JSON shape of `BackupEpoch`: the offset at which a leader generation began. */
 export const BACKUP_EPOCH: JsonShape = object(required("generation", U64), required("start", U64));
 
-/** The extent of a log. */
+/** JSON shape of `BackupLog`: the offset range of one log in a backup. */
 export const BACKUP_LOG: JsonShape = object(
   LOG_NAME,
   required("base", U64),

@@ -24,7 +24,7 @@ export type JsonShape =
 /** A member of an object. */
 export interface JsonMember {
   readonly name: string;
-  /** `,"name":`, as every encoder writes it. */
+  /** The bytes `,"name":` that precede the member's value in canonical encoding. */
   readonly lead: Uint8Array;
   /** `"name":`, the prefix for an object's first member, which has no leading comma. */
   readonly firstLead: Uint8Array;
@@ -44,7 +44,7 @@ export interface JsonMember {
 /** A message: its type and members. */
 export interface MessageSchema {
   readonly type: string;
-  /** `{"type":"…"`, as every encoder writes it. */
+  /** The bytes `{"type":"…"` that start the message in canonical encoding. */
   readonly start: Uint8Array;
   readonly members: readonly JsonMember[];
 }
@@ -112,7 +112,7 @@ export function nullable(name: string, shape: JsonShape): JsonMember {
   return member(name, shape, "nullable");
 }
 
-/** A member that is always there, perhaps as `null`. */
+/** A member that must always be present, but may be `null`. */
 export function present(name: string, shape: JsonShape): JsonMember {
   return member(name, shape, "present");
 }
@@ -122,7 +122,7 @@ export function defaulted(name: string, shape: JsonShape, value: unknown): JsonM
   return member(name, shape, "default", { value, always: true });
 }
 
-/** A member that is left out at its default. */
+/** A member that is omitted when it has its default value. */
 export function omitted(name: string, shape: JsonShape, value: unknown): JsonMember {
   return member(name, shape, "default", { value, always: false });
 }
