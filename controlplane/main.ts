@@ -102,8 +102,8 @@ async function runGroup({ state, members }: Local): Promise<number> {
     reached: greet,
     err,
   });
-  const told = resolveSettings(settingsIn(PROCESS_SETTINGS), { read });
-  const requests = new ProcessRequests(told.boolean("FELIX_STOP_WITH_STDIN"));
+  const resolved = resolveSettings(settingsIn(PROCESS_SETTINGS), { read });
+  const requests = new ProcessRequests(resolved.boolean("FELIX_STOP_WITH_STDIN"));
   const supervisor = new Supervisor();
   requests.handle(supervisor.actions);
   const started = (id: number, pid: number): void => {

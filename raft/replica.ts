@@ -132,8 +132,8 @@ export class Replica {
     this.#handedOver = false;
     if (!stored) return;
     const { everyBytes, keptEntries } = this.#policy;
-    const roomy = this.core.state.log.bytes <= everyBytes;
-    this.core.snapshotTaken(snapshot, roomy ? snapshot.index - keptEntries : snapshot.index);
+    const isSmall = this.core.state.log.bytes <= everyBytes;
+    this.core.snapshotTaken(snapshot, isSmall ? snapshot.index - keptEntries : snapshot.index);
   }
 
   /** Reports that a message to `id` could not be delivered. */

@@ -19,7 +19,7 @@ import { checkLogSettings, DEFAULT_LOG_SETTINGS } from "./log/settings.ts";
 import type { FsyncMode, LogEnvironment, LogSettings } from "./log/settings.ts";
 import { StorageCounters } from "./log/storage_counters.ts";
 import { InlineSyncPolicy } from "./log/inline_sync_policy.ts";
-import { readPromises } from "./log/metadata/generations.ts";
+import { readBallotAndCommit } from "./log/metadata/generations.ts";
 import { segmentIds } from "./recovery/directory_view.ts";
 import { planDirectory } from "./recovery/recover.ts";
 import { ReplicaInventory } from "./replica_inventory.ts";
@@ -200,7 +200,7 @@ export class LogStore {
     for (const directory of this.directories()) {
       try {
         const plan = await planDirectory(disk, directory, settings, directory);
-        await readPromises(disk, directory, plan.newest?.next ?? 0, directory);
+        await readBallotAndCommit(disk, directory, plan.newest?.next ?? 0, directory);
         // Cache the plan, so that opening the log need not scan it again.
         if (!this.#slots.has(directory)) plans!.set(directory, plan);
       } catch (error) {

@@ -110,12 +110,12 @@ eachQuicEngine("replayed and corrupted packets do not break a connection", async
   const far = await server.acceptUnidirectional();
   assertEquals(textOf(await readExactly(far!, 6)), "first ");
   assertGreater(relay.toServer.length, 2);
-  const bent = relay.toServer.map((datagram, index) => {
+  const corrupted = relay.toServer.map((datagram, index) => {
     const copy = datagram.slice();
     copy[(index * 131) % copy.byteLength]! ^= 0x55;
     return copy;
   });
-  await throwAt(listener.port, [...relay.toServer, ...bent]);
+  await throwAt(listener.port, [...relay.toServer, ...corrupted]);
   await pause(20);
   await near.write(bytesOf("second"));
   assertEquals(textOf(await readExactly(far!, 6)), "second");

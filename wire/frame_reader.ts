@@ -91,12 +91,12 @@ export class FrameReader {
    */
   filled(view: Uint8Array<ArrayBuffer>): void {
     const { buffer, byteOffset, length } = view;
-    const room = this.#capacity - this.#end;
-    if (byteOffset !== this.#end || length > room || buffer.byteLength !== this.#capacity) {
-      throw new RangeError("a read answered with other memory than it was given");
+    const capacity = this.#capacity - this.#end;
+    if (byteOffset !== this.#end || length > capacity || buffer.byteLength !== this.#capacity) {
+      throw new RangeError("a read returned a different buffer than it was given");
     }
     if (buffer !== this.#buffer.buffer) this.#buffer = new Uint8Array(buffer);
-    this.#adapt(length, room);
+    this.#adapt(length, capacity);
     this.#end += length;
   }
 
@@ -178,8 +178,8 @@ export class FrameReader {
    * Grows the buffer after a read that filled it and shrinks it after a series of small reads.
    * Reads within a frame do not count as small: Node delivers at most 16 KiB at a time.
    */
-  #adapt(read: number, room: number): void {
-    if (read === room) {
+  #adapt(read: number, capacity: number): void {
+    if (read === capacity) {
       this.#smallReads = 0;
       this.#grow();
     } else if (read * 4 <= this.#wantedBytes && this.#wantedBytes > this.#initialBytes) {

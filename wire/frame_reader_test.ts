@@ -27,10 +27,10 @@ function encode(frames: readonly Frame[]): Uint8Array {
 }
 
 /** Simulates a QUIC stream read, which transfers the memory and returns it as a new buffer. */
-function read(reader: FrameReader, source: Uint8Array, most: number): number {
+function read(reader: FrameReader, source: Uint8Array, max: number): number {
   const space = reader.space();
   assert(space.length >= 1, "room for one byte at least");
-  const count = Math.min(most, space.length, source.length);
+  const count = Math.min(max, space.length, source.length);
   const { byteOffset } = space;
   const moved = structuredClone(space.buffer, { transfer: [space.buffer] });
   const view = new Uint8Array(moved, byteOffset, count);
@@ -71,8 +71,8 @@ Deno.test("frames are reassembled intact from any chunking", () => {
       // Tiny chunks would need too many reads.
       const least = bytes.length >> 11;
       for (let at = 0, turn = 0; at < bytes.length; turn++) {
-        const most = Math.max(least, lengths[turn % lengths.length]!);
-        at += read(reader, bytes.subarray(at), most);
+        const max = Math.max(least, lengths[turn % lengths.length]!);
+        at += read(reader, bytes.subarray(at), max);
         assertLessOrEqual(reader.bufferBytes, 2 * at + 64 * KIB);
         drain(reader, seen);
         assertEquals(reader.inHeader, reader.pendingBytes < HEADER_BYTES);
@@ -114,21 +114,21 @@ Deno.test("views stay valid after `keep` (W3)", () => {
       (frames, lengths, choices) => {
         const reader = new FrameReader();
         const bytes = encode(frames);
-        const kept: [Uint8Array, number][] = [];
+        const retained: [Uint8Array, number][] = [];
         let index = 0;
         const least = bytes.length >> 10;
         for (let at = 0, turn = 0; at < bytes.length; turn++) {
-          const most = Math.max(least, lengths[turn % lengths.length]!);
-          at += read(reader, bytes.subarray(at), most);
+          const max = Math.max(least, lengths[turn % lengths.length]!);
+          at += read(reader, bytes.subarray(at), max);
           const views: [Uint8Array, number][] = [];
           for (let frame = reader.next(); frame !== null; frame = reader.next()) {
             views.push([frame.payload, index++]);
           }
           if (views.length === 0 || choices[turn % choices.length]!) continue;
           reader.keep();
-          kept.push(...views);
+          retained.push(...views);
         }
-        for (const [view, at] of kept) assertEquals(view, frames[at]!.payload);
+        for (const [view, at] of retained) assertEquals(view, frames[at]!.payload);
         assertEquals(index, frames.length);
       },
     ),

@@ -7,7 +7,7 @@ export type RoutingMapping = "modulo" | "jump_hash";
 
 const MASK = 0xffff_ffff_ffff_ffffn;
 /** Up to this shard count, the modulo can be computed exactly in doubles. */
-const EXACT_WIDTH = 1 << 20;
+const MAX_EXACT_SHARDS = 1 << 20;
 
 // A 64-bit value as two 32-bit halves, updated in place to avoid allocation.
 interface Halves {
@@ -112,6 +112,6 @@ export function shardForKey(
   hash(key, value);
   mix(value);
   if (mapping === "jump_hash") return jump(toBigInt(value), shards);
-  if (shards > EXACT_WIDTH) return Number(toBigInt(value) % BigInt(shards));
+  if (shards > MAX_EXACT_SHARDS) return Number(toBigInt(value) % BigInt(shards));
   return ((value.high % shards) * (0x1_0000_0000 % shards) + (value.low % shards)) % shards;
 }

@@ -89,6 +89,9 @@ Deno.test("a namespace administrator sees and grants only within the namespace",
   assertEquals(first.items, [policy("stream:t1/ns/*")]);
   const rest = await listed(`policies?cursor=${first.next_cursor}`, all);
   assertEquals(rest, { items: [policy("stream:t1/b/*", "role:b")] });
-  const told = api.audited.find(({ event }) => event === "rbac.policy.add")!;
-  assertEquals([told.principal, told.object], ["p:test", "role:app stream.publish:stream:t1/ns/*"]);
+  const logged = api.audited.find(({ event }) => event === "rbac.policy.add")!;
+  assertEquals([logged.principal, logged.object], [
+    "p:test",
+    "role:app stream.publish:stream:t1/ns/*",
+  ]);
 });

@@ -135,10 +135,10 @@ async function initialize(
       `policies: ${unreadable.object} is not a valid object`,
     );
   }
-  const nobody = asked.initial_admin_principals.find((name) => !PRINCIPAL.test(name));
+  const invalid = asked.initial_admin_principals.find((name) => !PRINCIPAL.test(name));
   // With development tokens, a principal may have any name.
-  if (nobody !== undefined && !givesDevTokens) {
-    const why = `initial_admin_principals: ${nobody} is not a valid principal`;
+  if (invalid !== undefined && !givesDevTokens) {
+    const why = `initial_admin_principals: ${invalid} is not a valid principal`;
     throw new ApiError(
       400,
       "validation_error",

@@ -36,9 +36,9 @@ export function missing(what: string): ApiError {
 }
 
 /** Returns the value if it is defined. @throws {ApiError} `not_found` */
-export function found<Kept>(kept: Kept | undefined, what: string): Kept {
-  if (kept === undefined) throw missing(what);
-  return kept;
+export function found<Kept>(stored: Kept | undefined, what: string): Kept {
+  if (stored === undefined) throw missing(what);
+  return stored;
 }
 
 /** HTTP status and error code for each state machine refusal. */

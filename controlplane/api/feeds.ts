@@ -52,7 +52,7 @@ export class Feeds {
   async reach(feedOf: FeedOf<FeedItem>, minSeq: number, gone: AbortSignal): Promise<void> {
     const isReached = (): boolean => feedOf(this.#store.state).nextSeq >= minSeq;
     await this.#waiters.until(isReached, CATCH_UP_MS, gone);
-    if (!isReached()) throw new StoreUnavailable("this instance is behind the others");
+    if (!isReached()) throw new StoreUnavailable("this instance has not caught up with the others");
   }
 }
 

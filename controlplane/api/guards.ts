@@ -128,17 +128,17 @@ export function anyOfTenant(): CallerGuard {
   return ofTenant(() => {});
 }
 
-function ofTenant(judge: (request: Context<ApiVariables>) => void): CallerGuard {
+function ofTenant(authorize: (request: Context<ApiVariables>) => void): CallerGuard {
   return async (request, { callers }) => {
     const tenant = request.req.param("tenant")!;
     request.set("caller", await callers.ofTenant(tenant, authorization(request)));
-    judge(request);
+    authorize(request);
   };
 }
 
-function ofAny(judge: (request: Context<ApiVariables>) => void): CallerGuard {
+function ofAny(authorize: (request: Context<ApiVariables>) => void): CallerGuard {
   return async (request, { callers }) => {
     request.set("caller", await callers.ofCluster(authorization(request)));
-    judge(request);
+    authorize(request);
   };
 }

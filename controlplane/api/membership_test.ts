@@ -83,11 +83,11 @@ Deno.test("the listing shows replica progress only from the current generation",
   const { state } = api.store;
   const held = [...state.assignments.values()].find(({ stream }) => stream === "a")!;
   state.assignments.set(shardKey(held), { ...held, replicas: ["n2", "n3", "n4"] });
-  const copies = async () => {
+  const replicaSet = async () => {
     const { body: { items } } = await api.ask("GET /v1/shard-assignments", viewer);
     return items.find(({ stream }: { readonly stream: string }) => stream === "a").copies;
   };
-  assertEquals(await copies(), undefined);
+  assertEquals(await replicaSet(), undefined);
   const offsets = { [leader]: 9, n2: 7, n5: 1 };
   const { tenant_id, namespace, stream, shard, kind, generation } = held;
   const report = {
@@ -99,7 +99,7 @@ Deno.test("the listing shows replica progress only from the current generation",
     halted: [{ node_id: "n3", reason: "diverged" }],
   };
   await api.ask(`POST /v1/nodes/${leader}/replica-status`, manager, { shards: [report] });
-  assertEquals(await copies(), [
+  assertEquals(await replicaSet(), [
     { node_id: leader, durable_offset: 9 },
     { node_id: "n2", durable_offset: 7 },
     { node_id: "n3", halted: "diverged" },
@@ -107,7 +107,7 @@ Deno.test("the listing shows replica progress only from the current generation",
   ]);
   const next = { ...state.assignments.get(shardKey(held))!, generation: generation + 1 };
   state.assignments.set(shardKey(held), next);
-  assertEquals(await copies(), undefined);
+  assertEquals(await replicaSet(), undefined);
 });
 
 Deno.test("a late deregistration does not affect the broker's next incarnation", async () => {

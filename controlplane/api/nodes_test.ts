@@ -26,14 +26,14 @@ async function open(): Promise<{ api: TestApi; viewer: string; manager: string }
 Deno.test("a listing shows which nodes are eligible and routable, with reasons", async () => {
   const { api, viewer, manager } = await open();
   await api.ask("POST /v1/nodes/n2/drain", manager);
-  const standing = async (id: string) =>
+  const lifecycleOf = async (id: string) =>
     (await api.ask(`GET /v1/nodes/${id}`, viewer)).body.placement;
   const fresh = { heartbeat_age_ms: 0, routable: true };
-  assertEquals(await standing("n1"), { ...fresh, eligible: true, reasons: [] });
-  assertEquals(await standing("n2"), { ...fresh, eligible: false, reasons: ["it is draining"] });
-  assertEquals((await standing("n3")).reasons, ["its weight is 0"]);
+  assertEquals(await lifecycleOf("n1"), { ...fresh, eligible: true, reasons: [] });
+  assertEquals(await lifecycleOf("n2"), { ...fresh, eligible: false, reasons: ["it is draining"] });
+  assertEquals((await lifecycleOf("n3")).reasons, ["its weight is 0"]);
   api.nowMs += 15_001;
-  assertEquals(await standing("n1"), {
+  assertEquals(await lifecycleOf("n1"), {
     eligible: false,
     routable: false,
     reasons: ["its last heartbeat is 15001 ms old; 15000 ms are allowed"],

@@ -61,11 +61,11 @@ Deno.test("only an unavailable shard can be abandoned", async () => {
     (await planOf()).map(({ stream, action }: Record<string, string>) => [stream, action]),
     [["a", "unplaceable"], ["m", "place"]],
   );
-  const { body: copies } = await api.ask(
+  const { body: replicaSet } = await api.ask(
     "GET /v1/placement/replication?under_replicated=true",
     viewer,
   );
-  assertEquals([copies.under_replicated, copies.items[0].unavailable], [2, true]);
+  assertEquals([replicaSet.under_replicated, replicaSet.items[0].unavailable], [2, true]);
   const { body } = await abandon();
   assertEquals([body.step, body.assignment.leader], ["discard", other]);
 });

@@ -53,8 +53,8 @@ Deno.test("creating a stream is idempotent for identical settings", async () => 
   assertEquals((await api.ask(`DELETE ${PATH}/streams/orders`, all)).status, 204);
   assertEquals((await api.ask(`GET ${PATH}/streams/orders`, all)).status, 404);
   assertEquals(api.store.state.streamFeed.nextSeq, 3);
-  const told = api.audited.filter(({ outcome }) => outcome === "ok");
-  assertEquals(told.map(({ event, object }) => [event, object]), [
+  const logged = api.audited.filter(({ outcome }) => outcome === "ok");
+  assertEquals(logged.map(({ event, object }) => [event, object]), [
     ["stream.create", "stream:t1/ns/orders"],
     ["stream.create", "stream:t1/ns/orders"],
     ["stream.patch", "stream:t1/ns/orders"],

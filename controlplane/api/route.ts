@@ -63,7 +63,11 @@ export interface RouteForm<Surroundings, Path, Query, Body, Given> {
 }
 
 /** A request that passed the guard and the schemas. */
-export interface Asked<Path extends z.ZodType, Query extends z.ZodType, Body extends z.ZodType> {
+export interface ParsedRequest<
+  Path extends z.ZodType,
+  Query extends z.ZodType,
+  Body extends z.ZodType,
+> {
   readonly path: Read<Path>;
   readonly query: Read<Query>;
   readonly body: Read<Body>;
@@ -106,7 +110,7 @@ export function routesOf<Surroundings extends AuditSource>(
   >(
     place: Place,
     form: RouteForm<Surroundings, Path, Query, Body, Given>,
-    answer: (asked: Asked<Path, Query, Body>) => AnswerOf<Given> | Promise<AnswerOf<Given>>,
+    answer: (asked: ParsedRequest<Path, Query, Body>) => AnswerOf<Given> | Promise<AnswerOf<Given>>,
   ): void => {
     const [status = 204] = Object.keys(form.answers ?? {}).map(Number);
     app.openapi(describe(place, tags, form, middlewareOf(context, form)), async (request) => {
@@ -118,7 +122,7 @@ export function routesOf<Surroundings extends AuditSource>(
         body: valid("json"),
         caller: request.get("caller"),
         request,
-      } as Asked<Path, Query, Body>);
+      } as ParsedRequest<Path, Query, Body>);
       return (status === 204 ? request.body(null) : request.json(answered)) as never;
     });
   };

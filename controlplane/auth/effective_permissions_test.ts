@@ -30,12 +30,12 @@ function permissionsOf(
   return effectivePermissions("t1", { id: "alice", groups }, known).map(formatPermission);
 }
 
-const NAMESPACE_RIGHTS = (inside: string) => [
+const NAMESPACE_PERMISSIONS = (inside: string) => [
   `cache.manage:cache:t1/${inside}`,
   `cache.read:cache:t1/${inside}`,
   `cache.write:cache:t1/${inside}`,
 ];
-const STREAM_RIGHTS = (inside: string) => [
+const STREAM_PERMISSIONS = (inside: string) => [
   `stream.manage:stream:t1/${inside}`,
   `stream.publish:stream:t1/${inside}`,
   `stream.subscribe:stream:t1/${inside}`,
@@ -43,18 +43,18 @@ const STREAM_RIGHTS = (inside: string) => [
 
 Deno.test("a tenant's manager manages everything in it", () => {
   assertEquals(permissionsOf({ policies: policies("alice tenant.manage tenant:t1") }), [
-    ...NAMESPACE_RIGHTS("*/*"),
+    ...NAMESPACE_PERMISSIONS("*/*"),
     "ns.manage:namespace:t1/*",
-    ...STREAM_RIGHTS("*/*"),
+    ...STREAM_PERMISSIONS("*/*"),
     "tenant.manage:tenant:t1",
   ]);
 });
 
 Deno.test("a namespace's manager manages what is in it", () => {
   assertEquals(permissionsOf({ policies: policies("alice ns.manage namespace:t1/ns") }), [
-    ...NAMESPACE_RIGHTS("ns/*"),
+    ...NAMESPACE_PERMISSIONS("ns/*"),
     "ns.manage:namespace:t1/ns",
-    ...STREAM_RIGHTS("ns/*"),
+    ...STREAM_PERMISSIONS("ns/*"),
   ]);
 });
 

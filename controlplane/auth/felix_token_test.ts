@@ -95,7 +95,7 @@ for (const [name, changes, reason] of CLAIMS) {
 }
 
 /** Returns the token with one character changed, `back` positions from its end. */
-function bent(token: string, back: number): string {
+function corrupted(token: string, back: number): string {
   const at = token.length - back;
   return token.slice(0, at) + (token[at] === "A" ? "B" : "A") + token.slice(at + 1);
 }
@@ -127,7 +127,7 @@ const FORMS: [string, () => string | Promise<string>, RefusalReason][] = [
   ["ES256", () => `${HEADER("ES256")}.AA`, "invalid_token"],
   ["algorithm in another case", () => `${HEADER("eddsa")}.AA`, "invalid_token"],
   ["no signature", () => `${HEADER("EdDSA")}.`, "invalid_token"],
-  ["a signature bit flipped", async () => bent(await labToken(RFC_KEY), 20), "invalid_token"],
+  ["a signature bit flipped", async () => corrupted(await labToken(RFC_KEY), 20), "invalid_token"],
   [
     "an unknown critical header",
     () => labToken(RFC_KEY, {}, { crit: ["x"], x: 1 }),

@@ -29,12 +29,12 @@ export function narrow(
       ),
     );
   }
-  const kept = requested === undefined
+  const retained = requested === undefined
     ? permissions
     : permissions.filter(({ action }) => requested.includes(action));
-  if (resources === undefined) return unique(kept);
+  if (resources === undefined) return unique(retained);
   const scopes = resources.flatMap((text) => parseObjectOf(tenant, text) ?? []);
-  return unique(kept.flatMap((held) => scopes.flatMap((scope) => cut(held, scope))));
+  return unique(retained.flatMap((held) => scopes.flatMap((scope) => cut(held, scope))));
 }
 
 /** The subset of `permissions` that brokers understand. */

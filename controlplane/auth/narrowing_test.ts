@@ -51,8 +51,8 @@ Deno.test("a narrowing list keeps what it names; an empty one keeps nothing", ()
   assertEquals(narrowed(held, { requested: [] }), []);
   assertEquals(narrowed(held, { resources: [] }), []);
   const pairs = ["cache.write:cache:t1/b/*", "cache.read:cache:t1/a/*", "node.view:cluster:*"];
-  const kept = ["cache.read:cache:t1/a/*", "cache.write:cache:t1/b/*"];
-  assertEquals(narrowed(held, { requested: [], permissions: pairs }), kept);
+  const retained = ["cache.read:cache:t1/a/*", "cache.write:cache:t1/b/*"];
+  assertEquals(narrowed(held, { requested: [], permissions: pairs }), retained);
 });
 
 Deno.test("an invalid narrowing request is refused", () => {

@@ -27,8 +27,8 @@ Deno.test("a mismatched key pair is refused without leaking the key", () => {
   ];
   for (const key of wrong) {
     const error = assertThrows(() => checkSigningKey(key), SigningKeyError);
-    const told = Deno.inspect(error);
-    assertEquals([private_key, RFC_KEY.private_key].some((each) => told.includes(each)), false);
+    const text = Deno.inspect(error);
+    assertEquals([private_key, RFC_KEY.private_key].some((each) => text.includes(each)), false);
   }
 });
 

@@ -26,7 +26,7 @@ const alice = principalId(ISSUER, "alice");
 function createLab() {
   const state = new MemoryTokenState();
   const provider = new ProviderLab([key]);
-  const told: unknown[] = [];
+  const logged: unknown[] = [];
   state.keys = { current: RFC_KEY, previous: [createSigningKey()] };
   state.idpIssuers = [labIssuer()];
   state.rules.policies = [
@@ -39,10 +39,10 @@ function createLab() {
     state,
     providers: provider.providers,
     events: {
-      issued: (via) => told.push(via),
-      replayed: (replay) => told.push(replay),
-      badSecret: (tenant) => told.push(`bad secret in ${tenant}`),
-      revoked: (count) => told.push(count),
+      issued: (via) => logged.push(via),
+      replayed: (replay) => logged.push(replay),
+      badSecret: (tenant) => logged.push(`bad secret in ${tenant}`),
+      revoked: (count) => logged.push(count),
     },
     nowSeconds: () => provider.seconds,
     accessTtlSeconds: 900,
@@ -52,7 +52,7 @@ function createLab() {
   });
   const login = async (request: Narrowing = {}, claims: Record<string, unknown> = {}) =>
     await exchange.exchange("t1", `Bearer ${await providerToken(key, claims)}`, request);
-  return { state, provider, exchange, told, login };
+  return { state, provider, exchange, told: logged, login };
 }
 
 function claimsOf(tokens: IssuedTokens, nowSeconds = NOW): Promise<TokenClaims> {
@@ -65,7 +65,7 @@ function claimsOf(tokens: IssuedTokens, nowSeconds = NOW): Promise<TokenClaims> 
   });
 }
 
-const BROKER_RIGHTS = ["cache.read:cache:t1/*/*", "stream.subscribe:stream:t1/ns/*"];
+const BROKER_PERMISSIONS = ["cache.read:cache:t1/*/*", "stream.subscribe:stream:t1/ns/*"];
 
 Deno.test("a user gets the permissions of their policies, roles and groups", async () => {
   const { state, login, told } = createLab();
@@ -74,15 +74,15 @@ Deno.test("a user gets the permissions of their policies, roles and groups", asy
   assertEquals(rest, { expires_in: 900, token_type: "Bearer", refresh_expires_in: 86_400 });
   const claims = await claimsOf(tokens);
   assertEquals([claims.audience, claims.subject], ["felix-broker", alice]);
-  const rights = ["cache.read:cache:t1/*/*", "node.view:cluster:*", BROKER_RIGHTS[1]!];
-  assertEquals([claims.permissions, claims.expiresAtSeconds], [rights, NOW + 900]);
+  const granted = ["cache.read:cache:t1/*/*", "node.view:cluster:*", BROKER_PERMISSIONS[1]!];
+  assertEquals([claims.permissions, claims.expiresAtSeconds], [granted, NOW + 900]);
   const [record] = state.records.values();
   assertEquals(record!.token_id, refresh_token.split(".")[0]!);
   assertEquals(record!.narrowing, { audience: "felix-broker" });
   assertEquals(JSON.stringify(record).includes(refresh_token.split(".")[1]!), false);
   assertEquals(told, ["exchange"]);
   const api = await login({ audience: "felix-controlplane" }, { groups: "staff" });
-  assertEquals((await claimsOf(api)).permissions, rights);
+  assertEquals((await claimsOf(api)).permissions, granted);
 });
 
 Deno.test("a refresh keeps subject and narrowing but uses current policies", async () => {
@@ -108,7 +108,7 @@ Deno.test("groups of a provider that is no longer trusted are ignored", async ()
   const tokens = await login({ audience: "felix-controlplane" }, { groups: ["staff"] });
   state.idpIssuers = [labIssuer({ issuer: "https://new.example" })];
   const refreshed = await exchange.refresh("t1", { refresh_token: tokens.refresh_token });
-  assertEquals((await claimsOf(refreshed)).permissions, BROKER_RIGHTS);
+  assertEquals((await claimsOf(refreshed)).permissions, BROKER_PERMISSIONS);
 });
 
 Deno.test("reusing a refresh token revokes its family", async () => {

@@ -18,20 +18,20 @@ export function fitPermissions(
 ): readonly Permission[] | null {
   let bytes = sum(permissions.map(bytesOf));
   if (bytes <= budgetBytes) return permissions;
-  const kept = new Set<Permission>();
+  const retained = new Set<Permission>();
   bytes = 0;
   for (const permission of permissions.toSorted(broaderFirst)) {
     const { action, object } = permission;
-    const contained = kept.values().some((other) =>
+    const contained = retained.values().some((other) =>
       other.action === action && within(other.object, object)
     );
     if (contained) continue;
-    kept.add(permission);
+    retained.add(permission);
     bytes += bytesOf(permission);
     // Exit early to bound the quadratic comparison.
     if (bytes > budgetBytes) return null;
   }
-  return permissions.filter((permission) => kept.has(permission));
+  return permissions.filter((permission) => retained.has(permission));
 }
 
 /** Sorts broader permissions first: fewer literal segments, then the shorter path. */

@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import { DEFAULT_PLACEMENT_POLICY } from "../placement/input.ts";
 import { MemoryStore } from "../store/memory_store.ts";
 import { Heartbeats } from "./heartbeats.ts";
-import { LeaderDesk } from "./leader_desk.ts";
+import { LeaderRequests } from "./leader_desk.ts";
 
 const HOUR_MS = 3_600_000;
 const START_MS = 1_800_000_000_000;
@@ -13,7 +13,12 @@ async function open(brokers: number) {
   const time = { nowMs: 0, offsetMs: 0 };
   const clocks = { nowMs: () => time.nowMs, wallMs: () => START_MS + time.nowMs + time.offsetMs };
   const store = new MemoryStore(clocks.wallMs);
-  const heartbeats = new Heartbeats(store, new LeaderDesk(store), DEFAULT_PLACEMENT_POLICY, clocks);
+  const heartbeats = new Heartbeats(
+    store,
+    new LeaderRequests(store),
+    DEFAULT_PLACEMENT_POLICY,
+    clocks,
+  );
   for (let at = 0; at < brokers; at++) {
     const capacity = { max_shards: null, weight: 1 };
     const spec = { advertise_addr: `10.0.0.${at}:1`, region: "local", labels: {}, capacity };

@@ -9,7 +9,7 @@ import { CommandRefused } from "../state/command_refused.ts";
 import { StoreUnavailable } from "../store/metadata_store.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
 import { FleetView } from "./fleet_view.ts";
-import type { LeaderDesk } from "./leader_desk.ts";
+import type { LeaderRequests } from "./leader_desk.ts";
 import { NodeLiveness } from "./node_liveness.ts";
 import type { Clocks, LivenessSettings } from "./node_liveness.ts";
 
@@ -52,22 +52,27 @@ export class Heartbeats {
   readonly #settings: LivenessSettings;
   readonly #clocks: Clocks;
   #liveness: NodeLiveness;
-  #reign = -1;
+  #leadership = -1;
 
-  constructor(store: MetadataStore, desk: LeaderDesk, settings: LivenessSettings, clocks: Clocks) {
+  constructor(
+    store: MetadataStore,
+    desk: LeaderRequests,
+    settings: LivenessSettings,
+    clocks: Clocks,
+  ) {
     this.#store = store;
     this.#settings = settings;
     this.#clocks = clocks;
     this.#liveness = new NodeLiveness(settings);
     this.fleet = new FleetView(store, desk, () => this.liveness, clocks);
-    this.take = desk.add("heartbeat", (beat: Heartbeat) => this.#hear(beat));
+    this.take = desk.add("heartbeat", (beat: Heartbeat) => this.#receive(beat));
   }
 
   /** Liveness of the brokers; reset each time this instance becomes leader. */
   get liveness(): NodeLiveness {
     const { reign } = this.#store;
-    if (reign !== this.#reign) {
-      this.#reign = reign;
+    if (reign !== this.#leadership) {
+      this.#leadership = reign;
       this.#liveness = new NodeLiveness(this.#settings);
     }
     return this.#liveness;
@@ -88,17 +93,17 @@ export class Heartbeats {
     return Math.floor(this.fleet.wallMs() - this.liveness.silentMs(node, this.#clocks.nowMs()));
   }
 
-  async #hear(beat: Heartbeat): Promise<HeartbeatAnswer> {
+  async #receive(beat: Heartbeat): Promise<HeartbeatAnswer> {
     this.#lifecycleOf(beat);
     const { liveness } = this;
     const nowMs = this.#clocks.nowMs();
     if (liveness.hear(beat, beat.suspects, nowMs)) this.suspected?.();
     if (liveness.health.hear(beat, beat.health, nowMs)) this.suspected?.();
-    const reign = this.#reign;
+    const leadership = this.#leadership;
     await this.#store.barrier();
     const lifecycle = this.#lifecycleOf(beat);
     // A new leader may already be expiring brokers without having seen this heartbeat.
-    if (this.#store.reign !== reign) throw new StoreUnavailable("the leader has changed");
+    if (this.#store.reign !== leadership) throw new StoreUnavailable("the leader has changed");
     const answer = { node_id: beat.node_id, lifecycle, ...this.terms };
     const clock = beat.health?.clock;
     if (clock === undefined) return answer;

@@ -15,7 +15,7 @@ type Answer =
   | { readonly unavailable: true; readonly message: string };
 
 /** RPC from any instance to the current leader. */
-export class LeaderDesk {
+export class LeaderRequests {
   readonly #store: MetadataStore;
   readonly #answers = new Map<string, (question: unknown) => Promise<unknown>>();
 

@@ -7,7 +7,7 @@ import { provisionKafka } from "./kafka_provision.ts";
 import type { KafkaProvisionOptions } from "./kafka_provision.ts";
 import type { Clocks } from "./node_liveness.ts";
 import { Periodic } from "./periodic.ts";
-import { newsOf } from "./shard_placement.ts";
+import { changeCountOf } from "./shard_placement.ts";
 import type { ShardPlacement } from "./shard_placement.ts";
 
 /** Interval for persisting heartbeat times, which followers use in listings. */
@@ -49,12 +49,12 @@ export class LeaderLoops {
       loop("purge", () => this.#purge(), PURGE_MS),
     ];
     options.heartbeats.suspected = () => placing.wake();
-    const newsNow = () => newsOf(store.state) + store.state.tenantFeed.nextSeq;
-    let seen = newsNow();
+    const currentChanges = () => changeCountOf(store.state) + store.state.tenantFeed.nextSeq;
+    let seen = currentChanges();
     this.#unwatch = store.watch(() => {
-      const news = newsNow();
-      if (news === seen) return;
-      seen = news;
+      const changes = currentChanges();
+      if (changes === seen) return;
+      seen = changes;
       if (!store.leads) return;
       placing.wake();
       kafka.wake();

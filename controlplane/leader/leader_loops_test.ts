@@ -6,7 +6,7 @@ import { DEFAULT_PLACEMENT_POLICY } from "../placement/input.ts";
 import { streamOf } from "../state/testing/machine_fixture.ts";
 import { MemoryStore } from "../store/memory_store.ts";
 import { Heartbeats } from "./heartbeats.ts";
-import { LeaderDesk } from "./leader_desk.ts";
+import { LeaderRequests } from "./leader_desk.ts";
 import { LeaderLoops } from "./leader_loops.ts";
 import { ShardPlacement } from "./shard_placement.ts";
 
@@ -16,7 +16,12 @@ const NEVER_MS = 1_000_000;
 async function open(nowMs = () => performance.now(), sweepIntervalMs = NEVER_MS) {
   const clocks = { nowMs, wallMs: () => Date.now() };
   const store = new MemoryStore(clocks.wallMs);
-  const heartbeats = new Heartbeats(store, new LeaderDesk(store), DEFAULT_PLACEMENT_POLICY, clocks);
+  const heartbeats = new Heartbeats(
+    store,
+    new LeaderRequests(store),
+    DEFAULT_PLACEMENT_POLICY,
+    clocks,
+  );
   const placement = new ShardPlacement({
     ...clocks,
     store,
@@ -106,11 +111,11 @@ Deno.test("the next shard move starts as soon as the previous one ends", async (
 });
 
 Deno.test("a control plane stall does not count as broker silence", async () => {
-  let [nowMs, looks] = [0, 0];
-  const { store, loops } = await open(() => (looks++, nowMs), 1);
+  let [nowMs, checks] = [0, 0];
+  const { store, loops } = await open(() => (checks++, nowMs), 1);
   const liveAfter = async (ms: number) => {
-    [nowMs, looks] = [nowMs + ms, 0];
-    await poll(() => looks > 20, { what: "some sweeps" });
+    [nowMs, checks] = [nowMs + ms, 0];
+    await poll(() => checks > 20, { what: "some sweeps" });
     return [...store.state.nodes.values()].filter(({ status }) => status.lifecycle === "live");
   };
   for (const ms of [0, 60_000, 5000, 5000, 5000]) assertEquals((await liveAfter(ms)).length, 3);

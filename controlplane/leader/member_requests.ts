@@ -8,7 +8,7 @@ import { CommandRefused } from "../state/command_refused.ts";
 import { removalOf } from "../state/removed_members.ts";
 import { StoreUnavailable } from "../store/metadata_store.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
-import type { LeaderDesk } from "./leader_desk.ts";
+import type { LeaderRequests } from "./leader_desk.ts";
 
 /** How long followers have to respond; shorter than the forwarding member's timeout. */
 const RESPONSE_MS = 1000;
@@ -35,7 +35,7 @@ export const CREATE_ADMINISTRATOR = "create_administrator";
 export type RemoveMember = (request: RemovalRequest) => Promise<null>;
 
 /** Registers the leader's handler for member removals; returns the function that calls it. */
-export function answerRemovals(desk: LeaderDesk, store: MetadataStore): RemoveMember {
+export function answerRemovals(desk: LeaderRequests, store: MetadataStore): RemoveMember {
   return desk.add("remove_member", async ({ id, isDryRun }: RemovalRequest) => {
     await confirmQuorum(store, id);
     if (isDryRun) return null;
@@ -48,7 +48,7 @@ export function answerRemovals(desk: LeaderDesk, store: MetadataStore): RemoveMe
 
 /** Lets the leader create administrators for callers that have the peer token. */
 export function answerAdministrators(
-  desk: LeaderDesk,
+  desk: LeaderRequests,
   store: MetadataStore,
   onCreated: (request: AdministratorRequest) => void,
 ): void {

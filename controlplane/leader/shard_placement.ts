@@ -78,7 +78,9 @@ export interface PlacementOptions extends Clocks {
 }
 
 /** A counter that advances on every change that should wake placement. */
-export function newsOf({ streamFeed, cacheFeed, nodeFeed, placementNews }: Metadata): number {
+export function changeCountOf(
+  { streamFeed, cacheFeed, nodeFeed, placementNews }: Metadata,
+): number {
   return streamFeed.nextSeq + cacheFeed.nextSeq + nodeFeed.nextSeq + placementNews;
 }
 
@@ -96,7 +98,7 @@ export class ShardPlacement {
   readonly #options: PlacementOptions;
   #joins: ReadonlyMap<string, JoinPosition> = new Map();
   #tails: ReadonlyMap<string, RecentTails> = new Map();
-  /** The value of `newsOf` at the last pass; `null` if that pass had work to do. */
+  /** The value of `changeCountOf` at the last pass; `null` if that pass had work to do. */
   #restingAt: number | null = null;
 
   constructor(options: PlacementOptions) {
@@ -152,15 +154,15 @@ export class ShardPlacement {
     const { store } = this.#options;
     await this.#enableFirst();
     const { state, reign } = store;
-    const news = newsOf(state);
+    const changes = changeCountOf(state);
     // Replica repair depends on timeouts; without replicas, unchanged state needs no pass.
     const hasReplicas = state.features.has(STREAMS) || state.features.has(CACHES);
-    if (news === this.#restingAt && !hasReplicas) return;
+    if (changes === this.#restingAt && !hasReplicas) return;
     const input = this.input();
     this.#joins = trackJoins(this.#joins, input);
     this.#tails = trackTails(input);
     const steps = await this.plan(input);
-    this.#restingAt = steps.length === 0 ? news : null;
+    this.#restingAt = steps.length === 0 ? changes : null;
     this.counters.unplaceable = steps.filter(({ action }) => action === "unplaceable").length;
     this.counters.waiting = steps.filter(({ action }) => action === "waiting").length;
     for (let at = 0; at < steps.length; at += WRITES_AT_ONCE) {
@@ -191,8 +193,8 @@ export class ShardPlacement {
       if (assignment === undefined) return [];
       actions.push(action);
       const { generation: _forecast, ...wanted } = assignment;
-      const anew = action === "discard" ? { is_anew: true } : {};
-      return [{ assignment: wanted, expected_generation, ...anew }];
+      const reset = action === "discard" ? { is_anew: true } : {};
+      return [{ assignment: wanted, expected_generation, ...reset }];
     });
     if (writes.length === 0) return [];
     const { store } = this.#options;

@@ -169,16 +169,16 @@ Deno.test("replication starts when the first brokers or an operator enable it", 
   await store.write({ op: "create_resources", streams: [stream], caches: [cache] });
   await pass();
   assertEquals([...store.state.features.entries()], [[streams, true]]);
-  const copies = () =>
+  const replicaSet = () =>
     [...store.state.assignments.values()].map(({ kind, replicas }) => [kind, replicas.length]);
-  assertEquals(copies(), [["cache", 0], ["stream", 1]]);
+  assertEquals(replicaSet(), [["cache", 0], ["stream", 1]]);
 
   for (const node of ["n1", "n2"]) await register(store, node, [streams!, caches!]);
   await pass();
-  assertEquals(copies(), [["cache", 0], ["stream", 1]], "that all could is not enough");
+  assertEquals(replicaSet(), [["cache", 0], ["stream", 1]], "that all could is not enough");
   await store.write({ op: "finalize_fleet_feature", feature: caches! });
   await pass();
-  assertEquals(copies(), [["cache", 1], ["stream", 1]]);
+  assertEquals(replicaSet(), [["cache", 1], ["stream", 1]]);
   assertEquals(counters.steps, { place: 2, restore: 1 });
   assertEquals(lacking(), [2, 2, 0], "the cache's copy is being made, the stream's has no broker");
 });

@@ -7,13 +7,13 @@ import type { NodeBody } from "./node_schemas.ts";
 import type { CacheBody, NamespaceBody, StreamBody, TenantBody } from "./schemas.ts";
 
 /** The stored form of an API body: immutable, with no `undefined` members. */
-type Kept<Body> = { readonly [Name in keyof Body]: Kept<Exclude<Body[Name], undefined>> };
+type Stored<Body> = { readonly [Name in keyof Body]: Stored<Exclude<Body[Name], undefined>> };
 
 /** A tenant, which owns namespaces, signing keys and permissions. */
-export type Tenant = Kept<z.infer<typeof TenantBody>>;
+export type Tenant = Stored<z.infer<typeof TenantBody>>;
 
 /** A namespace of a tenant. */
-export type Namespace = Kept<z.infer<typeof NamespaceBody>>;
+export type Namespace = Stored<z.infer<typeof NamespaceBody>>;
 
 /** A stream's retention limits; `null` means the broker's own limit. */
 export type RetentionPolicy = Stream["retention"];
@@ -25,10 +25,10 @@ export type Consistency = Stream["consistency"];
 export type Routing = NonNullable<Stream["routing"]>;
 
 /** A stream's sharding, replication and retention settings. */
-export type Stream = Kept<z.infer<typeof StreamBody>>;
+export type Stream = Stored<z.infer<typeof StreamBody>>;
 
 /** A cache's sharding and replication settings. */
-export type Cache = Kept<z.infer<typeof CacheBody>>;
+export type Cache = Stored<z.infer<typeof CacheBody>>;
 
 /** A broker's shard limit and placement weight. */
 export type NodeCapacity = NodeSpec["capacity"];
@@ -43,16 +43,16 @@ export type Lifecycle = NodeStatus["lifecycle"];
 export type NodeStatus = Node["status"];
 
 /** A broker. */
-export type Node = Kept<z.infer<typeof NodeBody>>;
+export type Node = Stored<z.infer<typeof NodeBody>>;
 
 /** One shard of a stream or cache. */
-export type ShardKey = Kept<z.infer<typeof ShardKeyBody>>;
+export type ShardKey = Stored<z.infer<typeof ShardKeyBody>>;
 
 /** Why a shard moves. */
 export type MoveReason = NonNullable<ShardAssignment["move_reason"]>;
 
 /** A shard's leader, followers and any move in progress. */
-export type ShardAssignment = Kept<
+export type ShardAssignment = Stored<
   Omit<z.infer<typeof AssignmentBody>, "routing" | "copy_missing" | "copies">
 >;
 

@@ -11,7 +11,7 @@ export function hasCapacity(broker: Broker): boolean {
 }
 
 /** The broker that scores best for a shard; ties go to the greater id. */
-export function favourite<T extends { readonly id: string }>(
+export function preferred<T extends { readonly id: string }>(
   fleet: Fleet,
   shard: Shard,
   candidates: readonly T[],
@@ -37,14 +37,14 @@ function leastLoaded<T extends { readonly id: string }>(
     const least = Math.min(...candidates.map(load));
     candidates = candidates.filter((candidate) => load(candidate) === least);
   }
-  return favourite(fleet, shard, candidates);
+  return preferred(fleet, shard, candidates);
 }
 
 /**
  * How many more shards of this stream or cache a worker, and its machine, can lead before exceeding
  * an even share; negative if already above it.
  */
-export function roomForLeaders(
+export function leaderCapacity(
   fleet: Fleet,
   shard: Shard,
   id: string,
@@ -67,14 +67,14 @@ export function chooseLeader(fleet: Fleet, shard: Shard): Broker | undefined {
       shard,
       withCapacity,
       ({ id }) => fleet.ownLeads(shard, id).worker,
-      ({ id }) => -roomForLeaders(fleet, shard, id).machine,
+      ({ id }) => -leaderCapacity(fleet, shard, id).machine,
       ({ leads }) => leads,
       ({ roles }) => roles,
     );
   }
   const underCap = withCapacity.filter(({ roles }) => roles < fleet.cap);
   const underShare = underCap.filter(({ leads }) => leads < fleet.leaderShare);
-  return favourite(fleet, shard, underShare) ?? favourite(fleet, shard, underCap) ??
+  return preferred(fleet, shard, underShare) ?? preferred(fleet, shard, underCap) ??
     leastLoaded(fleet, shard, withCapacity, ({ roles }) => roles);
 }
 
@@ -88,7 +88,7 @@ export function chooseNext<T extends { readonly id: string }>(
   const others = candidates.filter(({ id }) => fleet.onMachineOf(id, set) === undefined);
   const taken = new Set(set.map((id) => fleet.domain(id)));
   const apart = others.filter(({ id }) => !taken.has(fleet.domain(id)));
-  const best = favourite(fleet, shard, apart) ?? favourite(fleet, shard, others);
+  const best = preferred(fleet, shard, apart) ?? preferred(fleet, shard, others);
   if (best === undefined || !fleet.hasWorkers) return best;
   const siblings = others.filter(({ id }) => fleet.machine(id) === fleet.machine(best.id));
   const roles = ({ id }: T) => fleet.broker(id)?.roles ?? 0;

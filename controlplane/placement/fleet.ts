@@ -13,7 +13,7 @@ import { compareText, type Shard } from "./shard.ts";
  * A broker's status for a shard. `draining`: serving, but should hand the shard off; `leaving`:
  * stopped, but its lease may still be valid; `gone`: not serving.
  */
-export type Standing = "live" | "draining" | "leaving" | "gone";
+export type NodeAvailability = "live" | "draining" | "leaving" | "gone";
 
 /** One broker during a pass. */
 export interface Broker {
@@ -28,7 +28,7 @@ export interface Broker {
   readonly machine: string;
   /** Failure domain: its zone, or its machine if it has none. */
   readonly domain: string;
-  readonly standing: Standing;
+  readonly standing: NodeAvailability;
   readonly silentMs: number;
   /** Why the broker should not lead; `undefined` if it may. */
   readonly impairment: "clock" | "disk" | undefined;
@@ -104,9 +104,9 @@ export class Fleet {
     this.#bridges = new Set(
       input.policy.bridges.map(({ source, destination }) => `${source}>${destination}`),
     );
-    const copies = shards.reduce((sum, { owner }) => sum + owner.factor, 0);
+    const replicaSet = shards.reduce((sum, { owner }) => sum + owner.factor, 0);
     const places = Math.max(1, this.#eligible.length);
-    this.cap = Math.max(1, Math.ceil(copies / places));
+    this.cap = Math.max(1, Math.ceil(replicaSet / places));
     const leaders = this.#eligible.filter(({ id }) => this.isHealthy(id)).length || places;
     this.leaderShare = Math.max(1, Math.ceil(shards.length / leaders));
     for (const assignment of input.assignments) this.replace(undefined, assignment);
@@ -129,7 +129,7 @@ export class Fleet {
   }
 
   /** A broker's status for a shard; `draining` if the shard may not use its region. */
-  standing(shard: Shard, id: string): Standing {
+  standing(shard: Shard, id: string): NodeAvailability {
     const broker = this.#byId.get(id);
     if (broker === undefined) return "gone";
     const mayStay = this.allows(shard.owner.region, broker.region);

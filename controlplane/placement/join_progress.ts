@@ -13,13 +13,13 @@ export function trackJoins(
   const reports = new Map(input.reports.map((report) => [keyText(report.key), report]));
   const positions = new Map<string, JoinPosition>();
   for (const { joining, successor, state, generation, ...key } of input.assignments) {
-    const copy = state === "draining" ? successor : joining;
-    if (copy === undefined) continue;
+    const replica = state === "draining" ? successor : joining;
+    if (replica === undefined) continue;
     const text = keyText(key);
     const report = reports.get(text);
     // The timer starts only once the leader has reported at the fenced generation.
     if (state === "draining" && report?.generation !== generation) continue;
-    const offset = lastOffset(report, copy);
+    const offset = lastOffset(report, replica);
     const known = before.get(text);
     const isSame = known?.generation === generation && known.offset === offset;
     const since_millis = isSame ? known.since_millis : input.nowMillis;

@@ -92,8 +92,8 @@ function describeReplicas(pass: Pass, shard: Shard): ReplicationItem {
   const isServing = (id: string) => ["live", "draining"].includes(fleet.standing(shard, id));
   const { leader, replicas = [], successor_is_learner, successor, joining } = assignment ?? {};
   const unseated = [joining, successor_is_learner ? successor : undefined];
-  const copies = leader === undefined ? [] : [leader, ...replicas];
-  const seated = copies.filter((id) =>
+  const replicaSet = leader === undefined ? [] : [leader, ...replicas];
+  const seated = replicaSet.filter((id) =>
     !unseated.includes(id) && isServing(id) && !isHalted(shard, id)
   );
   // Followers of an in-memory shard hold no data.
@@ -103,7 +103,7 @@ function describeReplicas(pass: Pass, shard: Shard): ReplicationItem {
     const reason = syncFaultOf(pass.input, shard, id);
     return reason === null ? [] : [{ node_id: id, reason }];
   });
-  const halted = copies.filter((id) => isHalted(shard, id)).sort()
+  const halted = replicaSet.filter((id) => isHalted(shard, id)).sort()
     .map((node_id) => ({ node_id, ...report!.halted[node_id]! }));
   return {
     ...key,

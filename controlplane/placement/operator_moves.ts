@@ -7,7 +7,7 @@ import { hasCapacity } from "./choose.ts";
 import { followersUnder } from "./rules/cut_over.ts";
 import { assign, type Decision, revise, UNPLACEABLE } from "./decision.ts";
 import { currentReport, isHalted, lastOffset, learnerOf, mayReceive, members } from "./evidence.ts";
-import { placeAnew } from "./rules/first_placement.ts";
+import { placeFirst } from "./rules/first_placement.ts";
 import { handOver } from "./rules/in_memory.ts";
 import type { PlacementInput, PlannedStep } from "./input.ts";
 import { isMoving, moveRefusal, openPass, type Pass } from "./pass.ts";
@@ -58,10 +58,10 @@ function isLeaderReady(
   current: ShardAssignment,
   destination: string,
 ): boolean {
-  const standing = fleet.standing(shard, current.leader);
+  const availability = fleet.standing(shard, current.leader);
   const hasReported = !shard.owner.durable || current.replicas.length === 0 ||
     currentReport(input, shard) !== undefined;
-  return (standing === "live" || standing === "draining") && hasReported &&
+  return (availability === "live" || availability === "draining") && hasReported &&
     (current.replicas.includes(destination) || isSettled(shard));
 }
 
@@ -156,8 +156,8 @@ export function cancelMove(input: PlacementInput, key: ShardKey): RequestedStep 
     const assignment = revise(current, replicas, current.state, { move_started_at_millis });
     return requested(shard, { action: "cancel", assignment });
   }
-  const standing = pass.fleet.standing(shard, current.leader);
-  if (standing !== "live" && standing !== "draining") {
+  const availability = pass.fleet.standing(shard, current.leader);
+  if (availability !== "live" && availability !== "draining") {
     const why = `broker ${current.leader}, which led the shard, is not serving`;
     throw new PlacementRefusal("leader_unavailable", why);
   }
@@ -166,25 +166,27 @@ export function cancelMove(input: PlacementInput, key: ShardKey): RequestedStep 
 }
 
 /**
- * Makes the replica on `kept` the only one of a shard that has lost its quorum. Records that only
+ * Makes the replica on `survivor` the only one of a shard that has lost its quorum. Records that only
  * the others had are lost, and those brokers rejoin as new replicas. Throws {@linkcode
  * PlacementRefusal}.
  */
-export function keepReplica(input: PlacementInput, key: ShardKey, kept: string): RequestedStep {
+export function keepReplica(input: PlacementInput, key: ShardKey, survivor: string): RequestedStep {
   const [pass, shard, current] = findPlaced(input, key);
   const counted = members(current);
   const refuse = (code: PlacementRefusal["code"], why: string) => {
     throw new PlacementRefusal(code, why);
   };
-  if (!counted.includes(kept)) refuse("unknown_node", `${kept} has no usable replica of it`);
-  if (!canKeep(pass, shard, current, kept)) {
-    refuse("destination_not_live", `${kept} cannot serve it`);
+  if (!counted.includes(survivor)) {
+    refuse("unknown_node", `${survivor} has no usable replica of it`);
+  }
+  if (!canKeep(pass, shard, current, survivor)) {
+    refuse("destination_not_live", `${survivor} cannot serve it`);
   }
   if (canBeServed(pass, shard, current)) {
     refuse("not_stranded", `shard ${keyText(key)} can be served without abandoning it`);
   }
-  const assignment = assign(shard.key, current.generation, kept, []);
-  const held = lastOffset(shard.report, kept);
+  const assignment = assign(shard.key, current.generation, survivor, []);
+  const held = lastOffset(shard.report, survivor);
   const known = held < 0 ? {} : { kept_below: held };
   return { ...requested(shard, { action: "keep", assignment }), ...known };
 }
@@ -200,7 +202,7 @@ export function abandonShard(input: PlacementInput, key: ShardKey): RequestedSte
     const why = `shard ${keyText(key)} still has a broker that holds its records`;
     throw new PlacementRefusal("not_stranded", why);
   }
-  const decision = placeAnew(pass, shard);
+  const decision = placeFirst(pass, shard);
   if (decision.assignment === undefined) {
     throw new PlacementRefusal("unplaceable", `shard ${keyText(key)}: ${decision.reason}`);
   }

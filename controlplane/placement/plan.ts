@@ -4,7 +4,7 @@
 import { type Decision, WAITING, waiting } from "./decision.ts";
 import { planSetChange } from "./rules/change_set.ts";
 import { hasLostLeader, planFailover } from "./rules/failover.ts";
-import { placeAnew } from "./rules/first_placement.ts";
+import { placeFirst } from "./rules/first_placement.ts";
 import { planImpairedLeader } from "./rules/impaired_leader.ts";
 import { planInMemory } from "./rules/in_memory.ts";
 import type { PlacementInput, PlannedStep } from "./input.ts";
@@ -18,7 +18,7 @@ import { planLeaderMove } from "./rules/start_move.ts";
 /** Decides the next action for one shard; `null` if none is needed. */
 export function decide(pass: Pass, shard: Shard): Decision | null {
   const current = shard.assignment;
-  if (current === undefined) return placeAnew(pass, shard);
+  if (current === undefined) return placeFirst(pass, shard);
   if (!shard.owner.durable) return planInMemory(pass, shard, current);
   if (hasLostLeader(pass, shard, current)) return planFailover(pass, shard, current);
   if (isMoving(current)) return planRunningMove(pass, shard, current);

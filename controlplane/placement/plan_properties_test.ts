@@ -132,9 +132,9 @@ function checkRegions(cluster: Cluster, steps: readonly PlannedStep[]): void {
   }
 }
 
-/** Runs and checks up to `most` passes; returns whether placement converged. */
-function advance(cluster: Cluster, most: number): boolean {
-  for (let passes = 0; passes < most; passes++) {
+/** Runs and checks up to `max` passes; returns whether placement converged. */
+function advance(cluster: Cluster, max: number): boolean {
+  for (let passes = 0; passes < max; passes++) {
     const steps = plan(cluster.input());
     assertEquals(plan(shuffled(cluster.input())), steps);
     checkWrites(cluster, steps);
@@ -142,8 +142,8 @@ function advance(cluster: Cluster, most: number): boolean {
     const before = cluster.roles();
     cluster.apply(steps);
     for (const [id, count] of Object.entries(cluster.roles())) {
-      const most = cluster.nodes.get(id)!.spec.capacity.max_shards ?? Infinity;
-      assert(count <= Math.max(most, before[id]!), `${id} has ${count} of ${most}`);
+      const max = cluster.nodes.get(id)!.spec.capacity.max_shards ?? Infinity;
+      assert(count <= Math.max(max, before[id]!), `${id} has ${count} of ${max}`);
     }
     if (steps.every(({ assignment }) => assignment === undefined)) return true;
     cluster.wait(1000);

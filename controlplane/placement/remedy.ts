@@ -57,13 +57,13 @@ export function remedyFor(pass: Pass, shard: Shard): string | undefined {
   const wiped = counted.filter((id) => !gone.includes(id) && !hasItsDisk(pass, current, id));
   if (gone.length + wiped.length === 0) return;
   const usable = counted.filter((id) => canKeep(pass, shard, current, id));
-  const kept = furthest(pass.fleet, shard, usable);
+  const survivor = furthest(pass.fleet, shard, usable);
   const name = `${key.tenant_id}/${key.namespace}/${key.stream}/${key.shard}`;
   const command = `felix shard abandon ${name}${key.kind === "cache" ? " --cache" : ""}`;
   const start = gone.length > 0
     ? `start ${gone.join(" or ")}`
     : `put back the data directory of ${wiped.join(" or ")}`;
-  if (kept !== undefined) return `${start}, or accept a loss: ${command} --keep ${kept}`;
+  if (survivor !== undefined) return `${start}, or accept a loss: ${command} --keep ${survivor}`;
   const isSettling = counted.some((id) => !gone.includes(id) && hasItsDisk(pass, current, id));
   return isSettling ? start : `${start}, or lose its records: ${command}`;
 }

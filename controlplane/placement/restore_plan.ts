@@ -1,7 +1,7 @@
 // Chooses the brokers to which a restore sends each shard (spec/backup.md §4). Pure.
 
 import type { Cache, ShardKey, Stream } from "../model/records.ts";
-import { placeAnew } from "./rules/first_placement.ts";
+import { placeFirst } from "./rules/first_placement.ts";
 import type { PlacementInput } from "./input.ts";
 import { openPass } from "./pass.ts";
 import { PlacementRefusal } from "./refusal.ts";
@@ -37,7 +37,7 @@ export function planRestore(
   }
   const nodes = new Map(input.nodes.map((node) => [node.node_id, node]));
   return shards.map((shard) => {
-    const { assignment, reason } = placeAnew(pass, shard);
+    const { assignment, reason } = placeFirst(pass, shard);
     if (assignment === undefined) throw new PlacementRefusal("unplaceable", `${name}: ${reason}`);
     pass.fleet.replace(undefined, assignment);
     const members = [assignment.leader, ...assignment.replicas];

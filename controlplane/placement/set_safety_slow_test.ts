@@ -112,8 +112,8 @@ class Shard {
         if (isNewer(this.log(id), this.log(leader))) this.logs.set(leader, [...this.log(id)]);
       }
       const about = JSON.stringify({ current, others, acknowledged: this.acknowledged.length });
-      const kept = shared(this.acknowledged, this.log(leader));
-      assert(kept === this.acknowledged.length, `${kept} are kept: ${about}`);
+      const retained = shared(this.acknowledged, this.log(leader));
+      assert(retained === this.acknowledged.length, `${retained} are kept: ${about}`);
       this.opened++;
     }
     this.#write(current);
@@ -135,9 +135,9 @@ class Shard {
     }
     const voters = members(current);
     const held = voters.map((id) => shared(log, this.log(id))).sort((a, b) => b - a);
-    const mark = held[Math.floor(voters.length / 2)]!;
-    if (mark > this.acknowledged.length && log[mark - 1]!.generation === generation) {
-      this.acknowledged = log.slice(0, mark);
+    const watermark = held[Math.floor(voters.length / 2)]!;
+    if (watermark > this.acknowledged.length && log[watermark - 1]!.generation === generation) {
+      this.acknowledged = log.slice(0, watermark);
     }
   }
 
@@ -214,7 +214,7 @@ class Shard {
 }
 
 /** Checks that the set is complete once all brokers return, unless a needed volume was lost. */
-function checkRecovery(shard: Shard, copies: number): void {
+function checkRecovery(shard: Shard, replicaSet: number): void {
   const { cluster } = shard;
   cluster.set("live", [...cluster.nodes.keys()]);
   shard.lazy = 0;
@@ -227,7 +227,7 @@ function checkRecovery(shard: Shard, copies: number): void {
   if (shard.wiped.has(current.leader) || 2 * sound.length <= voters.length) return;
   const about = JSON.stringify({ current, report: cluster.reports.get(keyText(KEY)) });
   assert(shard.acknowledged.length > before, `nothing is acknowledged: ${about}`);
-  assert(voters.length === copies && !isMoving(current), `not whole: ${about}`);
+  assert(voters.length === replicaSet && !isMoving(current), `not whole: ${about}`);
 }
 
 Deno.test("placement: what a majority acknowledged is in the log of every later leader", () => {

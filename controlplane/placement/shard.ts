@@ -70,20 +70,20 @@ function* owners(input: PlacementInput): Generator<[Named, ShardOwner]> {
     // The restore itself assigns the shards, to the brokers that received the records.
     if (stream.restoring) continue;
     const { tenant_id, namespace, shards, durable, region } = stream;
-    const copies = replicasOf(stream.replication_factor, input.copiesAwait?.stream);
+    const replicaSet = replicasOf(stream.replication_factor, input.copiesAwait?.stream);
     const isQuorum = durable && stream.consistency === "Quorum";
     const named: Named = { tenant_id, namespace, stream: stream.stream, kind: "stream" };
     const storage = durable ? "needed" : "any";
-    yield [named, { shards, ...copies, durable, storage, isQuorum, region }];
+    yield [named, { shards, ...replicaSet, durable, storage, isQuorum, region }];
   }
   for (const cache of input.caches) {
     if (cache.restoring) continue;
     const { tenant_id, namespace, shards } = cache;
-    const copies = replicasOf(cache.replication_factor, input.copiesAwait?.cache);
+    const replicaSet = replicasOf(cache.replication_factor, input.copiesAwait?.cache);
     const isQuorum = cache.consistency === "Quorum";
     const named: Named = { tenant_id, namespace, stream: cache.cache, kind: "cache" };
     const rest = { durable: true, storage: "preferred", region: undefined } as const;
-    yield [named, { shards, ...copies, isQuorum, ...rest }];
+    yield [named, { shards, ...replicaSet, isQuorum, ...rest }];
   }
 }
 

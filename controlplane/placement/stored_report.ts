@@ -6,29 +6,29 @@ import type { HaltedCopy, ReplicaReport, ShardAssignment } from "../model/record
 import { noteSettled } from "./settled.ts";
 
 /**
- * Merges the new report `said` into the stored report `held`. Ignores progress reported for the
+ * Merges the new report `reported` into the stored report `held`. Ignores progress reported for the
  * brokers in `lost`, which returned without their data directory.
  */
 export function keepReport(
   held: ReplicaReport | undefined,
-  said: ReplicaReport,
+  reported: ReplicaReport,
   assignment: ShardAssignment,
   lost: readonly string[] = [],
 ): ReplicaReport {
-  const report = lost.reduce(withoutWord, said);
+  const report = lost.reduce(withoutReportOf, reported);
   const halted: Record<string, HaltedCopy> = {};
-  for (const [id, copy] of Object.entries(held?.halted ?? {})) {
+  for (const [id, replica] of Object.entries(held?.halted ?? {})) {
     const isWell = report.caught_up.includes(id) || Object.hasOwn(report.offsets, id);
-    if (!isWell) halted[id] = copy;
+    if (!isWell) halted[id] = replica;
   }
-  for (const [id, copy] of Object.entries(report.halted)) {
-    halted[id] = { ...copy, since_millis: halted[id]?.since_millis ?? copy.since_millis };
+  for (const [id, replica] of Object.entries(report.halted)) {
+    halted[id] = { ...replica, since_millis: halted[id]?.since_millis ?? replica.since_millis };
   }
   return noteSettled(held, { ...report, halted }, assignment);
 }
 
 /** Removes a replica's offset and caught-up status from a report. */
-function withoutWord(report: ReplicaReport, nodeId: string): ReplicaReport {
+function withoutReportOf(report: ReplicaReport, nodeId: string): ReplicaReport {
   const { [nodeId]: _, ...offsets } = report.offsets;
   return { ...report, caught_up: report.caught_up.filter((id) => id !== nodeId), offsets };
 }
@@ -54,7 +54,7 @@ export function markLostReplica(
     // No leader has reported; time 0 makes this report stale.
     reported_at_millis: 0,
   };
-  const { halted, ...rest } = withoutWord(held ?? none, nodeId);
+  const { halted, ...rest } = withoutReportOf(held ?? none, nodeId);
   const lost: HaltedCopy = { reason: "needs_bootstrap", generation, since_millis: nowMillis };
   return {
     ...rest,

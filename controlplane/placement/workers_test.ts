@@ -46,9 +46,9 @@ function open(given: Layout): Cluster {
   return cluster;
 }
 
-/** Runs up to `most` passes, and checks every write; returns whether placement converged. */
-function advance(cluster: Cluster, most: number): boolean {
-  for (let passes = 0; passes < most; passes++) {
+/** Runs up to `max` passes, and checks every write; returns whether placement converged. */
+function advance(cluster: Cluster, max: number): boolean {
+  for (let passes = 0; passes < max; passes++) {
     const steps = plan(cluster.input());
     cluster.apply(steps);
     for (const assignment of cluster.assignments.values()) {

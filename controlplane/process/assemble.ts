@@ -17,7 +17,7 @@ import { TokenDelegation } from "../auth/token_delegation.ts";
 import { TokenExchange } from "../auth/token_exchange.ts";
 import type { TokenEvents } from "../auth/token_state.ts";
 import { Heartbeats } from "../leader/heartbeats.ts";
-import { LeaderDesk } from "../leader/leader_desk.ts";
+import { LeaderRequests } from "../leader/leader_desk.ts";
 import type { LeaderLoopOptions } from "../leader/leader_loops.ts";
 import { answerAdministrators, answerRemovals } from "../leader/member_requests.ts";
 import { OperatorRequests } from "../leader/operator_requests.ts";
@@ -140,7 +140,7 @@ function loopsOf(
 ) {
   const clocks = { nowMs: () => performance.now(), wallMs };
   const policy = placementPolicy(settings);
-  const desk = new LeaderDesk(store);
+  const desk = new LeaderRequests(store);
   const heartbeats = new Heartbeats(store, desk, policy, clocks);
   heartbeats.fleet.onClockChange = (offset_ms) => {
     if (offset_ms === 0) return log.info("this machine's clock agrees with the cluster again");

@@ -78,14 +78,14 @@ export class Instance {
     );
   }
 
-  /** Shuts down gracefully. Aborting `hurry` skips the pre-drain delay. */
-  async stop(hurry: AbortSignal): Promise<void> {
+  /** Shuts down gracefully. Aborting `abortWaits` skips the pre-drain delay. */
+  async stop(abortWaits: AbortSignal): Promise<void> {
     const { settings: { predrainMs, drainMs }, store, certificates, log } = this.#options;
     const { api, bootstrap, metrics } = this.listeners;
     certificates.close();
     this.#draining.abort();
     log.info("shutting down", { serves_on_ms: predrainMs });
-    await pause(predrainMs, hurry);
+    await pause(predrainMs, abortWaits);
     this.#closing.abort();
     await this.#loops.stop();
     const deadline = AbortSignal.timeout(drainMs);
@@ -130,15 +130,15 @@ function bootstrapCredentials(settings: ControlPlaneSettings) {
   });
 }
 
-function pause(ms: number, hurry: AbortSignal): Promise<void> {
-  if (ms === 0 || hurry.aborted) return Promise.resolve();
+function pause(ms: number, abortWaits: AbortSignal): Promise<void> {
+  if (ms === 0 || abortWaits.aborted) return Promise.resolve();
   return new Promise((resolve) => {
     const end = (): void => {
       clearTimeout(timer);
-      hurry.removeEventListener("abort", end);
+      abortWaits.removeEventListener("abort", end);
       resolve();
     };
     const timer = setTimeout(end, ms);
-    hurry.addEventListener("abort", end);
+    abortWaits.addEventListener("abort", end);
   });
 }

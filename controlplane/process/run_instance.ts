@@ -56,12 +56,12 @@ export async function runInstance(options: RunOptions): Promise<number> {
     const audit = auditLogFile === null ? null : new AuditFile(auditLogFile);
     const store = await openStore(options, settings, log);
     const certificates = new CertificateWatch(log);
-    const told = audit?.write ?? out;
-    const instance = await startInstance(settings, store, certificates, log, told);
+    const logged = audit?.write ?? out;
+    const instance = await startInstance(settings, store, certificates, log, logged);
     const ended = options.serving?.(instance);
-    await stopped(requests, () => reload(certificates, audit, log), (hurry) => {
+    await stopped(requests, () => reload(certificates, audit, log), (abortWaits) => {
       ended?.();
-      return instance.stop(hurry);
+      return instance.stop(abortWaits);
     });
     log.info("stopped");
     return EXIT.clean;
@@ -155,23 +155,23 @@ function reload(certificates: CertificateWatch, audit: AuditFile | null, log: Lo
   }
 }
 
-/** Waits for a stop request, then runs `stop`; a second request aborts `hurry`. */
+/** Waits for a stop request, then runs `stop`; a second request aborts `abortWaits`. */
 async function stopped(
   requests: ProcessRequests,
   reload: () => void,
-  stop: (hurry: AbortSignal) => Promise<void>,
+  stop: (abortWaits: AbortSignal) => Promise<void>,
 ): Promise<void> {
   const first = Promise.withResolvers<void>();
-  const hurry = new AbortController();
+  const abortWaits = new AbortController();
   let isStopping = false;
   requests.handle({
     reload,
     stop: () => {
-      if (isStopping) hurry.abort();
+      if (isStopping) abortWaits.abort();
       isStopping = true;
       first.resolve();
     },
   });
   await first.promise;
-  await stop(hurry.signal);
+  await stop(abortWaits.signal);
 }

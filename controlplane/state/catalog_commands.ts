@@ -161,7 +161,7 @@ function createResources(
 ): CreatedResources {
   const conflicts: string[] = [];
   const life = hasIncarnation && incarnation !== undefined ? { incarnation } : {};
-  const judge = <Resource extends Stream | Cache>(
+  const check = <Resource extends Stream | Cache>(
     wanted: Resource,
     name: string,
     held: Resource | undefined,
@@ -181,11 +181,11 @@ function createResources(
   const answer = {
     streams: streams.map((stream) => {
       const held = state.streams.get(keyOf(stream.tenant_id, stream.namespace, stream.stream));
-      return judge(withRouting(state, stream, held), stream.stream, held, "stream");
+      return check(withRouting(state, stream, held), stream.stream, held, "stream");
     }),
     caches: caches.map((cache) => {
       const held = state.caches.get(keyOf(cache.tenant_id, cache.namespace, cache.cache));
-      return judge(cache, cache.cache, held, "cache");
+      return check(cache, cache.cache, held, "cache");
     }),
   };
   if (conflicts.length > 0) throw new CommandRefused("conflict", conflicts.join("; "));

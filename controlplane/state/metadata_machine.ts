@@ -101,7 +101,7 @@ export class MetadataMachine implements StateMachine {
   /** Applies a command. */
   apply(command: Uint8Array, context: CommandContext): Uint8Array {
     const answer = new TextEncoder().encode(JSON.stringify(this.#answer(command, context)));
-    this.#tell();
+    this.#notify();
     return answer;
   }
 
@@ -121,10 +121,10 @@ export class MetadataMachine implements StateMachine {
     const state = new Metadata();
     restoreMetadata(state, bytes);
     this.state = state;
-    this.#tell();
+    this.#notify();
   }
 
-  #tell(): void {
+  #notify(): void {
     for (const listener of this.#listeners) listener();
   }
 

@@ -105,8 +105,8 @@ export function putAssignment(
   }
   checkShape(state, wanted, held);
   const generation = (state.generations.get(at) ?? 0) + 1;
-  const isKept = level >= 2 && isStoredOnDisk(state, wanted);
-  const stores = isKept ? storesOf(state, wanted, write.is_anew ? undefined : held) : {};
+  const isPersistent = level >= 2 && isStoredOnDisk(state, wanted);
+  const stores = isPersistent ? storesOf(state, wanted, write.is_anew ? undefined : held) : {};
   const assignment = { ...wanted, generation, ...stores };
   state.generations.set(at, generation);
   state.assignments.set(at, assignment);
@@ -142,8 +142,8 @@ function storesOf(
   const isNew = held !== undefined && learnerOf(held) !== learner;
   const stores = Object.fromEntries(
     [wanted.leader, ...wanted.replicas].sort().flatMap((node) => {
-      const kept = isNew && node === learner ? undefined : held?.stores?.[node];
-      const store = kept ?? state.nodes.get(node)?.status.store_id;
+      const known = isNew && node === learner ? undefined : held?.stores?.[node];
+      const store = known ?? state.nodes.get(node)?.status.store_id;
       return store === undefined ? [] : [[node, store]];
     }),
   );
@@ -160,7 +160,7 @@ function checkShape(
     (successor === undefined || replicas.includes(successor)) &&
     (joining === undefined ? !joining_is_learner : replicas.includes(joining));
   if (!isWhole) {
-    throw new CommandRefused("invalid", "an assignment names a node twice or not at all");
+    throw new CommandRefused("invalid", "an assignment has an empty or repeated node id");
   }
   for (const node of [leader, ...replicas]) {
     if (!state.nodes.has(node)) throw new CommandRefused("not_found", `there is no node ${node}`);
@@ -183,7 +183,7 @@ function stamped(
   nowMs: number,
 ): ReplicaReport {
   const halted = Object.entries(report.halted)
-    .map(([node, copy]) => [node, { ...copy, since_millis: nowMs }]);
+    .map(([node, replica]) => [node, { ...replica, since_millis: nowMs }]);
   return { ...report, halted: Object.fromEntries(halted), reported_at_millis: nowMs };
 }
 

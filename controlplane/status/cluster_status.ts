@@ -2,7 +2,7 @@
 // Rule: the leader responds only after confirming its leadership with a majority, so a deposed
 // leader never reports a healthy cluster.
 
-import type { LeaderDesk } from "../leader/leader_desk.ts";
+import type { LeaderRequests } from "../leader/leader_desk.ts";
 import type { Heartbeats } from "../leader/heartbeats.ts";
 import type { ShardPlacement } from "../leader/shard_placement.ts";
 import { countLacking, listReplication, type ShardsLacking } from "../placement/listings.ts";
@@ -25,7 +25,7 @@ export class ClusterStatus {
 
   constructor(
     store: MetadataStore,
-    desk: LeaderDesk,
+    desk: LeaderRequests,
     heartbeats: Heartbeats,
     placement: ShardPlacement,
   ) {

@@ -51,7 +51,7 @@ export function* shardFindings(
   yield* about(rest.filter(({ unavailable }) => unavailable), (names) => ({
     code: "shard_unavailable",
     problem: `shards without a leader: ${names}`,
-    advice: "start the brokers that hold their replicas; to name those",
+    advice: "start the brokers that hold their replicas; to list those brokers",
     command: "felix shard list",
   }));
   for (const { node_id } of input.nodes) yield* replicaFindings(node_id, served);

@@ -13,7 +13,7 @@ export interface MetadataStore {
   readonly leads: boolean;
   /** Identifies a leadership period; changes whenever this instance may have become leader. */
   readonly reign: number;
-  /** Handles `askLeader` requests while this instance leads; set by `LeaderDesk`. */
+  /** Handles `askLeader` requests while this instance leads; set by `LeaderRequests`. */
   answerAsLeader: ((question: Uint8Array) => Promise<Uint8Array>) | null;
   /** The clock that timestamps commands while this instance leads; by default the wall clock. */
   wallMs: () => number;

@@ -161,8 +161,8 @@ async function change(host: RaftCommandHost, route: string, wanted: unknown): Pr
       host.err(`felix: refused: ${visible(String(error))}\n`);
       return 1;
     }
-    const told = visible(String(result));
-    host.out(route === "transfer" ? `member ${told} takes over\n` : `entry ${told}\n`);
+    const text = visible(String(result));
+    host.out(route === "transfer" ? `member ${text} takes over\n` : `entry ${text}\n`);
     return 0;
   }
   host.err("felix: the group has no leader\n");

@@ -129,9 +129,9 @@ export function settleMembership(state: MemberState): void {
     const staying = new Set(membersOf(configuration).map(({ id }) => id));
     for (const [id, peer] of peers) {
       // A removed member must learn that its removal committed, or it would start elections.
-      const told = peer.match >= configurationIndex && peer.sentCommit >= configurationIndex;
+      const hasLearned = peer.match >= configurationIndex && peer.sentCommit >= configurationIndex;
       const gone = nowMs - peer.heardMs >= timing.electionMaxMs;
-      if (!staying.has(id) && (told || gone)) peers.delete(id);
+      if (!staying.has(id) && (hasLearned || gone)) peers.delete(id);
     }
   }
   if (isVoter(configuration, state.id) || !knowsCommit(state)) return;

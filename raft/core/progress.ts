@@ -53,8 +53,8 @@ export class Progress {
    */
   hasCapacity(full: boolean): boolean {
     if (this.state === "snapshot") return false;
-    const most = full && this.state === "replicate" ? MAX_INFLIGHT : 1;
-    return this.inflight.length < most;
+    const max = full && this.state === "replicate" ? MAX_INFLIGHT : 1;
+    return this.inflight.length < max;
   }
 
   /** Records that a batch ending at index `last` was sent. */

@@ -98,12 +98,12 @@ export function onAppendResponse(state: MemberState, response: Message & AppendR
   if (response.ok) {
     progress.agreedRound = Math.max(progress.agreedRound, response.round);
     progress.matches(response.matchIndex);
-  } else if (progress.hasForgotten(response)) progress.forget(partingPoint(state, response));
-  else if (progress.isCurrent(response)) progress.probe(partingPoint(state, response));
+  } else if (progress.hasForgotten(response)) progress.forget(divergencePoint(state, response));
+  else if (progress.isCurrent(response)) progress.probe(divergencePoint(state, response));
 }
 
 /** The next entry to try after a refusal: skips a whole term at a time (Raft §5.3, end). */
-function partingPoint({ log }: MemberState, refusal: AppendResponse): number {
+function divergencePoint({ log }: MemberState, refusal: AppendResponse): number {
   const { conflictTerm, conflictIndex, rejectedPrev } = refusal;
   if (conflictTerm === 0) return conflictIndex;
   const last = log.lastUpToTerm(rejectedPrev - 1, conflictTerm);

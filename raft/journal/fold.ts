@@ -93,11 +93,11 @@ function foldTruncate(state: JournalState, from: number): JournalState {
     const reason = `everything up to ${committed} is committed (invariant 3)`;
     throw new RaftError("log_matching", `cannot truncate from entry ${from}: ${reason}`);
   }
-  const kept = from - 1 - before.index;
-  if (kept >= 0 && kept <= entries.length) {
-    return { ...state, entries: entries.slice(0, kept), headless: false };
+  const retained = from - 1 - before.index;
+  if (retained >= 0 && retained <= entries.length) {
+    return { ...state, entries: entries.slice(0, retained), headless: false };
   }
-  if (kept > 0 && !headless) {
+  if (retained > 0 && !headless) {
     throw new RaftError(
       "corrupt",
       `truncation at ${from} is past the last entry, ${lastIndex(state)}`,

@@ -160,7 +160,7 @@ export class Journal {
     } catch (error) {
       state.entries.length = held;
       this.#state = state;
-      throw this.#judge(error);
+      throw this.#classify(error);
     } finally {
       this.#writing = false;
     }
@@ -243,7 +243,7 @@ export class Journal {
   }
 
   /** Returns the error to throw. The journal stays usable only if nothing was written. */
-  #judge(error: unknown): unknown {
+  #classify(error: unknown): unknown {
     if (error instanceof RaftError) return error;
     const refused = error instanceof StorageError && this.#log.failure === null &&
       (error.code === "full" || error.code === "too_large");

@@ -133,8 +133,8 @@ Deno.test("journal: a write refused by a full disk succeeds once space is freed"
   for (const records of writes) {
     const found = await restart(disk);
     const used = disk.paths().reduce((sum, path) => sum + disk.bytes(path).length, 0);
-    for (const room of [0, 40, 120]) {
-      disk.capacityBytes = used + room;
+    for (const capacity of [0, 40, 120]) {
+      disk.capacityBytes = used + capacity;
       const error = await assertRejects(() => journal.write(records), StorageError);
       assertEquals(error.code, "full");
       assertEquals(await restart(disk), found);
@@ -191,7 +191,7 @@ Deno.test("journal: concurrent writes are refused", async () => {
 
 Deno.test("journal: purges keep the log short, also across restarts", async () => {
   let disk = new SimulatedDisk();
-  let most = 0;
+  let peak = 0;
   for (let life = 0; life < 20; life++) {
     const journal = await open(disk, { segmentBytes: 1000 });
     assertEquals(journal.restored.entries.length, life === 0 ? 0 : 10);
@@ -201,11 +201,11 @@ Deno.test("journal: purges keep the log short, also across restarts", async () =
     }
     await journal.close();
     const log = disk.list("/data/log")!.filter((name) => name.endsWith(".log"));
-    most = Math.max(most, log.length);
+    peak = Math.max(peak, log.length);
     assertEquals(disk.list("/data/snapshots")!.length, 2);
     disk = disk.afterCrash({ names: "lost", data: "lost" });
   }
-  assert(most <= 5, `${most} segments`);
+  assert(peak <= 5, `${peak} segments`);
 });
 
 const newestFile = "/data/snapshots/00000000000000000004-00000000000000000001.snap";

@@ -56,9 +56,9 @@ export class SnapshotFiles {
     await disk.syncDirectory(directory);
   }
 
-  /** Removes all files except those of `kept`; a failed removal is retried on the next call. */
-  removeOthers(kept: readonly (Position | null)[]): void {
-    const names = kept.map((position) => position === null ? "" : fileName(position));
+  /** Removes all files except those of `retained`; a failed removal is retried on the next call. */
+  removeOthers(retained: readonly (Position | null)[]): void {
+    const names = retained.map((position) => position === null ? "" : fileName(position));
     try {
       for (const name of this.names) {
         if (!names.includes(name)) this.disk.unlink(`${this.directory}/${name}`);

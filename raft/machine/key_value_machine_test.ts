@@ -105,20 +105,20 @@ Deno.test("key-value machine: keys are saved in the order of their UTF-8 bytes",
 Deno.test("key-value machine: the saved state depends only on the contents", () => {
   const text = fc.string({ unit: "binary", maxLength: 3 });
   const rows = fc.uniqueArray(fc.tuple(text, text), { selector: ([key]) => key });
-  fc.assert(fc.property(rows, fc.array(text), fc.nat(), (kept, removed, turn) => {
+  fc.assert(fc.property(rows, fc.array(text), fc.nat(), (retained, removed, turn) => {
     const one = new KeyValueMachine();
-    for (const [key, value] of kept) apply(one, { op: "put", key, value });
+    for (const [key, value] of retained) apply(one, { op: "put", key, value });
     const other = new KeyValueMachine();
     for (const key of removed) apply(other, { op: "put", key, value: "gone" });
     for (const key of removed) apply(other, { op: "delete", key });
-    const start = turn % (kept.length + 1);
-    for (const [key, value] of [...kept.slice(start), ...kept.slice(0, start)]) {
+    const start = turn % (retained.length + 1);
+    for (const [key, value] of [...retained.slice(start), ...retained.slice(0, start)]) {
       apply(other, { op: "put", key, value });
     }
     assertEquals(saved(other), saved(one));
     const again = restored(saved(one));
     assertEquals(saved(again), saved(one));
-    for (const [key, value] of kept) assertEquals(again.get(key), value);
+    for (const [key, value] of retained) assertEquals(again.get(key), value);
     apply(again, { op: "put", key: "new key", value: "" });
     assertNotEquals(saved(again), saved(one));
   }));

@@ -72,8 +72,10 @@ export class Sessions {
   /** Serializes the table. Its order follows the log, so it is the same on every member. */
   save(): SavedSessions {
     const rows = [...this.#sessions].map(([key, { floor, lastIndex, answers }]): SavedSession => {
-      const kept = [...answers].map(([at, answer]) => [at, answer?.toBase64() ?? null] as const);
-      return [key, floor, lastIndex, kept];
+      const retained = [...answers].map(([at, answer]) =>
+        [at, answer?.toBase64() ?? null] as const
+      );
+      return [key, floor, lastIndex, retained];
     });
     return [this.#forgotten, rows];
   }

@@ -9,7 +9,7 @@ import type { MemberId } from "../core/entry.ts";
 import type { JournalRecord } from "../core/journal_record.ts";
 
 /** The status that a member reports to a peer while the group is being formed. */
-export interface Standing {
+export interface MemberCondition {
   /** The last log index; `null` if that member is empty too. */
   readonly lastIndex: number | null;
   readonly leader: MemberId;
@@ -19,20 +19,20 @@ export interface Standing {
 export type InitialState = "new" | "existing";
 
 /**
- * Decides an empty member's next step. `standings` holds the peers' responses, `null` for none.
+ * Decides an empty member's next step. `conditions` holds the peers' responses, `null` for none.
  * With `patient`, creating the group requires all members, so that none has to join right
  * afterwards; otherwise a majority is enough.
  */
 export function classifyMembers(
-  standings: readonly (Standing | null)[],
+  conditions: readonly (MemberCondition | null)[],
   initial: InitialState,
   patient: boolean,
 ): "join" | "found" | "wait" {
-  const answers = standings.filter((standing) => standing !== null);
-  const lives = ({ lastIndex, leader }: Standing) =>
+  const answers = conditions.filter((condition) => condition !== null);
+  const lives = ({ lastIndex, leader }: MemberCondition) =>
     lastIndex !== null && (lastIndex >= 2 || leader !== 0);
   if (answers.some(lives)) return "join";
-  const members = standings.length + 1;
+  const members = conditions.length + 1;
   const enough = patient ? members : (members >> 1) + 1;
   return initial === "new" && answers.length + 1 >= enough ? "found" : "wait";
 }

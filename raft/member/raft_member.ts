@@ -18,7 +18,7 @@ import { RaftError } from "../raft_error.ts";
 import { Replica } from "../replica.ts";
 import { pause, within } from "./deadline.ts";
 import { classifyMembers, foundingRecords } from "./formation.ts";
-import type { Standing } from "./formation.ts";
+import type { MemberCondition } from "./formation.ts";
 import { ENVELOPE_BYTES } from "../machine/envelope.ts";
 import { MemberCounters, timed } from "./member_counters.ts";
 import { metricsText } from "./metrics.ts";
@@ -41,7 +41,7 @@ const HANDOVER_MS = 1500;
 /** Interval at which an empty member polls its peers. */
 const FORM_MS = 200;
 /** Number of polls to wait for all members before a majority may create the group. */
-const PATIENCE = 10;
+const POLLS_FOR_ALL = 10;
 /** Maximum size of a command. */
 export const MAX_COMMAND_BYTES: number = 1024 * 1024;
 
@@ -108,7 +108,7 @@ export class RaftMember {
       };
       const listening = { identity: member.#identity, tls: member.#tls, handler, refused };
       member.#listener = await PeerListener.open(listening, hostname, port);
-      if (empty) member.#findingOut = member.#findOut().catch((error) => options.failed(error));
+      if (empty) member.#findingOut = member.#discover().catch((error) => options.failed(error));
       if (options.settings.joins) member.#joining = member.#join().catch(options.failed);
       return member;
     } catch (error) {
@@ -319,20 +319,20 @@ export class RaftMember {
   }
 
   /** Polls the peers until this empty member can create or join a group. */
-  async #findOut(): Promise<void> {
+  async #discover(): Promise<void> {
     const { settings, tell } = this.#options;
     const { members, memberId, initialState, clusterId, foundsWithAll = false } = settings;
     const others = members.filter(({ id }) => id !== memberId);
     for (let asked = 0; !this.#closed; asked++) {
-      const standings = await Promise.all(others.map(({ id }) => this.#conditionOf(id)));
+      const conditions = await Promise.all(others.map(({ id }) => this.#conditionOf(id)));
       if (this.#closed) return;
       // A sole founder has no peers to poll, so it first waits for a message from a group that may
       // already exist with more members.
       const isListening = foundsWithAll && others.length === 0 &&
-        (asked < PATIENCE || this.#isExpected);
+        (asked < POLLS_FOR_ALL || this.#isExpected);
       const verdict = isListening
         ? "wait"
-        : classifyMembers(standings, initialState, foundsWithAll || asked < PATIENCE);
+        : classifyMembers(conditions, initialState, foundsWithAll || asked < POLLS_FOR_ALL);
       if (verdict === "found") await this.#journal.write(foundingRecords(clusterId, members));
       if (verdict !== "wait") {
         tell(verdict === "found" ? "group_founded" : "group_joined", { memberId });
@@ -341,7 +341,7 @@ export class RaftMember {
         return this.#run(this.#journal.restored);
       }
       if (asked % 50 === 0) tell("waiting_for_members", { initialState });
-      if (isListening && asked % 50 === PATIENCE) {
+      if (isListening && asked % 50 === POLLS_FOR_ALL) {
         tell("group_exists", {
           hint: "the running members differ from this member's list of peers: update it",
         });
@@ -369,10 +369,10 @@ export class RaftMember {
     }
   }
 
-  async #conditionOf(id: MemberId): Promise<Standing | null> {
+  async #conditionOf(id: MemberId): Promise<MemberCondition | null> {
     const answer = await this.request(id, "standing", new Uint8Array(0));
     if (answer?.status !== 200) return null;
-    return JSON.parse(new TextDecoder().decode(answer.body)) as Standing;
+    return JSON.parse(new TextDecoder().decode(answer.body)) as MemberCondition;
   }
 
   /** A member's address from the settings, or else from the membership. */

@@ -16,29 +16,29 @@ export class ByteWriter {
   }
 
   u8(value: number): void {
-    const at = this.#room(1);
+    const at = this.#reserve(1);
     this.#view.setUint8(at, value);
   }
 
   u16(value: number): void {
-    const at = this.#room(2);
+    const at = this.#reserve(2);
     this.#view.setUint16(at, value);
   }
 
   u32(value: number): void {
-    const at = this.#room(4);
+    const at = this.#reserve(4);
     this.#view.setUint32(at, value);
   }
 
   /** Writes a safe integer as eight bytes. */
   u64(value: number): void {
-    const at = this.#room(8);
+    const at = this.#reserve(8);
     setU64(this.#view, at, value);
   }
 
   /** Writes bytes without a length prefix. */
   raw(bytes: Uint8Array): void {
-    const at = this.#room(bytes.length);
+    const at = this.#reserve(bytes.length);
     this.#bytes.set(bytes, at);
   }
 
@@ -62,7 +62,7 @@ export class ByteWriter {
   }
 
   /** Reserves `size` bytes and returns their offset; may replace the buffer and its view. */
-  #room(size: number): number {
+  #reserve(size: number): number {
     const at = this.#length;
     this.#length += size;
     if (this.#length > this.#bytes.length) {

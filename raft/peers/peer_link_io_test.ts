@@ -4,11 +4,11 @@
 import { assertEquals, assertGreater, assertLess } from "@std/assert";
 import { poll, within } from "../../tests/support/poll.ts";
 import type { Message } from "../core/messages.ts";
-import { CountingLink, Hearer, messageOf } from "./testing/peers_fixture.ts";
+import { CountingLink, messageOf, Receiver } from "./testing/peers_fixture.ts";
 
 const NOTHING = new Uint8Array(0);
 const MIB = 1024 * 1024;
-const terms = ({ messages }: Hearer) => messages.map(({ term }) => term);
+const terms = ({ messages }: Receiver) => messages.map(({ term }) => term);
 
 /** Accepts a link's connection and then never reads from it. */
 async function accept(server: Deno.TcpListener): Promise<Deno.TcpConn> {
@@ -21,7 +21,7 @@ async function accept(server: Deno.TcpListener): Promise<Deno.TcpConn> {
 }
 
 Deno.test("messages arrive in order, including those sent before connecting", async () => {
-  const hearer = new Hearer();
+  const hearer = new Receiver();
   const listener = await hearer.listen();
   const link = new CountingLink(listener.port);
   link.send([messageOf(1), messageOf(2)]);
@@ -36,7 +36,7 @@ Deno.test("messages arrive in order, including those sent before connecting", as
 });
 
 Deno.test("concurrent requests get their own responses, in any order", async () => {
-  const hearer = new Hearer();
+  const hearer = new Receiver();
   const first = Promise.withResolvers<void>();
   hearer.answer = async (route, body, from) => {
     if (route === "0") await first.promise;
@@ -57,7 +57,7 @@ Deno.test("concurrent requests get their own responses, in any order", async () 
 });
 
 Deno.test("an unanswered request resolves to null at its timeout", async () => {
-  const hearer = new Hearer();
+  const hearer = new Receiver();
   const late = Promise.withResolvers<void>();
   hearer.answer = async (route, body) => {
     if (route === "slow") await late.promise;
@@ -75,7 +75,7 @@ Deno.test("an unanswered request resolves to null at its timeout", async () => {
 });
 
 Deno.test("without a listener, messages are reported lost and requests fail fast", async () => {
-  const listener = await new Hearer().listen();
+  const listener = await new Receiver().listen();
   const { port } = listener;
   await listener.close();
   for (const address of [`127.0.0.1:${port}`, "not an address", "a:99999", ""]) {
@@ -90,7 +90,7 @@ Deno.test("without a listener, messages are reported lost and requests fail fast
 Deno.test({
   name: "resending immediately after each loss does not cause a busy loop",
   fn: async () => {
-    const listener = await new Hearer().listen();
+    const listener = await new Receiver().listen();
     const { port } = listener;
     await listener.close();
     const link = new CountingLink(port);
@@ -105,7 +105,7 @@ Deno.test({
 });
 
 Deno.test("a link reconnects when the peer returns", async () => {
-  const hearer = new Hearer();
+  const hearer = new Receiver();
   const first = await hearer.listen();
   const { port } = first;
   const link = new CountingLink(port);
@@ -125,7 +125,7 @@ Deno.test("a link reconnects when the peer returns", async () => {
 Deno.test({
   name: "a link closed while connecting leaks nothing and sends nothing",
   fn: async () => {
-    const hearer = new Hearer();
+    const hearer = new Receiver();
     const listener = await hearer.listen();
     const links = Array.from({ length: 5 }, () => new CountingLink(listener.port));
     for (const [turns, link] of links.entries()) {

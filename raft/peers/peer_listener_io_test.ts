@@ -8,7 +8,7 @@ import { ByteWriter } from "./byte_writer.ts";
 import { FrameKind, MAX_FRAME_BYTES } from "./frames.ts";
 import { encodeMessage } from "./message_codec.ts";
 import type { PeerListener } from "./peer_listener.ts";
-import { CountingLink, Hearer, identityOf, messageOf } from "./testing/peers_fixture.ts";
+import { CountingLink, identityOf, messageOf, Receiver } from "./testing/peers_fixture.ts";
 import { encodeRequest, writeFrame } from "./requests.ts";
 import type { PeerAnswer } from "./requests.ts";
 import { askMember } from "./ask_member.ts";
@@ -25,9 +25,12 @@ const REFUSALS: readonly [string, Record<string, string>, number][] = [
 ];
 
 /** Defines a test with a listening member; it must leak no timer, socket or promise. */
-function test(name: string, run: (hearer: Hearer, listener: PeerListener) => Promise<void>): void {
+function test(
+  name: string,
+  run: (hearer: Receiver, listener: PeerListener) => Promise<void>,
+): void {
   const fn = async () => {
-    const hearer = new Hearer();
+    const hearer = new Receiver();
     const listener = await hearer.listen();
     try {
       await run(hearer, listener);
@@ -221,7 +224,7 @@ test("HTTP routes work; unknown paths and large bodies are refused", async (hear
 Deno.test({
   name: "with TLS only certificates from the group's CA are accepted",
   fn: async () => {
-    const hearer = new Hearer();
+    const hearer = new Receiver();
     const listener = await hearer.listen(0, MEMBER_TLS);
     const { port } = listener;
     for (const host of ["localhost", "127.0.0.1"]) {
@@ -265,7 +268,7 @@ for (const tls of [null, MEMBER_TLS]) {
   const how = tls === null ? "plain" : "with certificates";
   Deno.test(`only unauthenticated connections time out: ${how}`, async () => {
     await using ends = new AsyncDisposableStack();
-    const hearer = new Hearer();
+    const hearer = new Receiver();
     const listener = await hearer.listen(0, tls, { proofMs: 2000 });
     ends.defer(() => listener.close());
     const answer = Promise.withResolvers<PeerAnswer>();

@@ -3,7 +3,7 @@
 import { assert, assertEquals, assertLess } from "@std/assert";
 import { answeredInTurn, memoryGrowthMib } from "../../tests/support/clusters/tls_probes.ts";
 import { peerHeaders } from "./access.ts";
-import { CountingLink, Hearer, identityOf } from "./testing/peers_fixture.ts";
+import { CountingLink, identityOf, Receiver } from "./testing/peers_fixture.ts";
 import { MEMBER_TLS } from "./testing/tls_fixture.ts";
 
 for (
@@ -24,7 +24,7 @@ for (
 }
 
 Deno.test("raft listener: a resumed session is refused", async () => {
-  const listener = await new Hearer().listen(0, MEMBER_TLS);
+  const listener = await new Receiver().listen(0, MEMBER_TLS);
   try {
     assertEquals(await answeredInTurn([listener.port, listener.port], MEMBER_TLS), [true, false]);
   } finally {
@@ -33,7 +33,7 @@ Deno.test("raft listener: a resumed session is refused", async () => {
 });
 
 Deno.test("raft listener: a member reconnects over TLS at the first attempt", async () => {
-  const listener = await new Hearer().listen(0, MEMBER_TLS);
+  const listener = await new Receiver().listen(0, MEMBER_TLS);
   try {
     for (let round = 0; round < 4; round++) {
       const link = new CountingLink(listener.port, {}, MEMBER_TLS);

@@ -4,12 +4,12 @@
 import { assertEquals } from "@std/assert";
 import { poll } from "../../tests/support/poll.ts";
 import { Peers } from "./peers.ts";
-import { Hearer, identityOf, messageOf } from "./testing/peers_fixture.ts";
+import { identityOf, messageOf, Receiver } from "./testing/peers_fixture.ts";
 
 Deno.test({
   name: "messages follow a member's address and stop after close",
   fn: async () => {
-    const [before, after] = [new Hearer(), new Hearer()];
+    const [before, after] = [new Receiver(), new Receiver()];
     const listeners = [await before.listen(), await after.listen()];
     let address: string | null = null;
     const lost: number[] = [];

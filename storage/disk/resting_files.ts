@@ -9,7 +9,7 @@ import { writeInBackground } from "./write_all.ts";
 /** Default limit on idle open files. */
 const OPEN_FILES = 512;
 /** Maximum eviction candidates examined each time a file is opened. */
-const MAX_LOOKS = 16;
+const MAX_CHECKS = 16;
 
 /** A disk that limits the files open for writing by closing idle ones. */
 export class RestingFiles implements Disk {
@@ -42,7 +42,7 @@ export class RestingFiles implements Disk {
   /** Registers an opened file, evicting others if over the limit. */
   woke(file: RestingFile): void {
     this.#awake.add(file);
-    this.#restOthers(file, MAX_LOOKS);
+    this.#restOthers(file, MAX_CHECKS);
   }
 
   /** Opens a file on the underlying disk, evicting others if out of descriptors. */
@@ -50,7 +50,7 @@ export class RestingFiles implements Disk {
     try {
       return this.disk.open(path, mode);
     } catch (error) {
-      if (!this.#makesRoom(error)) throw error;
+      if (!this.#freesDescriptors(error)) throw error;
       return this.disk.open(path, mode);
     }
   }
@@ -61,7 +61,7 @@ export class RestingFiles implements Disk {
     try {
       await run();
     } catch (error) {
-      if (!this.#makesRoom(error)) throw error;
+      if (!this.#freesDescriptors(error)) throw error;
       await run();
     } finally {
       this.syncs.pending--;
@@ -70,7 +70,7 @@ export class RestingFiles implements Disk {
   }
 
   /** Evicts files if `error` means too many are open. Returns whether any was closed. */
-  #makesRoom(error: unknown): boolean {
+  #freesDescriptors(error: unknown): boolean {
     const { size } = this.#awake;
     if (!(error instanceof StorageError) || error.code !== "busy" || size === 0) return false;
     this.limit = Math.floor(size / 2);
@@ -79,8 +79,8 @@ export class RestingFiles implements Disk {
     return this.#awake.size < size;
   }
 
-  #restOthers(file: RestingFile | null, maxLooks: number): void {
-    for (let looks = 0; this.#awake.size > this.limit && looks < maxLooks; looks++) {
+  #restOthers(file: RestingFile | null, maxChecks: number): void {
+    for (let checks = 0; this.#awake.size > this.limit && checks < maxChecks; checks++) {
       const [oldest] = this.#awake as Iterable<RestingFile> as [RestingFile];
       this.#awake.delete(oldest);
       // A recently used file gets a second chance at the back of the queue.

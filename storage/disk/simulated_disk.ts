@@ -25,7 +25,7 @@ export class SimulatedCrash extends Error {
 
   /** `operation` is the disk operation that the crash prevented. */
   constructor(readonly operation: DiskOperation) {
-    super(`the power went before a ${operation}`);
+    super(`power was lost before a ${operation}`);
   }
 }
 

@@ -95,19 +95,19 @@ export class SimulatedFile implements DiskFile {
     this.#check();
     this.disk.step("write");
     const fault = this.disk.takeFault("write", true);
-    const room = this.disk.roomBytes() + Math.max(0, this.content.bytes.length - position);
-    const most = Math.min(
+    const capacity = this.disk.roomBytes() + Math.max(0, this.content.bytes.length - position);
+    const max = Math.min(
       end - start,
       this.disk.maxWriteBytes,
-      room,
+      capacity,
       fault?.afterBytes ?? Infinity,
     );
-    const written = Math.max(0, most);
+    const written = Math.max(0, max);
     if (written > 0) {
       this.#change({ kind: "write", position, bytes: bytes.slice(start, start + written) });
     }
     if (fault !== null) throw new StorageError(fault.code, "a simulated write failed");
-    if (room < end - start) throw new StorageError("full", "the simulated disk is full");
+    if (capacity < end - start) throw new StorageError("full", "the simulated disk is full");
     return written;
   }
 

@@ -73,11 +73,11 @@ export function addEpoch(history: readonly Epoch[], epoch: Epoch): readonly Epoc
 
 /** Drops the generations with no records at or after `base`, and all but the newest 1024. */
 export function pruneEpochs(history: readonly Epoch[], base: number): readonly Epoch[] {
-  const kept = history.findIndex((_, index) => {
+  const retained = history.findIndex((_, index) => {
     const next = history[index + 1];
     return next === undefined || next.start > base;
   });
-  const oldest = Math.max(0, kept, history.length - MAX_EPOCHS);
+  const oldest = Math.max(0, retained, history.length - MAX_EPOCHS);
   return oldest === 0 ? history : history.slice(oldest);
 }
 

@@ -302,8 +302,8 @@ export class RecordCursor {
     const sum = crc32(bytes, at + RECORD_HEADER_BYTES, at + this.size, head);
     if (sum !== view.getUint32(at + 24)) return false;
     if (!this.isExtended) return true;
-    const room = this.payloadBytes - BODY_PREFIX_BYTES;
-    return room > 0 && view.getUint32(at + this.size - this.payloadBytes) <= room;
+    const capacity = this.payloadBytes - BODY_PREFIX_BYTES;
+    return capacity > 0 && view.getUint32(at + this.size - this.payloadBytes) <= capacity;
   }
 
   /** A view of the extension of the verified record at `at`; `null`: it has none. */

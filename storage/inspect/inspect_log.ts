@@ -92,7 +92,7 @@ export async function inspectLog(
       for (let more = walk.advance(); more instanceof Promise ? await more : more;) {
         more = walk.advance();
       }
-      const found = judge(walk, plan, expected);
+      const found = classify(walk, plan, expected);
       if (found.damage !== null) {
         damage.push({ ...found.damage, refusesToOpen: isSame(found.damage, refusal) });
       }
@@ -169,7 +169,7 @@ function isSame(one: Damage, other: Damage | null): boolean {
 }
 
 /** Classifies a segment that was walked to its end or its first damage. */
-function judge(
+function classify(
   walk: SegmentWalk,
   plan: RecoveryPlan | null,
   expected: number | null,

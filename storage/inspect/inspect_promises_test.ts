@@ -43,7 +43,7 @@ async function opens(disk: SimulatedDisk, directory: string): Promise<boolean> {
 async function hold(
   spoil: (disk: SimulatedDisk, directory: string) => void,
   what: string,
-  mostLost = Infinity,
+  maxLost = Infinity,
 ) {
   const disk = new SimulatedDisk();
   const directory = await writeTestLog(disk);
@@ -77,9 +77,9 @@ async function hold(
   }
   const isLost = (offset: number) =>
     lost.some(({ from, until }) => from <= offset && offset < (until ?? Infinity));
-  const kept = (lines: string[]) => lines.filter((line) => !isLost(JSON.parse(line).offset));
-  assertEquals(kept(left.lines), kept(written), what);
-  assert(written.length - kept(written).length <= mostLost, `${what}: ${JSON.stringify(lost)}`);
+  const retained = (lines: string[]) => lines.filter((line) => !isLost(JSON.parse(line).offset));
+  assertEquals(retained(left.lines), retained(written), what);
+  assert(written.length - retained(written).length <= maxLost, `${what}: ${JSON.stringify(lost)}`);
 }
 
 for (const segment of SEGMENTS) {

@@ -149,13 +149,13 @@ class SegmentSalvage {
     const { file, length } = this;
     const window = new FileWindow(file, length);
     const cursor = new RecordCursor();
-    const most = least === null ? Infinity : least + MAX_LOST;
+    const max = least === null ? Infinity : least + MAX_LOST;
     for (let position = from; position + RECORD_HEADER_BYTES <= length; position++) {
       if (!window.holds(position, RECORD_HEADER_BYTES)) {
         await window.load(position, RECORD_HEADER_BYTES);
       }
       const offset = getU64(window.view, position - window.start + 4);
-      if (offset < (least ?? 0) || offset > most) continue;
+      if (offset < (least ?? 0) || offset > max) continue;
       const read = readRecord(window, cursor, position, NEWEST_VERSION, offset);
       if ((read instanceof Promise ? await read : read) === null) return { position, offset };
     }

@@ -96,7 +96,7 @@ function batchOfRun(run: RecordRun, label: string): AppendBatch {
     at += BODY_PREFIX_BYTES + length;
     if (left === 1 && at === body.length) return new RunBatch(run);
   }
-  const reason = `a body of ${body.length} bytes is not one of ${count} records`;
+  const reason = `a body of ${body.length} bytes does not hold exactly ${count} records`;
   throw new StorageError("invalid_range", `${label}: ${reason}`);
 }
 
@@ -107,7 +107,7 @@ function checkCount(count: number, label: string): void {
 
 function checkExtension(extension: Uint8Array | null | undefined, label: string): void {
   if (extension?.length !== 0) return;
-  throw new StorageError("invalid_range", `${label}: an extension of no bytes`);
+  throw new StorageError("invalid_range", `${label}: a record extension must not be empty`);
 }
 
 function checkLength(length: number, label: string): void {

@@ -12,15 +12,15 @@ export interface EncodeSpace {
 
 /** Provides a reusable encode buffer, which is valid until the next call to `take`. */
 export class EncodeBuffer {
-  #kept: EncodeSpace | null = null;
+  #cached: EncodeSpace | null = null;
 
   /** Returns a buffer of at least `size` bytes. */
   take(size: number): EncodeSpace {
     if (size > RETAINED_BYTES) return space(size);
-    let kept = this.#kept?.bytes.length ?? FIRST_BYTES;
-    while (kept < size) kept *= 2;
-    if (this.#kept?.bytes.length !== kept) this.#kept = space(kept);
-    return this.#kept;
+    let cachedBytes = this.#cached?.bytes.length ?? FIRST_BYTES;
+    while (cachedBytes < size) cachedBytes *= 2;
+    if (this.#cached?.bytes.length !== cachedBytes) this.#cached = space(cachedBytes);
+    return this.#cached;
   }
 }
 

@@ -20,7 +20,7 @@ export class GroupCommit {
   failure: StorageError | null = null;
 
   readonly #flush: (isForOne: boolean) => Promise<number>;
-  readonly #pace: InlineSyncPolicy | undefined;
+  readonly #inlineSync: InlineSyncPolicy | undefined;
   #waiters: Waiter[] = [];
   #running: Promise<void> | null = null;
 
@@ -31,11 +31,11 @@ export class GroupCommit {
   constructor(
     durable: number,
     flush: (isForOne: boolean) => Promise<number>,
-    pace?: InlineSyncPolicy,
+    inlineSync?: InlineSyncPolicy,
   ) {
     this.durable = durable;
     this.#flush = flush;
-    this.#pace = pace;
+    this.#inlineSync = inlineSync;
   }
 
   /** The flush in progress, if any. */
@@ -76,7 +76,7 @@ export class GroupCommit {
   }
 
   async #run(): Promise<void> {
-    this.#pace?.begin();
+    this.#inlineSync?.begin();
     try {
       // Yield once, so that appends made in the same tick share this flush.
       await null;
@@ -92,7 +92,7 @@ export class GroupCommit {
       this.fail(error as StorageError);
     } finally {
       this.#running = null;
-      this.#pace?.end();
+      this.#inlineSync?.end();
     }
   }
 

@@ -137,7 +137,7 @@ export function readRun(state: LogState, start: number, limits: ReadLimits): Pro
       const collector = new RunCollector();
       state.checkHeld(next);
       const { next: end } = state.segmentOf(next);
-      if (next >= end && next < state.readable) await outwaitCut(state);
+      if (next >= end && next < state.readable) await awaitTruncation(state);
       const until = Math.min(limits.until ?? Infinity, end);
       next = await readOnce(state, next, { maxBytes: bytes, until }, true, (...taken) => {
         collector.take(...taken);
@@ -204,10 +204,10 @@ async function readOnce(
   if (isWithheld) state.check();
   const { settings, counters } = state.environment;
   const bytes = limits.maxBytes ?? DEFAULT_PAGE_BYTES;
-  const most = Math.min(limits.maxRecords ?? Infinity, settings.maxRecordsPerRead);
+  const max = Math.min(limits.maxRecords ?? Infinity, settings.maxRecordsPerRead);
   const budget: Budget = {
     bytes,
-    records: most,
+    records: max,
     until: Math.min(until, state.readable),
     windowBytes: Math.min(
       Math.max(MIN_WINDOW_BYTES, bytes + 2 * settings.indexSpacingBytes),
@@ -223,10 +223,10 @@ async function readOnce(
     // Continue only at a segment boundary; stopping mid-segment means that the page is full.
     if (oneWindow && next > start && next !== state.segmentOf(next).base) break;
     const segment = state.segmentOf(next);
-    if (next >= segment.next) await outwaitCut(state);
+    if (next >= segment.next) await awaitTruncation(state);
     next = await readSegment(state, segment, next, budget, take);
   }
-  counters.readRecords += most - budget.records;
+  counters.readRecords += max - budget.records;
   counters.readBytes += bytes - budget.bytes;
   return next;
 }
@@ -235,7 +235,7 @@ async function readOnce(
  * Waits for a truncation to end, then throws so that `untilNotCut` retries. A truncation removes
  * segments before it moves the tail, so a read can fall into the gap.
  */
-async function outwaitCut(state: LogState): Promise<never> {
+async function awaitTruncation(state: LogState): Promise<never> {
   await state.restructuring;
   state.check();
   throw new StorageError("busy", `${state.label}: the log was truncated during a read`);

@@ -3,7 +3,7 @@
 
 import { applyPlan, planOf } from "../recovery/recover.ts";
 import type { RecoveryPlan } from "../recovery/recovery_plan.ts";
-import { Generations, readPromises } from "./metadata/generations.ts";
+import { Generations, readBallotAndCommit } from "./metadata/generations.ts";
 import { openLandmarks } from "./metadata/landmark_state.ts";
 import { LogState } from "./log_state.ts";
 import { MarkFile } from "./metadata/mark_file.ts";
@@ -25,7 +25,7 @@ export async function openLog(
   checkLogSettings(settings);
   const plan = await planOf(environment, directory, label);
   if (plan.newest === null) await disk.makeDirectory(directory);
-  const promises = await readPromises(disk, directory, plan.newest?.next ?? base, label);
+  const promises = await readBallotAndCommit(disk, directory, plan.newest?.next ?? base, label);
   await applyPlan(disk, directory, plan, counters);
   removeDraft(disk, directory);
   const { newest } = plan;

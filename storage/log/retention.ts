@@ -39,7 +39,7 @@ export function partBytes({ maxBytes }: RetentionPolicy, segmentBytes: number): 
 /**
  * The minimum number of bytes that size-based retention leaves in a log, whatever its segment size.
  */
-export function keptBytes(maxBytes: number): number {
+export function retainedBytes(maxBytes: number): number {
   return Math.max(maxBytes - partBytes({ maxBytes }, Infinity), Math.floor(maxBytes / 2));
 }
 
@@ -71,7 +71,7 @@ export function countExpired(
   let count = 0;
   for (const segment of sealed) {
     const tooMany = maxBytes !== undefined && bytes > maxBytes &&
-      bytes - segment.bytes >= keptBytes(maxBytes);
+      bytes - segment.bytes >= retainedBytes(maxBytes);
     const age = nowMicros - segment.newestTimestampMicros;
     const tooOld = policy.maxAgeMicros !== undefined && age > policy.maxAgeMicros;
     // Never expire a segment whose time is unknown.
@@ -91,7 +91,7 @@ export function removableBelow(state: LogState): number {
 }
 
 /** Hides up to `count` of the oldest sealed segments from readers and queues them for removal. */
-export function condemn(state: LogState, count: number): number {
+export function markForRemoval(state: LogState, count: number): number {
   const going = Math.min(count, countBelow(state, removableBelow(state)));
   state.condemned.push(...state.sealed.splice(0, going));
   return going;

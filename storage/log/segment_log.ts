@@ -22,10 +22,10 @@ import { openLog } from "./open_log.ts";
 import { OperationQueue } from "./operation_queue.ts";
 import type { ProducerTable } from "../producers/producer_table.ts";
 import {
-  condemn,
   countBelow,
   countExpired,
   isRollDue,
+  markForRemoval,
   partBytes,
   removeCondemned,
 } from "./retention.ts";
@@ -520,7 +520,7 @@ export class SegmentLog {
 
   #remove(count: number): Promise<number> {
     const state = this.#state;
-    state.environment.counters.retentionSegmentsDeleted += condemn(state, count);
+    state.environment.counters.retentionSegmentsDeleted += markForRemoval(state, count);
     state.forgetRemoved();
     const removal = this.#removal.then(() => removeCondemned(state));
     this.#removal = removal.then(() => {}, () => {});

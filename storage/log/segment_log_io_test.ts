@@ -271,12 +271,12 @@ Deno.test("a truncation at any offset leaves exactly the records before it", asy
       let log = await SegmentLog.open(shared, directory, "l");
       for (let at = 0; at < 10; at++) await log.append([plain(`value ${at}`)]);
       await log.truncate(cut);
-      const kept = Array.from({ length: cut }, (_, at) => `value ${at}`);
-      assertEquals(texts(await everything(log)), kept);
+      const retained = Array.from({ length: cut }, (_, at) => `value ${at}`);
+      assertEquals(texts(await everything(log)), retained);
       assertEquals((await log.append([plain("new")])).first, cut);
       await log.close();
       log = await SegmentLog.open(shared, directory, "l");
-      assertEquals(texts(await everything(log)), [...kept, "new"]);
+      assertEquals(texts(await everything(log)), [...retained, "new"]);
       await log.close();
     });
   }

@@ -44,7 +44,7 @@ export function checkLogSettings(settings: LogSettings): void {
   for (const name of ["segmentBytes", "indexSpacingBytes", "maxRecordsPerRead"] as const) {
     const value = settings[name];
     if (Number.isSafeInteger(value) && value >= 1) continue;
-    throw new StorageError("invalid_config", `${name} is ${value}; it is 1 or more`);
+    throw new StorageError("invalid_config", `${name} is ${value}; it must be 1 or more`);
   }
 }
 

@@ -13,7 +13,7 @@ import { recordBefore } from "./log_read.ts";
 import type { LogState } from "./log_state.ts";
 import { moveRecordedBase } from "./metadata/base_marker.ts";
 import type { OperationQueue } from "./operation_queue.ts";
-import { keptBytes, removableBelow, type RetentionPolicy } from "./retention.ts";
+import { removableBelow, retainedBytes, type RetentionPolicy } from "./retention.ts";
 import { writeIndex } from "./roll.ts";
 import type { Segment } from "./segment.ts";
 
@@ -43,7 +43,7 @@ export async function planShortening(
   const segment = state.sealed[removed];
   const left = state.sealed.slice(0, removed).reduce((sum, { bytes }) => sum - bytes, state.bytes);
   if (segment === undefined || left <= maxBytes) return null;
-  const first = await recordBefore(state, segment, left - keptBytes(maxBytes));
+  const first = await recordBefore(state, segment, left - retainedBytes(maxBytes));
   return first.offset > segment.base ? { segment, first } : null;
 }
 

@@ -237,10 +237,10 @@ export class ProducerTable {
     const order = snapshot.producers.map((_, index) => index).sort((a, b) => newest(a) - newest(b));
     for (const index of order.slice(-limits.producers)) {
       const { producerId, lastSequence, batches } = snapshot.producers[index]!;
-      const kept = batches.slice(-limits.batches);
-      if (kept.length === 0) continue;
-      const window = new BatchWindow(lastSequence - BigInt(kept.length - 1), limits.batches);
-      for (const { first, length, digest } of kept) window.push(first, length, digest);
+      const retained = batches.slice(-limits.batches);
+      if (retained.length === 0) continue;
+      const window = new BatchWindow(lastSequence - BigInt(retained.length - 1), limits.batches);
+      for (const { first, length, digest } of retained) window.push(first, length, digest);
       table.#producers.set(producerId, window);
     }
     const { open } = snapshot;

@@ -17,12 +17,12 @@ async function open(disk: SimulatedDisk): Promise<{ counters: CounterLog; store:
     nowMicros: () => 1,
     owner: "test",
   });
-  const pace = new Throttle(0, () => 0, () => Promise.resolve());
+  const throttle = new Throttle(0, () => 0, () => Promise.resolve());
   const log = await store.openLog("counters", KEY);
   const onCompactionFailed = (_label: string, error: unknown): never => {
     throw error;
   };
-  const environment = { pace, compactionFloorBytes: 2000, onCompactionFailed };
+  const environment = { pace: throttle, compactionFloorBytes: 2000, onCompactionFailed };
   return { counters: await CounterLog.open(log, environment), store };
 }
 

@@ -90,7 +90,7 @@ export async function scanSegment(request: ScanRequest): Promise<SegmentScan> {
     const read = readRecord(window, cursor, position, header.version, next);
     const failure = read instanceof Promise ? await read : read;
     if (failure !== null) {
-      const torn = await judge(request, window, position, failure);
+      const torn = await classify(request, window, position, failure);
       if (torn === null) throw new CorruptionError(failure.kind, label, segment, position);
       return { header, next, validBytes: position, newestTimestampMicros, index, torn, firstMark };
     }
@@ -166,7 +166,7 @@ async function loadAndRead(
 const TRUNCATED: RecordFailure = { kind: "Truncated", claimed: 0 };
 
 /** Decides whether an invalid record is a torn write; `null` means corruption. */
-async function judge(
+async function classify(
   { repair, length }: ScanRequest,
   window: FileWindow,
   position: number,

@@ -130,5 +130,5 @@ export async function loadQuiche(): Promise<Quiche> {
     const message = `the quiche engine cannot be loaded (it needs ${need}): ${String(error)}`;
     throw new TransportError("unsupported", message, 0, { cause: error });
   }
-  throw new TransportError("unsupported", "the quiche binding has no quiche in it");
+  throw new TransportError("unsupported", "the quiche binding lacks the expected exports");
 }

@@ -183,8 +183,10 @@ export class QuicheStream implements ByteStream {
     let done = 0;
     try {
       for (const write of writes) {
-        const room = write.fin ? this.#mayEnd() : this.#owner.quic.streamCapacity(this.id) > 0;
-        if (!room) break;
+        const hasCapacity = write.fin
+          ? this.#mayEnd()
+          : this.#owner.quic.streamCapacity(this.id) > 0;
+        if (!hasCapacity) break;
         const taken = this.#send(write.bytes, write.fin);
         if (taken < write.bytes.byteLength) {
           write.bytes = write.bytes.subarray(taken);

@@ -24,7 +24,7 @@ export class ChunkQueue {
     if (this.#isPacing) return void this.#chunks.push(chunk);
     const isLarge = chunk.length >= LARGE_BYTES;
     this.#pass(chunk);
-    if (isLarge) void this.#pace();
+    if (isLarge) void this.#throttle();
   }
 
   /** Passes on all queued chunks immediately. */
@@ -32,7 +32,7 @@ export class ChunkQueue {
     for (const chunk of this.#chunks.splice(0)) this.#pass(chunk);
   }
 
-  async #pace(): Promise<void> {
+  async #throttle(): Promise<void> {
     this.#isPacing = true;
     for (;;) {
       for (let step = 0; step < READER_STEPS; step++) await null;

@@ -72,13 +72,13 @@ export function decodeRecordBlock(bytes: Uint8Array): RecordBlock {
  */
 export function hasReservedHeader(blocks: Uint8Array): boolean {
   let found = false;
-  const look = (nameStart: number, nameEnd: number): void => {
+  const check = (nameStart: number, nameEnd: number): void => {
     found ||= nameEnd - nameStart >= RESERVED.length &&
       RESERVED.every((byte, index) => blocks[nameStart + index] === byte);
   };
   for (let at = 0; at < blocks.length && !found;) {
     const end = at + 4 + read32(blocks, at);
-    walkBlock(blocks, at + 4, end, look);
+    walkBlock(blocks, at + 4, end, check);
     at = end;
   }
   return found;

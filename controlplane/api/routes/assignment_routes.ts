@@ -40,7 +40,7 @@ export function routed(state: Metadata, assignment: ShardAssignment): RoutedAssi
 }
 
 /** Sets `copy_missing` if the leader's data directory has changed. */
-function judged(state: Metadata, assignment: RoutedAssignment): RoutedAssignment {
+function withReplicaStatus(state: Metadata, assignment: RoutedAssignment): RoutedAssignment {
   const { leader, stores } = assignment;
   const store = stores?.[leader];
   const isMissing = store !== undefined && store !== state.nodes.get(leader)?.status.store_id;
@@ -55,7 +55,7 @@ export function reported(state: Metadata, assignment: RoutedAssignment): RoutedA
   // A sole replica is reported only when damaged, so an empty report is omitted.
   const isSilent = Object.keys({ ...report.offsets, ...report.halted }).length === 0;
   if (replicas.length === 0 && isSilent) return assignment;
-  const copies = [leader, ...replicas].map((node_id): ReplicaStatus => {
+  const replicaSet = [leader, ...replicas].map((node_id): ReplicaStatus => {
     const durable_offset = report.offsets[node_id];
     const halted = report.halted[node_id]?.reason;
     return {
@@ -64,7 +64,7 @@ export function reported(state: Metadata, assignment: RoutedAssignment): RoutedA
       ...(halted === undefined ? {} : { halted }),
     };
   });
-  return { ...assignment, copies };
+  return { ...assignment, copies: replicaSet };
 }
 
 /** Adds the stream's current routing to `change`. */
@@ -84,7 +84,7 @@ export function addAssignmentRoute(app: OpenAPIHono<ApiVariables>, context: ApiC
     const { state } = context.store;
     const rows = state.assignments.under([], afterOf(query))
       .filter(({ leader }) => query.leader === undefined || leader === query.leader)
-      .map((assignment) => reported(state, judged(state, routed(state, assignment))));
+      .map((assignment) => reported(state, withReplicaStatus(state, routed(state, assignment))));
     return pageFrom(rows, query, shardKey);
   });
 }

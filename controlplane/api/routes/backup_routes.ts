@@ -105,7 +105,9 @@ export function addBackupRoutes(app: OpenAPIHono<ApiVariables>, context: ApiCont
     guard,
     audit: "restore.begin",
     body: z.object({ backup: Name, features: z.array(Name), resource: Resource }),
-    answers: { 200: json(z.object({ incarnation: Count }), "Of the new stream or cache") },
+    answers: {
+      200: json(z.object({ incarnation: Count }), "The incarnation of the new stream or cache"),
+    },
   }, async ({ body: { backup, features, resource: given }, request }) => {
     await awaitInitialBrokers(context, request);
     const needsJumpHash = "routing" in given && given.routing === "jump_hash";
@@ -132,7 +134,7 @@ export function addBackupRoutes(app: OpenAPIHono<ApiVariables>, context: ApiCont
     body: z.object({
       key: ResourceKey,
       incarnation: Count,
-      generation: Count.max(2 ** 52).openapi({ description: "The highest in its logs" }),
+      generation: Count.max(2 ** 52).openapi({ description: "The highest in the shard's logs" }),
       shards: z.array(z.array(Replica)),
     }),
   }, async ({ body }) => void await store.write({ op: "finish_restore", ...body }));

@@ -24,7 +24,7 @@ export function addIssuerRoutes(app: OpenAPIHono<ApiVariables>, context: ApiCont
   route(`POST ${ALL}`, {
     summary: "Add or update a trusted identity provider",
     description:
-      "Changing one, and trusting one that another tenant trusts, takes a cluster permission as " +
+      "Changing one, and trusting one that another tenant trusts, needs a cluster permission as " +
       "well.",
     guard: overPath("tenant.manage", "tenant"),
     audit: "idp.upsert",

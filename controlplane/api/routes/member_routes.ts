@@ -21,7 +21,7 @@ const Group = z.object({
 }).openapi("ControlPlaneGroup");
 
 const Eviction = z.object({
-  remaining: z.number().int().openapi({ description: "Shards that named the node before" }),
+  remaining: z.number().int().openapi({ description: "Shards on the node before this call" }),
   shards: z.array(ShardKeyBody.extend({ reason: z.string(), remedy: z.string().optional() }))
     .openapi({ description: "Up to 100 of them; first those that need an operator" }),
 }).openapi("Eviction");

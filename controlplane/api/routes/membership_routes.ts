@@ -35,7 +35,7 @@ const Terms = {
   fleet_features: z.array(z.string()),
 };
 
-const Standing = z.object({
+const MemberStatusBody = z.object({
   node_id: z.string(),
   lifecycle: LifecycleName,
   ...Terms,
@@ -104,7 +104,7 @@ export function addMembershipRoutes(app: OpenAPIHono<ApiVariables>, context: Api
       suspects: z.array(z.string()).default([]),
       health: HealthReportBody.optional(),
     }),
-    answers: { 200: json(Standing, "The broker's state and lease") },
+    answers: { 200: json(MemberStatusBody, "The broker's state and lease") },
   }, async ({ path: { node: node_id }, body }) => await heartbeats.take({ node_id, ...body }));
   route("POST /v1/nodes/{node}/replica-status", {
     summary: "Report the replica progress of a broker's shards",
@@ -160,7 +160,7 @@ async function freeAddress(store: ApiContext["store"], id: string, address: stri
 
 function reportOf(shard: Read<typeof Report>) {
   const { generation, caught_up, replica_offsets, drained, leader_offset, halted } = shard;
-  const copy = ({ reason }: { readonly reason: HaltedCopy["reason"] }): HaltedCopy => ({
+  const replica = ({ reason }: { readonly reason: HaltedCopy["reason"] }): HaltedCopy => ({
     reason,
     generation,
     since_millis: 0,
@@ -174,7 +174,7 @@ function reportOf(shard: Read<typeof Report>) {
     ),
     ...(leader_offset === undefined ? {} : { leader_offset }),
     drained,
-    halted: Object.fromEntries(halted.map((entry) => [entry.node_id, copy(entry)])),
+    halted: Object.fromEntries(halted.map((entry) => [entry.node_id, replica(entry)])),
   };
 }
 

@@ -47,8 +47,8 @@ export function addNamespaceRoutes(app: OpenAPIHono<ApiVariables>, context: ApiC
     guard: overPath("ns.manage", "namespace"),
     answers: { 200: json(NamespaceBody, "The namespace") },
   }, ({ path: { tenant, namespace } }) => {
-    const kept = store.state.namespaces.get(keyOf(tenant, namespace));
-    return found(kept, `namespace ${tenant}/${namespace}`);
+    const stored = store.state.namespaces.get(keyOf(tenant, namespace));
+    return found(stored, `namespace ${tenant}/${namespace}`);
   });
   route(`DELETE ${ALL}/{namespace}`, {
     summary: "Delete a namespace and everything in it",

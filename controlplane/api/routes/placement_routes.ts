@@ -47,7 +47,7 @@ const Planned = ShardKeyBody.extend({
   reason: z.string().optional(),
 }).openapi("PlannedStep");
 
-const Copies = ShardKeyBody.extend({
+const ReplicasBody = ShardKeyBody.extend({
   leader: z.string().nullable(),
   desired_replicas: Count,
   current_replicas: Count,
@@ -148,7 +148,7 @@ function addPlan(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
     guard: overCluster("node.view"),
     query: z.object({ under_replicated: z.enum(["true", "false"]).default("false") }),
     answers: {
-      200: json(z.object({ under_replicated: Count, items: z.array(Copies) }), "By shard"),
+      200: json(z.object({ under_replicated: Count, items: z.array(ReplicasBody) }), "By shard"),
     },
   }, async ({ query }) => await operators.replication(query.under_replicated === "true"));
   route("GET /v1/placement/behind", {
@@ -179,8 +179,8 @@ function addPlan(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
       query: KindQuery.extend({ keep: z.string().optional() }),
       answers: { 200: json(Step, "The step that was taken") },
     },
-    async ({ path: { tenant: tenant_id, ...names }, query: { kind, keep: kept = null } }) =>
-      stepBody(await operators.abandon({ key: { tenant_id, ...names, kind }, kept })),
+    async ({ path: { tenant: tenant_id, ...names }, query: { kind, keep: survivor = null } }) =>
+      stepBody(await operators.abandon({ key: { tenant_id, ...names, kind }, kept: survivor })),
   );
 }
 

@@ -74,7 +74,7 @@ function addRules<Rule extends Policy | Grouping>(
   context: ApiContext,
   { name, place, schema, manage, summaries, keyOf, textOf, visible }: Rules<Rule>,
 ): void {
-  const route = routesOf(app, context, "Rights");
+  const route = routesOf(app, context, "Permissions");
   const all = `/v1/tenants/{tenant}/rbac/${place}` as const;
   const Listing = z.union([z.array(schema), pageOf(schema)]);
   route(`GET ${all}`, {

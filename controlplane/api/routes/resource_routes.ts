@@ -126,7 +126,7 @@ function addKind(
   const { store } = context;
   const { tag, table, created, kept, patch, content } = KINDS[kind];
   const route = routesOf(app, context, tag);
-  const keptOf = (): Table<Stream | Cache> => store.state[table];
+  const tableOf = (): Table<Stream | Cache> => store.state[table];
   const all = `${NAMESPACE}/${table}` as const;
   const one = `${all}/{${kind}}` as const;
   const guard = overPath(`${kind}.manage`, kind);
@@ -142,7 +142,7 @@ function addKind(
       const object = tenantObject(kind, tenant, namespace, nameOf(resource));
       return scopes.some((scope) => within(scope, object));
     };
-    const rows = keptOf().under([tenant, namespace], afterOf(query)).filter(isVisible);
+    const rows = tableOf().under([tenant, namespace], afterOf(query)).filter(isVisible);
     return pageFrom(rows, query, (resource) => keyOf(tenant, namespace, nameOf(resource)));
   });
   route(`POST ${all}`, {
@@ -158,7 +158,7 @@ function addKind(
     let { consistency } = body;
     if (query.consistency === "auto") {
       await store.barrier();
-      const existing = keptOf().get(keyOf(path.tenant, path.namespace, nameOf(body)));
+      const existing = tableOf().get(keyOf(path.tenant, path.namespace, nameOf(body)));
       consistency = existing?.consistency ??
         defaultConsistency(store.state, body as Stream | Cache);
     }
@@ -171,7 +171,7 @@ function addKind(
     answers: { 200: json(kept, `The ${kind}`) },
   }, ({ path: { tenant, namespace, [kind]: name } }) => {
     refuseHidden(tenant, namespace);
-    const resource = keptOf().get(keyOf(tenant, namespace, name));
+    const resource = tableOf().get(keyOf(tenant, namespace, name));
     return found(resource, `${kind} ${tenant}/${namespace}/${name}`);
   });
   route(`PATCH ${one}`, {
@@ -185,7 +185,7 @@ function addKind(
     const { durable: _, ...patch } = body as { readonly durable?: boolean };
     // Checked here: the state machine must replay the patches of earlier releases unchanged.
     await store.barrier();
-    const current = keptOf().get(keyOf(tenant_id, names.namespace, names[kind]));
+    const current = tableOf().get(keyOf(tenant_id, names.namespace, names[kind]));
     const asked = await request.req.json().catch(() => ({}));
     const [fixed] = current === undefined ? [] : fixedFieldsIn(current, { ...asked });
     if (fixed !== undefined) {

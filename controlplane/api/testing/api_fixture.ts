@@ -9,7 +9,7 @@ import { NOW } from "../../auth/testing/token_lab.ts";
 import { TokenDelegation } from "../../auth/token_delegation.ts";
 import { TokenExchange } from "../../auth/token_exchange.ts";
 import { Heartbeats } from "../../leader/heartbeats.ts";
-import { LeaderDesk } from "../../leader/leader_desk.ts";
+import { LeaderRequests } from "../../leader/leader_desk.ts";
 import { answerRemovals } from "../../leader/member_requests.ts";
 import { OperatorRequests } from "../../leader/operator_requests.ts";
 import { ShardPlacement } from "../../leader/shard_placement.ts";
@@ -67,7 +67,7 @@ export class TestApi {
   constructor(readonly store: MetadataStore, providers: ProviderLab = new ProviderLab([])) {
     const nowSeconds = (): number => Math.floor(this.nowMs / 1000);
     const events = { issued() {}, replayed() {}, badSecret() {}, revoked() {} };
-    const desk = new LeaderDesk(store);
+    const desk = new LeaderRequests(store);
     const clocks = { nowMs: () => this.nowMs, wallMs: () => this.nowMs };
     const heartbeats = new Heartbeats(store, desk, DEFAULT_PLACEMENT_POLICY, clocks);
     this.placement = new ShardPlacement({

@@ -246,18 +246,18 @@ const CLUSTER: readonly ContractRow[] = [
   { route: "DELETE /v1/nodes/{node}", rights: MANAGER, status: 204, missing: { node: "x" } },
 ];
 
-const RIGHTS: readonly ContractRow[] = ["policies", "groupings"].flatMap((name) => {
+const RBAC_ROWS: readonly ContractRow[] = ["policies", "groupings"].flatMap((name) => {
   const route = `${T}/rbac/${name}`;
   const manage = name === "policies" ? "rbac.policy.manage" : "rbac.assignment.manage";
   const policy = { subject: ALICE, object: "stream:t1/ns/*", action: "stream.publish" };
   const body = name === "policies" ? policy : { user: "p:bob", role: ALICE };
-  const rights = ["t1", `${manage}:tenant:t1`] as const;
+  const granted = ["t1", `${manage}:tenant:t1`] as const;
   return [
-    { route: `POST ${route}`, rights, body, status: 204 },
+    { route: `POST ${route}`, rights: granted, body, status: 204 },
     { route: `GET ${route}`, rights: ["t1", "rbac.view:tenant:t1"] as const, status: 200 },
-    { route: `DELETE ${route}`, rights, body, status: 204 },
+    { route: `DELETE ${route}`, rights: granted, body, status: 204 },
     // The token routes below need a principal with a permission.
-    { route: `POST ${route}`, rights, body, status: 204 },
+    { route: `POST ${route}`, rights: granted, body, status: 204 },
   ];
 });
 
@@ -418,7 +418,7 @@ export const ROWS: readonly ContractRow[] = [
   ...SYSTEM,
   ...CATALOG,
   ...CLUSTER,
-  ...RIGHTS,
+  ...RBAC_ROWS,
   ...TOKENS,
   ...CREDENTIALS,
   ...BACKUP,

@@ -49,8 +49,8 @@ const REFUSED = [
 Deno.test("alternative spellings of a private address are blocked too", () => {
   for (const url of ALLOWED) assertEquals(faultOfUrl(url, STRICT), null, url);
   for (const url of REFUSED) assertEquals(typeof faultOfUrl(url, STRICT), "string", url);
-  const told = faultOfUrl("https://user:secret@idp.example/", STRICT)!;
-  assertEquals(told.includes("secret"), false);
+  const text = faultOfUrl("https://user:secret@idp.example/", STRICT)!;
+  assertEquals(text.includes("secret"), false);
 });
 
 Deno.test("a host is refused if any of its addresses is private", () => {

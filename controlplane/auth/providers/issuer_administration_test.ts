@@ -52,16 +52,19 @@ const UNEQUAL: Readonly<Record<string, string>> = {
 };
 
 Deno.test("adding and removing need the same permission", () => {
-  const rightsOf = (route: string) => ROWS.find((row) => row.route === route)?.rights;
+  const permissionsOf = (route: string) => ROWS.find((row) => row.route === route)?.rights;
   const removals = ROWS.filter(({ route }) => route.startsWith("DELETE "));
   const unequal = removals.flatMap(({ route, rights }) => {
     const path = route.replace("DELETE ", "");
     // The added resource is identified by one or more body fields.
     const places = path.split("/").map((_, at, parts) => parts.slice(0, at + 1).join("/"));
-    const added = places.findLast((place) => rightsOf(`POST ${place}`) !== undefined)!;
-    const isEqual = JSON.stringify(rightsOf(`POST ${added}`)) === JSON.stringify(rights);
+    const added = places.findLast((place) => permissionsOf(`POST ${place}`) !== undefined)!;
+    const isEqual = JSON.stringify(permissionsOf(`POST ${added}`)) === JSON.stringify(rights);
     return isEqual ? [] : [path];
   });
   assertEquals(unequal.toSorted(), Object.keys(UNEQUAL).toSorted());
-  assertEquals(rightsOf("POST /v1/placement/pause"), rightsOf("POST /v1/placement/resume"));
+  assertEquals(
+    permissionsOf("POST /v1/placement/pause"),
+    permissionsOf("POST /v1/placement/resume"),
+  );
 });

@@ -31,11 +31,11 @@ Deno.test("a request uses the given address but the URL's host name", async () =
 
 Deno.test("the error for an unreachable provider names the cause", async () => {
   const policy = { allowPrivate: true, allowInsecureHttp: false };
-  const fails = (url: string, said: string) =>
+  const fails = (url: string, expected: string) =>
     assertRejects(
       () => new ProviderDocuments(providerNetwork, policy).get(url),
       ProviderDocumentError,
-      said,
+      expected,
     );
   const provider = await IdentityProvider.start();
   const url = `${provider.issuer}/keys`;

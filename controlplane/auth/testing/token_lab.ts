@@ -59,8 +59,8 @@ export async function refusalOf(
     await attempt();
   } catch (error) {
     if (!(error instanceof Refused)) throw error;
-    const told = Deno.inspect(error, { depth: 8, strAbbreviateSize: 1e6 });
-    const secret = secrets.findIndex((each) => each.length > 8 && told.includes(each));
+    const text = Deno.inspect(error, { depth: 8, strAbbreviateSize: 1e6 });
+    const secret = secrets.findIndex((each) => each.length > 8 && text.includes(each));
     if (secret >= 0) throw new Error(`the refusal tells secret ${secret}`);
     return error;
   }

@@ -2,7 +2,7 @@
 // brokers above their share to brokers below it, so balancing converges. Queued moves count as
 // done, or every shard of an overloaded broker would be queued.
 
-import { roomForLeaders } from "../choose.ts";
+import { leaderCapacity } from "../choose.ts";
 import type { Broker } from "../fleet.ts";
 import type { Pass } from "../pass.ts";
 import type { Shard } from "../shard.ts";
@@ -26,7 +26,7 @@ export function isUnderShare({ fleet }: Pass, id: string): boolean {
 export function leadsTooMuchOf({ fleet }: Pass, shard: Shard, id: string): boolean {
   if (!fleet.hasWorkers || shard.owner.shards === 1) return false;
   if (fleet.broker(id)?.weight === 0 || !fleet.isHealthy(id)) return false;
-  const { worker, machine } = roomForLeaders(fleet, shard, id);
+  const { worker, machine } = leaderCapacity(fleet, shard, id);
   return worker < 0 || machine < 0;
 }
 
@@ -39,10 +39,10 @@ export function improvesBalance(pass: Pass, shard: Shard, from: string, to: stri
   const isEvener = isOverShare(pass, from) && isUnderShare(pass, to);
   if (!fleet.hasWorkers) return isEvener;
   if (fleet.broker(to)?.weight === 0 || !fleet.isHealthy(to)) return false;
-  const [source, room] = [roomForLeaders(fleet, shard, from), roomForLeaders(fleet, shard, to)];
-  if (room.worker <= 0) return false;
+  const [source, capacity] = [leaderCapacity(fleet, shard, from), leaderCapacity(fleet, shard, to)];
+  if (capacity.worker <= 0) return false;
   if (fleet.machine(from) === fleet.machine(to)) return isEvener || source.worker < 0;
-  return room.machine > 0 && (isEvener || source.worker < 0 || source.machine < 0);
+  return capacity.machine > 0 && (isEvener || source.worker < 0 || source.machine < 0);
 }
 
 /** Counts a move that is waiting for a slot. */

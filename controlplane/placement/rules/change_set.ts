@@ -3,7 +3,7 @@
 // before another is removed. Missing replicas are added before any is replaced.
 
 import type { MoveReason, ReplicaReport, ShardAssignment } from "../../model/records.ts";
-import { chooseNext, favourite, hasCapacity } from "../choose.ts";
+import { chooseNext, hasCapacity, preferred } from "../choose.ts";
 import { type Decision, revise, WAITING, waiting, without } from "../decision.ts";
 import { currentReport, isHalted, mayReceive, members } from "../evidence.ts";
 import type { Broker } from "../fleet.ts";
@@ -55,7 +55,7 @@ function findBetterZone(
   const set = [current.leader, ...current.replicas];
   if (fleet.spread(set) === set.length) return null;
   const taken = new Set(set.map((id) => fleet.domain(id)));
-  const newcomer = favourite(fleet, shard, candidates.filter(({ domain }) => !taken.has(domain)));
+  const newcomer = preferred(fleet, shard, candidates.filter(({ domain }) => !taken.has(domain)));
   const crowded = current.replicas.filter((id) =>
     set.some((other) => other !== id && fleet.domain(other) === fleet.domain(id))
   );

@@ -59,21 +59,21 @@ export function planCutOver(
   drained: ReplicaReport,
 ): Decision {
   const learner = learnerOf(current);
-  const standing = (id: string) => pass.fleet.standing(shard, id);
-  const level = current.replicas.filter((id) =>
-    drained.caught_up.includes(id) && standing(id) === "live" && !isHalted(shard, id)
+  const availability = (id: string) => pass.fleet.standing(shard, id);
+  const inSync = current.replicas.filter((id) =>
+    drained.caught_up.includes(id) && availability(id) === "live" && !isHalted(shard, id)
   );
   const { successor } = current;
-  const leader = successor !== undefined && level.includes(successor)
+  const leader = successor !== undefined && inSync.includes(successor)
     ? successor
-    : furthest(pass.fleet, shard, level.filter((id) => id !== learner)) ?? current.leader;
-  if (leader === current.leader && standing(leader) === "leaving") {
+    : furthest(pass.fleet, shard, inSync.filter((id) => id !== learner)) ?? current.leader;
+  if (leader === current.leader && availability(leader) === "leaving") {
     return waiting(WAITING.leaderStopping);
   }
   const followers = followersUnder(pass, shard, current, leader);
   // When a follower moves between two workers, the leader stays: it has every record too.
   const stays = current.move_reason === "replace" && followers.includes(current.leader) &&
-    standing(current.leader) === "live" && !isHalted(shard, current.leader);
+    availability(current.leader) === "live" && !isHalted(shard, current.leader);
   const next = stays ? current.leader : leader;
   const assignment = assign(shard.key, current.generation, next, [leader, ...followers]);
   return { action: "cut_over", assignment };

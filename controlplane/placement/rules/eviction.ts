@@ -53,19 +53,20 @@ function dropFollower(
   node: string,
 ): Decision | null {
   const { fleet, input } = pass;
-  const standing = fleet.standing(shard, node);
+  const availability = fleet.standing(shard, node);
   const isLed = fleet.standing(shard, current.leader) === "live";
-  if (standing === "live" || !isLed || isMoving(current) || !shard.owner.durable) return null;
+  if (availability === "live" || !isLed || isMoving(current) || !shard.owner.durable) return null;
   const rest = without(members(current), node);
   // A serving broker keeps its replica until a replacement, if one is possible, has caught up.
   const hasReplacement = fleet.eligible(shard).some(({ id, roles, maxRoles }) =>
     id !== node && !fleet.onMachineOf(id, rest) && roles < maxRoles && !isHalted(shard, id)
   );
-  if (standing === "draining" && hasReplacement) return null;
+  if (availability === "draining" && hasReplacement) return null;
   const report = currentReport(input, shard);
   // The survivor of two replicas cannot be elected and so cannot report, but it has all committed
   // records.
-  const isHalfPair = rest.length === 1 && standing === "gone" && !isHalted(shard, current.leader);
+  const isHalfPair = rest.length === 1 && availability === "gone" &&
+    !isHalted(shard, current.leader);
   if (report === undefined && !isHalfPair) return waiting(WAITING.noReport);
   const holders = rest.filter((id) =>
     id === current.leader ? !isHalted(shard, id) : report?.caught_up.includes(id)

@@ -17,8 +17,8 @@ import type { Pass } from "../pass.ts";
 import type { Shard } from "../shard.ts";
 
 const isServing = ({ fleet }: Pass, shard: Shard, id: string): boolean => {
-  const standing = fleet.standing(shard, id);
-  return standing === "live" || standing === "draining";
+  const availability = fleet.standing(shard, id);
+  return availability === "live" || availability === "draining";
 };
 
 /**
@@ -45,7 +45,7 @@ function hasRestarted({ report }: Shard, { leader, generation }: ShardAssignment
 }
 
 /** Replicas eligible to succeed the leader, unranked. */
-function heirs(pass: Pass, shard: Shard, current: ShardAssignment): string[] {
+function successors(pass: Pass, shard: Shard, current: ShardAssignment): string[] {
   const report = currentReport(pass.input, shard);
   // A leader that has resigned names no replica as caught up.
   const needsReport = (isLeaderPair(shard, current) || pass.input.policy.promoteRequireReport) &&
@@ -69,7 +69,7 @@ export function hasItsDisk({ fleet }: Pass, { stores }: ShardAssignment, id: str
 /** Whether a majority reports a still-serving leader as unreachable, and a successor exists. */
 function isDeposed(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
   return isUnreachable(pass, shard, current, current.leader) &&
-    heirs(pass, shard, current).length > 0;
+    successors(pass, shard, current).length > 0;
 }
 
 function isUnreachable(pass: Pass, shard: Shard, current: ShardAssignment, id: string): boolean {
@@ -89,7 +89,7 @@ function hasLeft(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
   const isHandedOn = report?.drained === true && report.generation === current.generation;
   return !isLeaderPair(shard, current) && !isHandedOn &&
     pass.fleet.standing(shard, current.leader) === "leaving" &&
-    heirs(pass, shard, current).length > 0;
+    successors(pass, shard, current).length > 0;
 }
 
 /** Whether the successor has every record, so that the move can finish without the leader. */
@@ -114,7 +114,7 @@ export function planFailover(pass: Pass, shard: Shard, current: ShardAssignment)
   // A restarted leader has the longest log, with records that it may not have replicated yet.
   const heir = hasRestarted(shard, current) && isServing(pass, shard, leader)
     ? leader
-    : furthest(pass.fleet, shard, heirs(pass, shard, current));
+    : furthest(pass.fleet, shard, successors(pass, shard, current));
   if (heir === undefined) {
     const isOnly = members(current).length === 1;
     return unplaceable(isOnly ? UNPLACEABLE.ownerGone : UNPLACEABLE.noCaughtUp);

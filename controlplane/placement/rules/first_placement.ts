@@ -15,7 +15,7 @@ function whyNoPlace({ fleet }: Pass, shard: Shard): string {
 }
 
 /** Chooses leader and followers as if the shard were new. */
-export function placeAnew(pass: Pass, shard: Shard): Decision {
+export function placeFirst(pass: Pass, shard: Shard): Decision {
   const { fleet } = pass;
   const leader = chooseLeader(fleet, shard);
   if (leader === undefined) return unplaceable(whyNoPlace(pass, shard));

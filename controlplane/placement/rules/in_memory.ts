@@ -4,9 +4,9 @@
 
 import type { ShardAssignment } from "../../model/records.ts";
 import { improvesBalance, isOverShare, queueMove } from "./balance.ts";
-import { chooseFollowers, favourite, hasCapacity } from "../choose.ts";
+import { chooseFollowers, hasCapacity, preferred } from "../choose.ts";
 import { assign, type Decision, revise, WAITING, waiting } from "../decision.ts";
-import { placeAnew } from "./first_placement.ts";
+import { placeFirst } from "./first_placement.ts";
 import { moveRefusal, type Pass } from "../pass.ts";
 import type { Shard } from "../shard.ts";
 
@@ -27,7 +27,7 @@ function planBalance(pass: Pass, shard: Shard, current: ShardAssignment): Decisi
   const { fleet, slots, input } = pass;
   if (!isOverShare(pass, current.leader)) return null;
   const isMember = (id: string) => current.replicas.includes(id);
-  const destination = favourite(
+  const destination = preferred(
     fleet,
     shard,
     fleet.eligible(shard).filter((broker) =>
@@ -63,12 +63,12 @@ export function planInMemory(
   shard: Shard,
   current: ShardAssignment,
 ): Decision | null {
-  const standing = pass.fleet.standing(shard, current.leader);
-  if (standing === "live") {
+  const availability = pass.fleet.standing(shard, current.leader);
+  if (availability === "live") {
     return planBalance(pass, shard, current) ?? planFollowers(pass, shard, current);
   }
-  if (standing !== "draining") return placeAnew(pass, shard);
+  if (availability !== "draining") return placeFirst(pass, shard);
   if (pass.input.paused) return waiting(WAITING.paused);
-  const decision = placeAnew(pass, shard);
+  const decision = placeFirst(pass, shard);
   return decision.assignment === undefined ? waiting(WAITING.noDestination) : decision;
 }

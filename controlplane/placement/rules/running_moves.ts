@@ -50,10 +50,10 @@ function giveUpLate(
   action: StepAction,
   shard: Shard,
   current: ShardAssignment,
-  copy: string | undefined,
+  replica: string | undefined,
 ): Decision {
-  const isSpare = current.replicas.length >= shard.owner.factor || learnerOf(current) === copy;
-  const replicas = isSpare ? without(current.replicas, copy) : current.replicas;
+  const isSpare = current.replicas.length >= shard.owner.factor || learnerOf(current) === replica;
+  const replicas = isSpare ? without(current.replicas, replica) : current.replicas;
   const { move_started_at_millis } = current;
   return {
     action,

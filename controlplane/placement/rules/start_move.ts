@@ -56,15 +56,15 @@ function chooseDestination(
   // A broker that just died still counts as live and leads nothing, so it would be chosen.
   const isReached = (id: string): boolean =>
     ![current.leader, ...current.replicas].some((by) => isSuspected(pass.input, id, by));
-  const copies = current.replicas.filter((id) =>
+  const replicaSet = current.replicas.filter((id) =>
     fleet.standing(shard, id) === "live" && !isHalted(shard, id) && isReached(id)
   );
   const isBalance = reason === "balance";
   const helps = (id: string) => !isBalance || improvesBalance(pass, shard, current.leader, id);
-  const level = copies.filter((id) =>
+  const inSync = replicaSet.filter((id) =>
     report?.caught_up.includes(id) && isUnderShare(pass, id) && helps(id)
   );
-  if (level.length > 0) return furthest(fleet, shard, level);
+  if (inSync.length > 0) return furthest(fleet, shard, inSync);
   const fresh = fleet.eligible(shard).filter((broker) =>
     broker.id !== current.leader && !current.replicas.includes(broker.id) && hasCapacity(broker) &&
     fleet.isHealthy(broker.id) && mayReceive(pass, shard, current, broker.id) &&
@@ -73,7 +73,7 @@ function chooseDestination(
     (isBalance || !fleet.onMachineOf(broker.id, current.replicas))
   );
   const least = isBalance ? fleet.spread([current.leader, ...current.replicas]) : 0;
-  return [...copies, ...fresh.map(({ id }) => id)]
+  return [...replicaSet, ...fresh.map(({ id }) => id)]
     .filter(helps)
     .map((id) => ({
       id,

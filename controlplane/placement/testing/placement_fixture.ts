@@ -191,8 +191,8 @@ export class Cluster {
   }
 
   /** Alternates passes and reports until convergence; returns how many passes wrote. */
-  settle(mostPasses = 1000): number {
-    for (let passes = 0; passes < mostPasses; passes++) {
+  settle(maxPasses = 1000): number {
+    for (let passes = 0; passes < maxPasses; passes++) {
       const steps = plan(this.input());
       if (steps.every(({ assignment }) => assignment === undefined)) return passes;
       this.apply(steps);
@@ -200,7 +200,7 @@ export class Cluster {
       for (const { stream } of this.streams) this.report(stream);
       for (const { cache } of this.caches) this.report(cache);
     }
-    throw new Error(`no rest after ${mostPasses} passes`);
+    throw new Error(`no rest after ${maxPasses} passes`);
   }
 
   /** The assignment of a shard. */

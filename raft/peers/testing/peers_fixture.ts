@@ -15,7 +15,7 @@ export function identityOf(memberId: number): PeerIdentity {
 }
 
 /** A fake member 2 that records received messages and rejections. */
-export class Hearer {
+export class Receiver {
   readonly messages: Message[] = [];
   readonly refusals: string[] = [];
   /** The request handler; echoes the body unless replaced. */

@@ -35,7 +35,7 @@ export const BALLOT_FILE = "ballot";
 const SAVE_MICROS = 1_000_000;
 
 /** A replica's ballot for its highest accepted generation, and its commit offset. */
-export interface Promises extends Ballot {
+export interface BallotAndCommit extends Ballot {
   /** One past the last record known to be committed. */
   readonly commit: number;
 }
@@ -44,12 +44,12 @@ export interface Promises extends Ballot {
  * Reads the ballot and commit offset of a log whose records end at `tail`. Throws `corruption` if a
  * file is invalid or committed records are missing.
  */
-export async function readPromises(
+export async function readBallotAndCommit(
   disk: Disk,
   directory: string,
   tail: number,
   label: string,
-): Promise<Promises> {
+): Promise<BallotAndCommit> {
   const read = async <T>(
     name: string,
     decode: (bytes: Uint8Array) => T | null,
@@ -77,7 +77,7 @@ export async function readPromises(
 }
 
 /** The parts of an open log that `Generations` uses. */
-export interface PromisedLog {
+export interface GenerationsLog {
   readonly label: string;
   readonly directory: string;
   readonly environment: LogEnvironment;
@@ -101,14 +101,18 @@ export class Generations {
   /** Whether the history file lists a generation that failed to start. */
   #isStale = false;
   #isLost = false;
-  #promises: Promises;
+  #promises: BallotAndCommit;
   /** The state as last written to disk. */
-  #saved: Promises;
+  #saved: BallotAndCommit;
   #savedMicros = -Infinity;
   /** Serializes the file writes. */
   #writing: Promise<void> = Promise.resolve();
 
-  private constructor(readonly state: PromisedLog, history: readonly Epoch[], promises: Promises) {
+  private constructor(
+    readonly state: GenerationsLog,
+    history: readonly Epoch[],
+    promises: BallotAndCommit,
+  ) {
     this.#history = history;
     this.#promises = this.#saved = promises;
   }
@@ -117,7 +121,7 @@ export class Generations {
    * Loads the generation history, treating an invalid file as empty. Generations that start at or
    * after the tail never wrote a record and are durably dropped.
    */
-  static async open(state: PromisedLog, promises: Promises): Promise<Generations> {
+  static async open(state: GenerationsLog, promises: BallotAndCommit): Promise<Generations> {
     const { environment: { disk, warn }, directory, label } = state;
     const names = [EPOCHS_FILE, REPLICA_FILE, BALLOT_FILE].map((name) =>
       `${directory}/${name}.tmp`
@@ -128,7 +132,7 @@ export class Generations {
     const isDamaged = bytes !== null && found.length === 0;
     const isLost = isDamaged && state.tail > state.base;
     if (isDamaged) {
-      warn?.(`${label}: the file of its generations does not verify; its history is not known`);
+      warn?.(`${label}: the generations file is corrupt, so the log's history is unknown`);
       // Leave the damaged file until a leader writes, so that a restart still detects the loss.
       if (!isLost) await remove(disk, directory, `${directory}/${EPOCHS_FILE}`);
     }
@@ -258,8 +262,8 @@ export class Generations {
       epochs.every(({ generation }) => generation <= newest.generation);
     if (isKnown && !this.#isStale && !this.#isLost && this.#historyWrites === 0) return;
     await this.#changeHistory(async () => {
-      const kept = cutEpochs(this.history, from);
-      const history = epochs.reduce(addEpoch, kept);
+      const retained = cutEpochs(this.history, from);
+      const history = epochs.reduce(addEpoch, retained);
       if (this.#isStale || !isSame(history, this.#history)) await this.#saveHistory(history);
       if (epochs.length > 0) this.#isLost = false;
     });

@@ -3,7 +3,7 @@
 
 import { readSegmentHeader } from "../../recovery/segment_scan.ts";
 import { StorageError } from "../../storage_error.ts";
-import { readPromises } from "./generations.ts";
+import { readBallotAndCommit } from "./generations.ts";
 import type { LogState } from "../log_state.ts";
 
 /**
@@ -13,7 +13,7 @@ import type { LogState } from "../log_state.ts";
 export async function verifyMetadata(state: LogState): Promise<void> {
   const { environment: { disk }, directory, label } = state;
   try {
-    await readPromises(disk, directory, Infinity, label);
+    await readBallotAndCommit(disk, directory, Infinity, label);
     for (const { id, path, bytes } of [...state.sealed, state.active]) {
       if (state.closed) return;
       const file = disk.open(path, "read");

@@ -180,9 +180,9 @@ Deno.test("a cache with a replay callback neither writes nor reads snapshots", a
   assertEquals(journal.file, null);
   await using shard = await Shard.open();
   await shard.fill(KEYS);
-  const told: string[] = [];
-  await CacheLog.open(shard.log, shard.environment, (key) => told.push(key));
-  assertEquals(told, KEYS);
+  const logged: string[] = [];
+  await CacheLog.open(shard.log, shard.environment, (key) => logged.push(key));
+  assertEquals(logged, KEYS);
 });
 
 Deno.test("S18: an index that may lack a write with an unknown outcome is not saved", async () => {

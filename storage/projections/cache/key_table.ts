@@ -33,7 +33,7 @@ export class KeyTable {
   readonly #values: HeldValues;
   readonly #evict: Evict;
   /** Row width in doubles, including the 32-bit words. */
-  readonly #width: number;
+  readonly #columns: number;
   #doubles: Float64Array<ArrayBuffer>;
   #words: Uint32Array;
   /** Hash slots: a row number plus one, or 0 if empty. At least half are empty. */
@@ -51,8 +51,8 @@ export class KeyTable {
   constructor(columns: number, values: HeldValues, evict: Evict) {
     this.#values = values;
     this.#evict = evict;
-    this.#width = FIRST_COLUMN + columns;
-    this.#doubles = new Float64Array(MIN_ROWS * this.#width);
+    this.#columns = FIRST_COLUMN + columns;
+    this.#doubles = new Float64Array(MIN_ROWS * this.#columns);
     this.#words = new Uint32Array(this.#doubles.buffer);
   }
 
@@ -85,7 +85,7 @@ export class KeyTable {
     if (known !== -1) return known;
     const row = this.size;
     this.#reserveKey(MAX_UNIT_BYTES * key.length);
-    if (row * this.#width === this.#doubles.length) this.#resizeRows();
+    if (row * this.#columns === this.#doubles.length) this.#resizeRows();
     if (2 * row === this.#slots.length) this.#rehash(2 * this.#slots.length);
     const start = this.#keysEnd;
     const at = this.#wordsAt(row);
@@ -107,13 +107,13 @@ export class KeyTable {
     this.#vacate(this.#slotWith(words[at + HASH]!, row + 1));
     const last = --this.size;
     const lastAt = this.#wordsAt(last);
-    for (let word = 0; word < 2 * this.#width; word++) {
+    for (let word = 0; word < 2 * this.#columns; word++) {
       words[at + word] = words[lastAt + word]!;
       words[lastAt + word] = 0;
     }
     if (row !== last) this.#slots[this.#slotWith(words[at + HASH]!, last + 1)] = row + 1;
     if (words[at + HANDLE] !== NO_HANDLE) this.#values.move(words[at + HANDLE]!, row);
-    if (2 * (last + MIN_ROWS) * this.#width < this.#doubles.length) this.#shrink();
+    if (2 * (last + MIN_ROWS) * this.#columns < this.#doubles.length) this.#shrink();
   }
 
   /** Removes every row. */
@@ -140,12 +140,12 @@ export class KeyTable {
 
   /** Reads a numeric column of a row. */
   get(row: number, column: number): number {
-    return this.#doubles[row * this.#width + FIRST_COLUMN + column]!;
+    return this.#doubles[row * this.#columns + FIRST_COLUMN + column]!;
   }
 
   /** Writes a numeric column of a row. */
   set(row: number, column: number, number: number): void {
-    this.#doubles[row * this.#width + FIRST_COLUMN + column] = number;
+    this.#doubles[row * this.#columns + FIRST_COLUMN + column] = number;
   }
 
   /** The value of a row; `null` if memory does not hold it. */
@@ -180,16 +180,16 @@ export class KeyTable {
 
   /** Returns a copy of the keys and columns that later changes do not affect. */
   copyRows(): KeyRows {
-    const copy = new KeyTable(this.#width - FIRST_COLUMN, this.#values, this.#evict);
+    const copy = new KeyTable(this.#columns - FIRST_COLUMN, this.#values, this.#evict);
     copy.size = this.size;
-    copy.#doubles = this.#doubles.slice(0, this.size * this.#width);
+    copy.#doubles = this.#doubles.slice(0, this.size * this.#columns);
     copy.#words = new Uint32Array(copy.#doubles.buffer);
     copy.#keys = this.#keys.slice(0, this.#keysEnd);
     return copy;
   }
 
   #wordsAt(row: number): number {
-    return 2 * this.#width * row;
+    return 2 * this.#columns * row;
   }
 
   #handleAt(row: number): number {
@@ -236,7 +236,7 @@ export class KeyTable {
     const rows = Math.ceil(GROWTH * this.size) + MIN_ROWS;
     // A transfer frees the old buffer now; the garbage collector would wait until the heap has
     // grown.
-    const buffer = this.#doubles.buffer.transferToFixedLength(8 * this.#width * rows);
+    const buffer = this.#doubles.buffer.transferToFixedLength(8 * this.#columns * rows);
     this.#doubles = new Float64Array(buffer);
     this.#words = new Uint32Array(buffer);
   }
