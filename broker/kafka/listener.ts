@@ -6,7 +6,7 @@ import { formatAddress, type KeyPair, LogGate } from "@felix/service";
 import { listenToSockets } from "@felix/transport/sockets";
 import type { ByteSocket, SocketListener } from "@felix/transport/sockets";
 import { suitesToEnforce } from "../config/cipher_suites.ts";
-import type { KafkaHost, RunningKafka } from "../server/kafka_host.ts";
+import type { KafkaHost, RunningKafka } from "../server/listeners/kafka_host.ts";
 import { Authentication } from "./authentication.ts";
 import { Brokers } from "./brokers.ts";
 import type { KafkaContext } from "./call.ts";

@@ -18,7 +18,7 @@ import { brokerFamilies } from "../metrics/families.ts";
 import { type BrokerClock, SYSTEM_CLOCK } from "../cluster/cluster_clock.ts";
 import { keyFailover } from "../cluster/control_plane/key_failover.ts";
 import type { KafkaListener } from "../kafka/listener.ts";
-import type { KafkaHost } from "../server/kafka_host.ts";
+import type { KafkaHost } from "../server/listeners/kafka_host.ts";
 import type { ClusterView } from "../server/cluster_view.ts";
 import type { ForwardLinks } from "../server/forwarding/types.ts";
 import { startBroker } from "../server/server.ts";

@@ -15,14 +15,18 @@ import type { SessionMaker } from "./connection.ts";
 import { PublishOnlySession } from "./streams/publish_only_session.ts";
 import { Session } from "./session.ts";
 import { listConnections } from "./admin/connection_activity.ts";
-import { atDistance } from "./alpn_addresses.ts";
+import { atDistance } from "./listeners/alpn_addresses.ts";
 import type { BrokerContext, BrokerHealth } from "./context.ts";
-import type { KafkaHost, RunningKafka } from "./kafka_host.ts";
+import type { KafkaHost, RunningKafka } from "./listeners/kafka_host.ts";
 import type { ClusterView } from "./cluster_view.ts";
 import type { ForwardLinks } from "./forwarding/types.ts";
 import { Forwards } from "./forwarding/forwarder.ts";
-import { type ClientListeners, type ListenerOptions, openListeners } from "./listeners.ts";
-import { HttpApi, type HttpApiOptions } from "./http_api.ts";
+import {
+  type ClientListeners,
+  type ListenerOptions,
+  openListeners,
+} from "./listeners/listeners.ts";
+import { HttpApi, type HttpApiOptions } from "./listeners/http_api.ts";
 import { WriterPool } from "./output/outbox.ts";
 import { QuickRequest } from "./caches/cache_fast_path.ts";
 import { forwardServer } from "./forwarding/serve_forward.ts";

@@ -14,7 +14,7 @@ import { isOneOfSecrets } from "../auth/refresh_secret.ts";
 import { Refused } from "../auth/refusal.ts";
 import { createSigningKey } from "../auth/signing_keys.ts";
 import type { TokenExchange } from "../auth/token_exchange.ts";
-import { ADMIN_ROLE } from "../state/bootstrap_command.ts";
+import { ADMIN_ROLE } from "../state/commands/bootstrap_command.ts";
 import { CommandRefused } from "../state/command_refused.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
 import type { ApiVariables } from "./api_context.ts";

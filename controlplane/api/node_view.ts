@@ -2,7 +2,7 @@
 
 import type { NodeHealth } from "../model/node_schemas.ts";
 import type { Node } from "../model/records.ts";
-import { isServing } from "../state/node_commands.ts";
+import { isServing } from "../state/commands/node_commands.ts";
 
 /** A broker's placement and routing status. */
 export interface NodeCondition {

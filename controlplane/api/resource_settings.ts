@@ -3,7 +3,7 @@
 
 import type { Cache, Stream } from "../model/records.ts";
 import type { Metadata } from "../state/metadata.ts";
-import { hasOrWillHave } from "../state/node_commands.ts";
+import { hasOrWillHave } from "../state/commands/node_commands.ts";
 
 /** Fields that only a create request sets. */
 const FIXED = ["kind", "shards", "region", "routing", "durable", "cleanup_policy"] as const;

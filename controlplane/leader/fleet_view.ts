@@ -7,7 +7,7 @@ import type { Node } from "../model/records.ts";
 import { StoreUnavailable } from "../store/metadata_store.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
 import { CLOCK_TOLERANCE_MS } from "./fleet_health.ts";
-import type { LeaderRequests } from "./leader_desk.ts";
+import type { LeaderRequests } from "./leader_requests.ts";
 import type { Clocks, NodeLiveness } from "./node_liveness.ts";
 
 /** A snapshot older than this is not shown. */

@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import { DEFAULT_PLACEMENT_POLICY } from "../placement/input.ts";
 import { MemoryStore } from "../store/memory_store.ts";
 import { Heartbeats } from "./heartbeats.ts";
-import { LeaderRequests } from "./leader_desk.ts";
+import { LeaderRequests } from "./leader_requests.ts";
 
 const HOUR_MS = 3_600_000;
 const START_MS = 1_800_000_000_000;

@@ -9,7 +9,7 @@ import { CommandRefused } from "../state/command_refused.ts";
 import { StoreUnavailable } from "../store/metadata_store.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
 import { FleetView } from "./fleet_view.ts";
-import type { LeaderRequests } from "./leader_desk.ts";
+import type { LeaderRequests } from "./leader_requests.ts";
 import { NodeLiveness } from "./node_liveness.ts";
 import type { Clocks, LivenessSettings } from "./node_liveness.ts";
 

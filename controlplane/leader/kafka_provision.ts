@@ -4,9 +4,9 @@
 
 import { KAFKA_FEATURE, machineOf } from "@felix/service";
 import { randomIncarnation } from "../model/incarnation.ts";
-import { needsKafkaProvision } from "../state/kafka_commands.ts";
-import { hasOrWillHave } from "../state/node_commands.ts";
-import { storedNumber } from "../state/setting_commands.ts";
+import { needsKafkaProvision } from "../state/commands/kafka_commands.ts";
+import { hasOrWillHave } from "../state/commands/node_commands.ts";
+import { storedNumber } from "../state/commands/setting_commands.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
 
 /** The settings that decide when and how the hidden caches are created. */

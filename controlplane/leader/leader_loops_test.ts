@@ -6,7 +6,7 @@ import { DEFAULT_PLACEMENT_POLICY } from "../placement/input.ts";
 import { streamOf } from "../state/testing/machine_fixture.ts";
 import { MemoryStore } from "../store/memory_store.ts";
 import { Heartbeats } from "./heartbeats.ts";
-import { LeaderRequests } from "./leader_desk.ts";
+import { LeaderRequests } from "./leader_requests.ts";
 import { LeaderLoops } from "./leader_loops.ts";
 import { ShardPlacement } from "./shard_placement.ts";
 

@@ -8,7 +8,7 @@ import { CommandRefused } from "../state/command_refused.ts";
 import { removalOf } from "../state/removed_members.ts";
 import { StoreUnavailable } from "../store/metadata_store.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
-import type { LeaderRequests } from "./leader_desk.ts";
+import type { LeaderRequests } from "./leader_requests.ts";
 
 /** How long followers have to respond; shorter than the forwarding member's timeout. */
 const RESPONSE_MS = 1000;

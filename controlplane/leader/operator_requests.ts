@@ -15,7 +15,7 @@ import type { RequestedStep } from "../placement/operator_moves.ts";
 import { planRestore } from "../placement/restore_plan.ts";
 import type { RestoreTarget } from "../placement/restore_plan.ts";
 import { StoreUnavailable } from "../store/metadata_store.ts";
-import type { LeaderRequests } from "./leader_desk.ts";
+import type { LeaderRequests } from "./leader_requests.ts";
 import { WRITES_AT_ONCE } from "./shard_placement.ts";
 import type { ShardPlacement } from "./shard_placement.ts";
 

@@ -17,9 +17,9 @@ import type {
 import type { Node } from "../model/records.ts";
 import type { AssignmentWrite } from "../state/command.ts";
 import { CommandRefused } from "../state/command_refused.ts";
-import { supportedFeatures } from "../state/node_commands.ts";
+import { supportedFeatures } from "../state/commands/node_commands.ts";
 import type { Metadata } from "../state/metadata.ts";
-import type { WriteOutcome } from "../state/shard_commands.ts";
+import type { WriteOutcome } from "../state/commands/shard_commands.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
 import type { Clocks, NodeLiveness } from "./node_liveness.ts";
 import { policyInForce } from "./stored_policy.ts";

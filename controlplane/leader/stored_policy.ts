@@ -3,7 +3,7 @@
 
 import type { PlacementPolicy } from "../placement/input.ts";
 import type { Metadata } from "../state/metadata.ts";
-import { bridgesOf, storedNumber } from "../state/setting_commands.ts";
+import { bridgesOf, storedNumber } from "../state/commands/setting_commands.ts";
 
 /** Policy fields that can be stored as cluster settings, by their configuration file key. */
 export const POLICY_SETTINGS = {

@@ -17,7 +17,7 @@ import { TokenDelegation } from "../auth/token_delegation.ts";
 import { TokenExchange } from "../auth/token_exchange.ts";
 import type { TokenEvents } from "../auth/token_state.ts";
 import { Heartbeats } from "../leader/heartbeats.ts";
-import { LeaderRequests } from "../leader/leader_desk.ts";
+import { LeaderRequests } from "../leader/leader_requests.ts";
 import type { LeaderLoopOptions } from "../leader/leader_loops.ts";
 import { answerAdministrators, answerRemovals } from "../leader/member_requests.ts";
 import { OperatorRequests } from "../leader/operator_requests.ts";

@@ -5,7 +5,7 @@ import { askMember, RaftError } from "@felix/raft";
 import type { GroupAccess } from "@felix/raft";
 import { ConfigError } from "@felix/service";
 import { hashSecret } from "../auth/refresh_secret.ts";
-import { decodeResult, encodeQuestion } from "../leader/leader_desk.ts";
+import { decodeResult, encodeQuestion } from "../leader/leader_requests.ts";
 import { CREATE_ADMINISTRATOR } from "../leader/member_requests.ts";
 import type { AdministratorRequest } from "../leader/member_requests.ts";
 import { Name } from "../model/schemas.ts";

@@ -6,12 +6,12 @@ import { machineOf } from "@felix/service";
 import type { ShardAssignment } from "../model/records.ts";
 import { assign } from "../placement/decision.ts";
 import { members } from "../placement/evidence.ts";
-import { addCredential } from "../state/credential_commands.ts";
+import { addCredential } from "../state/commands/credential_commands.ts";
 import { bareShardKey, shardKey } from "../state/metadata.ts";
 import type { Metadata } from "../state/metadata.ts";
 import { removalOf } from "../state/removed_members.ts";
-import { applySetting } from "../state/setting_commands.ts";
-import { isStoredOnDisk } from "../state/shard_commands.ts";
+import { applySetting } from "../state/commands/setting_commands.ts";
+import { isStoredOnDisk } from "../state/commands/shard_commands.ts";
 
 /** Added to every generation; more than a shard can use between a backup and the cluster's loss. */
 export const GENERATION_GAP = 1_000_000;

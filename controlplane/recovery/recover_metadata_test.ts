@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import type { ShardAssignment } from "../model/records.ts";
 import { Cluster, streamOf } from "../placement/testing/placement_fixture.ts";
-import { addCredential } from "../state/credential_commands.ts";
+import { addCredential } from "../state/commands/credential_commands.ts";
 import { Metadata, shardKey } from "../state/metadata.ts";
 import { removedMembers } from "../state/removed_members.ts";
 import { GENERATION_GAP, recoverMetadata } from "./recover_metadata.ts";

@@ -2,21 +2,21 @@
 // result, even a malformed one; a refused command changes nothing.
 
 import type { CommandContext, StateMachine } from "@felix/raft";
-import { applyAuth } from "./auth_commands.ts";
-import { applyBootstrap } from "./bootstrap_command.ts";
-import { applyCatalog } from "./catalog_commands.ts";
+import { applyAuth } from "./commands/auth_commands.ts";
+import { applyBootstrap } from "./commands/bootstrap_command.ts";
+import { applyCatalog } from "./commands/catalog_commands.ts";
 import type { Command, Moment } from "./command.ts";
 import { CommandRefused } from "./command_refused.ts";
 import type { RefusalCode } from "./command_refused.ts";
-import { applyCredential } from "./credential_commands.ts";
-import { applyKafka } from "./kafka_commands.ts";
+import { applyCredential } from "./commands/credential_commands.ts";
+import { applyKafka } from "./commands/kafka_commands.ts";
 import { Metadata } from "./metadata.ts";
-import { applyNode } from "./node_commands.ts";
-import { applyRefresh } from "./refresh_commands.ts";
-import { applyRestore } from "./restore_commands.ts";
-import { applySeed } from "./seed_command.ts";
-import { applySetting } from "./setting_commands.ts";
-import { applyShard } from "./shard_commands.ts";
+import { applyNode } from "./commands/node_commands.ts";
+import { applyRefresh } from "./commands/refresh_commands.ts";
+import { applyRestore } from "./commands/restore_commands.ts";
+import { applySeed } from "./commands/seed_command.ts";
+import { applySetting } from "./commands/setting_commands.ts";
+import { applyShard } from "./commands/shard_commands.ts";
 import { restoreMetadata, saveMetadata } from "./snapshot.ts";
 
 /** The result of a command. */

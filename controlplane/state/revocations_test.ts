@@ -3,7 +3,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { credentialId } from "../auth/credential.ts";
 import { Metadata } from "./metadata.ts";
-import { applyRestore } from "./restore_commands.ts";
+import { applyRestore } from "./commands/restore_commands.ts";
 import { MAX_REVOCATIONS, revoke } from "./revocations.ts";
 import { restoreMetadata, saveMetadata } from "./snapshot.ts";
 

@@ -2,7 +2,7 @@
 // Rule: the leader responds only after confirming its leadership with a majority, so a deposed
 // leader never reports a healthy cluster.
 
-import type { LeaderRequests } from "../leader/leader_desk.ts";
+import type { LeaderRequests } from "../leader/leader_requests.ts";
 import type { Heartbeats } from "../leader/heartbeats.ts";
 import type { ShardPlacement } from "../leader/shard_placement.ts";
 import { countLacking, listReplication, type ShardsLacking } from "../placement/listings.ts";

@@ -9,7 +9,7 @@ import type { NodeHealth } from "../model/node_schemas.ts";
 import type { Node } from "../model/records.ts";
 import type { PlacementInput } from "../placement/input.ts";
 import { compareText } from "../placement/shard.ts";
-import { isServing } from "../state/node_commands.ts";
+import { isServing } from "../state/commands/node_commands.ts";
 import { hostOf, listed, MIN_REDUNDANT, type Observation } from "./finding.ts";
 
 const DAY_MS = 86_400_000;

@@ -11,7 +11,7 @@ import { CommandRefused } from "../state/command_refused.ts";
 import type { Metadata } from "../state/metadata.ts";
 import { encodeCommand, MetadataMachine } from "../state/metadata_machine.ts";
 import { removedMembers } from "../state/removed_members.ts";
-import { isBlank } from "../state/seed_command.ts";
+import { isBlank } from "../state/commands/seed_command.ts";
 import { answerOf } from "./answer.ts";
 import { StoreUnavailable } from "./metadata_store.ts";
 import type { MetadataStore } from "./metadata_store.ts";

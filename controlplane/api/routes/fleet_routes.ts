@@ -4,7 +4,7 @@
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import type { Metadata } from "../../state/metadata.ts";
-import { isServing, supportedFeatures } from "../../state/node_commands.ts";
+import { isServing, supportedFeatures } from "../../state/commands/node_commands.ts";
 import type { ApiContext, ApiVariables } from "../api_context.ts";
 import { overCluster } from "../guards.ts";
 import { json, routesOf } from "../route.ts";

@@ -6,7 +6,7 @@ import { isIP } from "node:net";
 import type { HaltedCopy, Node } from "../../model/records.ts";
 import { CommandRefused } from "../../state/command_refused.ts";
 import { bareShardKey } from "../../state/metadata.ts";
-import type { ReportOutcome } from "../../state/shard_commands.ts";
+import type { ReportOutcome } from "../../state/commands/shard_commands.ts";
 import { keyOf } from "../../state/table.ts";
 import type { Caller } from "../../auth/caller.ts";
 import { credentialSubject } from "../../auth/credential.ts";

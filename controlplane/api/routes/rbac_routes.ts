@@ -6,7 +6,7 @@ import type { OpenAPIHono } from "@hono/zod-openapi";
 import { scopesOf, visibleGroupings, visiblePolicies } from "../../auth/rbac_administration.ts";
 import { formatObject } from "../../auth/rbac_object.ts";
 import type { RbacObject } from "../../auth/rbac_object.ts";
-import { groupingKey, policyKey } from "../../state/auth_commands.ts";
+import { groupingKey, policyKey } from "../../state/commands/auth_commands.ts";
 import type { AuthCommand } from "../../state/command.ts";
 import type { ApiContext, ApiVariables } from "../api_context.ts";
 import { GroupingBody, PolicyBody } from "../auth_schemas.ts";

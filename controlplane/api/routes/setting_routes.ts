@@ -4,7 +4,7 @@
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import { POLICY_SETTINGS } from "../../leader/stored_policy.ts";
-import { bridgesOf, storedNumber } from "../../state/setting_commands.ts";
+import { bridgesOf, storedNumber } from "../../state/commands/setting_commands.ts";
 import type { ApiContext, ApiVariables } from "../api_context.ts";
 import { ApiError, found } from "../errors.ts";
 import { overCluster } from "../guards.ts";

@@ -5,7 +5,7 @@ import { policyInForce } from "../../leader/stored_policy.ts";
 import { DEFAULT_PLACEMENT_POLICY } from "../../placement/input.ts";
 import { levelOf } from "../../state/command_level.ts";
 import { Metadata } from "../../state/metadata.ts";
-import { applySetting } from "../../state/setting_commands.ts";
+import { applySetting } from "../../state/commands/setting_commands.ts";
 import { restoreMetadata, saveMetadata } from "../../state/snapshot.ts";
 import { placedApi } from "../testing/placed_fixture.ts";
 

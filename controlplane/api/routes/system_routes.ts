@@ -3,7 +3,7 @@
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import type { MemberStatus } from "@felix/raft";
-import { bridgesOf } from "../../state/setting_commands.ts";
+import { bridgesOf } from "../../state/commands/setting_commands.ts";
 import type { ApiContext, ApiVariables } from "../api_context.ts";
 import { ErrorBody, found, missing } from "../errors.ts";
 import { overCluster } from "../guards.ts";

@@ -9,7 +9,7 @@ import { NOW } from "../../auth/testing/token_lab.ts";
 import { TokenDelegation } from "../../auth/token_delegation.ts";
 import { TokenExchange } from "../../auth/token_exchange.ts";
 import { Heartbeats } from "../../leader/heartbeats.ts";
-import { LeaderRequests } from "../../leader/leader_desk.ts";
+import { LeaderRequests } from "../../leader/leader_requests.ts";
 import { answerRemovals } from "../../leader/member_requests.ts";
 import { OperatorRequests } from "../../leader/operator_requests.ts";
 import { ShardPlacement } from "../../leader/shard_placement.ts";

@@ -3,7 +3,7 @@
 import type { ShardKey, SigningKey, Stream } from "../../model/records.ts";
 import type { Command } from "../command.ts";
 import type { RefusalCode } from "../command_refused.ts";
-import type { WriteOutcome } from "../shard_commands.ts";
+import type { WriteOutcome } from "../commands/shard_commands.ts";
 import type { Metadata } from "../metadata.ts";
 import { decodeAnswer, encodeCommand, MetadataMachine } from "../metadata_machine.ts";
 

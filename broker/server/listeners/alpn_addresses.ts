@@ -1,7 +1,7 @@
 // Rewrites broker addresses for clients of the ALPN listener. This assumes that the ALPN port has
 // the same distance from the main port on every broker.
 
-import type { BrokerContext } from "./context.ts";
+import type { BrokerContext } from "../context.ts";
 
 /**
  * Returns a copy of `context` in which the port of every broker address is raised by `distance`.

@@ -2,15 +2,15 @@
 // §5.1, §8). Grants are authorized here, at apply time, so a role cannot gain permissions between
 // the check and the write.
 
-import { needsClusterPermission } from "../auth/providers/issuer_administration.ts";
-import { mayAssignRole, mayUnassignRole, mayWritePolicy } from "../auth/rbac_administration.ts";
-import { namesPrefix, parseObject, parseObjectOf } from "../auth/rbac_object.ts";
-import type { RbacObject } from "../auth/rbac_object.ts";
-import type { Grouping, Policy } from "../model/records.ts";
-import type { AuthCommand, Moment } from "./command.ts";
-import { CommandRefused } from "./command_refused.ts";
-import type { Metadata, TenantAuth } from "./metadata.ts";
-import { keyOf } from "./table.ts";
+import { needsClusterPermission } from "../../auth/providers/issuer_administration.ts";
+import { mayAssignRole, mayUnassignRole, mayWritePolicy } from "../../auth/rbac_administration.ts";
+import { namesPrefix, parseObject, parseObjectOf } from "../../auth/rbac_object.ts";
+import type { RbacObject } from "../../auth/rbac_object.ts";
+import type { Grouping, Policy } from "../../model/records.ts";
+import type { AuthCommand, Moment } from "../command.ts";
+import { CommandRefused } from "../command_refused.ts";
+import type { Metadata, TenantAuth } from "../metadata.ts";
+import { keyOf } from "../table.ts";
 
 /** Maximum verify-only keys per tenant; verification may try each of them. */
 const MAX_VERIFYING_KEYS = 16;

@@ -2,15 +2,15 @@
 // the named administrators obtains a token. A mistyped name thus locks no one out, and an active
 // administrator cannot be displaced.
 
-import { subjectsOf } from "../auth/effective_permissions.ts";
-import { parseObject, within } from "../auth/rbac_object.ts";
-import type { Policy, RefreshToken } from "../model/records.ts";
+import { subjectsOf } from "../../auth/effective_permissions.ts";
+import { parseObject, within } from "../../auth/rbac_object.ts";
+import type { Policy, RefreshToken } from "../../model/records.ts";
 import { groupingKey, policyKey } from "./auth_commands.ts";
 import { addTenant } from "./catalog_commands.ts";
-import type { BootstrapCommand, Moment } from "./command.ts";
-import { CommandRefused } from "./command_refused.ts";
-import type { Metadata } from "./metadata.ts";
-import { keyOf } from "./table.ts";
+import type { BootstrapCommand, Moment } from "../command.ts";
+import { CommandRefused } from "../command_refused.ts";
+import type { Metadata } from "../metadata.ts";
+import { keyOf } from "../table.ts";
 
 /** The role of a tenant's first administrators. */
 export const ADMIN_ROLE = "role:tenant-admin";

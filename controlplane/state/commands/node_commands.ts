@@ -2,15 +2,15 @@
 // revives a broker. A broker with assigned shards cannot be deleted. Enabling a fleet feature is
 // permanent.
 
-import type { Lifecycle, Node, NodeSpec, ShardAssignment } from "../model/records.ts";
-import type { Moment, NodeCommand } from "./command.ts";
-import { markLostReplica } from "../placement/stored_report.ts";
-import { shardKey } from "./metadata.ts";
-import type { Metadata } from "./metadata.ts";
-import { CommandRefused } from "./command_refused.ts";
+import type { Lifecycle, Node, NodeSpec, ShardAssignment } from "../../model/records.ts";
+import type { Moment, NodeCommand } from "../command.ts";
+import { markLostReplica } from "../../placement/stored_report.ts";
+import { shardKey } from "../metadata.ts";
+import type { Metadata } from "../metadata.ts";
+import { CommandRefused } from "../command_refused.ts";
 import { nextKafkaId } from "./kafka_commands.ts";
 import { isStoredOnDisk } from "./shard_commands.ts";
-import { checkNodeSpec } from "./node_spec.ts";
+import { checkNodeSpec } from "../node_spec.ts";
 
 /** Transitions allowed by request. `down` is entered on expiry and left by registering. */
 const TRANSITIONS: Readonly<Record<Lifecycle, readonly Lifecycle[]>> = {

@@ -2,17 +2,17 @@
 // stream or cache has no assignments until its replicas hold the backup's records.
 
 import { isHiddenNamespace } from "@felix/service";
-import type { Cache, ShardKey, Stream } from "../model/records.ts";
+import type { Cache, ShardKey, Stream } from "../../model/records.ts";
 import { groupingKey, policyKey } from "./auth_commands.ts";
 import { addTenant, applyCatalog } from "./catalog_commands.ts";
-import type { Moment, RestoreCommand, RestoredEntry } from "./command.ts";
-import { CommandRefused } from "./command_refused.ts";
-import { shardKey } from "./metadata.ts";
-import type { Metadata } from "./metadata.ts";
-import { storeCredential } from "./revocations.ts";
+import type { Moment, RestoreCommand, RestoredEntry } from "../command.ts";
+import { CommandRefused } from "../command_refused.ts";
+import { shardKey } from "../metadata.ts";
+import type { Metadata } from "../metadata.ts";
+import { storeCredential } from "../revocations.ts";
 import { putAssignment } from "./shard_commands.ts";
-import { keyOf } from "./table.ts";
-import type { Table } from "./table.ts";
+import { keyOf } from "../table.ts";
+import type { Table } from "../table.ts";
 
 type Named<Op> = Extract<RestoreCommand, { op: Op }>;
 

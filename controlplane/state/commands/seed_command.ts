@@ -2,10 +2,10 @@
 // metadata that never had a tenant, so nothing that was deleted or rotated comes back.
 
 import { addTenant, applyCatalog } from "./catalog_commands.ts";
-import type { Moment, SeedCommand } from "./command.ts";
-import { CommandRefused } from "./command_refused.ts";
+import type { Moment, SeedCommand } from "../command.ts";
+import { CommandRefused } from "../command_refused.ts";
 import { addCredential } from "./credential_commands.ts";
-import type { Metadata } from "./metadata.ts";
+import type { Metadata } from "../metadata.ts";
 
 /** Whether the metadata has never had a tenant. */
 export function isBlank(state: Metadata): boolean {

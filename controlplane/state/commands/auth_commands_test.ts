@@ -1,8 +1,8 @@
 // Commands for keys, permissions and refresh tokens (spec/auth.md §3, §6, §8.6).
 
 import { assertEquals } from "@std/assert";
-import type { Policy, RefreshToken } from "../model/records.ts";
-import { keyOf, TestMachine } from "./testing/machine_fixture.ts";
+import type { Policy, RefreshToken } from "../../model/records.ts";
+import { keyOf, TestMachine } from "../testing/machine_fixture.ts";
 
 const BOOTSTRAP = {
   op: "bootstrap_tenant_auth",

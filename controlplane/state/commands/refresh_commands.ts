@@ -1,14 +1,14 @@
 // Commands for refresh tokens, one per login (spec/auth.md §6). Rotation is atomic, and an ended
 // login leaves no record.
 
-import { familyOf, spend } from "../auth/refresh_family.ts";
-import type { Rotation } from "../auth/token_state.ts";
-import type { RefreshToken } from "../model/records.ts";
+import { familyOf, spend } from "../../auth/refresh_family.ts";
+import type { Rotation } from "../../auth/token_state.ts";
+import type { RefreshToken } from "../../model/records.ts";
 import { noteLogin } from "./bootstrap_command.ts";
-import type { Moment, RefreshCommand } from "./command.ts";
-import { CommandRefused } from "./command_refused.ts";
-import type { Metadata } from "./metadata.ts";
-import { keyOf } from "./table.ts";
+import type { Moment, RefreshCommand } from "../command.ts";
+import { CommandRefused } from "../command_refused.ts";
+import type { Metadata } from "../metadata.ts";
+import { keyOf } from "../table.ts";
 
 /** Maximum logins per principal; the oldest are evicted. */
 const MAX_FAMILIES = 100;

@@ -5,8 +5,8 @@
 import { type BindAddress, LogGate, type Logger } from "@felix/service";
 import { TransportError } from "@felix/transport";
 import type { Listener, ListenOptions, Transport } from "@felix/transport";
-import { suitesToEnforce } from "../config/cipher_suites.ts";
-import type { BrokerSettings } from "../config/settings.ts";
+import { suitesToEnforce } from "../../config/cipher_suites.ts";
+import type { BrokerSettings } from "../../config/settings.ts";
 
 /** The options of the listeners. */
 export interface ListenerOptions {

@@ -1,7 +1,7 @@
 // The interface between the server and the Kafka listener (`broker/kafka/`), which is loaded only
 // if it is configured.
 
-import type { BrokerContext } from "./context.ts";
+import type { BrokerContext } from "../context.ts";
 
 /** What the server provides to the Kafka listener. */
 export interface KafkaHost {

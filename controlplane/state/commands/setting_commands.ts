@@ -1,9 +1,9 @@
 // Cluster-wide settings and region bridges (spec/controlplane.md §9.10). A stored value wins over
 // every member's configuration; without one, the configuration applies.
 
-import type { Bridge, SettingCommand } from "./command.ts";
-import { CommandRefused } from "./command_refused.ts";
-import type { Metadata } from "./metadata.ts";
+import type { Bridge, SettingCommand } from "../command.ts";
+import { CommandRefused } from "../command_refused.ts";
+import type { Metadata } from "../metadata.ts";
 
 /** The bridges in force; `initial` are the configured ones. */
 export function bridgesOf(state: Metadata, initial: readonly Bridge[]): readonly Bridge[] {

@@ -1,14 +1,14 @@
 // Commands for tenants, namespaces, streams and caches (spec/controlplane.md §3, §4). Deletes
 // cascade in name order.
 
-import { canonical } from "./canonical.ts";
-import type { Cache, Stream } from "../model/records.ts";
-import type { CatalogCommand, Moment, NewStream, ResourceKey } from "./command.ts";
-import type { Metadata } from "./metadata.ts";
-import { keepAdministrator } from "./administrators.ts";
-import { CommandRefused } from "./command_refused.ts";
-import { revoke } from "./revocations.ts";
-import { keyOf } from "./table.ts";
+import { canonical } from "../canonical.ts";
+import type { Cache, Stream } from "../../model/records.ts";
+import type { CatalogCommand, Moment, NewStream, ResourceKey } from "../command.ts";
+import type { Metadata } from "../metadata.ts";
+import { keepAdministrator } from "../administrators.ts";
+import { CommandRefused } from "../command_refused.ts";
+import { revoke } from "../revocations.ts";
+import { keyOf } from "../table.ts";
 
 /** The fleet feature that lets new streams route keys by jump hash. */
 const JUMP_HASH = "jump_hash_routing";

@@ -2,16 +2,16 @@
 // the newest fencing token and the current generation. Generations are never reused, even if a
 // stream is deleted and recreated.
 
-import type { ReplicaReport, ShardAssignment, ShardKey } from "../model/records.ts";
-import type { AssignmentWrite, Moment, ShardCommand } from "./command.ts";
-import { bareShardKey, shardKey } from "./metadata.ts";
-import type { Metadata } from "./metadata.ts";
-import { learnerOf } from "../placement/evidence.ts";
-import { keepReport } from "../placement/stored_report.ts";
-import { carrySettled } from "../placement/settled.ts";
-import { CommandRefused } from "./command_refused.ts";
-import type { RefusalCode } from "./command_refused.ts";
-import { keyOf } from "./table.ts";
+import type { ReplicaReport, ShardAssignment, ShardKey } from "../../model/records.ts";
+import type { AssignmentWrite, Moment, ShardCommand } from "../command.ts";
+import { bareShardKey, shardKey } from "../metadata.ts";
+import type { Metadata } from "../metadata.ts";
+import { learnerOf } from "../../placement/evidence.ts";
+import { keepReport } from "../../placement/stored_report.ts";
+import { carrySettled } from "../../placement/settled.ts";
+import { CommandRefused } from "../command_refused.ts";
+import type { RefusalCode } from "../command_refused.ts";
+import { keyOf } from "../table.ts";
 
 /** The outcome of one report (spec/controlplane.md §8). */
 export type ReportOutcome =

@@ -2,11 +2,11 @@
 // listener, and each tenant's hidden cache. Rule: a cluster without a listener has neither.
 
 import { KAFKA_FEATURE, KAFKA_GROUPS } from "@felix/service";
-import type { Cache, Node } from "../model/records.ts";
-import type { KafkaCommand } from "./command.ts";
-import { CommandRefused } from "./command_refused.ts";
-import type { Metadata } from "./metadata.ts";
-import { keyOf } from "./table.ts";
+import type { Cache, Node } from "../../model/records.ts";
+import type { KafkaCommand } from "../command.ts";
+import { CommandRefused } from "../command_refused.ts";
+import type { Metadata } from "../metadata.ts";
+import { keyOf } from "../table.ts";
 
 /** Adds the missing ids and caches, and raises the caches' factor. @throws {CommandRefused} */
 export function applyKafka(state: Metadata, command: KafkaCommand): null {

@@ -2,15 +2,15 @@
 // credential requires `rbac.policy.manage` on everything that it allows. That is checked here,
 // against the stored record.
 
-import { coversCredential } from "../auth/credential.ts";
-import { parseObject } from "../auth/rbac_object.ts";
-import type { Credential } from "../model/records.ts";
-import { keepAdministrator } from "./administrators.ts";
-import type { CredentialCommand, Moment, NewCredential } from "./command.ts";
-import { CommandRefused } from "./command_refused.ts";
-import type { Metadata } from "./metadata.ts";
-import { revoke, storeCredential } from "./revocations.ts";
-import { keyOf } from "./table.ts";
+import { coversCredential } from "../../auth/credential.ts";
+import { parseObject } from "../../auth/rbac_object.ts";
+import type { Credential } from "../../model/records.ts";
+import { keepAdministrator } from "../administrators.ts";
+import type { CredentialCommand, Moment, NewCredential } from "../command.ts";
+import { CommandRefused } from "../command_refused.ts";
+import type { Metadata } from "../metadata.ts";
+import { revoke, storeCredential } from "../revocations.ts";
+import { keyOf } from "../table.ts";
 
 /**
  * Applies a command and returns the credential. @throws {CommandRefused} if refused; the state is

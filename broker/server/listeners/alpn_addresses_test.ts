@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { atDistance } from "./alpn_addresses.ts";
-import type { BrokerContext } from "./context.ts";
+import type { BrokerContext } from "../context.ts";
 
 const SHARD = { kind: "stream", tenant: "t", namespace: "n", name: "s", shard: 0 } as const;
 

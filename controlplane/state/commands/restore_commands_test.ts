@@ -1,9 +1,9 @@
 // The steps of a restore in the metadata (spec/backup.md §4).
 
 import { assertEquals } from "@std/assert";
-import { DEFAULT_PLACEMENT_POLICY } from "../placement/input.ts";
-import { plan } from "../placement/plan.ts";
-import { keyOf, shardOf, streamOf, TestMachine } from "./testing/machine_fixture.ts";
+import { DEFAULT_PLACEMENT_POLICY } from "../../placement/input.ts";
+import { plan } from "../../placement/plan.ts";
+import { keyOf, shardOf, streamOf, TestMachine } from "../testing/machine_fixture.ts";
 
 const { shard: _, ...key } = shardOf("orders");
 const REPLICAS = [{ node_id: "n2", store_id: "disk 2" }, { node_id: "n1", store_id: "disk 1" }];
