@@ -160,7 +160,8 @@ function checkShape(
     (successor === undefined || replicas.includes(successor)) &&
     (joining === undefined ? !joining_is_learner : replicas.includes(joining));
   if (!isWhole) {
-    throw new CommandRefused("invalid", "an assignment has an empty or repeated node id");
+    const message = "an assignment repeats a node, or moves to one that is not among its replicas";
+    throw new CommandRefused("invalid", message);
   }
   for (const node of [leader, ...replicas]) {
     if (!state.nodes.has(node)) throw new CommandRefused("not_found", `there is no node ${node}`);
