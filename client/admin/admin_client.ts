@@ -45,11 +45,11 @@ export interface AdminOptions {
   readonly url: string | readonly string[];
   /** A token for the audience `felix-controlplane`; if empty, requests are unauthenticated. */
   readonly token: string | TokenProvider;
-  /** Default: the token's tenant. */
+  /** The tenant that requests apply to; defaults to the token's tenant. */
   readonly tenant?: string;
-  /** Default `default`. */
+  /** The namespace that requests apply to; defaults to `default`. */
   readonly namespace?: string;
-  /** Root certificates of a private control plane, in PEM; not in browsers. */
+  /** Root certificates (PEM) of the control plane's private CA. Not supported in browsers. */
   readonly caCerts?: readonly string[];
   /** Request timeout in milliseconds; default 10 000. */
   readonly timeoutMs?: number;
@@ -65,17 +65,17 @@ export interface AdminOptions {
 export interface ConsensusStatus {
   /** Id of the responding member. */
   readonly id: number;
-  /** Its role, as `leader` or `follower`. */
+  /** The responding member's Raft role, such as `leader` or `follower`. */
   readonly role: string;
   /** Id of the leader; 0 if unknown. */
   readonly leader: number;
   /** Members that vote, with the addresses of their peer listeners. */
   readonly voters: readonly { readonly id: number; readonly address: string }[];
-  /** Members that follow without a vote. */
+  /** Non-voting members, with their peer addresses. */
   readonly learners: readonly { readonly id: number; readonly address: string }[];
 }
 
-/** Options of an admin client with a credential in place of address, tenant, CA and token. */
+/** Admin client options in which a credentials file supplies the address, tenant, CA and token. */
 export interface CredentialAdminOptions extends Partial<Omit<AdminOptions, "token">> {
   /** Path of a file that `felix credential create` wrote, or its parsed contents. */
   readonly credentials: CredentialsSource;
@@ -108,9 +108,9 @@ const OPTIONS: Known<AdminOptions> = {
 };
 
 /**
- * The control plane. Every method rejects with {@link AdminError} when it is refused, with
- * `ConnectionError` or `TimeoutError` when unreachable, and with `OutcomeUnknownError` when a
- * change was sent and no answer came.
+ * Client for the control plane's REST API. Every method rejects with {@link AdminError} if the
+ * request is refused, with `ConnectionError` or `TimeoutError` if the control plane is unreachable,
+ * and with `OutcomeUnknownError` if a write was sent but got no response.
  *
  * @example
  * ```ts
@@ -204,8 +204,9 @@ export class AdminClient implements Disposable {
   }
 
   /**
-   * Lists the cluster's problems, the most urgent first. Needs `node.view` over the cluster. A
-   * control plane that predates findings responds with status 404, or 503 if only its leader does.
+   * Lists the cluster's problems, the most urgent first. Needs `node.view` over the cluster. The
+   * status is 404 if the responding member is too old to support this call, and 503 if only the
+   * Raft leader is too old.
    */
   async findings(): Promise<readonly Finding[]> {
     return (await this.#rest.get<{ items: Finding[] }>("/v1/fleet/findings")).items;

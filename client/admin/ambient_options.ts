@@ -8,7 +8,7 @@ import type { TokenProvider } from "../token/token_provider.ts";
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Options of an admin client. */
+/** Admin client options as read from the environment. */
 type Ambient =
   & { readonly tenant?: string; readonly namespace?: string; readonly caCerts?: string[] }
   & (

@@ -11,7 +11,7 @@ import type { IdpIssuer } from "./trust.ts";
 export interface BootstrapSpec {
   /** Human-readable name. */
   readonly displayName: string;
-  /** Identity providers that it trusts; default none. */
+  /** Identity providers that the tenant trusts; default none. */
   readonly idpIssuers?: readonly IdpIssuer[];
   /** Principals that may do everything in the tenant; at least one. */
   readonly initialAdminPrincipals: readonly string[];
@@ -23,7 +23,7 @@ export interface BootstrapSpec {
 
 /** Connection options for the bootstrap listener. */
 export interface BootstrapAccess {
-  /** Address of the bootstrap listener, not of the API; or of several members. */
+  /** URL of the bootstrap listener (not of the API), or the URLs of several members. */
   readonly url: string | readonly string[];
   /** The bootstrap token. */
   readonly token: string;
@@ -41,9 +41,9 @@ export async function bootstrap(options: BootstrapAccess & { spec: BootstrapSpec
 }
 
 /**
- * Tokens for any principal, without an identity provider: for development, where the control plane
- * allows it. `audience` is `felix-broker` by default.
- * @throws {AdminError} `not_found` the tenant is not initialized, or this is not allowed
+ * Issues tokens for any principal without an identity provider. For development only; the control
+ * plane must allow it. `audience` defaults to `felix-broker`.
+ * @throws {AdminError} `not_found` if the tenant is not initialized or such tokens are disabled
  */
 export async function devToken(
   options: BootstrapAccess & { principal: string; audience?: Audience },

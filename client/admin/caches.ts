@@ -29,27 +29,29 @@ export interface CachePatch {
   readonly displayName?: string;
   /** Whether a write is acknowledged by the leader alone or by a quorum. */
   readonly consistency?: Consistency;
-  /** Replicas per shard, leader included, 1 to 9; they are added or removed one at a time. */
+  /** Replicas per shard, leader included, 1 to 9. Replicas are added or removed one at a time. */
   readonly replicationFactor?: number;
 }
 
 /** A cache. */
 export interface CacheInfo {
-  /** The tenant that it is in. */
+  /** The cache's tenant. */
   readonly tenant: string;
-  /** The namespace that it is in. */
+  /** The cache's namespace. */
   readonly namespace: string;
-  /** Its name. */
+  /** The cache's name. */
   readonly name: string;
   /** Human-readable name. */
   readonly displayName: string;
-  /** How many shards it has. */
+  /** Number of shards. */
   readonly shards: number;
   /** Replicas per shard, leader included. */
   readonly replicationFactor: number;
   /** Whether a write is acknowledged by the leader alone or by a quorum. */
   readonly consistency: Consistency;
-  /** Distinguishes it from earlier ones of the same name; may be absent. Not enumerable. */
+  /**
+   * Distinguishes this cache from deleted caches of the same name; may be absent. Not enumerable.
+   */
   readonly incarnation?: bigint;
 }
 

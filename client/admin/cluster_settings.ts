@@ -5,9 +5,9 @@ import type { Rest } from "./http/rest.ts";
 
 /** A setting that all members of the control plane share. */
 export interface ClusterSetting {
-  /** Its key in the configuration file, as `default_replication_factor`. */
+  /** The setting's key in the configuration file, such as `default_replication_factor`. */
   readonly name: string;
-  /** The value in force. */
+  /** The effective value. */
   readonly value: number;
   /** False if the value comes from the responding member's configuration. */
   readonly stored: boolean;
@@ -21,7 +21,7 @@ export interface ClusterSettings {
   set(name: string, value: number | null): Promise<ClusterSetting>;
 }
 
-/** Streams of region `source` may also be placed on brokers of region `destination`. */
+/** Allows streams of region `source` to be placed on brokers of region `destination` as well. */
 export interface Bridge {
   /** The region of the streams. */
   readonly source: string;
@@ -39,7 +39,7 @@ export interface Bridges {
   remove(bridge: Bridge): Promise<void>;
 }
 
-/** Settings over `rest`. */
+/** Implements `ClusterSettings` with the REST client `rest`. */
 export function settingsOver(rest: Rest): ClusterSettings {
   return {
     list: async () => (await rest.get<{ items: ClusterSetting[] }>("/v1/settings")).items,
@@ -48,7 +48,7 @@ export function settingsOver(rest: Rest): ClusterSettings {
   };
 }
 
-/** Bridges over `rest`. */
+/** Implements `Bridges` with the REST client `rest`. */
 export function bridgesOver(rest: Rest): Bridges {
   return {
     list: async () => (await rest.get<{ items: Bridge[] }>("/v1/bridges")).items,

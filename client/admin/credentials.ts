@@ -5,13 +5,13 @@ import type { Rest } from "./http/rest.ts";
 
 /** A credential, without its secret. */
 export interface CredentialInfo {
-  /** Its name; its tokens have the subject `credential:NAME`. */
+  /** The credential's name. Its tokens have the subject `credential:NAME`. */
   readonly name: string;
-  /** Its permissions, such as `stream.publish:stream:t1/default/orders`. */
+  /** The permissions granted, such as `stream.publish:stream:t1/default/orders`. */
   readonly permissions: readonly string[];
   /** Subject of the token that created it. */
   readonly createdBy: string;
-  /** Milliseconds since 1970. */
+  /** Creation time, in milliseconds since 1970. */
   readonly createdAtMillis: number;
   /** When its secret was last replaced. */
   readonly rotatedAtMillis?: number;
@@ -23,7 +23,7 @@ export interface CredentialInfo {
 export interface IssuedCredential {
   /** The credential. */
   readonly credential: CredentialInfo;
-  /** Its secret, which cannot be read again. */
+  /** The new secret. It cannot be retrieved again later. */
   readonly secret: string;
   /** Client addresses of the cluster's brokers. */
   readonly brokers: readonly string[];
@@ -36,7 +36,7 @@ export interface IssuedCredential {
 export interface CredentialAdmin {
   /** Lists the credentials that the token may view, sorted by name. */
   list(): AsyncIterable<CredentialInfo>;
-  /** One credential. @throws {AdminError} `not_found` */
+  /** Gets a credential. @throws {AdminError} `not_found` */
   get(name: string): Promise<CredentialInfo>;
   /** Creates a credential. @throws {AdminError} `already_exists`, `forbidden` */
   create(
@@ -50,7 +50,7 @@ export interface CredentialAdmin {
 
 const ALL = "/v1/tenants/{tenant}/credentials";
 
-/** Credentials over `rest`. */
+/** Implements `CredentialAdmin` with the REST client `rest`. */
 export function credentialsOver(rest: Rest): CredentialAdmin {
   return {
     list: () => rest.pages(ALL),

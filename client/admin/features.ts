@@ -5,7 +5,7 @@ import type { Rest } from "./http/rest.ts";
 
 /** A broker capability that is enabled for the whole fleet. */
 export interface FleetFeature {
-  /** Its name. */
+  /** The feature's name. */
   readonly name: string;
   /** Whether every serving broker supports it. */
   readonly supported: boolean;
@@ -39,7 +39,7 @@ export interface Features {
 
 const FEATURES = "/v1/fleet/features";
 
-/** Features over `rest`. */
+/** Implements `Features` with the REST client `rest`. */
 export function featuresOver(rest: Rest): Features {
   return {
     async list() {

@@ -5,18 +5,18 @@ export interface Finding {
   /** A stable name, such as `disk_full`. Later releases add codes. */
   readonly code: string;
   /**
-   * `critical`: something is not served. `warning`: stopping a machine is not safe, or soon will
-   * not be. `notice`: nothing has failed.
+   * `critical`: part of the service is unavailable. `warning`: stopping a machine is unsafe, or
+   * soon will be. `notice`: nothing has failed.
    */
   readonly severity: "critical" | "warning" | "notice";
   /** Description of the problem. */
   readonly problem: string;
   /** The recommended action. */
   readonly advice: string;
-  /** A command that helps. */
+  /** A command that helps to resolve the problem. */
   readonly command?: string;
-  /** The broker that it is about. */
+  /** The affected broker. */
   readonly nodeId?: string;
-  /** The machine that it is about. */
+  /** The affected machine. */
   readonly host?: string;
 }

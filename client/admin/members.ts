@@ -1,4 +1,4 @@
-// The members of the control plane's Raft group, and emptying a broker that is being removed
+// Raft membership of the control plane, and eviction of shards from a broker that is being removed
 // (spec/controlplane.md §7.7). `felix cluster remove` combines these calls.
 
 import { pathOf } from "./http/rest.ts";
@@ -7,7 +7,7 @@ import type { ShardKey } from "./shards.ts";
 
 /** The identity of the Raft group. */
 export interface MemberGroup {
-  /** Changes when the cluster is recovered; `null`: the metadata is in memory. */
+  /** The cluster id, which changes on recovery; `null` if the metadata is held only in memory. */
   readonly clusterId: string | null;
   /** Ids of the members that may never join again. */
   readonly removed: readonly number[];
@@ -15,9 +15,12 @@ export interface MemberGroup {
 
 /** The shards still assigned to a broker that is being evicted. */
 export interface Eviction {
-  /** Number of such shards. */
+  /** Number of shards still assigned to the broker. */
   readonly remaining: number;
-  /** Up to 100 of them, with what each waits for; first those with a `remedy` for an operator. */
+  /**
+   * Up to 100 of the remaining shards, each with the reason that it has not moved. Shards with a
+   * `remedy` for the operator come first.
+   */
   readonly shards: readonly (ShardKey & { readonly reason: string; readonly remedy?: string })[];
 }
 
@@ -28,15 +31,15 @@ export interface Members {
   /** Removes a member permanently. `conflict` if the others would have no quorum. */
   remove(id: number, options?: { readonly dryRun?: boolean }): Promise<void>;
   /**
-   * Drops a draining or stopped broker from the replica sets that can do without it. Repeat it
-   * until no shard remains.
+   * Removes a draining or stopped broker from every replica set that no longer needs it. Call it
+   * repeatedly until no shard remains.
    */
   evict(node: string, options?: { readonly dryRun?: boolean }): Promise<Eviction>;
 }
 
 const MEMBERS = "/v1/system/members";
 
-/** Members over `rest`. */
+/** Implements `Members` with the REST client `rest`. */
 export function membersOver(rest: Rest): Members {
   return {
     group: () => rest.get(MEMBERS),

@@ -8,19 +8,19 @@ export type Lifecycle = "live" | "draining" | "down" | "left";
 
 /** The addresses, location and capacity that a broker registers. */
 export interface NodeSpec {
-  /** Where other brokers reach it. */
+  /** The address at which other brokers reach this broker. */
   readonly advertiseAddr: string;
-  /** Where clients reach it, if elsewhere. */
+  /** The address for clients, if it differs from `advertiseAddr`. */
   readonly clientAddr?: string;
-  /** Where Kafka clients reach it. */
+  /** The address for Kafka clients. */
   readonly kafkaAddr?: string;
-  /** Its region. */
+  /** The broker's region. */
   readonly region: string;
-  /** Its zone. */
+  /** The broker's zone. */
   readonly zone?: string;
   /** Operator-defined labels. */
   readonly labels: Readonly<Record<string, string>>;
-  /** `weight`: its relative share of shards. `maxShards`: `null` means unlimited. */
+  /** `weight`: the broker's relative share of shards. `maxShards`: `null` means unlimited. */
   readonly capacity: { readonly maxShards: number | null; readonly weight: number };
 }
 
@@ -28,11 +28,11 @@ export interface NodeSpec {
 export interface NodeInfo {
   /** The stored registration. */
   readonly node: {
-    /** Its id. */
+    /** The broker's id. */
     readonly nodeId: string;
     /** The settings that the broker registered. */
     readonly spec: NodeSpec;
-    /** Times are milliseconds since 1970. */
+    /** The broker's lifecycle state and timestamps, in milliseconds since 1970. */
     readonly status: {
       readonly lifecycle: Lifecycle;
       readonly lastHeartbeatAtMillis: number;
@@ -42,26 +42,29 @@ export interface NodeInfo {
       readonly storeId?: string;
     };
   };
-  /** Whether it can receive new shards and forwarded requests; `reasons` explains why not. */
+  /** Whether the broker can receive new shards and forwarded requests; `reasons` says why not. */
   readonly placement: {
     readonly eligible: boolean;
     readonly routable: boolean;
     readonly reasons: readonly string[];
     readonly heartbeatAgeMs: number;
   };
-  /** From its last heartbeat; absent until the control plane's leader has received one. */
+  /** Health from the broker's last heartbeat; absent until the Raft leader has received one. */
   readonly health?: {
     readonly version?: string;
-    /** The volume of its data directory. `isLow`: it refuses new data. */
+    /** Usage of the data directory's volume. `isLow`: the broker refuses new data. */
     readonly disk?: {
       readonly bytes: number;
       readonly freeBytes: number;
       readonly reserveBytes: number;
       readonly isLow: boolean;
     };
-    /** `offsetMs`: how far it is ahead of the majority of brokers; `null`: no majority agrees. */
+    /**
+     * `offsetMs`: how far this broker's clock is ahead of the majority of brokers; `null` if no
+     * majority agrees on the time.
+     */
     readonly clock?: { readonly offsetMs: number | null; readonly isWrong: boolean };
-    /** Earliest expiry of its certificates. */
+    /** Earliest expiry time of the broker's certificates. */
     readonly certificateExpiresAtMillis?: number;
   };
 }
@@ -72,7 +75,7 @@ export interface Nodes {
   list(): AsyncIterable<NodeInfo>;
   /** Gets a broker. @throws {AdminError} `not_found` */
   get(id: string): Promise<NodeInfo>;
-  /** Moves a broker's shards to other brokers; it serves them until they have moved. */
+  /** Moves a broker's shards to other brokers. The broker serves each until it has moved. */
   drain(id: string): Promise<void>;
   /** Cancels a drain. */
   activate(id: string): Promise<void>;
@@ -91,7 +94,7 @@ export interface Nodes {
 
 const NODES = "/v1/nodes";
 
-/** Brokers over `rest`. */
+/** Implements `Nodes` with the REST client `rest`. */
 export function nodesOver(rest: Rest): Nodes {
   return {
     list: () => rest.pages(NODES),

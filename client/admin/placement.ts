@@ -15,7 +15,7 @@ export interface PlanEntry extends ShardKey {
 
 /** A shard that is being moved or is gaining a replica. */
 export interface Move extends ShardKey {
-  /** The broker that serves it. */
+  /** The shard's current leader. */
   readonly leader: string;
   /** The broker that receives the shard or a replica of it. */
   readonly destination?: string;
@@ -23,9 +23,9 @@ export interface Move extends ShardKey {
   readonly replacing?: string;
   /** The current phase of the move. */
   readonly step: "staged" | "fenced" | "replacing" | "restoring";
-  /** Why it moves. */
+  /** The reason for the move. */
   readonly reason?: string;
-  /** Milliseconds since 1970. */
+  /** Start time of the move, in milliseconds since 1970. */
   readonly startedAtMillis?: number;
   /** Generation of the assignment. */
   readonly generation: bigint;
@@ -45,7 +45,7 @@ export interface ShardCopies extends ShardKey {
   readonly desiredReplicas: number;
   /** Current number of replicas. */
   readonly currentReplicas: number;
-  /** Whether it has too few replicas, or one that is not in sync. */
+  /** Whether the shard has too few replicas or an out-of-sync replica. */
   readonly underReplicated: boolean;
   /** Followers that are not known to be in sync. `unreported`: the leader has not reported. */
   readonly outOfSync?: readonly {
@@ -65,7 +65,7 @@ export interface ShardCopies extends ShardKey {
   readonly restoring?: string;
   /** The fleet feature that must be enabled before the missing replicas are created. */
   readonly awaitsFeature?: string;
-  /** The recommended action, if the shard waits for brokers that are gone. */
+  /** The recommended action, if the shard is blocked on brokers that are gone. */
   readonly remedy?: string;
 }
 
@@ -93,7 +93,7 @@ export interface Placement {
   resume(): Promise<void>;
 }
 
-/** Placement over `rest`. */
+/** Implements `Placement` with the REST client `rest`. */
 export function placementOver(rest: Rest): Placement {
   return {
     plan: async () => (await rest.get<{ items: PlanEntry[] }>("/v1/placement/plan")).items,

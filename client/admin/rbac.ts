@@ -22,9 +22,12 @@ export interface Grouping {
   readonly role: string;
 }
 
-/** The tenant's policies and roles. Needs `rbac.view`, and permission to grant what is granted. */
+/**
+ * The tenant's policies and roles. Reading needs `rbac.view`; a change needs permission to grant
+ * the affected permissions.
+ */
 export interface Rights {
-  /** Policies within the token's own scopes. */
+  /** Lists the policies within the caller's own scopes. */
   policies(filter?: { subject?: string }): AsyncIterable<Policy>;
   /** Adds a policy; succeeds if it already exists. */
   addPolicy(policy: Policy): Promise<void>;
@@ -41,7 +44,7 @@ export interface Rights {
 const POLICIES = "/v1/tenants/{tenant}/rbac/policies";
 const GROUPINGS = "/v1/tenants/{tenant}/rbac/groupings";
 
-/** Policies and role bindings over `rest`. */
+/** Implements the policy and role binding calls with the REST client `rest`. */
 export function rbacOver(rest: Rest): Rights {
   return {
     policies: (filter = {}) => matching(rest.pages<Policy>(POLICIES), filter),

@@ -9,13 +9,13 @@ import type { KeyMapping } from "./streams.ts";
 export interface ShardKey {
   /** Whether the shard belongs to a stream or a cache. */
   readonly kind: "stream" | "cache";
-  /** Tenant of its stream or cache. */
+  /** Tenant of the shard's stream or cache. */
   readonly tenant: string;
-  /** Namespace of its stream or cache. */
+  /** Namespace of the shard's stream or cache. */
   readonly namespace: string;
-  /** Its stream or cache. */
+  /** Name of the shard's stream or cache. */
   readonly name: string;
-  /** Its number, from 0. */
+  /** The shard number, starting at 0. */
   readonly shard: number;
 }
 
@@ -26,23 +26,23 @@ export type ShardRef =
 
 /** The brokers assigned to a shard. */
 export interface ShardAssignment extends ShardKey {
-  /** The broker that serves it. */
+  /** The shard's current leader. */
   readonly leader: string;
   /** The followers; excludes the leader. */
   readonly replicas: readonly string[];
   /** Incremented on every change. */
   readonly generation: bigint;
-  /** `draining`: it is between two leaders. */
+  /** `draining` means that leadership is being handed over to another broker. */
   readonly state: "assigning" | "active" | "draining";
-  /** The next leader, while it moves. */
+  /** The future leader, while the shard is being moved. */
   readonly successor?: string;
   /** The broker that is receiving a new replica. */
   readonly joining?: string;
   /** The broker whose replica `joining` replaces. */
   readonly replacing?: string;
-  /** Milliseconds since 1970. */
+  /** Start time of the move, in milliseconds since 1970. */
   readonly moveStartedAtMillis?: number;
-  /** Why it moves. */
+  /** The reason for the move. */
   readonly moveReason?: "drain" | "balance" | "operator" | "replace" | "restore";
   /** Set for a stream whose mapping is not `modulo`. */
   readonly keyMapping?: KeyMapping;
@@ -56,9 +56,9 @@ export interface ShardAssignment extends ShardKey {
 export interface ShardReplicaInfo {
   /** The broker that holds the replica. */
   readonly nodeId: string;
-  /** One past its last record on disk. Absent: its leader has not reached it. */
+  /** One past the replica's last record on disk; absent if the leader has not contacted it. */
   readonly durableOffset?: bigint;
-  /** Why it has stopped replicating. */
+  /** Why the replica has stopped replicating. */
   readonly halted?: "diverged" | "needs_bootstrap";
 }
 
@@ -76,7 +76,7 @@ export interface ShardChange {
   readonly seq: bigint;
   /** The kind of change. */
   readonly op: "assigned" | "updated" | "unassigned";
-  /** Which shard. */
+  /** The shard whose assignment changed. */
   readonly key: ShardKey;
   /** The assignment after the change; `null` if the shard is unassigned. */
   readonly assignment: ShardAssignment | null;
@@ -121,13 +121,13 @@ export interface Shards {
   cancelMove(shard: ShardRef): Promise<MoveStep>;
   /**
    * Resets a shard that has no surviving replica; its records are lost.
-   * @throws {AdminError} `not_stranded` a broker still holds them
+   * @throws {AdminError} `not_stranded` if a broker still holds the shard's records
    */
   abandon(shard: ShardRef): Promise<void>;
   /**
-   * Recovers a shard from the replica on broker `node` after too many others were lost permanently.
-   * Records that only they held are lost.
-   * @throws {AdminError} `not_stranded` the shard can be served without this
+   * Recovers a shard from the replica on broker `node` after too many other replicas were lost
+   * permanently. Records that only the lost replicas held are lost.
+   * @throws {AdminError} `not_stranded` if the shard can be served without this recovery
    */
   keep(shard: ShardRef, node: string): Promise<MoveStep>;
 }

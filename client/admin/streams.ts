@@ -42,17 +42,19 @@ export interface StreamSpec {
   readonly replicationFactor?: number;
   /** Default `quorum` for three or more replicas if the cluster replicates, else `leader`. */
   readonly consistency?: Consistency;
-  /** Default `atLeastOnce`. */
+  /** The intended delivery guarantee; default `atLeastOnce`. */
   readonly delivery?: Delivery;
-  /** Whether records go to a log; default true. */
+  /** Whether records are written to a log on disk; default true. */
   readonly durable?: boolean;
-  /** Default: only the broker's limits apply. */
+  /** Retention limits; by default only the broker's limits apply. */
   readonly retention?: Partial<StreamRetention>;
-  /** The only region that its brokers may be in; default any. */
+  /** Restricts the stream to brokers in this region; default any region. */
   readonly region?: string;
   /** Default `modulo`, or `jumpHash` once the fleet feature `jump_hash_routing` is enabled. */
   readonly keyMapping?: KeyMapping;
-  /** With `compact` it keeps every record, whatever the limits. Needs the feature `deno_kafka`. */
+  /**
+   * `compact` retains every record regardless of retention limits. Needs the feature `deno_kafka`.
+   */
   readonly cleanupPolicy?: "compact";
 }
 
@@ -62,25 +64,25 @@ export interface StreamPatch {
   readonly consistency?: Consistency;
   /** The intended delivery guarantee; only a label, which brokers ignore. */
   readonly delivery?: Delivery;
-  /** Whether records go to a log. Fixed at creation: another value is a `conflict`. */
+  /** Whether records are written to a log. Fixed at creation: a different value is a `conflict`. */
   readonly durable?: boolean;
   /** An omitted limit is unchanged. */
   readonly retention?: Partial<StreamRetention>;
-  /** Replicas per shard, leader included, 1 to 9; they are added or removed one at a time. */
+  /** Replicas per shard, leader included, 1 to 9. Replicas are added or removed one at a time. */
   readonly replicationFactor?: number;
 }
 
 /** A stream. */
 export interface StreamInfo {
-  /** The tenant that it is in. */
+  /** The stream's tenant. */
   readonly tenant: string;
-  /** The namespace that it is in. */
+  /** The stream's namespace. */
   readonly namespace: string;
-  /** Its name. */
+  /** The stream's name. */
   readonly name: string;
   /** The intended use. */
   readonly kind: "stream" | "queue" | "cache";
-  /** How many shards it has. */
+  /** Number of shards. */
   readonly shards: number;
   /** Replicas per shard, leader included. */
   readonly replicationFactor: number;
@@ -88,17 +90,19 @@ export interface StreamInfo {
   readonly consistency: Consistency;
   /** The intended delivery guarantee; only a label, which brokers ignore. */
   readonly delivery: Delivery;
-  /** Whether records go to a log. */
+  /** Whether records are written to a log on disk. */
   readonly durable: boolean;
   /** Retention limits. */
   readonly retention: StreamRetention;
-  /** The only region that its brokers may be in; absent: any. */
+  /** The region that the stream's brokers are restricted to; absent if unrestricted. */
   readonly region?: string;
   /** How keys are spread over shards. */
   readonly keyMapping: KeyMapping;
-  /** With `compact` it keeps every record, whatever the limits. */
+  /** `compact` means that every record is retained regardless of retention limits. */
   readonly cleanupPolicy?: "compact";
-  /** Distinguishes it from earlier ones of the same name; may be absent. Not enumerable. */
+  /**
+   * Distinguishes this stream from deleted streams of the same name; may be absent. Not enumerable.
+   */
   readonly incarnation?: bigint;
 }
 
@@ -161,7 +165,7 @@ export function streamsOver(rest: Rest, space: string): Streams {
     ensure: (spec) => ensured(rest, spec, LASTING, create, () => get(spec.name, spec.namespace)),
     async update(name, patch) {
       rest.optionNames.check("streams.update", patch, PATCH);
-      // The API replaces both bounds.
+      // The API replaces both retention limits, so fill in the one that the patch omits.
       const retention = patch.retention && { ...(await get(name)).retention, ...patch.retention };
       return whole(
         await rest.change("PATCH", pathOf(all(), name), { body: { ...patch, retention } }),

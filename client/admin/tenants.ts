@@ -5,7 +5,7 @@ import type { Rest } from "./http/rest.ts";
 
 /** A tenant. */
 export interface Tenant {
-  /** Its id. */
+  /** The tenant's id. */
   readonly tenant: string;
   /** Human-readable name. */
   readonly displayName: string;
@@ -15,7 +15,7 @@ export interface Tenant {
 export interface TenantSpec {
   /** 1 to 128 letters, digits, `-`, `_` and `.`, the first a letter or digit. */
   readonly tenant: string;
-  /** Default: the id. */
+  /** Human-readable name; defaults to the id. */
   readonly displayName?: string;
 }
 
@@ -33,9 +33,9 @@ export interface Tenants {
 
 /** A namespace. */
 export interface Namespace {
-  /** The tenant that it is in. */
+  /** The namespace's tenant. */
   readonly tenant: string;
-  /** Its name. */
+  /** The namespace's name. */
   readonly namespace: string;
   /** Human-readable name. */
   readonly displayName: string;
@@ -45,7 +45,7 @@ export interface Namespace {
 export interface NamespaceSpec {
   /** The name; follows the rules for a tenant id. */
   readonly namespace: string;
-  /** Default: the name. */
+  /** Human-readable name; defaults to the namespace's name. */
   readonly displayName?: string;
 }
 
@@ -64,7 +64,7 @@ export interface Namespaces {
 const TENANTS = "/v1/tenants";
 const NAMESPACES = "/v1/tenants/{tenant}/namespaces";
 
-/** Tenants over `rest`. */
+/** Implements `Tenants` with the REST client `rest`. */
 export function tenantsOver(rest: Rest): Tenants {
   return {
     list: () => rest.pages(TENANTS),
@@ -75,7 +75,7 @@ export function tenantsOver(rest: Rest): Tenants {
   };
 }
 
-/** Namespaces over `rest`. */
+/** Implements `Namespaces` with the REST client `rest`. */
 export function namespacesOver(rest: Rest): Namespaces {
   return {
     list: () => rest.pages(NAMESPACES),

@@ -63,13 +63,13 @@ export interface Tokens {
 
 const TENANT = "/v1/tenants/{tenant}";
 
-/** Tokens over `rest`. */
+/** Implements `Tokens` with the REST client `rest`. */
 export function tokensOver(rest: Rest): Tokens {
   return {
     exchange: (idToken, { permissions, ...narrowing } = {}) =>
       rest.change("POST", `${TENANT}/token/exchange`, {
         headers: { authorization: `Bearer ${idToken}` },
-        // The API takes `permissions` only beside an empty list of actions.
+        // The API accepts `permissions` only together with an empty `requested` list.
         body: permissions === undefined ? narrowing : { ...narrowing, permissions, requested: [] },
       }),
     refresh: (refreshToken, options = {}) =>

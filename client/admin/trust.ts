@@ -6,7 +6,7 @@ import type { Rest } from "./http/rest.ts";
 
 /** An identity provider. */
 export interface IdpIssuer {
-  /** `iss` of its tokens. */
+  /** The `iss` claim of the provider's tokens. */
   readonly issuer: string;
   /** Accepted values of the `aud` claim. */
   readonly audiences: readonly string[];
@@ -33,9 +33,9 @@ export interface Issuers {
 
 /** A key that signs tokens, or is only published so that they can be verified. */
 export interface SigningKey {
-  /** Its id, which tokens name. */
+  /** The key id, which appears in the header of the tokens that the key signs. */
   readonly kid: string;
-  /** Whether it signs new tokens; one key does. */
+  /** Whether the key signs new tokens; true for exactly one key. */
   readonly signs: boolean;
 }
 
@@ -56,7 +56,7 @@ export interface Keys {
 const ISSUERS = "/v1/tenants/{tenant}/idp-issuers";
 const KEYS = "/v1/tenants/{tenant}/signing-keys";
 
-/** Identity providers over `rest`. */
+/** Implements `Issuers` with the REST client `rest`. */
 export function issuersOver(rest: Rest): Issuers {
   return {
     list: async () => (await rest.get<{ items: IdpIssuer[] }>(ISSUERS)).items,
@@ -74,11 +74,11 @@ function keysOf({ current, verifying }: KeyNames): SigningKey[] {
   return [current, ...verifying].map((kid) => ({ kid, signs: kid === current }));
 }
 
-/** Signing keys over `rest`. */
+/** Implements `Keys` with the REST client `rest`. */
 export function keysOver(rest: Rest): Keys {
   return {
     list: async () => keysOf(await rest.get(KEYS)),
-    // The newest comes last.
+    // The newly staged key is the last in the list.
     stage: async () => keysOf(await rest.change("POST", KEYS)).at(-1)!,
     async activate(kid) {
       await rest.change("POST", pathOf(KEYS, kid, "activate"));

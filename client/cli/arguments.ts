@@ -1,4 +1,4 @@
-// Arguments and flags that several commands have: positions, claims, shards. Pure.
+// Parsers for arguments and flags that several commands share: positions, claims, shards. Pure.
 
 import type { RecordReference } from "../groups/claim_types.ts";
 import type { ShardChoice } from "../routing/shard_choice.ts";
@@ -6,7 +6,7 @@ import type { StartPosition } from "../types.ts";
 import { misused } from "./flags.ts";
 import type { FlagTable, FlagValues } from "./flags.ts";
 
-/** A claimed record as a command line names it. */
+/** A claimed record as written on the command line. */
 export interface ClaimReference extends RecordReference {
   /** The delivery attempt; 0 if not given. */
   readonly attempts: number;
@@ -30,14 +30,14 @@ export const EXPECT: FlagTable = {
 /** The flag that skips confirmation. */
 export const YES: FlagTable = { yes: { short: "y", summary: "do not ask for confirmation" } };
 
-/** `latest`, `earliest` or an offset. @throws {InvalidArgumentError} */
+/** Parses `latest`, `earliest` or an offset. @throws {InvalidArgumentError} */
 export function readPosition(text: string): StartPosition {
   if (text === "latest" || text === "earliest") return text;
   if (/^\d+$/.test(text)) return BigInt(text);
   return misused(`a position is latest, earliest or an offset, not ${JSON.stringify(text)}`);
 }
 
-/** `SHARD:OFFSET` or `SHARD:OFFSET:ATTEMPTS`. @throws {InvalidArgumentError} */
+/** Parses `SHARD:OFFSET` or `SHARD:OFFSET:ATTEMPTS`. @throws {InvalidArgumentError} */
 export function readClaim(text: string): ClaimReference {
   const parts = /^(\d{1,9}):(\d+)(?::(\d{1,9}))?$/.exec(text);
   if (parts === null) {
@@ -60,7 +60,7 @@ export function shardChoiceOf(flags: FlagValues): ShardChoice {
   return key === undefined ? { shard } : misused("--key cannot be combined with --shard");
 }
 
-/** Every `NAME=VALUE` of a flag. @throws {InvalidArgumentError} */
+/** Parses every `NAME=VALUE` given for a repeatable flag. @throws {InvalidArgumentError} */
 export function pairsOf(flags: FlagValues, flag: string): [name: string, value: string][] {
   return flags.all(flag).map((text) => {
     const at = text.indexOf("=");

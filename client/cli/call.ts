@@ -16,7 +16,7 @@ import { bytesMember, joinBytes, jsonLine, printable } from "./output/text.ts";
 import { visible } from "./output/visible_text.ts";
 import { decodeFile } from "../runtime/decode_file.ts";
 
-/** Short enough for interactive use, long enough for a slow network. */
+/** Dial settings: short enough for interactive use, long enough for a slow network. */
 const DIAL = { dialTimeoutMs: 3000, reconnect: { attempts: 2 } };
 
 /** One call of a command. */
@@ -63,7 +63,7 @@ export class Call {
   async connectOptions(): Promise<ConnectOptions> {
     const { isNamed, flags: context } = await this.context();
     return connectionOptions(this.flags, this.host.environment, {
-      // A named context overrides the development broker; the current one is only a fallback.
+      // A named context overrides the development broker; the current context is only a fallback.
       development: isNamed ? null : await this.developmentText(),
       context,
     });

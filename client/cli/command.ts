@@ -4,19 +4,19 @@
 import type { Call } from "./call.ts";
 import type { FlagTable } from "./flags.ts";
 
-/** A sub-command. */
+/** A subcommand of `felix`. */
 export interface Command {
-  /** Its words, as `group list`. */
+  /** The words that invoke the command, such as `group list`. */
   readonly name: string;
-  /** Other spellings of the name that run the same command, as `group ls`. */
+  /** Other names that run the same command, such as `group ls`. */
   readonly aliases?: readonly string[];
-  /** Its arguments: `STREAM`, `[DATA]` if it may be left out, `CLAIM...` if there may be more. */
+  /** Argument syntax: `STREAM` is required, `[DATA]` is optional, and `CLAIM...` is repeatable. */
   readonly takes: string;
   /** One-line description without a full stop. */
   readonly summary: string;
   /** Flags besides the general ones. */
   readonly flags?: FlagTable;
-  /** Command lines without `felix`. */
+  /** Example command lines, without the leading `felix`. */
   readonly examples: readonly string[];
   /** Runs the command; throws on failure. */
   run(call: Call): Promise<void>;

@@ -74,7 +74,7 @@ function topicOf(commands: readonly Command[], words: readonly string[]): string
   return words.slice(0, length);
 }
 
-/** Tells words and flags apart. */
+/** Separates positional words from flags. */
 function split(args: readonly string[], known: FlagTable) {
   const options = Object.fromEntries(
     Object.entries(known).map(([name, { takes, short }]) => [name, {

@@ -20,7 +20,7 @@ function refusal(line: string): string {
   return assertThrows(() => parsed(line), InvalidArgumentError).message;
 }
 
-Deno.test("flags may stand anywhere, numbers below zero are arguments", () => {
+Deno.test("flags may appear anywhere, and negative numbers are arguments", () => {
   const line = parsed("--json group -n shop poll events --max=3 billing");
   assert(typeof line === "object");
   assertEquals([line.command, line.args], ["group poll", ["events", "billing"]]);
@@ -132,7 +132,7 @@ Deno.test("every alias runs its command, with the same arguments, flags and help
   }
 });
 
-Deno.test("no alias hides a command or another alias", () => {
+Deno.test("no alias shadows a command or another alias", () => {
   const spellings = COMMANDS.flatMap(({ name, aliases = [] }) => [name, ...aliases]);
   for (const spelling of spellings) {
     assertEquals(spellings.filter((other) => `${other} `.startsWith(`${spelling} `)), [spelling]);

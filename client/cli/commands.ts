@@ -33,7 +33,7 @@ import { STREAM_COMMANDS } from "./streams/stream_commands.ts";
 import { TOPOLOGY_COMMANDS } from "./topology_command.ts";
 import { TRIM_COMMAND } from "./streams/trim_command.ts";
 
-/** Commands that ask the control plane. */
+/** Commands that call the control plane. */
 const ADMIN: readonly Command[] = [
   CONSOLE_COMMAND,
   ...CLUSTER_COMMANDS,

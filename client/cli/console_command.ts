@@ -21,7 +21,7 @@ async function serve(call: Call): Promise<void> {
   const admin = await adminOptions(call, false);
   // Fail here, rather than in the browser, if no token is available.
   await tokenFrom(admin.token);
-  // The control plane names the brokers, so access to it alone is enough to start.
+  // Broker settings are optional: the console gets the broker addresses from the control plane.
   const brokers = await call.connectOptions().catch((error) => {
     if (error instanceof InvalidArgumentError) return null;
     throw error;

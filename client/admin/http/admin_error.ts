@@ -21,7 +21,7 @@ export class AdminError extends FelixError {
   }
 }
 
-/** How a refused request may be sent again. */
+/** Classifies an error response by whether the request can safely be retried. */
 export function retryClassOf(status: number, code: string, isWrite: boolean): RetryClass {
   if (![502, 503, 504].includes(status)) return "fatal";
   const mayBeDone = code === "unavailable" || status !== 503;

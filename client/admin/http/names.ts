@@ -59,7 +59,7 @@ export function toBody(value: unknown): unknown {
   );
 }
 
-/** `atLeastOnce` as the catalog writes it: `AtLeastOnce`. */
+/** Converts an enum value to the catalog's PascalCase: `atLeastOnce` becomes `AtLeastOnce`. */
 export function catalogWord(word: string): string {
   return word.charAt(0).toUpperCase() + word.slice(1);
 }
@@ -72,7 +72,7 @@ function camel(name: string): string {
   return name.replace(/_([a-z])/g, (_, letter: string) => letter.toUpperCase());
 }
 
-/** `displayName` as `display_name`. */
+/** Converts camelCase to snake_case: `displayName` becomes `display_name`. */
 export function snake(name: string): string {
   return name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
 }

@@ -11,7 +11,7 @@ export interface Sending {
   readonly fetch: typeof fetch;
   readonly url: URL;
   readonly request: RequestInit;
-  /** Covers reading the whole response. */
+  /** Timeout for the request, including reading the whole response. */
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
   /** The request is read-only although it is not a GET. */

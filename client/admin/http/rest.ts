@@ -39,9 +39,9 @@ export type Query = Readonly<Record<string, string | number | bigint | boolean |
 /** Optional parts of a request. */
 export interface Ask {
   readonly query?: Query;
-  /** With camelCase field names. */
+  /** The request body, with camelCase field names. */
   readonly body?: object;
-  /** The request's and the response's body keep the API's own member names. */
+  /** Whether to skip the conversion of field names in the request and response bodies. */
   readonly isVerbatim?: boolean;
   readonly headers?: Readonly<Record<string, string>>;
   /** Long-poll time, added to the timeout. */
@@ -49,15 +49,15 @@ export interface Ask {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** The methods that change something. */
+/** The HTTP methods that write. */
 export type Change = "POST" | "PATCH" | "DELETE";
 
 /** The control plane's REST API. */
 export class Rest {
   readonly #options: RestOptions;
-  /** Warns about options that no call knows. */
+  /** Warns about unknown option names. */
   readonly optionNames: OptionNames = new OptionNames((message) => this.warn(message));
-  /** The member that is asked next. */
+  /** Index in `urls` of the member that receives the next request. */
   #at = 0;
 
   /** @throws {InvalidArgumentError} the URLs are missing or invalid */
@@ -86,7 +86,7 @@ export class Rest {
     this.#options.warn?.(message);
   }
 
-  /** Reads something, from whichever member answers. */
+  /** Sends a GET request, failing over between members. */
   get<Answer>(path: string, ask: Ask = {}): Promise<Answer> {
     return this.repeatable("GET", path, ask);
   }
@@ -177,7 +177,7 @@ export class Rest {
 
 /**
  * Joins URL-encoded names to `base`.
- * @throws {InvalidArgumentError} a name would lead to another path
+ * @throws {InvalidArgumentError} a name, such as `..`, would change the path's structure
  */
 export function pathOf(base: string, ...names: readonly (string | number)[]): string {
   const wrong = names.map(String).find((name) =>

@@ -30,7 +30,7 @@ const TOKEN = `x.${
   new TextEncoder().encode('{"tid":"acme"}').toBase64({ alphabet: "base64url" })
 }.x`;
 
-/** A client whose requests get these answers, one after the other. */
+/** Creates a client whose requests receive `answers` in order. */
 function clientWith(answers: readonly Answer[], urls: string | string[] = "http://a") {
   const sent: Sent[] = [];
   const respond = async (input: RequestInfo | URL, init: RequestInit = {}): Promise<Response> => {
@@ -157,7 +157,7 @@ Deno.test("a shard watch resumes by sequence number and reports missed changes",
   ]);
 });
 
-Deno.test("names cannot lead to another path, and an address is a URL", async () => {
+Deno.test("path-altering names and non-URL addresses are rejected", async () => {
   const { client, lines } = clientWith([[404, { code: "not_found", message: "" }]]);
   for (const name of ["", ".", "..", "half \ud83d"]) {
     await assertRejects(

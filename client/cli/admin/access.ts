@@ -1,6 +1,7 @@
-// Locates the control plane for admin commands. In order of precedence: flags, the environment, one
-// started here by `deno task controlplane` or `deno task dev`, a context. An implicitly found file
-// is used only if it points to this machine, so an untrusted directory cannot leak a token.
+// Locates the control plane for admin commands. In order of precedence: flags, the environment, a
+// control plane started in this directory by `deno task controlplane` or `deno task dev`, a CLI
+// context. An implicitly found file is used only if it points to this machine, so an untrusted
+// directory cannot leak a token.
 
 import { adminOptionsOf } from "../../admin/admin_client.ts";
 import type { AdminOptions } from "../../admin/admin_client.ts";
@@ -76,8 +77,8 @@ export async function setting(call: Call, flag: string): Promise<string | undefi
 }
 
 /**
- * The credentials file for this call. An implicit context's file is ignored if another control
- * plane is configured, like the rest of that context.
+ * Returns the credentials file for this command. If the context was not named explicitly and
+ * another control plane is configured, the context and its credentials file are ignored.
  */
 export async function credentialsFile(call: Call): Promise<string | undefined> {
   const environment = flagsOf(call.host.environment);
@@ -95,7 +96,7 @@ export async function credentialsFile(call: Call): Promise<string | undefined> {
 async function credentialAccess(call: Call, credentials: string): Promise<AdminOptions> {
   const { flags, host } = call;
   const environment = flagsOf(host.environment);
-  // Settings from the file's own source, or one of higher precedence, override the file.
+  // The source that names the credentials file, and any of higher precedence, override the file.
   const sources = flags.has("credentials")
     ? [flags]
     : environment.has("credentials")

@@ -34,7 +34,7 @@ async function options(
 
 Deno.test("this directory's control plane is the default", async () => {
   const local = ["http://127.0.0.1:1", "http://[::1]:2"];
-  // The token of the environment is for brokers.
+  // The token in the environment is meant for brokers, so it is not used here.
   const environment = { FELIX_AUTH_TOKEN: "broker", FELIX_AUTH_TENANT: "t2" };
   assertEquals(await options({}, environment), { url: local, token: "from a file", tenant: "t2" });
   assertEquals((await options({ token: "mine" }, {})).token, "mine");

@@ -12,7 +12,7 @@ import { adminOptions } from "./access.ts";
 
 /** The members of a `Command` that the caller of each helper in this file supplies. */
 type Described = Pick<Command, "name" | "aliases" | "summary" | "flags" | "examples"> & {
-  /** Default: no arguments. */
+  /** The argument syntax, as in `Command.takes`; by default there are no arguments. */
   readonly takes?: string;
 };
 
@@ -27,7 +27,7 @@ export interface Listing<Item> extends Described {
 
 /** A command that prints one resource, possibly after changing it. */
 export interface Showing extends Described {
-  /** Whether it needs no token. */
+  /** Whether the command runs without a token. */
   readonly isOpen?: boolean;
   show(admin: AdminClient, call: Call): Promise<object>;
 }
@@ -107,7 +107,7 @@ function described({ name, aliases = [], summary, flags, examples, takes = "" }:
 function forScripts(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(forScripts);
   if (typeof value !== "object" || value === null) return value;
-  // The incarnation of a stream or cache is not enumerable.
+  // Copy `incarnation` explicitly, because it is not enumerable on a stream or cache.
   const all = "incarnation" in value ? { ...value, incarnation: value.incarnation } : value;
   return Object.fromEntries(
     Object.entries(all).map(([name, member]) => [

@@ -42,7 +42,7 @@ export function permissionsOf(allow: string, tenant: string, namespace: string):
   });
 }
 
-/** The addresses, tenant and CA of this call. */
+/** Collects this command's addresses, tenant and CA for a new credentials file. */
 async function placeOf(call: Call): Promise<Place> {
   const { url, token, caCerts, namespace, ...options } = await adminOptions(call, false);
   const tenant = options.tenant ??

@@ -63,7 +63,7 @@ function choice<const Word extends string>(
   return misused(`--${name} is ${words.join(" or ")}, not ${JSON.stringify(text)}`);
 }
 
-/** `members` without those that are undefined. */
+/** Returns `members` without its undefined properties. */
 function said<Members extends object>(members: Members) {
   const there = Object.entries(members).filter(([, value]) => value !== undefined);
   return Object.fromEntries(there) as {

@@ -1,4 +1,4 @@
-// `felix backup`: the command line of backups (docs/backup.md).
+// `felix backup`: creates, lists, verifies and restores backups (docs/backup.md).
 
 import { FelixError } from "../../errors/felix_error.ts";
 import type { Call } from "../call.ts";
@@ -130,7 +130,7 @@ async function verify(call: Call): Promise<void> {
   refuseOutdated(manifest);
 }
 
-/** `NAME`, `NAMESPACE/NAME` or `TENANT/NAMESPACE/NAME`, with the missing parts from `scope`. */
+/** Parses `NAME`, `NAMESPACE/NAME` or `TENANT/NAMESPACE/NAME`; `scope` supplies missing parts. */
 function namesOf(text: string, scope: Pick<Resource, "tenant_id" | "namespace">) {
   const [name, namespace = scope.namespace, tenant_id = scope.tenant_id, more] = text.split("/")
     .reverse();

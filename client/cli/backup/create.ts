@@ -1,5 +1,6 @@
-// Takes a backup (spec/backup.md §3). Rules: only what the folder lacks is copied; a shard enters
-// the manifest only with all logs of one snapshot; an unavailable shard does not stop the others.
+// Takes a backup (spec/backup.md §3). Rules: only records that the backup folder lacks are copied;
+// a shard is added to the manifest only when all its logs come from the same snapshot; an
+// unavailable shard does not stop the backup of the others.
 
 import { randomBytes } from "node:crypto";
 import type { BackupLog } from "@felix/wire";
@@ -14,11 +15,14 @@ import { isTransient, shardOf } from "./site.ts";
 import type { Site } from "./site.ts";
 import type { TransferStream } from "./transfer_stream.ts";
 
-/** Pages that are requested ahead. */
+/** Number of page requests that are pipelined ahead of the responses. */
 const PAGES_IN_FLIGHT = 4;
 /** Interval between checkpoints, from which an interrupted backup continues. */
 const CHECKPOINT_MS = 10_000;
-/** Timeout after one shard has timed out; the others have had time to fail over by then. */
+/**
+ * Shorter timeout for the remaining shards once one has timed out; by then they have had time to
+ * fail over.
+ */
 const SHORT_TIMEOUT_MS = 2000;
 
 type Shards = Record<string, readonly SavedLog[]>;
@@ -34,7 +38,7 @@ export async function createBackup(
   const started_at = new Date().toISOString();
   const metadata = await site.metadata();
   const copier = new Copier(site, folder, progress, { ...previous, ...await folder.partial() });
-  // Kafka groups come first, so that no committed offset lies beyond the copy of its stream.
+  // Copy Kafka groups first, so that no committed offset is past the end of its stream's backup.
   const resources = [...metadata.streams, ...metadata.caches].filter((each) => !each.restoring)
     .sort((one, other) => Number(holdsKafkaGroups(other)) - Number(holdsKafkaGroups(one)));
   const ids = resources.flatMap((each) => storedShards(each).map((at) => shardId(each, at)));
@@ -68,7 +72,7 @@ export async function createBackup(
   } finally {
     await copier.checkpoint();
   }
-  // A standalone broker that has lost its disk still has the same shards.
+  // A standalone broker that lost its disk still lists the same shards, so also compare offsets.
   const hasGrown = (id: string) => endOf(shards[id]) >= endOf(previous[id]);
   if (!isRestored) refuseStranger(folder, previous, hasGrown);
   const [streams, caches] = [metadata.streams, metadata.caches].map((all) =>
@@ -91,7 +95,8 @@ function endOf(logs: readonly SavedLog[] = []): number {
 }
 
 /**
- * Rejects an empty or different cluster, whose backups would push the real ones out of `--keep`.
+ * Refuses to back up an empty or different cluster into this folder, because `--keep` would then
+ * prune the real backups.
  */
 function refuseStranger(
   { path }: BackupFolder,
@@ -111,7 +116,7 @@ class Copier {
   readonly #folder: BackupFolder;
   readonly #progress: Progress;
   readonly #writer: PieceWriter;
-  /** The folder's logs of each shard, whether or not they belong to one snapshot. */
+  /** The logs already in the folder, by shard. They may come from different snapshots. */
   readonly #held: Shards;
   #checkpointMs = performance.now();
 
@@ -123,7 +128,9 @@ class Copier {
     this.#held = held;
   }
 
-  /** The logs of a shard, or why the broker could not provide them. */
+  /**
+   * Copies a shard and returns its saved logs, or the reason that the broker could not serve it.
+   */
   async copy(
     resource: Resource,
     shard: number,
@@ -169,7 +176,7 @@ class Copier {
     this.#checkpointMs = performance.now();
   }
 
-  /** A log up to its first data file that is missing or too short. */
+  /** Returns `log` truncated before its first missing or too short data file. */
   async #intactPart(log: SavedLog): Promise<SavedLog> {
     const pieces: Piece[] = [];
     for (const piece of log.pieces) {
@@ -196,7 +203,7 @@ class Copier {
         : undefined;
       return {
         log,
-        // Replicas remove old records at different times.
+        // Replicas remove old records at different times, so use the higher base offset.
         base: Math.max(Number(base), held?.base ?? 0),
         next: Number(next),
         epochs: epochs.map(({ generation, start }) => {

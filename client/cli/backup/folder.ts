@@ -1,5 +1,5 @@
-// The folder of a series of backups (spec/backup.md §2). Rules: a manifest is written only after
-// its data is fsynced; a data file is deleted only when no manifest names it.
+// A directory that holds a series of backups (spec/backup.md §2). Rules: a manifest is written only
+// after its data is fsynced; a data file is deleted only when no manifest references it.
 
 import * as fs from "node:fs/promises";
 import { join } from "node:path";
@@ -15,21 +15,23 @@ const DATA = "data";
 const LOCK = "lock";
 /** The checkpoint of an interrupted backup. */
 const PARTIAL = "partial.json";
-/** Small enough for a channel to reuse its buffer. */
+/** Read size, small enough that the channel that sends a chunk can reuse its buffer. */
 const CHUNK_BYTES = 384 * 1024;
 
 /** The backups in one directory. */
 export class BackupFolder {
   constructor(readonly path: string) {}
 
-  /** The numbers of its backups, oldest first. */
+  /** Lists the numbers of the backups in the directory, oldest first. */
   async numbers(): Promise<number[]> {
     const names = await orElse(fs.readdir(this.path), []);
     return names.flatMap((name) => MANIFEST_NAME.exec(name)?.[1] ?? []).map(Number)
       .sort((one, other) => one - other);
   }
 
-  /** A backup, by default the newest. @throws {FelixError} it is missing or damaged */
+  /**
+   * Reads a backup's manifest, by default the newest. @throws {FelixError} it is missing or damaged
+   */
   async manifest(number?: number): Promise<Manifest> {
     const numbers = await this.numbers();
     if (numbers.length === 0) misused(`${this.path} holds no backup`);
@@ -74,7 +76,7 @@ export class BackupFolder {
    */
   async *read(piece: Piece): AsyncGenerator<Uint8Array, void, void> {
     const path = this.pathOf(piece);
-    // Unlike `node:fs` in Deno, it reads on another thread.
+    // `Deno.open` reads on another thread, which `node:fs` in Deno does not.
     using file = await orElse(Deno.open(path), null);
     if (file === null) throw damaged(`${path} is missing`);
     const size = Math.min(CHUNK_BYTES, piece.bytes);
@@ -88,7 +90,7 @@ export class BackupFolder {
         const [bytesRead, buffer] = [await reading, buffers[0]!];
         if (bytesRead === null) throw damaged(`${path} is too short`);
         left -= bytesRead;
-        // A failure is thrown when its chunk is awaited.
+        // Avoid an unhandled rejection: a failed read is thrown when its chunk is awaited.
         if (left > 0) (reading = readNext()).catch(() => {});
         const chunk = buffer.subarray(0, bytesRead);
         sum = crc32(chunk, sum);
@@ -108,7 +110,7 @@ export class BackupFolder {
       misused(`${this.path} holds other files: give a new or empty directory`);
     }
     await fs.mkdir(join(this.path, DATA), { recursive: true, mode: 0o700 });
-    // The system releases it however the process ends.
+    // The operating system releases the file lock however the process ends.
     const file = await Deno.open(join(this.path, LOCK), { create: true, write: true });
     if (await file.tryLock(true)) return file;
     file.close();
@@ -127,12 +129,12 @@ export class BackupFolder {
     }
   }
 
-  /** Writes a checkpoint. Its data files must be fsynced. */
+  /** Writes a checkpoint. The caller must have fsynced the data files that it references. */
   savePartial(shards: Manifest["shards"]): Promise<void> {
     return this.#replace(PARTIAL, seal({ shards }));
   }
 
-  /** Adds a backup, whose data files must be fsynced. */
+  /** Adds a backup's manifest. The caller must have fsynced its data files. */
   async add(manifest: Manifest): Promise<void> {
     await this.#replace(manifestName(manifest.number), seal(manifest));
     await fs.rm(join(this.path, PARTIAL), { force: true });
@@ -150,7 +152,8 @@ export class BackupFolder {
       await fs.rm(join(this.path, manifestName(number)));
     }
     await syncDirectory(this.path);
-    // A damaged manifest may still be repaired, and its data files are unknown.
+    // Delete no data if a retained manifest is damaged: it may be repaired, and it is unknown which
+    // files it needs.
     if (usable.length < kept.length) return;
     for (const file of await fs.readdir(join(this.path, DATA))) {
       if (PIECE_NAME.test(file) && !needed.has(file)) await fs.rm(this.pathOf({ file }));

@@ -6,7 +6,7 @@ import type { BackupLogName } from "@felix/wire";
 import { FelixError } from "../../errors/felix_error.ts";
 
 const FORMAT = 1;
-/** Names of data files. A manifest cannot lead outside its folder. */
+/** Valid data file names. They contain no path, so a manifest cannot point outside its folder. */
 export const PIECE_NAME: RegExp = /^[0-9a-f]{24}\.records$/;
 
 /** Consecutive records of a log: the first `bytes` of a data file. */
@@ -14,13 +14,13 @@ export interface Piece {
   readonly file: string;
   readonly bytes: number;
   readonly crc32: number;
-  /** Offset after its last record. */
+  /** Offset after the piece's last record. */
   readonly next: number;
-  /** Identifies its last record to a broker. */
+  /** Fingerprint of the piece's last record, with which a broker recognizes that record. */
   readonly fingerprint: number;
 }
 
-/** Offsets [base, next) of one log. Its first piece may begin below `base`. */
+/** The saved offsets [base, next) of one log. The first piece may start below `base`. */
 export interface SavedLog {
   readonly log: BackupLogName;
   readonly base: number;
@@ -58,11 +58,11 @@ export interface Metadata {
 
 /** One backup. */
 export interface Manifest {
-  /** Counts the backups of a folder from 1. */
+  /** Sequence number of the backup within its folder, starting at 1. */
   readonly number: number;
   /** Globally unique id. */
   readonly id: string;
-  /** RFC 3339. It holds everything that was acknowledged before this time. */
+  /** Start time (RFC 3339). The backup contains everything acknowledged before this time. */
   readonly started_at: string;
   readonly metadata: Metadata;
   /** The logs of each shard, by `shardId`. */
@@ -76,12 +76,12 @@ export function kindOf({ stream }: Resource): "stream" | "cache" {
   return stream === undefined ? "cache" : "stream";
 }
 
-/** Whether it is the hidden cache that holds its tenant's Kafka groups. */
+/** Whether the resource is the hidden cache that stores its tenant's Kafka consumer groups. */
 export function holdsKafkaGroups({ namespace }: Resource): boolean {
   return namespace === "__felix";
 }
 
-/** Its name within its namespace. */
+/** The name of a stream or cache within its namespace. */
 export function nameOf({ stream, cache }: Resource): string {
   return stream ?? cache!;
 }
@@ -108,7 +108,7 @@ export function piecesOf(shards: Manifest["shards"]): Piece[] {
   return Object.values(shards).flat().flatMap(({ pieces }) => pieces);
 }
 
-/** The text of a checksummed file. */
+/** Serializes `content` as JSON with a format version and a checksum. */
 export function seal(content: object): string {
   return `${JSON.stringify({ format: FORMAT, crc32: crc32(JSON.stringify(content)), content })}\n`;
 }

@@ -13,7 +13,7 @@ const PIECE_BYTES = 64 * 1024 * 1024;
 export class PieceWriter {
   readonly #folder: BackupFolder;
   #open: { readonly name: string; readonly file: Deno.FsFile } | null = null;
-  /** The previous file is fsynced while the next is written. */
+  /** Fsync and close of the previous file, which run while the next file is written. */
   #closing: Promise<void> = Promise.resolve();
 
   constructor(folder: BackupFolder) {
@@ -30,7 +30,7 @@ export class PieceWriter {
       : { file: `${randomBytes(12).toString("hex")}.records`, bytes: 0, crc32: 0 };
     if (this.#open?.name !== piece.file) {
       await this.#closeInBackground();
-      // Unlike `node:fs` in Deno, it writes on another thread while the next pages arrive.
+      // `Deno.open` writes on another thread while more pages arrive; `node:fs` in Deno does not.
       const options = { append: true, create: true, mode: 0o600 };
       this.#open = { name: piece.file, file: await Deno.open(this.#folder.pathOf(piece), options) };
     }
@@ -53,7 +53,7 @@ export class PieceWriter {
     const previous = this.#closing;
     if (file === undefined) return await previous;
     this.#closing = previous.then(() => file.syncData()).finally(() => file.close());
-    // The next call reports its failure.
+    // Avoid an unhandled rejection: the next call reports a failed fsync.
     this.#closing.catch(() => {});
     await previous;
   }

@@ -24,7 +24,7 @@ export class Progress {
   readonly #bytesPerMs: number;
   readonly #startedMs = performance.now();
   #reportedMs = this.#startedMs;
-  /** The time at which the bytes so far satisfy the rate limit. */
+  /** The earliest time at which the bytes counted so far are within the rate limit. */
   #dueMs = 0;
 
   /** @throws {InvalidArgumentError} `--mib-per-second` is 0 */

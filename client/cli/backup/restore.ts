@@ -1,5 +1,6 @@
-// Restores a backup (spec/backup.md §4). Rules: nothing that exists is replaced; a stream or cache
-// is served only once its replicas hold all of it; running the command again continues it.
+// Restores a backup (spec/backup.md §4). Rules: existing resources are never replaced; a stream or
+// cache is served only once its replicas hold all of its data; rerunning the command resumes an
+// interrupted restore.
 
 import { FelixError } from "../../errors/felix_error.ts";
 import type { BackupFolder } from "./folder.ts";
@@ -17,9 +18,9 @@ import type { Progress } from "./progress.ts";
 import { shardOf } from "./site.ts";
 import type { Site } from "./site.ts";
 
-/** Entries of one request; the control plane accepts bodies of up to 2 MiB. */
+/** Maximum metadata entries per request; the control plane accepts bodies of up to 2 MiB. */
 const ENTRIES_AT_ONCE = 200;
-/** Conflicts that an error lists. */
+/** Maximum number of conflicts listed in an error message. */
 const MAX_LISTED = 10;
 
 /** A stream or cache of the backup, and the names that it is restored under. */
@@ -83,7 +84,10 @@ export class Restore {
     for (const each of begun) await this.#awaitServed(each);
   }
 
-  /** Kafka groups are skipped where they cannot be served, or may replace groups in use. */
+  /**
+   * Whether to restore `target`. Kafka groups are skipped if they could not be served or could
+   * overwrite groups that are in use.
+   */
   #fits(target: Resource, existing: ReadonlyMap<string, Resource>): boolean {
     if (!holdsKafkaGroups(target)) return true;
     const { id } = this.#manifest;
@@ -131,7 +135,7 @@ export class Restore {
       })
     );
     this.#progress.shards = shards.length;
-    // The broker refuses a shard that is in use: find that out before anything is changed.
+    // The broker refuses a shard that is in use, so check all shards before changing any.
     for (const { target, shard } of shards) await this.#upload(target, shard, null);
     for (const { source, target, shard } of shards) {
       await this.#upload(target, shard, this.#logsOf(source, shard));
@@ -177,7 +181,7 @@ export class Restore {
     await this.#site.ask("POST", "/v1/restore/finish", { key, incarnation, generation, shards });
   }
 
-  /** With `logs` of `null`, only asks whether the broker would accept the shard. */
+  /** Uploads a shard's logs. If `logs` is `null`, only checks that the broker would accept them. */
   #upload(
     target: Resource,
     shard: number,
@@ -191,7 +195,7 @@ export class Restore {
       request: { type: "deno.restore_open", shard: shardOf(target, shard), bytes },
       opened: "ok",
       address,
-      // Each attempt would fill the disk again, and stop other streams' writes meanwhile.
+      // Do not retry on a full disk: each attempt would refill it and block other streams' writes.
       isWorthRetrying: ({ detail }) => Promise.resolve(detail?.reason !== "disk_full"),
       run: async (stream, _, progressed) => {
         if (logs === null || logs.length === 0) return;
@@ -206,7 +210,8 @@ export class Restore {
             for await (const chunk of this.#folder.read(piece)) {
               await stream.sendRecords(chunk);
               sentBytes += chunk.length;
-              // An attempt that fails where the last one did is no progress.
+              // Only bytes beyond the furthest earlier attempt count as progress and restart the
+              // timeout.
               if (sentBytes > furthestBytes) progressed();
               furthestBytes = Math.max(furthestBytes, sentBytes);
               await this.#progress.add(chunk.length);
@@ -237,7 +242,10 @@ export class Restore {
   }
 }
 
-/** Committed offsets name a stream's incarnation, so streams restored with them must keep it. */
+/**
+ * Committed Kafka offsets refer to a stream's incarnation, so a stream that is restored together
+ * with its tenant's Kafka groups records its original incarnation.
+ */
 function withKafkaOffsets(selected: readonly Selected[]): Selected[] {
   const tenants = new Set(
     selected.map(({ target }) => target).filter(holdsKafkaGroups).map((each) => each.tenant_id),

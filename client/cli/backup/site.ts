@@ -1,5 +1,6 @@
 // The cluster or standalone broker that a backup is taken from or restored into. Rule: a transfer
-// follows redirects and outlasts a failover or restart; only a definite refusal ends it at once.
+// follows redirects and retries through a failover or restart; only a non-retryable error ends it
+// immediately.
 
 import type { BackupShard, Message } from "@felix/wire";
 import { parseAdvertisedAddress } from "../../internal/address.ts";
@@ -20,15 +21,15 @@ import { TransferStream } from "./transfer_stream.ts";
 /** How long a transfer is retried without progress, unless `--timeout-ms` says otherwise. */
 const DEFAULT_TIMEOUT_MS = 120_000;
 const RETRY_MS = 250;
-/** A page holds at least one record, and a log's largest record has 64 MiB. */
+/** Fits a page of one record of the maximum size, 64 MiB; a page never splits a record. */
 const MAX_FRAME_BYTES = 66 * 1024 * 1024;
 
 /** A transfer of one shard. */
 export interface TransferPlan<Opened, Result> {
   readonly request: Message;
-  /** The type of the response to it. */
+  /** The expected type of the response to `request`. */
   readonly opened: Opened;
-  /** The broker to use; absent: whichever leads the shard. */
+  /** The broker to use; defaults to the shard's leader. */
   readonly address?: string | undefined;
   /** Overrides the site's timeout. */
   readonly timeoutMs?: number | undefined;
@@ -58,7 +59,7 @@ export function shardOf(resource: Resource, shard: number): BackupShard {
 
 /** The brokers, and the control plane if there is one. */
 export class Site implements AsyncDisposable {
-  /** `null`: a standalone broker. */
+  /** The control plane's REST client; `null` for a standalone broker. */
   controlPlane: Rest | null = null;
   readonly client: FelixClient;
   readonly #timeoutMs: number;
@@ -91,7 +92,7 @@ export class Site implements AsyncDisposable {
     }
   }
 
-  /** The metadata as it is now. */
+  /** Fetches the current metadata of the cluster or broker. */
   async metadata(): Promise<Metadata> {
     return await this.#brokerMetadata() ?? await this.ask("GET", "/v1/backup");
   }
@@ -110,7 +111,7 @@ export class Site implements AsyncDisposable {
     }
   }
 
-  /** Runs a transfer, again after each transient failure. */
+  /** Runs a transfer, retrying after each transient failure. */
   async transfer<Opened extends Message["type"], Result>(
     plan: TransferPlan<Opened, Result>,
   ): Promise<Result> {

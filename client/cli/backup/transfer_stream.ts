@@ -11,7 +11,7 @@ import { refusalOf } from "../../connection/refusal.ts";
 
 const SILENCE_MS = 60_000;
 
-/** One transfer; every method throws what ended it. */
+/** One transfer stream. Once it has failed, every method throws the error that ended it. */
 export class TransferStream implements Disposable {
   readonly #channel: Channel;
   readonly #context: { readonly operation: string; readonly broker: string };
@@ -49,10 +49,10 @@ export class TransferStream implements Disposable {
     this.#channel.flushSoon();
   }
 
-  /** Sends records, once the previous ones have left. `bytes` may be reused afterwards. */
+  /** Sends records once the previous ones have been flushed. `bytes` may be reused afterwards. */
   async sendRecords(bytes: Uint8Array): Promise<void> {
     await this.#unlessSilent(this.#channel.drained());
-    // A broker that has refused stops reading before its reason arrives.
+    // A broker that rejects the transfer stops reading first, so wait for its error to arrive.
     if (!this.#channel.writable) await this.#unlessSilent(this.#channel.whenEnded);
     if (this.#failure !== null) throw this.#failure;
     writeFrameHeader(this.#channel.out, FLAG_LOG_BYTES, bytes.length);

@@ -1,6 +1,6 @@
 // The administrator's directory, as `cluster add` and `cluster remove` use it (spec/operations.md
-// §16). The running cluster is authoritative for its id and removed machines, because a recovery
-// does not update these files.
+// §16). The running cluster is authoritative for the cluster id and the removed machines, because a
+// recovery does not update these files.
 
 import { dirname, join } from "node:path";
 import type { AdminClient } from "../../admin/admin_client.ts";
@@ -14,9 +14,9 @@ import type { Cluster } from "./directories.ts";
 
 /** The directory that `--context` names. */
 export interface AdminDirectory {
-  /** Its credentials file. */
+  /** Path of the administrator's credentials file. */
   readonly file: string;
-  /** The directory that holds it and the machines' directories. */
+  /** The parent directory, which also holds the machines' directories. */
   readonly parent: string;
   readonly cluster: Cluster;
 }
@@ -34,7 +34,7 @@ export async function currentCluster(
   cluster: Cluster,
 ): Promise<{ readonly cluster: Cluster; readonly lastId: number }> {
   const { clusterId, removed } = await admin.members.group().catch((error) => {
-    // An earlier release has no such route, and no removed members.
+    // An older control plane has no such route and cannot have removed members.
     if (!(error instanceof AdminError) || error.status !== 404) throw error;
     return { clusterId: null, removed: [] as readonly number[] };
   });
@@ -45,7 +45,7 @@ export async function currentCluster(
   };
 }
 
-/** Stores `cluster` in the directory, and in those of its machines that are beside it. */
+/** Saves `cluster` to the administrator's directory and to the machine directories beside it. */
 export async function saveCluster(
   call: Call,
   { file, parent }: AdminDirectory,

@@ -1,6 +1,6 @@
-// The CAs in the administrator's directory (spec/operations.md §16.4). The first key signs, a
-// second key belongs to the next CA, and a certificate without a key to a previous one, so the two
-// files alone record the stage of a rotation.
+// The CAs in the administrator's directory (spec/operations.md §16.4). The first key in
+// `ca_key.pem` is the signing CA's, and a second key is the next CA's. A certificate in `ca.pem`
+// without a key is a previous CA's. The two files alone thus record the stage of a rotation.
 
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import type { KeyedCertificate } from "@felix/transport";
@@ -8,11 +8,11 @@ import { misused } from "../flags.ts";
 
 /** The CAs that a cluster trusts. */
 export interface Authorities {
-  /** Signs the machines' certificates. */
+  /** The CA that signs the machines' certificates. */
   readonly signing: KeyedCertificate;
-  /** Trusted already, and not signing yet. */
+  /** The next CA, which is already trusted but does not sign yet. */
   readonly next: KeyedCertificate | null;
-  /** Still trusted, and no longer signing. */
+  /** Previous CAs, which are still trusted but no longer sign. */
   readonly previous: readonly string[];
 }
 

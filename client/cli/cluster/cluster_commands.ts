@@ -73,12 +73,15 @@ function workersOf({ flags }: Call): Pick<Machine, "workers"> {
   return { workers };
 }
 
-/** Machines on loopback addresses share one computer, so none of them may count its cores. */
+/**
+ * Machines on loopback addresses share one computer, so each gets one worker instead of a number
+ * based on the cores.
+ */
 function defaultWorkers(host: string): number | "auto" {
   return /^(127\.[\d.]+|::1|localhost)$/.test(host) ? 1 : "auto";
 }
 
-/** The hosts, each with the zone and the workers that the call names. */
+/** Parses the machines from `--hosts`, `--zones` and `--workers`. */
 function placesOf(call: Call): Omit<Machine, "id">[] {
   const hosts = hostsOf(call);
   const workers = workersOf(call);
@@ -103,7 +106,7 @@ function portsOf({ flags }: Call): Ports {
   return ports;
 }
 
-/** `ports` with the Kafka port that the call asks for, if any. */
+/** Returns `ports` plus the Kafka port that `--kafka` or `--kafka-port` requests, if any. */
 function withKafka({ flags }: Call, ports: Ports): Ports {
   if (!flags.has("kafka") && !flags.has("kafka-port")) return ports;
   const { kafka: current, ...others } = ports;
@@ -220,7 +223,10 @@ function describe(parent: string, machine: Machine): object {
   return { ...machine, directory: join(parent, nodeName(machine)) };
 }
 
-/** A new secret for a machine's broker, whether or not an earlier attempt left a credential. */
+/**
+ * Issues a new secret for a machine's broker, rotating the credential if an earlier attempt already
+ * created it.
+ */
 async function brokerSecret(admin: AdminClient, name: string): Promise<string> {
   const permissions = brokerPermissions(name);
   try {
@@ -245,7 +251,8 @@ async function add(call: Call): Promise<void> {
   using admin = await adminClient(call);
   const { cluster: before, lastId } = await currentCluster(admin, directory.cluster);
   let nextId = lastId + 1;
-  // The newest machine shows what the cluster's firewalls and releases allow.
+  // Default to the newest machine's worker count, which the firewalls and releases are known to
+  // allow.
   const { workers } = before.machines.at(-1) ?? {};
   const added = places.map((place): Machine => {
     const known = before.machines.find(({ host }) => host === place.host);

@@ -39,7 +39,7 @@ Deno.test("init gives no machine an administrator secret, and overwrites nothing
   ) assertStringIncludes(await fails(felix, 2, `cluster ${line}`), advice);
 });
 
-Deno.test("init writes TCP, and workers except for machines that share a computer", async () => {
+Deno.test("init selects TCP and automatic workers, but one worker on loopback hosts", async () => {
   await using folder = await temporaryFolder();
   const written = async (out: string, flags: string) => {
     const printed = await done(felixIn(folder.path), `cluster init --out ${out} ${flags}`);

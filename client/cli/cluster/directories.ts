@@ -18,7 +18,7 @@ export interface Ports {
   readonly raft: number;
   readonly brokerMetrics: number;
   readonly controlPlaneMetrics: number;
-  /** Of the first worker's Kafka listener; absent: there is none. */
+  /** Port of the first worker's Kafka listener; absent if Kafka is disabled. */
   readonly kafka?: number;
 }
 
@@ -26,9 +26,9 @@ export interface Ports {
 export interface Machine {
   readonly id: number;
   readonly host: string;
-  /** Its failure domain; replicas are spread over zones. */
+  /** The machine's failure domain; replicas are spread over zones. */
   readonly zone?: string;
-  /** How many brokers it runs; absent: one. */
+  /** Number of broker processes on the machine; one if absent. */
   readonly workers?: number | "auto";
 }
 
@@ -42,7 +42,7 @@ export interface ClusterFile {
   readonly machines: readonly Machine[];
 }
 
-/** A cluster with the secrets that a machine's directory is made from. */
+/** A cluster with the secrets that are needed to generate a machine's directory. */
 export interface Cluster extends ClusterFile {
   /** The texts of `ca.pem` and `ca_key.pem`, which hold two CAs while one is being replaced. */
   readonly ca: { readonly cert: string; readonly key: string };
@@ -51,11 +51,11 @@ export interface Cluster extends ClusterFile {
 
 /** The name on every broker's certificate that clients check. It needs no DNS entry. */
 export const SERVER_NAME = "brokers.felix.internal";
-/** The most workers of a machine (spec/operations.md §16.5). */
+/** Maximum number of workers per machine (spec/operations.md §16.5). */
 export const MAX_WORKERS = 16;
-/** On every certificate as well, so that a forwarded port works. */
+/** Names added to every certificate, so that clients can connect through a forwarded port. */
 const LOOPBACK_NAMES = ["localhost", "127.0.0.1", "::1"];
-/** Safari refuses a certificate that lasts more than 825 days. */
+/** Default certificate lifetime. Safari refuses certificates that last more than 825 days. */
 const CERTIFICATE_DAYS = 730;
 const MAX_CERTIFICATE_DAYS = 36_500;
 
@@ -82,12 +82,12 @@ export function workerNames(machine: Pick<Machine, "id">): string[] {
   return Array.from({ length: MAX_WORKERS }, (_, at) => at ? `${name}.worker-${at + 1}` : name);
 }
 
-/** The machine of a broker. A broker that is not an additional worker is its own machine. */
+/** Maps a broker's node id to its machine's name by removing any `.worker-N` suffix. */
 export function machineOf(nodeId: string): string {
   return /^(node-\d+)\.worker-([2-9]|1[0-6])$/.exec(nodeId)?.[1] ?? nodeId;
 }
 
-/** A line of warning for a cluster that survives the loss of no machine; otherwise empty. */
+/** A warning line if the cluster is too small to survive a machine failure; otherwise empty. */
 export function toleranceNote({ length }: readonly Machine[]): string {
   return length >= 3 ? "" : "With fewer than three machines, every one of them has to be up.\n";
 }
@@ -110,7 +110,7 @@ export function credentialsOf(
   };
 }
 
-/** Writes `cluster.json`; `id`: of the machine whose directory it is. */
+/** Writes `cluster.json`. For a machine's directory, `id` is that machine's id. */
 export async function writeClusterFile(
   call: Call,
   directory: string,
@@ -148,7 +148,7 @@ export async function writeMachine(
   await writeCertificate(call, join(parent, name), cluster.ca, machine);
   await writeFiles(call, join(parent, name), {
     "peer.token": `${cluster.peerToken}\n`,
-    // Not `credentials.json`, which would make the directory a context.
+    // Not named `credentials.json`, which would make the directory usable as a `--context`.
     "broker.credentials.json": credentialsText(credentialsOf(cluster, name, secret)),
   });
   await writeClusterFile(call, join(parent, name), cluster, machine.id);
@@ -189,7 +189,7 @@ export async function readAdmin(call: Call, directory: string): Promise<Cluster>
 /** The contents of a machine's directory. */
 export interface MachineDirectory {
   readonly cluster: ClusterFile;
-  /** Its own entry of `cluster.machines`. */
+  /** This machine's entry in `cluster.machines`. */
   readonly machine: Machine;
   readonly tls: { readonly cert: string; readonly key: string; readonly ca: string };
   readonly peerToken: string;

@@ -15,7 +15,7 @@ import type { Machine } from "./directories.ts";
 
 const POLL_MS = 500;
 const DEFAULT_WAIT_SECONDS = 600;
-/** Attempts of one step, which may meet an election of the control plane. */
+/** Maximum attempts per step; a step may fail while the control plane elects a leader. */
 const ATTEMPTS = 20;
 
 /** Removes the machine that the call names. @throws {FelixError} */
@@ -37,11 +37,11 @@ export async function removeMachine(call: Call): Promise<void> {
   await evict(call, admin, id, waitMs);
   const workers = await workersOf(admin, name);
   for (const worker of workers) await ifPresent(() => admin.nodes.deregister(worker));
-  // Before the brokers are deleted, so that they cannot register again.
+  // Revoke the credential before deleting the brokers, so that they cannot register again.
   await ifPresent(() => admin.credentials.delete(name));
   for (const worker of workers) await ifPresent(() => admin.nodes.delete(worker));
   const { cluster } = await patiently(() => currentCluster(admin, directory.cluster));
-  // Last, because the server stops when it learns of it.
+  // Remove the Raft member last, because the server stops when it learns of its removal.
   await patiently(() => admin.members.remove(id));
   const machines = cluster.machines.filter((machine) => machine.id !== id);
   await saveCluster(call, directory, { ...cluster, machines });
@@ -88,7 +88,7 @@ async function evictAll(admin: AdminClient, machine: string, dryRun: boolean): P
   return { remaining, shards: all.flatMap(({ shards }) => shards) };
 }
 
-/** Refuses if the shards of `name` cannot leave it without an operator. */
+/** Throws if the shards of machine `name` cannot be moved without an operator's help. */
 async function checkMovable(admin: AdminClient, name: string, held: Eviction): Promise<void> {
   refuseStranded(name, held);
   if (!await admin.placement.isPaused()) return;
@@ -104,12 +104,13 @@ function refuseStranded(name: string, { shards }: Eviction): void {
   throw new FelixError("conflict", { message, operation: "cluster remove" });
 }
 
-/** Drains the machine's brokers until no shard names them. */
+/** Drains the machine's brokers until no shard is assigned to them. */
 async function evict(call: Call, admin: AdminClient, id: number, waitMs: number): Promise<void> {
   const name = nodeName({ id });
   const deadline = performance.now() + waitMs;
   for (let reported = 0;; await pause()) {
-    // Check both every round: another machine may die, and a restarted broker is live again.
+    // Repeat the quorum check and the drain every round: another machine may fail, and a restarted
+    // broker becomes live again.
     await patiently(() => admin.members.remove(id, { dryRun: true }));
     const held = await evictAll(admin, name, false);
     if (held.remaining === 0) return;

@@ -1,6 +1,6 @@
-// `felix cluster renew`: new certificates from the administrator's directory alone, and the steps
-// that replace the CA (spec/operations.md §16.4). Rules: every step can be repeated, and none is
-// taken before the machines serve the files of the step before it.
+// `felix cluster renew`: issues new certificates using only the administrator's directory, and
+// rotates the CA in steps (spec/operations.md §16.4). Rules: every step can be repeated, and a step
+// runs only after the machines serve the files of the previous step.
 
 import { dirname, join } from "node:path";
 import { credentialsText, readCredentials } from "../../token/credentials.ts";
@@ -50,7 +50,7 @@ const switchCa: Step = async (call, cluster, now) => {
         "the files with felix cluster renew FILE..., distribute them, and repeat this with --yes",
     );
   }
-  // A certificate that is younger than the next CA was written together with the new ca.pem.
+  // A certificate issued after the next CA was created shows that its machine has the new ca.pem.
   await awaitMachines(call, cluster, { ca: signing.cert, startMs: validityOf(next.cert).startMs });
   return { signing: next, next: null, previous: [signing.cert, ...previous] };
 };
@@ -83,7 +83,7 @@ async function awaitMachines(call: Call, cluster: Cluster, expected: Expected): 
   }
 }
 
-/** Reads a client's credentials file, unless it is of another cluster than `own`. */
+/** Reads a client's credentials file; fails if it belongs to a different cluster than `own`. */
 function readClientFile(path: string, own: Credentials): Credentials {
   const client = readCredentials(path);
   const trusted = pemBlocks(own.ca ?? "");
@@ -92,7 +92,7 @@ function readClientFile(path: string, own: Credentials): Credentials {
   return isOurs ? client : misused(`${path} is a credentials file of another cluster`);
 }
 
-/** The flags of the step that follows; `null` if no replacement is in progress. */
+/** The flags for the next step of a CA rotation; `null` if no rotation is in progress. */
 function nextStep({ next, previous }: Authorities): string | null {
   if (next !== null) return "--ca switch --yes";
   return previous.length > 0 ? "--ca drop" : null;

@@ -29,7 +29,10 @@ async function initIn(folder: string) {
   };
 }
 
-/** `ca` with its expiry set to its start time. A root's signature is never verified. */
+/**
+ * Returns `ca` with its expiry set to its start time. This breaks the signature, but a root
+ * certificate's signature is never verified.
+ */
 function expired(ca: string): string {
   const der = atob(ca.replace(/-----.*-----|\n/g, ""));
   const [start, end] = der.match(/\d{12}Z/g)!;

@@ -1,5 +1,5 @@
-// Checks which certificates a cluster's machines serve, between the steps that replace its CA
-// (spec/operations.md §16.4). Rule: a machine that does not answer has not passed.
+// Checks which certificates a cluster's machines serve between the steps of a CA rotation
+// (spec/operations.md §16.4). Rule: a machine that does not respond fails the check.
 
 import { connect } from "node:tls";
 import { nodeName, SERVER_NAME } from "./directories.ts";
@@ -9,9 +9,11 @@ const TIMEOUT_MS = 3000;
 
 /** The certificate that every machine must serve. */
 export interface Expected {
-  /** The CA that signed its certificate, in PEM. */
+  /** The CA that must have signed the certificate, in PEM. */
   readonly ca: string;
-  /** The earliest start of that certificate's validity, in milliseconds since the epoch. */
+  /**
+   * The earliest acceptable start of the certificate's validity, in milliseconds since the epoch.
+   */
   readonly startMs: number;
 }
 

@@ -1,21 +1,23 @@
-// The repairs that need the control plane's code, which the client package may not import. The
-// program `felix` passes them in (spec/operations.md §16.2, §16.3).
+// Repairs that need the control plane's code, which the client package may not import. The `felix`
+// program injects the implementations (spec/operations.md §16.2, §16.3).
 
 /** The machine to recover. */
 export interface RecoveryRequest {
-  /** Holds `metadata/` and `broker/`. */
+  /** The machine's data directory, which holds `metadata/` and `broker/`. */
   readonly dataDirectory: string;
-  /** The cluster that the machine's directory names. */
+  /** The cluster id recorded in the machine's directory. */
   readonly clusterId: string;
-  /** Its control-plane member. */
+  /** The id and Raft address of the machine's control-plane member. */
   readonly member: { readonly id: number; readonly address: string };
-  /** Ids of all machines that its directory lists. */
+  /** Ids of all machines listed in the machine's directory. */
   readonly machines: readonly number[];
-  /** Its broker's credential. */
+  /** The credential of the machine's broker. */
   readonly credential: { readonly tenant: string; readonly secret: string };
   /** Other brokers that still have their data. */
   readonly keep: readonly string[];
-  /** Stores the cluster's new id in the machine's directory; absent: nothing is changed. */
+  /**
+   * Stores the cluster's new id in the machine's directory. If absent, the recovery is a dry run.
+   */
   readonly commit?: (clusterId: string) => Promise<void>;
 }
 
@@ -30,17 +32,17 @@ export interface Recovery {
     readonly state: "leader" | "follower" | "partial" | "unavailable";
     readonly knownOffset?: number;
   }[];
-  /** Time of the newest change that the metadata has, in milliseconds since 1970. */
+  /** Time of the latest change in the recovered metadata, in milliseconds since 1970. */
   readonly lastWriteMs: number;
-  /** Where the old metadata is afterwards. */
+  /** The path to which the old metadata is moved. */
   readonly oldMetadata: string;
 }
 
 /** Repairs with the files of a server. */
 export interface ServerRepairs {
-  /** Makes a stopped machine a cluster of its own. */
+  /** Turns a stopped machine into a single-member cluster. */
   recoverDirectory(request: RecoveryRequest): Promise<Recovery>;
-  /** Has the leader among `addresses` store an administrator's credential. */
+  /** Asks the Raft leader among `addresses` to store an administrator's credential. */
   createAdministrator(request: {
     readonly clusterId: string;
     readonly token: string;

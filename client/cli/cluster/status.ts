@@ -45,7 +45,7 @@ async function memberAt(options: AdminOptions, url: string) {
   }
 }
 
-/** `null`: the control plane is too old to have findings, or has no leader. */
+/** Fetches the findings; `null` if the control plane is too old to report any or has no leader. */
 function findingsAt(admin: AdminClient): Promise<readonly Finding[] | null> {
   return admin.findings().catch((error) => {
     if (isOutage(error) || (error instanceof AdminError && error.status === 404)) return null;

@@ -5,29 +5,32 @@
 import type { Finding } from "../../admin/findings.ts";
 import type { ShardCopies } from "../../admin/placement.ts";
 
-/** One machine, as far as it could be seen. */
+/** The observed state of one machine. */
 export interface MachineState {
   readonly host: string;
-  /** `leader`, `follower`, `joining`, `not ready` or `unreachable`; `null`: it runs no member. */
+  /**
+   * State of the machine's control-plane member: `leader`, `follower`, `joining`, `not ready` or
+   * `unreachable`; `null` if the machine runs no member.
+   */
   readonly member: string | null;
-  /** Why its member is not ready, or was not reached. */
+  /** Why the member is not ready or could not be reached. */
   readonly reason?: string;
-  /** Its broker's id and lifecycle; `null`: none has registered. */
+  /** The id and lifecycle state of the machine's broker; `null` if none has registered. */
   readonly broker: { readonly id: string; readonly state: string } | null;
-  /** All its brokers, if it has more than one. */
+  /** All of the machine's brokers, if it has more than one. */
   readonly workers?: readonly NonNullable<MachineState["broker"]>[];
 }
 
 /** The observed state of a cluster. */
 export interface ClusterState {
   readonly machines: readonly MachineState[];
-  /** `null`: no member could list brokers and shards. */
+  /** Replication status of each shard; `null` if no member could list brokers and shards. */
   readonly shards: readonly ShardCopies[] | null;
-  /** `null`: no member could list them. */
+  /** The control plane's findings; `null` if no member could list them. */
   readonly findings: readonly Finding[] | null;
 }
 
-/** The conclusion. The `advice` of each finding includes its command. */
+/** The result of the health check. The `advice` of each finding includes its command. */
 export interface Verdict {
   /** Critical findings and warnings; any of them fails the command. */
   readonly problems: readonly Finding[];
@@ -37,10 +40,10 @@ export interface Verdict {
   readonly summary: string;
 }
 
-/** Notices that rule out the promise that a machine may be stopped. */
+/** Codes of notices that prevent reporting that any one machine may be stopped. */
 const LIMITS = ["few_machines", "few_replicas", "checks_incomplete"];
 
-/** Judges a cluster; `felix` is the command with the flags that reach it. */
+/** Evaluates a cluster's health. `felix` is the command prefix, with flags, to use in advice. */
 export function verdictOf(state: ClusterState, felix: string): Verdict {
   const seen = [...ownFindings(state)];
   const isRepeated = ({ code, host }: Finding): boolean =>
@@ -65,7 +68,7 @@ export function verdictOf(state: ClusterState, felix: string): Verdict {
   return { problems, notices, canStopMachine, summary };
 }
 
-/** A shard lacks replicas only if the cluster has machines for them. */
+/** Counts shards by health. A shard lacks replicas only if there are enough machines for more. */
 export function countsOf(
   { machines, shards }: ClusterState,
 ): { total: number; unavailable: number; lacking: number } {

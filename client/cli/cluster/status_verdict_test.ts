@@ -12,7 +12,7 @@ function judged(findings: readonly Partial<Finding>[] | null, third = "follower"
   return verdictOf({ machines, shards: [], findings: complete }, "felix --context c");
 }
 
-Deno.test("all is well only if a machine may be stopped; notices do not fail the command", () => {
+Deno.test("healthy only if a machine may be stopped; notices do not fail the command", () => {
   const outcome = (findings: readonly Partial<Finding>[] | null) => {
     const { problems, summary, canStopMachine } = judged(findings);
     assertEquals(summary.startsWith("All is well."), canStopMachine);
@@ -25,7 +25,7 @@ Deno.test("all is well only if a machine may be stopped; notices do not fail the
   assertEquals(outcome(null), [0, false], "a control plane without findings proves too little");
 });
 
-Deno.test("a member is named once, and commands get the caller's context", () => {
+Deno.test("a failed member is reported once; advice includes the caller's --context", () => {
   const { problems } = judged([
     { code: "member_unreachable", severity: "warning", host: "h2" },
     { code: "ca_expiring", severity: "warning", command: "felix cluster renew" },
@@ -36,7 +36,7 @@ Deno.test("a member is named once, and commands get the caller's context", () =>
   ]);
 });
 
-Deno.test("without any control plane it reports each machine, and expired certificates", () => {
+Deno.test("with no control plane up, each machine and expired certificates are reported", () => {
   const reason = "invalid peer certificate: Expired";
   const machines = [{ host: "h", member: "unreachable", reason, broker: null }];
   const { problems } = verdictOf({ machines, shards: null, findings: null }, "felix");
