@@ -3,7 +3,9 @@
 
 import manifest from "./package.json" with { type: "json" };
 
-/** What an installation starts by itself, each with permissions of its own. */
+/**
+ * Server commands, which an installation's launcher starts directly, each with its own permissions.
+ */
 const SERVERS = {
   dev: "start a broker for development on this machine",
   server: "start one machine of a cluster that `cluster init` prepared",

@@ -1,4 +1,4 @@
-// The web console as servers see it. The page itself, in `app/`, is bundled and never imported.
+// The server-side API of the web console. The page itself, in `app/`, is bundled, not imported.
 
 export { BUILD_PERMISSIONS, buildConsole, ConsoleUnavailable } from "./server/files.ts";
 export { SignInLinks } from "./server/links.ts";

@@ -1,5 +1,6 @@
-// One client for each token or credential in use. Rule: the gateway has no permissions of its own,
-// so brokers apply a caller's permissions, quotas and limits as to any other client.
+// Maintains one Felix client for each token or credential in use. Rule: the gateway has no
+// permissions of its own, so brokers apply a caller's permissions, quotas and limits as they do for
+// any other client.
 
 import {
   connect,
@@ -14,29 +15,34 @@ import type { Budget } from "./exchange.ts";
 import type { GatewayOptions } from "./options.ts";
 import { Problem } from "./problem.ts";
 
-/** A credential's client is kept for longer, since a new one needs the control plane. */
+/**
+ * Idle time before a client is closed. It is longer for a credential, because creating that client
+ * needs the control plane.
+ */
 const IDLE_MS = { token: 60_000, credential: 600_000 };
-/** Bodies and unsent responses of one caller. */
+/** Maximum bytes of request bodies and unsent responses per caller. */
 const MAX_HELD_BYTES = 64 * 1024 * 1024;
-/** A client remembers every name that it has used, so after this many it is replaced. */
+/**
+ * A client caches every resource name that it has used, so it is replaced after this many names.
+ */
 const MAX_VIEWS = 1000;
 const MAX_IDLE = 256;
-/** Callers of one address that are being authenticated. */
+/** Maximum callers from one address that may be authenticating at the same time. */
 const MAX_CONNECTING = 256;
 const REQUEST_TIMEOUT_MS = 20_000;
-/** Enough for a failover. After this a refusal is passed on, for the caller to retry. */
+/** How long the gateway retries, enough for a failover. After that the caller gets the error. */
 const RETRY_MS = 5000;
 
-/** All requests with one `Authorization`. */
+/** The state shared by all requests with the same `Authorization` header. */
 export interface Caller extends Budget {
   readonly authorization: string;
   readonly client: Promise<FelixClient>;
   /** The client, once it has connected. */
   connected: FelixClient | null;
-  /** Requests in progress. */
+  /** Number of requests in progress. */
   requests: number;
   usedMs: number;
-  /** By the namespace, name and group that requests have used. */
+  /** Cached views, by the namespace, resource name and group that requests have used. */
   readonly views: Map<string, NamespaceView>;
 }
 
@@ -51,14 +57,16 @@ export class Callers {
     this.#options = options;
   }
 
-  /** Begins a request, which `release` ends. @throws {Problem} */
+  /**
+   * Returns the caller for a new request; call `release` when the request ends. @throws {Problem}
+   */
   acquire(authorization: string, addressOf: () => string): Caller {
     const caller = this.#known.get(authorization) ?? this.#add(authorization, addressOf());
     caller.requests++;
     return caller;
   }
 
-  /** A connected caller's client for one stream, cache, or queue and group. */
+  /** Returns a connected caller's view for one stream, cache, or queue and group. */
   viewOf(
     caller: Caller,
     name: string,
@@ -68,7 +76,7 @@ export class Callers {
     let view = caller.views.get(key);
     if (view !== undefined) return view;
     const plain = caller.connected!.namespace(namespace);
-    // A queue's handle knows which shard has its turn, so that none starves.
+    // Reuse the queue handle: it rotates through the shards, so that none is starved.
     let handle: QueueHandle | undefined;
     const queue = (name: string, options: QueueOptions) => handle ??= plain.queue(name, options);
     caller.views.set(key, view = { ...plain, queue } as NamespaceView);
@@ -86,7 +94,7 @@ export class Callers {
     }
   }
 
-  /** Closes the clients that have been idle for too long, or are too many. */
+  /** Closes clients that have been idle for too long or exceed the limit on idle clients. */
   sweep(nowMs: number): void {
     const idle = [...this.#known.values()].filter(({ requests }) => requests === 0);
     for (const [rank, caller] of idle.sort((one, other) => other.usedMs - one.usedMs).entries()) {

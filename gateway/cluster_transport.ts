@@ -1,5 +1,5 @@
-// How a caller's client reaches brokers: this one within the process, the others over TCP at their
-// client addresses (spec/http.md §1).
+// The transport of a caller's client: in-process to the local broker, and TCP to the client
+// addresses of other brokers (spec/http.md §1).
 
 import { tcpTransport, type Transport } from "@felix/transport";
 import { X509Certificate } from "node:crypto";
@@ -8,7 +8,9 @@ import type { GatewayOptions } from "./options.ts";
 
 const PEM = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
-/** The transport of one caller, whose address this broker's limits and log then see. */
+/**
+ * Creates one caller's transport. The local broker applies limits to `clientAddress` and logs it.
+ */
 export function clusterTransport(options: GatewayOptions, clientAddress: string): Transport {
   const colon = options.address.lastIndexOf(":");
   const host = options.address.slice(0, colon).replace(/^\[|\]$/g, "").toLowerCase();
@@ -30,7 +32,10 @@ export function clusterTransport(options: GatewayOptions, clientAddress: string)
   };
 }
 
-/** If a broker's certificate is not for its advertised host, the name that clients must expect. */
+/**
+ * The TLS server name to expect from other brokers if this broker's certificate does not cover its
+ * advertised host; otherwise `undefined`.
+ */
 function sharedName(cert: string, host: string): string | undefined {
   const subjectaltname = new X509Certificate(cert).subjectAltName;
   const names = { subject: {}, subjectaltname } as PeerCertificate;

@@ -1,21 +1,22 @@
-// Payloads in JSON (spec/http.md §4): as `data`, `text` or `base64`. Rule: no form changes a value.
+// Payloads in JSON (spec/http.md §4), as `data`, `text` or `base64`. Rule: no encoding alters a
+// value.
 
 import type { StoredRecord } from "@felix/client";
 import { z } from "zod";
 import { invalid } from "./problem.ts";
 import { JsonText } from "./reply.ts";
 
-/** The members that hold a payload. */
+/** The JSON fields that can hold a payload. */
 export const CONTENT = {
   data: z.unknown().optional().describe("The payload as a JSON value."),
   text: z.string().optional().describe("The payload as text."),
   base64: z.base64().optional().describe("The payload as bytes."),
 };
 
-/** JSON Schema for "exactly one of them". */
+/** JSON Schema that requires exactly one of the payload fields. */
 export const ONE_CONTENT = { oneOf: Object.keys(CONTENT).map((name) => ({ required: [name] })) };
 
-/** The form in which a reader wants payloads. */
+/** The query parameter that selects how payloads are encoded in a response. */
 export const ENCODING = z.enum(["auto", "text", "base64"]).default("auto")
   .describe("`auto`: `data` if the payload is JSON, else `text` if it is UTF-8, else `base64`.");
 
@@ -24,7 +25,7 @@ export const HEADERS = z.record(z.string(), z.string());
 
 type Content = { data?: unknown; text?: string | undefined; base64?: string | undefined };
 
-/** The last digit of a number that a double may not give back as it was written. */
+/** Matches the last digit of a JSON number that may not round-trip through a double. */
 const INEXACT = /\d(?=\s*[,\]}])(?<=\d{16}|\.\d+|[eE][-+]?\d+|-0)/;
 const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 const lenientUtf8 = new TextDecoder("utf-8", { ignoreBOM: true });
@@ -40,8 +41,8 @@ export function textOf(bytes: Uint8Array): string | null {
 }
 
 /**
- * Parses a request's object, or array of them. Their `data` and `result` keep numbers as they were
- * written. @throws {Problem}
+ * Parses a request body: an object or an array of objects. Numbers in `data` and `result` are
+ * preserved exactly as written. @throws {Problem}
  */
 export function parseBody(bytes: Uint8Array): unknown {
   let text = textOf(bytes);
@@ -67,7 +68,7 @@ function keepNumber(_: string, value: unknown, context?: { source?: string }): u
   return typeof value === "number" ? rawJSON(context!.source!) : value;
 }
 
-/** A value of a parsed body as JSON. @throws {Problem} */
+/** Serializes a value from a parsed body as JSON. @throws {Problem} */
 export function jsonOf(value: unknown): string {
   try {
     return JSON.stringify(value);
@@ -76,7 +77,7 @@ export function jsonOf(value: unknown): string {
   }
 }
 
-/** The payload that a request gives. @throws {Problem} */
+/** Extracts the payload from a request's `data`, `text` or `base64`. @throws {Problem} */
 export function payloadOf({ data, text, base64 }: Content): string | Uint8Array {
   if ([data, text, base64].filter((each) => each !== undefined).length !== 1) {
     throw invalid('give exactly one of "data", "text" and "base64"');
@@ -85,7 +86,7 @@ export function payloadOf({ data, text, base64 }: Content): string | Uint8Array 
   return text ?? (base64 === undefined ? jsonOf(data) : Uint8Array.fromBase64(base64));
 }
 
-/** A payload for a response. */
+/** Encodes a payload for a response. */
 export function contentOf(payload: Uint8Array, encoding: z.infer<typeof ENCODING>): Content {
   const text = encoding === "base64" ? null : textOf(payload);
   if (text === null) return { base64: payload.toBase64() };
@@ -95,11 +96,13 @@ export function contentOf(payload: Uint8Array, encoding: z.infer<typeof ENCODING
   } catch {
     return { text };
   }
-  // In JSON a line break can only be white space, and an event has to be one line.
+  // Line breaks in JSON are only white space, and a server-sent event must fit on one line.
   return { data: new JsonText(text.replace(/[\r\n]/g, " ")) };
 }
 
-/** A record's key and headers for a response, as text; of repeated headers the last. */
+/**
+ * A record's key and headers as text, for a response. For a repeated header the last value wins.
+ */
 export function fieldsOf(
   { recordKey, headers }: Pick<StoredRecord, "recordKey" | "headers">,
 ): { key: string | undefined; headers: Record<string, string> | undefined } {

@@ -21,25 +21,25 @@ Deno.test("a number in data is stored as it was written", () => {
   );
 });
 
-Deno.test("options beside exact data are plain numbers", () => {
+Deno.test("option fields beside exact-number data are parsed as plain numbers", () => {
   const [job] = parseBody(bytesOf('[{"data":1.0,"delayMs":1000.0}]')) as { delayMs: number }[];
   assertEquals(job!.delayMs, 1000);
 });
 
-Deno.test("any payload can be published again as it was read", () => {
+Deno.test("a payload that was read can be republished unchanged", () => {
   const payload = fc.oneof(fc.uint8Array(), fc.string({ unit: "grapheme" }).map(bytesOf));
   fc.assert(fc.property(payload, fc.constantFrom("text", "base64"), (bytes, encoding) => {
     assertEquals(bytesOf(stored(stringify(contentOf(bytes, encoding)))), bytes);
   }));
 });
 
-Deno.test("stored JSON is one line of a response, however deep or precise", () => {
+Deno.test("stored JSON is returned on one line, whatever its depth or precision", () => {
   const deep = `${"[".repeat(100_000)}12345678901234567890${"]".repeat(100_000)}`;
   assertEquals(stringify(contentOf(bytesOf(`\r\n${deep}`), "auto")), `{"data":  ${deep}}`);
   assertThrows(() => stored(`{"data":${deep}}`), Problem);
 });
 
-Deno.test("a payload is given exactly once, as valid text", () => {
+Deno.test("exactly one payload field is required, and text must be well-formed", () => {
   for (const body of ["{}", '{"data":1,"text":"a"}', '{"text":"\\ud800"}', "{"]) {
     assertThrows(() => stored(body), Problem);
   }

@@ -1,5 +1,5 @@
 // Turns an `Authorization` header into a tenant and its tokens (spec/http.md §2). Rule: a secret is
-// held in memory only, and goes nowhere but to the broker's own control plane.
+// held only in memory and sent only to the broker's own control plane.
 
 import { AuthError } from "@felix/client/errors";
 import { refreshingToken, staticToken, type TokenProvider } from "@felix/client/tokens";
@@ -10,7 +10,9 @@ import { Problem } from "./problem.ts";
 /** The tenant that `felix cluster init` creates. */
 const DEFAULT_TENANT = "default";
 const MEMBER_TIMEOUT_MS = 3000;
-/** Permissions that no broker should be trusted with. */
+/**
+ * Administrative permissions. Credentials that have one are refused, so that no broker holds them.
+ */
 const ADMINISTRATIVE = /^(rbac\.\w+\.manage|tenant\.manage|node\.manage|token\.delegate):/;
 const USER_AND_SECRET = /^(?:([^/:]+)\/)?([^/]+):(felix_[0-9a-f]{64})$/;
 
@@ -22,7 +24,7 @@ export interface Identity {
   readonly token: TokenProvider;
 }
 
-/** @throws {Problem | AuthError} */
+/** Parses an `Authorization` header into an identity. @throws {Problem | AuthError} */
 export async function identify(
   authorization: string,
   controlPlane: GatewayOptions["controlPlane"],
@@ -51,14 +53,14 @@ export async function identify(
 
 /** The tokens of a credential. */
 export interface CredentialTokens {
-  /** For brokers; renews itself. */
+  /** Provides tokens for brokers, refreshing them automatically. */
   readonly broker: TokenProvider;
   /** Fetches a token for the control plane. */
   controlPlane(): Promise<string>;
 }
 
 /**
- * Exchanges a credential, unless it can manage permissions, tenants or brokers.
+ * Exchanges a credential for tokens. Refuses one that can manage permissions, tenants or brokers.
  * @throws {Problem | AuthError} `forbidden`, `unauthenticated` or `control_plane_unavailable`
  */
 export async function credentialTokens(
@@ -68,7 +70,7 @@ export async function credentialTokens(
   secret: string,
 ): Promise<CredentialTokens> {
   const ask = (audience: string) => exchange(controlPlane, tenant, { name, secret, audience });
-  // A token for brokers would not show all permissions.
+  // Check the control plane token, because a broker token does not list all permissions.
   const { perms } = claimsOf(await ask("felix-controlplane"));
   const found = (perms as string[]).find((permission) => ADMINISTRATIVE.test(permission));
   if (found !== undefined) {

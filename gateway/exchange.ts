@@ -6,17 +6,21 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { Problem } from "./problem.ts";
 import type { Reply } from "./reply.ts";
 
-/** Proxies close a response that is silent for a minute. */
+/**
+ * Interval of keep-alive comments in an event stream; proxies close one that is idle for a minute.
+ */
 const HEARTBEAT_MS = 15_000;
 
-/** With these, a browser never takes stored bytes for a page or a script. */
+/**
+ * Headers of every response. They stop a browser from treating stored bytes as a page or script.
+ */
 const ALWAYS = {
   "cache-control": "no-store",
   "x-content-type-options": "nosniff",
   "content-security-policy": "sandbox; default-src 'none'",
 };
 
-/** Bytes that requests hold, and their limit. */
+/** The bytes that requests currently hold in memory, and the limit on them. */
 export interface Budget {
   heldBytes: number;
   readonly maxBytes: number;
@@ -28,7 +32,7 @@ export class Exchange {
   readonly headers: Record<string, string> = { ...ALWAYS };
   /** Resolves when the response has been sent, or the connection has ended. */
   readonly ended: Promise<void>;
-  /** Its position in the gateway's list of requests in progress. */
+  /** This exchange's index in the gateway's list of requests in progress. */
   index = 0;
   readonly #request: IncomingMessage;
   readonly #response: ServerResponse;
@@ -42,7 +46,7 @@ export class Exchange {
     this.#request = request;
     this.#response = response;
     this.ended = new Promise((resolve) => {
-      // A pipelined response that is never begun reports nothing when its connection ends.
+      // Also watch the socket: a pipelined response that never started emits no `close` of its own.
       const end = (): void => {
         request.socket.off("close", end);
         this.#hasEnded = true;
@@ -54,7 +58,7 @@ export class Exchange {
     });
   }
 
-  /** Fires on `interrupt`. */
+  /** Returns a signal that aborts when `interrupt` is called. */
   readonly signal = (): AbortSignal => {
     this.#abort ??= new AbortController();
     if (this.#isInterrupted) this.#abort.abort();
@@ -106,7 +110,7 @@ export class Exchange {
     return true;
   }
 
-  /** Returns what it holds to the budgets. */
+  /** Releases this exchange's bytes from the budgets. */
   release(): void {
     this.hold(-this.#heldBytes, true);
     this.#budgets = [];
@@ -117,7 +121,7 @@ export class Exchange {
     const response = this.#response;
     const head = Object.assign(this.headers, headers);
     if (type !== undefined) head["content-type"] = type;
-    // The rest of a body that was refused is not read.
+    // Close the connection after refusing a request whose body has not been fully received.
     if (isLast || !this.#request.complete && this.#hasBody) head["connection"] = "close";
     this.#request.resume();
     if (typeof body === "object" && Symbol.asyncIterator in body) {
@@ -164,7 +168,7 @@ export class Exchange {
   }
 }
 
-/** The refusal of a request that does not fit into a budget. */
+/** The error for a request that exceeds a memory budget. */
 export function overloaded(): Problem {
   return new Problem(429, "overloaded", "too many bytes of requests and responses are in progress");
 }

@@ -1,5 +1,5 @@
-// Takes a request through CORS, routing, authentication and validation to its route, and turns
-// every error into a problem (spec/http.md).
+// Takes a request through CORS, routing, authentication and validation to its handler, and turns
+// every error into an RFC 9457 problem response (spec/http.md).
 
 import { Hono } from "@hono/hono";
 import type { HttpConnection } from "@felix/transport";
@@ -17,9 +17,9 @@ import { problemEvent } from "./routes/events.ts";
 import { ROUTES } from "./routes/all.ts";
 
 const SWEEP_MS = 1000;
-/** Time for busy connections to get a last response, so that their callers move on. */
+/** During a drain, time for busy connections to get a last response that makes them close. */
 const DRAIN_GRACE_MS = 500;
-/** Bodies and unsent responses of all callers. */
+/** Maximum bytes of request bodies and unsent responses across all callers. */
 const MAX_HELD_BYTES = 256 * 1024 * 1024;
 const METHODS = ["GET", "POST", "PUT", "DELETE"];
 const PREFLIGHT = {
@@ -29,7 +29,7 @@ const PREFLIGHT = {
   "access-control-max-age": "7200",
 };
 
-/** What the router finds for a request. */
+/** The result of routing a request. */
 interface Match {
   readonly method?: string;
   readonly url?: string;
@@ -38,11 +38,14 @@ interface Match {
   query?: Record<string, string[]>;
   /** `query`, once it has been validated. */
   checked?: object;
-  /** For a path that needs no authentication. */
+  /** Produces the response for a path that needs no authentication. */
   reply?: (() => Reply) | undefined;
 }
 
-/** Responses are written to the socket directly, without a `Response` for each. */
+/**
+ * Placeholder that handlers return to the router. Real responses are written directly to the
+ * socket, without allocating a `Response`.
+ */
 const MATCHED = new Response(null);
 
 /** The HTTP API of one broker. */
@@ -52,16 +55,18 @@ export class Gateway {
   readonly #server: HttpServer;
   readonly #router = new Hono<{ Bindings: Match }>();
   readonly #budget: Budget = { heldBytes: 0, maxBytes: MAX_HELD_BYTES };
-  /** Requests in progress. A `Set` would keep removed ones alive until a full collection. */
+  /** Requests in progress. Not a `Set`, which would retain removed entries until a full GC. */
   readonly #exchanges: Exchange[] = [];
   #idle: PromiseWithResolvers<void> | undefined;
   readonly #sweep: ReturnType<typeof setInterval>;
-  /** A producer or worker sends the same request line again and again. */
+  /**
+   * Caches each connection's last routing result; producers and workers repeat one request line.
+   */
   readonly #lastMatch = new WeakMap<Link, Match>();
   #document: Reply | undefined;
   #isDraining = false;
 
-  /** Runs a timer until `close`. */
+  /** Creates the gateway and starts a timer that runs until `close`. */
   constructor(options: GatewayOptions) {
     this.#options = options;
     this.#callers = new Callers(options);
@@ -84,13 +89,13 @@ export class Gateway {
   }
 
   /**
-   * Ends the requests that wait, and closes each connection after its next response. Resolves when
+   * Interrupts waiting requests, and closes each connection after its next response. Resolves once
    * the idle connections are closed too.
    */
   async drain(): Promise<void> {
     this.#isDraining = true;
     for (const exchange of this.#exchanges) exchange.interrupt();
-    // A request that crossed the close of its connection would have an unknown outcome.
+    // Wait before closing: a request that races with the close would have an unknown outcome.
     if (this.#options.counters.connections > 0) await sleep(DRAIN_GRACE_MS);
     while (this.#exchanges.length > 0) await (this.#idle ??= Promise.withResolvers()).promise;
     this.#server.close();
@@ -166,7 +171,7 @@ export class Gateway {
     this.#idle = undefined;
   }
 
-  /** @throws {Problem} */
+  /** Checks the connection limit and CORS, then routes the request. @throws {Problem} */
   #match(exchange: Exchange, { method = "GET", url = "" }: IncomingMessage, link: Link): Match {
     if (link.isOverLimit) {
       const message = "too many connections from this address (FELIX_MAX_CONNECTIONS_PER_IP)";
@@ -196,7 +201,7 @@ export class Gateway {
 
   #route(method: string, url: string): Match {
     const match: Match = { method, url };
-    // Routing reads only these two, and a `Request` refuses some methods.
+    // Pass a stub: the router reads only `method` and `url`, and `Request` rejects some methods.
     if (url.startsWith("/")) {
       void this.#router.fetch({ method, url: `http://felix${url}` } as Request, match);
     }
@@ -239,7 +244,8 @@ export class Gateway {
       this.#options.onFault(error);
       return problemReply(new Problem(500, "internal", "see the broker's log"))!;
     }
-    // `EventSource` gives up at any status but 200.
+    // `EventSource` stops reconnecting on any status but 200, so send a retryable error as an
+    // event.
     const isEventSource = route?.isEventStream && exchange.header("accept") === "text/event-stream";
     if (!isEventSource || !describe(error)!.retryable) return reply;
     return { status: 200, type: "text/event-stream", body: problemEvent(error) };

@@ -1,6 +1,6 @@
 // HTTP/1.1 on the sockets that the broker's listener hands over (spec/http.md §8). A paused TLS
-// socket keeps receiving in Deno, so every socket is always read, and closed if it is too far
-// ahead. Rule: a connection that waits for its peer has a deadline.
+// socket keeps receiving in Deno, so every socket is always read, and is closed if too much
+// unparsed input accumulates. Rule: a connection that waits for its peer has a deadline.
 
 import type { HttpConnection } from "@felix/transport";
 import { Buffer } from "node:buffer";
@@ -10,19 +10,19 @@ import { Duplex } from "node:stream";
 import { setImmediate } from "node:timers";
 import type { GatewayOptions } from "./options.ts";
 
-/** Longer than load balancers reuse an idle connection. */
+/** Idle timeout of a connection; longer than load balancers keep an idle one for reuse. */
 const IDLE_MS = 75_000;
-/** Time for a request's body, and for the peer to take one write. */
+/** Timeout for receiving a request's body, and for the peer to accept one write. */
 const TRANSFER_MS = 60_000;
-/** After the last response, so that the peer reads it before a reset. */
+/** Limits on discarding input after the last response, so that the peer reads it before a reset. */
 const LINGER = { ms: 2000, bytes: 32 * 1024 * 1024 };
 const WRITE_BYTES = 256 * 1024;
 const MAX_UNPARSED_BYTES = 1024 * 1024;
 const MAX_PIPELINED = 16;
 const SERVER_OPTIONS = {
-  // Fits the largest token that a control plane issues beside the headers of proxies.
+  // Fits the largest token that a control plane issues plus the headers that proxies add.
   maxHeaderSize: 64 * 1024,
-  // Others, such as the `h2c` of Java's client, are ignored.
+  // Upgrade only to WebSocket; other upgrades, such as the `h2c` of Java's client, are ignored.
   shouldUpgradeCallback: ({ headers }: IncomingMessage) => /websocket/i.test(`${headers.upgrade}`),
 };
 
@@ -37,11 +37,11 @@ export type OnRequest = (request: IncomingMessage, response: ServerResponse, lin
 /** One connection, as the stream that `node:http` parses. */
 export class Link extends Duplex {
   readonly connection: HttpConnection;
-  /** Its address has more connections than it may. */
+  /** Whether the peer's address has exceeded its connection limit. */
   isOverLimit = false;
-  /** Requests that have no complete response yet. */
+  /** Number of requests that have no complete response yet. */
   requests = 0;
-  /** When the next request, or the rest of this one, is overdue. */
+  /** Deadline for the next request, or for the rest of the current one. */
   readDueMs = performance.now() + TRANSFER_MS;
   #writeDueMs = Infinity;
   #discardedBytes = 0;
@@ -56,7 +56,7 @@ export class Link extends Duplex {
     this.#socket.on("data", this.#onData).on("end", this.#onEnd).on("close", this.#onEnd).resume();
   }
 
-  /** Closes it if a deadline has passed. */
+  /** Closes the connection if its read or write deadline has passed. */
   expire(nowMs: number): void {
     if (nowMs > Math.min(this.readDueMs, this.#writeDueMs)) this.destroy();
   }
@@ -73,7 +73,7 @@ export class Link extends Duplex {
     this.end();
   }
 
-  /** Called by `node:http` for an idle connection; `expire` closes those instead. */
+  /** A no-op. `node:http` calls it to time out idle connections, but `expire` closes those. */
   setTimeout(): void {}
 
   override _read(): void {}
@@ -103,7 +103,7 @@ export class Link extends Duplex {
     done(null);
   }
 
-  /** In pieces, so that the deadline is for progress and not for the whole response. */
+  /** Writes in chunks, so that the deadline applies to each chunk and not to the whole response. */
   #send(bytes: Uint8Array, done: (error?: Error | null) => void): void {
     this.#write(bytes.subarray(0, WRITE_BYTES), undefined, (error) => {
       if (error || bytes.length <= WRITE_BYTES) done(error);
@@ -130,7 +130,7 @@ export class Link extends Duplex {
     }
     this.push(bytes);
     if (this.readableLength <= MAX_UNPARSED_BYTES) return;
-    // Within one turn the parser may be paused although its request is being read.
+    // Recheck on the next turn: the parser can pause briefly even while a request is being read.
     setImmediate(() => this.readableLength > MAX_UNPARSED_BYTES && this.destroy());
   };
 
@@ -182,12 +182,12 @@ export class HttpServer {
 }
 
 /**
- * Reads the requests of a connection. Each has its own server, because a server lists its requests
- * in a `Map`, and V8 keeps what a busy `Map` has held until a full garbage collection.
+ * Parses the requests of a connection. Each connection has its own server, because a server lists
+ * its requests in a `Map`, and V8 retains a busy `Map`'s removed entries until a full GC.
  */
 function parse(link: Link, onRequest: OnRequest): void {
   const server = createServer(SERVER_OPTIONS);
-  // Deno closes each connection after one response unless the server listens.
+  // Deno closes a connection after one response unless the server claims to be listening.
   Object.defineProperty(server, "listening", { value: true });
   // This only sets the `Keep-Alive` header.
   server.keepAliveTimeout = IDLE_MS;

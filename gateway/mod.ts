@@ -1,5 +1,6 @@
 /**
- * The HTTP API of a broker (spec/http.md). It is a client of the cluster, with each caller's token.
+ * The HTTP API of a broker (spec/http.md). It acts as a client of the cluster, using each caller's
+ * token.
  * @module
  */
 export { Gateway } from "./gateway.ts";

@@ -67,11 +67,14 @@ function contentOf(payload: Payload): object | undefined {
   return { "application/json": { schema: schemaOf(payload, "input") } };
 }
 
-/** As `input`, an object that is not strict allows further members, as responses have to. */
+/**
+ * Converts to JSON Schema. With `io` set to `input`, non-strict objects allow additional
+ * properties, which response schemas need.
+ */
 function schemaOf(schema: z.ZodType, io: "input" | "output"): Schema {
   const { $schema: _, ...rest } = z.toJSONSchema(schema, {
     io,
-    // The pattern that comes with a format is long, and says the same.
+    // Drop the long `pattern` that accompanies a `format`; it is redundant.
     override: ({ jsonSchema }) => void (jsonSchema.format && delete jsonSchema.pattern),
   });
   return rest;

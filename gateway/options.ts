@@ -1,4 +1,4 @@
-// What the gateway takes from the broker that it runs in.
+// The settings and services that the hosting broker provides to the gateway.
 
 import type { Connection } from "@felix/transport";
 
@@ -6,7 +6,7 @@ import type { Connection } from "@felix/transport";
 export interface GatewayCounters {
   /** Open connections. */
   connections: number;
-  /** Responses by status. */
+  /** Number of responses, by status code. */
   readonly responses: Map<number, number>;
 }
 
@@ -18,19 +18,22 @@ export interface GatewayOptions {
   readonly address: string;
   /** Opens a connection to the broker within its process, for a client at this IP address. */
   connectLocally(clientAddress: string): Connection;
-  /** The broker's current certificate chain and key, in PEM. Others' are taken to be alike. */
+  /**
+   * The broker's current certificate chain and key, in PEM. Other brokers' certificates are assumed
+   * to have the same CA and shared name.
+   */
   certificate(): { readonly cert: string; readonly key: string };
-  /** Further CAs of other brokers' certificates, in PEM. */
+  /** Additional CAs to trust for other brokers' certificates, in PEM. */
   caCerts(): readonly string[];
   /** Whether brokers require a client certificate. */
   readonly needsClientCertificate: boolean;
   /** Where credentials are exchanged for tokens; `null`: only tokens are accepted. */
   readonly controlPlane: { readonly urls: readonly string[]; readonly fetch: typeof fetch } | null;
-  /** Largest request body. */
+  /** Maximum size of a request body. */
   readonly maxBodyBytes: number;
   /** Maximum connections from one address that is not a trusted proxy; 0: unlimited. */
   readonly maxConnectionsPerIp: number;
-  /** Incremented in place. */
+  /** Counters that the gateway increments in place. */
   readonly counters: GatewayCounters;
   /** Called with an error that is a bug of the gateway. */
   onFault(error: unknown): void;

@@ -39,13 +39,13 @@ const STATUS_OF: Readonly<Record<string, number>> = {
   feature_not_enabled: 501,
 };
 
-/** By reason or code. */
+/** Hints appended to an error's message, by error reason or code. */
 const HINTS: Readonly<Record<string, string>> = {
   not_found: "; create it with `felix stream create` or `felix cache create`, or check permissions",
   token_expired: ": the token has expired",
 };
 
-/** A refusal by the gateway itself. */
+/** An error that the gateway itself raises, as opposed to one from a broker. */
 export class Problem extends Error {
   override readonly name = "Problem";
 
@@ -59,7 +59,7 @@ export class Problem extends Error {
   }
 }
 
-/** The refusal of a malformed request. */
+/** The 400 error for a malformed request. */
 export function invalid(message: string): Problem {
   return new Problem(400, "invalid_request", message);
 }
@@ -96,7 +96,10 @@ function statusOf(error: FelixError): number {
   return error.code === "protocol" ? 502 : 422;
 }
 
-/** The response to an error, with `more` members; `null` as for `describe`. */
+/**
+ * Builds the response for an error, adding the fields in `more`; `null` if the error is neither a
+ * `Problem` nor a `FelixError`.
+ */
 export function problemReply(error: unknown, more: object = {}): Reply | null {
   const problem = describe(error);
   if (problem === null) return null;
@@ -106,7 +109,7 @@ export function problemReply(error: unknown, more: object = {}): Reply | null {
     type: "application/problem+json",
     headers: {
       ...problem.retryable && { "retry-after": `${Math.max(1, Math.ceil(retryAfterMs / 1000))}` },
-      // Not `Basic`, for which a browser would ask its user.
+      // Not `Basic`, which would make a browser prompt for a password.
       ...problem.status === 401 && { "www-authenticate": "Bearer" },
       ...error instanceof Problem && error.headers,
     },

@@ -1,5 +1,5 @@
-// What a route responds with. Stored JSON is copied into a response as text, so that numbers keep
-// all their digits.
+// The responses of routes. Stored JSON is copied into a response as text, so that numbers keep all
+// their digits.
 
 /** A response. */
 export interface Reply {
@@ -7,7 +7,7 @@ export interface Reply {
   readonly headers?: Readonly<Record<string, string>>;
   /** Media type of the body. */
   readonly type?: string;
-  /** An iterable is streamed, at the pace of the reader. */
+  /** The body. An iterable is streamed with backpressure from the reader. */
   readonly body?: string | Uint8Array | AsyncIterable<string>;
 }
 
@@ -24,7 +24,7 @@ export function json(status: number, value: unknown): Reply {
   return { status, type: "application/json", body: `${stringify(value)}\n` };
 }
 
-/** Like `JSON.stringify`, and also for a `JsonText` or a bigint. */
+/** Like `JSON.stringify`, but also supports `JsonText` and bigint. */
 export function stringify(value: unknown): string {
   if (typeof value === "bigint") return String(value);
   if (value instanceof JsonText) return value.text;

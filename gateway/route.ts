@@ -1,4 +1,4 @@
-// A route: one description from which requests are validated and the OpenAPI document is made.
+// Route definitions, which drive both request validation and the OpenAPI document.
 
 import type { NamespaceView } from "@felix/client";
 import { z } from "zod";
@@ -6,7 +6,7 @@ import { parseBody } from "./content.ts";
 import { invalid } from "./problem.ts";
 import type { Reply } from "./reply.ts";
 
-/** Below the 60 s after which proxies give up by default. */
+/** Maximum long-poll time; below the 60 s default timeout of proxies. */
 const MAX_WAIT_MS = 55_000;
 
 /** An authenticated and validated request. */
@@ -19,7 +19,7 @@ export interface Call<Query = unknown, Body = unknown> {
   readonly body: Body;
   /** A header by its lower-case name. */
   header(name: string): string | undefined;
-  /** Fires when the caller has gone, or the broker shuts down. */
+  /** Returns a signal that aborts when the caller disconnects or the broker shuts down. */
   signal(): AbortSignal;
 }
 
@@ -30,23 +30,23 @@ export type Payload = z.ZodType | "application/octet-stream" | "text/event-strea
 export interface Route<Query = unknown, Body = unknown> {
   readonly id: string;
   readonly method: "GET" | "POST" | "PUT" | "DELETE";
-  /** With parameters in braces. */
+  /** The path template, with parameters in braces. */
   readonly path: string;
   readonly summary: string;
   readonly query: z.ZodType<Query>;
-  /** `BYTES`, or the schema of a JSON body; absent: there is none. */
+  /** `BYTES`, or the schema of a JSON body; absent if the route takes no body. */
   readonly body?: z.ZodType<Body>;
-  /** Descriptions of the request headers that it reads. */
+  /** Descriptions of the request headers that the route reads. */
   readonly headers?: Readonly<Record<string, string>>;
   /** Accepts the token as `access_token` in the query, since `EventSource` cannot set headers. */
   readonly isEventStream?: true;
-  /** Repeating it applies it twice, so an `Idempotency-Key` is refused with this advice. */
+  /** Set if the route is not idempotent: an `Idempotency-Key` is then refused with this advice. */
   readonly withoutKey?: string;
   readonly responses: Readonly<Record<number, readonly [description: string, Payload]>>;
   handle(call: Call<Query, Body>): Promise<Reply>;
 }
 
-/** A body that is taken as it is. */
+/** Schema of a raw body, which is not parsed. */
 export const BYTES: z.ZodType<Uint8Array> = z.instanceof(Uint8Array);
 
 /** A duration or count in a body. */
@@ -61,7 +61,7 @@ export const FLAG: z.ZodType<boolean> = z.preprocess(
   z.boolean().default(false),
 );
 
-/** Infers a route's types. */
+/** Returns `definition` unchanged; exists so that TypeScript infers its query and body types. */
 export function route<Query, Body>(definition: Route<Query, Body>): Route {
   return definition;
 }
@@ -93,12 +93,12 @@ export function queryOf({ query }: Route, lists: Readonly<Record<string, string[
 export function bodyOf({ body: schema }: Route, bytes: Uint8Array): unknown {
   if (schema === undefined || schema === BYTES) return bytes;
   const body = parseBody(bytes);
-  // The issues of a union say only that none of its options matched.
+  // Validate against one branch, because a union's error says only that no branch matched.
   const [one, many] = schema instanceof z.ZodUnion ? schema.options as z.ZodType[] : [];
   return checked((Array.isArray(body) ? many : one) ?? schema, body, "body");
 }
 
-/** Validates `value`, the request's `part`. @throws {Problem} */
+/** Validates `value`; `part` names it in errors, as `query` or `body`. @throws {Problem} */
 function checked<Value>(schema: z.ZodType<Value>, value: unknown, part: string): Value {
   const { data, error } = schema.safeParse(value);
   if (error === undefined) return data;

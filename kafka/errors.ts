@@ -1,6 +1,6 @@
 // Kafka's error codes, and the one error that this package throws for bad input.
 
-/** The error codes that a broker without transactions can answer, by Kafka's names. */
+/** The error codes that a broker without transactions can return, under Kafka's names. */
 export const ErrorCode = {
   UNKNOWN_SERVER_ERROR: -1,
   NONE: 0,

@@ -1,4 +1,4 @@
-// K1: damaged frames and batches are decoded or refused with a KafkaError, never anything else.
+// K1: corrupted frames and batches either decode or throw a KafkaError, never another error.
 // FELIX_FUZZ_SEED repeats a run; the seed is in each test's name.
 
 import fc from "fast-check";

@@ -20,7 +20,7 @@ export const CONTEXT_FLAGS = [
   "transport",
 ] as const;
 
-/** The file that makes a directory a context. */
+/** A directory that contains this file can be passed as `--context`. */
 export const CONTEXT_CREDENTIALS = "credentials.json";
 
 /** The contents of the contexts file. */
@@ -43,7 +43,7 @@ export function contextsPath(
   return folder ? `${folder}/felix/config.toml` : null;
 }
 
-/** Reads the file. @throws {InvalidArgumentError} */
+/** Parses the text of the contexts file. @throws {InvalidArgumentError} */
 export function readContexts(text: string): Contexts {
   const named = new Map<string, Map<string, string>>();
   let current: string | null = null;
@@ -69,7 +69,9 @@ export function readContexts(text: string): Contexts {
   return { current, named };
 }
 
-/** The context of this name, else the current one. @throws {InvalidArgumentError} */
+/**
+ * Returns the flags of context `name`, else of the current context. @throws {InvalidArgumentError}
+ */
 export function chosenContext({ current, named }: Contexts, name: string | null): FlagValues {
   const values = named.get(name ?? current ?? "");
   if (values === undefined && name !== null) {
@@ -86,7 +88,7 @@ function unquoted(written: string): string | null {
   }
 }
 
-/** The text of the file. */
+/** Serializes the contexts file. */
 export function contextsText({ current, named }: Contexts): string {
   const tables = [...named].map(([name, flags]) => {
     const members = [...flags].map(([key, value]) =>

@@ -7,7 +7,7 @@ import { FlagValues } from "./flags.ts";
 
 const NOTHING = new FlagValues(new Map());
 
-Deno.test("contexts are read as they were written", () => {
+Deno.test("contexts survive a write and read round trip", () => {
   const shop = new Map([["brokers", "a:1,b:2"], ["token", 'a "b" \\ c'], ["alpn", ""]]);
   const contexts = { current: "shop", named: new Map([["shop", shop], ["empty", new Map()]]) };
   assertEquals(readContexts(contextsText(contexts)), contexts);

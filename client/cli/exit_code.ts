@@ -40,7 +40,7 @@ export function exitCodeOf(error: unknown): number {
   return error.brokerCode === undefined || error.outcomeUnknown ? 1 : 4;
 }
 
-/** Whether a file that was named cannot be read. */
+/** Whether the error means that a file given by the user cannot be read. */
 function isMissingFile(error: unknown): boolean {
   return error instanceof Error && "code" in error &&
     ["ENOENT", "EACCES", "EISDIR"].includes(String(error.code));

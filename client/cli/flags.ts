@@ -4,7 +4,7 @@ import { InvalidArgumentError } from "../errors/classes.ts";
 
 /** A flag. */
 export interface Flag {
-  /** Placeholder of its value; `N` and `MS` are integers. Absent for a boolean flag. */
+  /** Placeholder for the flag's value; `N` and `MS` denote integers. Absent for a boolean flag. */
   readonly takes?: string;
   /** One-letter alias. */
   readonly short?: string;
@@ -43,7 +43,7 @@ export class FlagValues {
   readonly #values: ReadonlyMap<string, string>;
   readonly #given: readonly (readonly [string, string])[];
 
-  /** A boolean flag that is set has an empty value. */
+  /** Takes name-value pairs; a boolean flag that is set has an empty value. */
   constructor(values: Iterable<readonly [name: string, value: string]>) {
     this.#given = [...values];
     this.#values = new Map(this.#given);

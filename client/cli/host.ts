@@ -23,15 +23,18 @@ export interface CommandHost {
   writePrivateFile(path: string, text: string): Promise<void>;
   /** Reads a file, or standard input, in chunks. */
   read(path: string | undefined): AsyncIterable<Uint8Array>;
-  /** Calls `stop` at the first SIGINT or SIGTERM instead of exiting; returns how to undo that. */
+  /**
+   * Calls `stop` on the first SIGINT or SIGTERM instead of exiting. Returns a function that removes
+   * the handler.
+   */
   onStop?(stop: () => void): () => void;
-  /** Absent in a program that does not include the web console. */
+  /** Starts the web console; absent in a program that does not include it. */
   readonly serveConsole?: ServeConsole | undefined;
-  /** Absent in a program that does not include the control plane. */
+  /** Loads the repair code; absent in a program that does not include the control plane. */
   readonly loadRepairs?: (() => Promise<ServerRepairs>) | undefined;
 }
 
-/** Starts the web console on loopback, for a cluster and with the tokens of the command. */
+/** Starts the web console on loopback, using the command's cluster and tokens. */
 export type ServeConsole = (options: {
   readonly controlPlanes: readonly string[];
   readonly caCerts: readonly string[];

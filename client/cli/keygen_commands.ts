@@ -34,7 +34,7 @@ async function makeCertificate(call: Call): Promise<void> {
   }
   if (file === "ca") misused("`ca` is reserved for the CA: choose another name");
   const wantedEnd = endOf(call);
-  // Imported lazily: no other command needs its dependencies.
+  // Imported lazily: no other command needs this module's dependencies.
   const certificates = await import("@felix/transport/certificates");
   const [cert, key] = await Promise.all([call.textOf(AUTHORITY.cert), call.textOf(AUTHORITY.key)]);
   if ((cert === null) !== (key === null)) {
@@ -50,7 +50,7 @@ async function makeCertificate(call: Call): Promise<void> {
     await host.writePrivateFile(AUTHORITY.cert, authority.cert);
   }
   const made = await certificates.issueCertificate(authority, { names, validUntil: wantedEnd });
-  // Earlier than was asked for, if the CA expires first.
+  // The expiry is earlier than requested if the CA expires first.
   const validUntil = new Date(new X509Certificate(made.cert).validTo);
   const files = { certificate: `${file}.pem`, key: `${file}_key.pem`, authority: AUTHORITY.cert };
   await host.writePrivateFile(files.key, made.key);
@@ -63,9 +63,9 @@ async function makeCertificate(call: Call): Promise<void> {
 
 interface SigningKey {
   readonly kid: string;
-  /** Public half, base64url. */
+  /** Public key, base64url. */
   readonly x: string;
-  /** Private half, base64url. */
+  /** Private key, base64url. */
   readonly d: string;
 }
 

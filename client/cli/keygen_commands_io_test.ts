@@ -1,4 +1,5 @@
-// The files from `felix keygen` are consistent, and a second run does not invalidate the first's.
+// The files from `felix keygen` are consistent, and a second run does not invalidate those of the
+// first.
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { X509Certificate } from "node:crypto";
@@ -27,7 +28,7 @@ Deno.test("certificates in one directory share a CA", async () => {
   assertStringIncludes(await fails(felix, 2, "keygen certificate broker-3"), "only one of ca.pem");
 });
 
-/** Arguments of `openssl` that write a key, by its form. */
+/** `openssl` arguments that generate a CA key, by key format. */
 const OPENSSL_KEYS: Readonly<Record<string, string>> = {
   "PKCS #8": "genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out ca_key.pem",
   "SEC1 after its parameters": "ecparam -genkey -name prime256v1 -out ca_key.pem",
@@ -72,7 +73,7 @@ testWith("openssl", "a CA from OpenSSL signs certificates that verify, or is ref
   }
 });
 
-Deno.test("tokens of one folder are verified with one key", async () => {
+Deno.test("tokens issued in one directory share a signing key", async () => {
   await using folder = await temporaryFolder();
   const felix = felixIn(folder.path);
   const first = (await done(felix, "keygen token acme")).trim();

@@ -14,9 +14,9 @@ import { runCommand } from "./run_command.ts";
 const HOSTILE = "a\nforged\t1\x1b[2J\u202eb";
 const SHOWN = "a\\nforged\\t1\\x1b[2J\\u202eb";
 
-/** Commands that print a table or a stream of things that have names. */
+/** Matches the commands that print a table or a sequence of named resources. */
 const LISTS = /(?:^| )(?:list|keys|plan|moves|replication|topology|watch|get|show)$/;
-/** They print numbers, or a value that was asked for. */
+/** Commands that are exempt because they print only numbers or a requested value. */
 const NAMELESS = [
   "backup list",
   "group dead-letters list",
@@ -81,7 +81,7 @@ const JOB = {
   data: new TextEncoder().encode(HOSTILE),
 };
 
-/** A client that knows one thing of each kind. */
+/** A stub client that returns one resource of each kind. */
 const CLIENT = {
   stream: () => ({ groups: () => Promise.resolve([{ ...GROUP, deadLetters: 0 }]) }),
   group: () => ({
@@ -143,7 +143,7 @@ async function printed(
   return out;
 }
 
-Deno.test("no listing lets a name forge a line or reach the terminal raw", async () => {
+Deno.test("no listing lets a name forge a line or emit terminal controls", async () => {
   await using server = Deno.serve({ port: 0, hostname: "127.0.0.1", onListen() {} }, () => {
     return Response.json(ANSWER);
   });
@@ -162,7 +162,7 @@ Deno.test("no listing lets a name forge a line or reach the terminal raw", async
   }
 });
 
-Deno.test("an error that echoes a name is one line, and exact for scripts", async () => {
+Deno.test("an error that echoes a name stays on one line, and is exact in JSON", async () => {
   let err = "";
   const host: Partial<CommandHost> = { err: (text) => void (err += text) };
   assertEquals(await runCommand(host as CommandHost, [HOSTILE]), 2);

@@ -9,12 +9,12 @@ import { StreamsPage } from "./streams/streams_page.tsx";
 
 /** One entry of the navigation. */
 export interface Page {
-  /** Its part of the URL. */
+  /** The page's URL segment. */
   readonly path: string;
   readonly title: string;
   /** An SVG path, 24 by 24. */
   readonly icon: string;
-  /** `rest`: the parts of the URL after `path`. */
+  /** Renders the page. `rest` holds the URL segments after `path`. */
   readonly View: (props: { rest: readonly string[] }) => JSX.Element;
 }
 

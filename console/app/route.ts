@@ -1,14 +1,15 @@
-// Where the user is, as the fragment `#/NAMESPACE/PAGE/...`. Every view has a URL to share.
+// The current view, encoded in the URL fragment `#/NAMESPACE/PAGE/...`, so that every view has a
+// shareable URL.
 
-/** A place in the console. */
+/** A location in the console. */
 export interface Route {
   readonly namespace: string;
   readonly page: string;
-  /** What the page shows, such as the name of a stream and a tab. */
+  /** The remaining URL segments, such as a stream name and a tab. */
   readonly rest: readonly string[];
 }
 
-/** Reads a fragment. What it lacks or cannot be decoded has its default. */
+/** Parses a URL fragment. Missing or undecodable parts get their defaults. */
 export function parseRoute(hash: string, defaultNamespace: string): Route {
   let parts: string[] = [];
   try {
@@ -20,7 +21,7 @@ export function parseRoute(hash: string, defaultNamespace: string): Route {
   return { namespace: namespace || defaultNamespace, page: page || "overview", rest };
 }
 
-/** The fragment for a namespace, a page and what it shows. */
+/** Builds the URL fragment from a namespace, a page and further segments. */
 export function href(...parts: readonly string[]): string {
   return `#/${parts.map(encodeURIComponent).join("/")}`;
 }

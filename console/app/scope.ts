@@ -14,7 +14,7 @@ export interface Scope {
   readonly client: () => Promise<FelixClient>;
   /** The namespace's streams, queues and caches on the brokers. */
   readonly data: () => Promise<NamespaceView>;
-  /** The fragment of a page of this namespace. */
+  /** Builds the URL fragment of a page in this namespace. */
   readonly link: (...parts: readonly string[]) => string;
   /** The `felix` command with these arguments, for this namespace. */
   readonly command: (...words: readonly string[]) => string;
@@ -24,7 +24,7 @@ export interface Scope {
   readonly notify: (message: string) => void;
 }
 
-/** Provided by the shell. */
+/** The Preact context through which the app shell provides the `Scope`. */
 export const ScopeContext: Context<Scope | null> = createContext<Scope | null>(null);
 
 /** The current scope. */

@@ -13,7 +13,7 @@ export interface ConsoleConfig {
 
 /** The response to `POST /console/session`, which redeems a one-time link. */
 export interface LinkSession {
-  /** Exchanged for tokens at `POST /console/token`. */
+  /** The session secret, which is exchanged for tokens at `POST /console/token`. */
   readonly secret: string;
   readonly namespace: string;
 }

@@ -1,5 +1,5 @@
-// The console's static files. An installation has them in `console/` beside its programs; a
-// checkout bundles the script on the first request, so that no server starts more slowly.
+// The console's static files. An installation has them in `console/` beside its programs. A source
+// checkout bundles the script on the first request, so that server startup is not delayed.
 
 import { join } from "@std/path";
 import { fileURLToPath } from "node:url";
@@ -35,7 +35,7 @@ export async function buildConsole(): Promise<Map<string, string>> {
   return new Map(await Promise.all(names.map(async (name) => [name, await load(name)] as const)));
 }
 
-/** The files of this build. Each is loaded once; a failure is tried again at the next request. */
+/** Serves this build's files. Each is loaded once; a failed load is retried on the next request. */
 export function ownFiles(): FileSource {
   const loaded = new Map<FileName, Promise<string>>();
   return (name) => {
@@ -87,7 +87,10 @@ async function bundle(): Promise<string> {
   }
 }
 
-/** An import map replaces that of `deno.json`, so this one has its packages too. */
+/**
+ * Builds the browser bundle's import map. It replaces the map in `deno.json`, so it must repeat
+ * that map's npm packages.
+ */
 async function browserImports(root: URL): Promise<Record<string, string>> {
   const read = async (url: URL): Promise<[string, string][]> =>
     Object.entries(JSON.parse(await Deno.readTextFile(url)).imports);

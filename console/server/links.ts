@@ -3,16 +3,16 @@
 
 import type { Audience, LinkSession } from "./contract.ts";
 
-/** Browsers that can be signed in at once; one more signs out the oldest. */
+/** Maximum concurrent sessions; a new one beyond this ends the oldest. */
 const MAX_SESSIONS = 64;
 
 /** Options of `SignInLinks`. */
 export interface LinkOptions {
   /** The namespace that the page opens. */
   readonly namespace: string;
-  /** A current token. */
+  /** Returns a valid token for an audience. */
   readonly token: (audience: Audience) => Promise<string>;
-  /** Called when a link was used, once the next one is valid. */
+  /** Called after a link has been redeemed and the next link is valid. */
   readonly onUsed: () => void;
 }
 
@@ -20,11 +20,11 @@ function newSecret(): string {
   return crypto.getRandomValues(new Uint8Array(24)).toHex();
 }
 
-/** The link that is valid now, and the sessions that earlier ones started. */
+/** Holds the currently valid sign-in link and the sessions started by earlier links. */
 export class SignInLinks {
   readonly #options: LinkOptions;
   readonly #sessions = new Set<string>();
-  /** A set, so that lookup time does not leak a matching prefix. */
+  /** The valid code. Held in a set, so that lookup time does not leak a matching prefix. */
   readonly #codes = new Set([newSecret()]);
 
   /** Starts with one valid link. */

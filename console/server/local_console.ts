@@ -1,5 +1,6 @@
-// A console on loopback for a control plane elsewhere. It adds one-time links, and spares the
-// browser the cluster's CA. Rule: it adds no token to what it forwards; the page sends its own.
+// A console served on loopback for a remote control plane. It adds one-time links, and the browser
+// need not trust the cluster's CA. Rule: it adds no token to forwarded requests; the page sends its
+// own.
 
 import type { Audience } from "./contract.ts";
 import { ConsoleUnavailable } from "./files.ts";
@@ -20,21 +21,21 @@ export interface LocalConsoleOptions {
   readonly caCerts?: readonly string[];
   /** The namespace that the page opens. */
   readonly namespace: string;
-  /** A current token. */
+  /** Returns a valid token for an audience. */
   readonly token: (audience: Audience) => Promise<string>;
-  /** Default: a free one. */
+  /** The port to listen on; defaults to a free port. */
   readonly port?: number;
-  /** Called with the next link when one was used. */
+  /** Called with the next sign-in link after a link has been redeemed. */
   readonly onLink: (link: string) => void;
 }
 
 /** A console that is being served. */
 export interface LocalConsole extends AsyncDisposable {
-  /** Its URL. */
+  /** The console's URL. */
   readonly address: string;
   /** The one-time link that is valid now. */
   link(): string;
-  /** Resolves when it has stopped. */
+  /** Resolves when the server has stopped. */
   readonly finished: Promise<void>;
 }
 
@@ -53,7 +54,7 @@ export function serveLocalConsole(options: LocalConsoleOptions): LocalConsole {
   };
   const isBroker = async (address: string): Promise<boolean> => {
     const hostOf = (text: string) => text.replace(/:\d+$/, "");
-    // By host, since the workers of a broker have ports of their own.
+    // Compare hosts only, because each worker of a broker has its own port.
     return /:\d+$/.test(address) && (await refresh()).map(hostOf).includes(hostOf(address));
   };
   let brokers: readonly string[] = [];
@@ -109,7 +110,9 @@ export function serveLocalConsole(options: LocalConsoleOptions): LocalConsole {
 
 type Send = (path: string, init: RequestInit) => Promise<Response>;
 
-/** Sends to one member, and after a failure to the next. Only a read is sent twice. */
+/**
+ * Sends requests to one member and switches to the next after a failure. Only reads are retried.
+ */
 function sender(urls: readonly string[], client: Deno.HttpClient): Send {
   let at = 0;
   return async (path, init) => {

@@ -21,9 +21,9 @@ export function contentSecurityPolicy({ brokers, relay }: ConsoleConfig): string
   return [...FIXED, `connect-src ${[...sources].join(" ")}`].join("; ");
 }
 
-/** Any port of the host, since the workers of a broker have ports of their own. */
+/** The `connect-src` sources for a broker: any port of its host, since each worker has its own. */
 function sourcesOf(address: string): string[] {
-  // A policy has no syntax for IPv6 addresses or for names with an underscore.
+  // CSP has no syntax for IPv6 addresses or for host names with an underscore.
   if (/^(\[[0-9a-f:.]+\]|[\w.-]*_[\w.-]*):\d+$/i.test(address)) {
     return address.startsWith("[::1]") ? ["ws:"] : ["wss:"];
   }

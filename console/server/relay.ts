@@ -1,5 +1,5 @@
-// Joins a page's WebSocket to a broker's. The protocol inside has its own flow control and
-// authentication, so the relay buffers little and decides nothing.
+// Relays between the page's WebSocket and a broker's. The Felix protocol has its own flow control
+// and authentication, so the relay buffers little and makes no decisions.
 
 import { refusal } from "./site.ts";
 
@@ -10,7 +10,7 @@ export async function relayWebSocket(
   client: Deno.HttpClient,
 ): Promise<Response> {
   const protocols = request.headers.get("sec-websocket-protocol")?.split(/\s*,\s*/) ?? [];
-  // Deno takes options where the DOM's types have only protocols.
+  // Deno's constructor accepts an options object, where the DOM types allow only protocols.
   const broker = new WebSocket(url, { protocols, client } as unknown as string[]);
   broker.binaryType = "arraybuffer";
   const early: ArrayBuffer[] = [];

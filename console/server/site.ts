@@ -1,5 +1,5 @@
-// The console's routes, under `/console/`. Rule: they need no token and return no data of a tenant;
-// the page gets all of that from the public API.
+// The console's routes, under `/console/`. Rule: they need no token and return no tenant data; the
+// page fetches all of that from the public API.
 
 import type { ConsoleConfig } from "./contract.ts";
 import { FILE_TYPES, type FileName, type FileSource, ownFiles } from "./files.ts";
@@ -12,9 +12,9 @@ export interface SiteOptions {
   readonly brokers: () => readonly string[];
   /** Called when a file cannot be served. */
   readonly failed: (error: unknown) => void;
-  /** Without it the server has no one-time links. */
+  /** One-time sign-in links; if absent, the server offers none. */
   readonly links?: SignInLinks;
-  /** Default: those of this build. */
+  /** Source of the static files; defaults to the files of this build. */
   readonly files?: FileSource;
   /** Whether the server relays WebSockets to brokers. */
   readonly relay?: boolean;
@@ -28,7 +28,7 @@ export function refusal(status: number, code: string, message: string): Response
   return Response.json({ code, message, request_id: null }, { status });
 }
 
-/** Whether a request comes from the console's own page, or from no page at all. */
+/** Whether a request comes from the console's own page or has no `Origin` header. */
 export function isSameOrigin({ headers, url }: Request): boolean {
   const origin = headers.get("origin");
   return origin === null || origin === new URL(url).origin;
@@ -66,7 +66,7 @@ export function consoleSite(options: SiteOptions): ConsoleSite {
     const { pathname } = new URL(request.url);
     if (pathname.startsWith("/console/")) return answer(request, pathname.slice(9) || "index.html");
     if (request.method !== "GET" || (pathname !== "/" && pathname !== "/console")) return null;
-    // Relative, so that it works behind a proxy that adds a prefix.
+    // The redirect is relative, so that it works behind a proxy that adds a path prefix.
     return Promise.resolve(new Response(null, { status: 302, headers: { location: "console/" } }));
   };
 }

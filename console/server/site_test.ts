@@ -46,7 +46,7 @@ Deno.test("a file that cannot be built is reported to the user and to the log", 
   ]]);
 });
 
-Deno.test("the policy names the brokers' hosts, and nothing that is not an address", () => {
+Deno.test("the CSP lists the brokers' hosts and omits malformed addresses", () => {
   const brokers = ["one.example:5000", "127.0.0.1:5000", "x; script-src *:1"];
   const policy = contentSecurityPolicy({ brokers, relay: false });
   assertStringIncludes(policy, "script-src 'self';");
@@ -57,7 +57,7 @@ Deno.test("the policy names the brokers' hosts, and nothing that is not an addre
   assertEquals(contentSecurityPolicy({ brokers, relay: true }).split("connect-src ")[1], "'self'");
 });
 
-Deno.test("a link works once, and its session gives tokens until it is ended", async () => {
+Deno.test("a link works once, and its session issues tokens until it is ended", async () => {
   const links = new SignInLinks({
     namespace: "shop",
     token: (to) => Promise.resolve(to),

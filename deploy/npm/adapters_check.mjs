@@ -1,5 +1,5 @@
-// Run by `installed_check.ts` in Vitest: the installed adapters with the real libraries, as ES
-// modules and as CommonJS, against the development broker of the current folder.
+// Run by `installed_check.ts` in Vitest. Tests the installed adapters with the real libraries, as
+// ES modules and as CommonJS, against the development broker of the current folder.
 
 import { once } from "node:events";
 import { createRequire } from "node:module";

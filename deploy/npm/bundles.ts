@@ -5,7 +5,7 @@ import { buildConsole } from "@felix/console";
 import { join } from "@std/path";
 import { PackagingFailed, run } from "./run.ts";
 
-/** The programs, by the name of their bundle, and their sources. */
+/** The source entry point of each program, by bundle name. */
 const SOURCES: Readonly<Record<string, string>> = {
   broker: "broker/main.ts",
   controlplane: "controlplane/main.ts",
@@ -91,7 +91,7 @@ function shellCommand(programs: Readonly<Record<string, readonly string[]>>): st
   ].join("\n");
 }
 
-/** The licence of every package, as it came with it. @throws {PackagingFailed} one has none */
+/** Collects the licence text shipped with each package. @throws {PackagingFailed} one has none */
 async function licences(root: string, packages: ReadonlySet<string>): Promise<string> {
   const { npmCache } = JSON.parse(await run(Deno.execPath(), ["info", "--json"], root));
   const registries = await Array.fromAsync(Deno.readDir(npmCache));

@@ -10,19 +10,22 @@ import { writeLibrary } from "./library.ts";
 import { run } from "./run.ts";
 
 const PACKAGES = ["wire", "transport", "client"];
-/** Only `./cli` imports it. It needs npm packages, so it stays in `@felix/transport`. */
+/** Only `./cli` imports this module. It needs npm packages, so it stays in `@felix/transport`. */
 const CERTIFICATES = "@felix/transport/certificates";
-/** The command line runs in Deno only, and has no CommonJS form. */
+/** The CLI's entry point, which runs only in Deno and has no CommonJS build. */
 const CLI = "./cli";
 
-/** The declarations have the documentation; the scripts need not repeat it. */
+/** Doc comments are stripped from the scripts, because the declaration files already have them. */
 const DOC_COMMENT = /^( *)\/\*\*[\s\S]*?\*\/ ?/gm;
 const LINE_COMMENT = /^ *\/\/ (?!@).*\n/gm;
 const RELATIVE_MODULE = /["'](\.\.?\/[^"']+?)(?:\.d)?\.[jt]s["']/g;
 /** Optional packages are imported by a computed name, which bundlers must leave alone. */
 const COMPUTED_IMPORT = /\bimport\((?=\w+\))/g;
 const BUNDLER_HINTS = "/* @vite-ignore */ /* webpackIgnore: true */";
-/** For projects without TypeScript's `dom` library; with it, this merges into the real type. */
+/**
+ * Declares `JsonWebKey` for projects without TypeScript's `dom` library; with that library, it
+ * merges into the real type.
+ */
 const WEB_KEY = "\ndeclare global { interface JsonWebKey {} }\n";
 /**
  * Jest's jsdom hides these globals, so the CommonJS bundle takes them from Node's own context.
@@ -98,7 +101,7 @@ export async function writeClient(root: string, folder: string): Promise<void> {
   await write(join(folder, "package.json"), JSON.stringify(manifestOf(entries, browser), null, 2));
 }
 
-/** The declaration files `entries`, and all that they refer to. */
+/** Returns the declaration files `entries` and all files that they import, transitively. */
 async function declarationsFrom(folder: string, entries: readonly string[]): Promise<string[]> {
   const reached = new Set(entries);
   for (const file of reached) {
@@ -118,7 +121,8 @@ function manifestOf(
   const conditionsOf = (name: string, path: string) => {
     const [types, esm] = [`./cjs/${path}.d.ts`, `./${path}.js`];
     if (name === CLI) return { types, default: esm };
-    // Where `require` can load ES modules it does, so that a program has one set of error classes.
+    // Prefer ES modules wherever `require` can load them, so that a program has only one copy of
+    // the error classes.
     return { types, "module-sync": esm, module: esm, import: esm, default: `./cjs/${path}.js` };
   };
   const subpaths = entries.filter(([name]) => name !== ".")
@@ -155,7 +159,9 @@ async function writeBrowserFiles(
   return browser;
 }
 
-/** Turns the names of Felix packages into paths; `up` leads from the file to the folder. */
+/**
+ * Rewrites `@felix/*` imports as relative paths; `up` is the path from the file to the build root.
+ */
 function linkPackages(text: string, up: string): string {
   return text.replace(
     /^(?! \*)(.*(?:from |import\())"(@felix\/(\w+)(?:\/(\w+))?)"/gm,

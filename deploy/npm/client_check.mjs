@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import process from "node:process";
 
-// The package has this name only where it is installed, so the checker here must not look for it.
+// This name resolves only in an installation; a variable hides it from the type checker.
 const installed = "@felix/felix/client";
 const { connect } = await import(installed);
 const { NotFoundError } = await import(`${installed}/errors`);

@@ -8,7 +8,7 @@ import { posix } from "node:path";
 const IMAGE = /!\[[^\][]*\]\((?![a-z]+:)[^)\s]+\)\n*/g;
 const RELATIVE_LINK = /\[([^\][]+)\]\((?![a-z]+:|#)([^)#\s]+)(#[^)\s]*)?\)/g;
 
-/** Server and CLI pages, which the client's package omits. */
+/** Server and CLI documentation pages, which the client package omits. */
 export const SERVER_PAGES: readonly string[] = [
   "architecture",
   "backup",
@@ -53,7 +53,10 @@ export function unpadTables(page: string): string {
   );
 }
 
-/** The page `source` with links for the package; `shipped` maps repository to package paths. */
+/**
+ * Rewrites the links of page `source` for the package. `shipped` maps repository paths to package
+ * paths.
+ */
 export function relink(page: string, source: string, shipped: ReadonlyMap<string, string>): string {
   const from = posix.dirname(shipped.get(source)!);
   const plain = page.replace(IMAGE, "");

@@ -5,7 +5,7 @@ import { relink, unpadTables } from "./guides.ts";
 
 const SHIPPED = new Map([["client/README.md", "README.md"], ["docs/a.md", "docs/a.md"]]);
 
-Deno.test("links follow the pages into the package, and those to other files become text", () => {
+Deno.test("links to shipped pages are rewritten, and other links become plain text", () => {
   assertEquals(relink("[a](../docs/a.md#top)", "client/README.md", SHIPPED), "[a](docs/a.md#top)");
   assertEquals(
     relink("[client](../client/README.md), [the\nspec](../spec/wire.md)", "docs/a.md", SHIPPED),
@@ -16,7 +16,7 @@ Deno.test("links follow the pages into the package, and those to other files bec
   assertEquals(relink(unchanged, "docs/a.md", SHIPPED), unchanged);
 });
 
-Deno.test("tables lose their padding, and other lines keep theirs", () => {
+Deno.test("padding is removed from tables and from no other lines", () => {
   assertEquals(
     unpadTables("| a     | b     |\n| ----- | ----: |\nls   | wc\n"),
     "| a | b |\n| --- | ---: |\nls   | wc\n",

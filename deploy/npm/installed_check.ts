@@ -17,16 +17,16 @@ const { version: VERSION } = JSON.parse(await Deno.readTextFile(`${ROOT}package.
 const PRINTED = ["0", "hello", "0:0:1\thello", "acked 0:0", "stored alice", "online"];
 const TOUR_PRINTS = "hello\nonline\n";
 const CLIENT_TARBALL = `${ROOT}dist/felix-client-${VERSION}.tgz`;
-/** The command, from a folder below the one where it is installed. */
+/** Path of the `felix` command, relative to a subfolder of the installation. */
 const FELIX = "../node_modules/.bin/felix";
 const MAX_CLIENT_BYTES = 2_000_000;
 
 Deno.test.beforeAll(async () => void await run(Deno.execPath(), ["task", "package"], ROOT));
 
-/** The README, and the pages that continue its tour. */
+/** The README and the pages that continue its walkthrough. */
 const PAGES = ["README.md", "docs/getting-started.md", "docs/standalone.md"];
 
-/** The first block of those pages that holds `line`. */
+/** Returns the first code block in `PAGES` that contains `line`. */
 async function readme(line: string): Promise<string> {
   const text = (await Promise.all(PAGES.map((page) => Deno.readTextFile(ROOT + page)))).join("");
   const block = [...text.matchAll(/```(?:sh|js|yaml)\n([\s\S]*?)```/g)].find(([, code]) =>
@@ -71,19 +71,19 @@ function serveDev(line: string, cwd: string, use: () => Promise<void>): Promise<
   return serve(script, cwd, () => Deno.stat(`${cwd}/.felix/dev.json`), use);
 }
 
-/** Like `serveDev`, and the broker may not log a warning. */
+/** Like `serveDev`, but fails if the broker logs a warning. */
 async function whileServing(line: string, cwd: string, use: () => Promise<void>): Promise<void> {
   const said = await serveDev(line, cwd, use);
   assertEquals(/warn/i.test(said), false, said);
 }
 
-/** The README's tour of the command line, with the command that this folder has installed. */
+/** Runs the README's CLI walkthrough with the `felix` command installed in `cwd`. */
 async function tour(cwd: string): Promise<void> {
   const script = `felix() { npx felix "$@"; }\n${await readme("felix pub events hello")}`;
   assertEquals((await run("bash", ["-c", script], cwd)).trim().split("\n"), PRINTED);
 }
 
-/** Runs the README's tour for Node and Bun in every runtime at once, on `stream`. */
+/** Runs the README's Node and Bun example on `stream`, in all `runtimes` concurrently. */
 async function tourIn(runtimes: readonly string[], cwd: string, stream = "events"): Promise<void> {
   const program = (await readme("@felix/felix/client")).replaceAll('"events"', `"${stream}"`);
   await Deno.writeTextFile(`${cwd}/tour.mjs`, program);
@@ -104,7 +104,10 @@ function installRuntimes(folder: string): Promise<string[]> {
   }));
 }
 
-/** The broker of docs/standalone.md, on loopback, in a new folder `cwd` below an installation. */
+/**
+ * Runs the README's example against the broker of docs/standalone.md, on loopback. `cwd` is a new
+ * subfolder of an installation.
+ */
 async function tourInProduction(runtimes: readonly string[], cwd: string): Promise<void> {
   await Deno.mkdir(`${cwd}/.felix`, { recursive: true });
   const [port, [metricsPort]] = [await freeUdpPort(), await freePorts(1)];
@@ -130,7 +133,10 @@ async function tourInProduction(runtimes: readonly string[], cwd: string): Promi
   await serve(script, cwd, isReady, () => tourIn(runtimes, cwd, "orders"));
 }
 
-/** `dev --cluster` in a new folder `cwd` below an installation, right after a broker is killed. */
+/**
+ * Runs the README's example against `dev --cluster`, before and right after a broker is killed.
+ * `cwd` is a new subfolder of an installation.
+ */
 async function tourInCluster(runtimes: readonly string[], cwd: string): Promise<void> {
   await Deno.mkdir(cwd);
   await serveDev((await readme("dev --cluster")).replace("deno task", FELIX), cwd, async () => {
@@ -318,7 +324,7 @@ Deno.test("the README's first command and tour work in an empty folder", async (
       "Node and Bun against a cluster that loses a broker",
       () => tourInCluster(runtimes, `${folder.path}/cluster`),
     );
-    // The ALPN port has no TCP listener, like an older broker: only it needs the add-on.
+    // The ALPN port has no TCP listener, like an older broker, so only it needs the QUIC add-on.
     assertEquals(existsSync(`${folder.path}/node_modules/@matrixai/quic`), false);
     await run("npm", ["install", "@matrixai/quic@1.2.12"], folder.path);
     for (const runtime of runtimes) await run(runtime, ["check.mjs", "alpnBroker"], folder.path);

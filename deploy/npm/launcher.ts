@@ -21,14 +21,14 @@ interface Programs {
 const HERE = dirname(fileURLToPath(import.meta.url));
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
-/** Deno as npm installed it beside this package; otherwise the one on the PATH. */
+/** Finds the Deno that npm installed beside this package, else the one on the PATH. */
 function findDeno(): string {
   try {
     const folder = dirname(createRequire(import.meta.url).resolve("deno/package.json"));
     const executable = join(folder, process.platform === "win32" ? "deno.exe" : "deno");
     if (existsSync(executable)) return executable;
-    // Where npm ran no scripts, the package's wrapper finds the executable. It forwards no signals,
-    // so it is only asked for the path.
+    // If npm skipped install scripts, the `deno` package's wrapper can locate the executable. The
+    // wrapper forwards no signals, so use it only to get the path.
     const ask = [join(folder, "bin.cjs"), "eval", "--no-config", "console.log(Deno.execPath())"];
     return execFileSync(process.execPath, ask, { encoding: "utf8" }).trim();
   } catch {
@@ -54,7 +54,7 @@ function start(args: readonly string[]): ChildProcess {
   const isProgram = Object.hasOwn(programs, name);
   const before = programs[isProgram ? name : "felix"]!;
   const env = { ...process.env, NPM_FELIX_COMMAND: commandLine() } as NodeJS.ProcessEnv;
-  // npm sets this to the directory a project script was run from, which does not apply here.
+  // npm sets INIT_CWD to the directory that a project script was run from; it does not apply here.
   delete env["INIT_CWD"];
   const child = spawn(findDeno(), [
     ...before.slice(0, -1),
@@ -84,7 +84,7 @@ for (const signal of SIGNALS) {
 const parent = process.ppid;
 if (process.env["npm_command"] === "exec") {
   setInterval(() => {
-    // Only once: a second stop request cuts a server's drain short.
+    // Send SIGTERM only once: a second signal would cut a server's drain short.
     if (isStopping || process.ppid === parent) return;
     isStopping = true;
     child.kill("SIGTERM");

@@ -1,4 +1,4 @@
-// A workspace package as JavaScript with declarations.
+// Builds a workspace package as JavaScript with type declarations.
 
 import { join } from "@std/path";
 import { run } from "./run.ts";

@@ -1,12 +1,12 @@
-// Tarballs as npm installs them: the command, the client, and the libraries below it. The client
-// and `wire` have no dependencies; `transport` pins the versions that it was tested with.
+// Builds the npm tarballs: the `felix` command, the client, and the libraries under the client. The
+// client and `wire` have no dependencies; `transport` pins the versions it was tested with.
 
 import { join } from "@std/path";
 import { SERVER_PAGES, writeGuides } from "./guides.ts";
 import { writeLibrary } from "./library.ts";
 import { run } from "./run.ts";
 
-/** The parts of a `package.json` that are looked at here. */
+/** The `package.json` fields that this module reads. */
 interface Manifest {
   readonly version: string;
   readonly license?: string;
@@ -36,7 +36,8 @@ async function pack(path: string, fill: (folder: string) => Promise<void>): Prom
 /** Packs the `felix` command from its bundles. */
 export async function packCommand(root: string, dist: string): Promise<string> {
   const manifest = await readJson<Manifest>(join(root, "package.json"));
-  // In the repository Deno is a peer, so that Deno itself does not take it for a dependency.
+  // The repository lists Deno as a peer dependency, so that Deno does not install itself. The
+  // tarball makes it a regular dependency.
   const { peerDependencies: { deno, ...peers } = {}, scripts: _, ...others } = manifest;
   const installed = { ...others, dependencies: { deno }, peerDependencies: peers };
   return await pack(join(dist, `felix-${manifest.version}.tgz`), async (folder) => {
@@ -53,7 +54,7 @@ export async function packClient(root: string, dist: string, built: string): Pro
   const { version, license, engines, peerDependencies } = await readJson<Manifest>(
     join(root, "package.json"),
   );
-  // QUIC in Node and Bun needs the first, and `keygen` of the command line the second.
+  // QUIC in Node and Bun needs `@matrixai/quic`, and `felix keygen` needs `@felix/transport`.
   const optional = {
     "@matrixai/quic": peerDependencies!["@matrixai/quic"],
     "@felix/transport": version,

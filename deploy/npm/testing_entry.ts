@@ -1,12 +1,14 @@
-// `@felix/felix/testing` as JavaScript with declarations, beside the launcher that it runs and
-// linked to the client of the same package.
+// Builds `@felix/felix/testing` as JavaScript with declarations. It is placed beside the launcher
+// that it runs, and imports the client of the same package.
 
 import { join } from "@std/path";
 import { run } from "./run.ts";
 
 /** Matches type imports and interfaces, which are valid declarations unchanged. */
 const TYPES = /^import (?:type .*|\{ AdminClient \}.*)$|^\/\*\*.*\nexport interface [^]*?^\}$/gm;
-/** Written out, because `deno transpile --declaration` fails on modules that import Node's. */
+/**
+ * Hand-written declarations: `deno transpile --declaration` fails on modules that import `node:*`.
+ */
 const VALUES = `/** The broker did not start; the message has its log. */
 export declare class TestBrokerError extends Error {
   readonly code: "broker_not_started";
@@ -32,7 +34,7 @@ function linked(text: string, client: string): string {
   return text.replace(/"@felix\/(client(?:\/admin)?)"/g, `"./${client}/$1/mod.js"`);
 }
 
-/** For Jest, which does not load ES modules by default. */
+/** Converts the module to CommonJS for Jest, which does not load ES modules by default. */
 function asCommonJs(text: string): string {
   const body = text
     .replace(/^import (.*) from (".*");$/gm, "const $1 = require($2);")

@@ -1,5 +1,5 @@
-// Part of `installed_check.ts`: the installed client in Jest, Vitest, TypeScript, esbuild and Vite,
-// each with its default configuration, against a development broker.
+// Part of `installed_check.ts`. Tests the installed client in Jest, Vitest, TypeScript, esbuild and
+// Vite, each with its default configuration, against a development broker.
 
 import { assertEquals } from "@std/assert";
 import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
@@ -15,7 +15,7 @@ const NAMES: Readonly<Record<string, string>> = {
   "/tokens": "tokenFile",
 };
 
-/** Imports of every entry point of the package `name`. */
+/** Generates statements that import every entry point of the package `name`. */
 function importsOf(name: string, form: "import" | "require"): string {
   return Object.entries(NAMES).map(([path, names]) =>
     form === "import"
@@ -24,7 +24,10 @@ function importsOf(name: string, form: "import" | "require"): string {
   ).join("");
 }
 
-/** Defines `tour`, which resolves with `PRINTED`. Valid as JavaScript and as strict TypeScript. */
+/**
+ * Generates the source of a function `tour` that resolves to `PRINTED`. The source is valid as
+ * JavaScript and as strict TypeScript.
+ */
 function tourOf(dev: Readonly<Record<string, string>>): string {
   const { broker: addresses, tenant, namespace, caFile } = dev;
   return `
@@ -56,7 +59,9 @@ async function tour() {
 
 const PRINT = "tour().then((text) => process.stdout.write(text));\n";
 
-/** Runs each tool as a step. `projects`: by import name, a folder where it is installed. */
+/**
+ * Runs each tool as a test step. `projects` maps an import name to a folder where it is installed.
+ */
 export async function checkTools(
   context: Deno.TestContext,
   devFile: string,
@@ -82,7 +87,7 @@ export async function checkTools(
       await project.write("program.ts", importsOf(project.name, "import") + tour + PRINT);
     }
     const types = ["--types", "node", "--typeRoots", `${tools.path}/node_modules/@types`];
-    // One compiler run for all projects: most of its time goes to the types of Node.
+    // One compiler run for all projects, because most of its time goes to loading Node's types.
     const programs = all.map(({ path }) => `${path}/program.ts`);
     const flags = ["--strict", "--target", "es2022", "--lib", "es2022", ...types, ...programs];
     await Promise.all([
@@ -182,7 +187,10 @@ test("a broker of its own", async () => {
 }, 60_000);
 `;
 
-/** The `testing` entry and the client in test runners; `folder` has `@felix/felix` installed. */
+/**
+ * Tests the `testing` entry and the client in Jest and Vitest. `folder` has `@felix/felix`
+ * installed.
+ */
 export async function checkTestRunners(context: Deno.TestContext, folder: string): Promise<void> {
   await run("npm", ["install", ...RUNNERS], folder);
   const names = { startFelix: "testing", connect: "client", AuthError: "client/errors" };

@@ -29,7 +29,7 @@ async function each(items, handle) {
 }
 
 async function run() {
-  // Your backend would answer this for a signed-in user, with a token of narrow permissions.
+  // In a real app, your backend serves this to a signed-in user, with a narrowly scoped token.
   const session = async () => await (await fetch("session")).json();
   const { addresses, tenant } = await session();
   const client = await connect({ addresses, tenant, token: async () => (await session()).token });

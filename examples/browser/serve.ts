@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 
 const pathOf = (relative: string) => fileURLToPath(new URL(relative, import.meta.url));
 
-/** What the page needs in order to connect. */
+/** The settings that the page needs to connect. */
 export interface Session {
   readonly addresses: string;
   readonly tenant: string;
@@ -25,7 +25,7 @@ async function bundle(): Promise<string> {
   return new TextDecoder().decode(stdout);
 }
 
-/** Serves the page on a loopback port; 0 takes a free one. */
+/** Serves the page on a loopback port; port 0 picks a free one. */
 export async function servePage(
   port: number,
   session: () => Session | Promise<Session>,

@@ -1,4 +1,4 @@
-// A chat's backend: it serves the page, and tokens for one room each (docs/browser.md).
+// Chat backend: serves the page and issues tokens limited to one room each (docs/browser.md).
 
 import { connect } from "@felix/client";
 
@@ -16,7 +16,7 @@ Deno.serve({ hostname: "127.0.0.1", port: Number(Deno.env.get("PORT") ?? 8000) }
     new Response(body, { headers: { "content-type": type } });
   if (pathname === "/page.js") return file(script, "text/javascript");
   if (pathname !== "/session") return file(PAGE, "text/html");
-  // A real backend takes the user from its own session, and checks that the room is theirs.
+  // A real backend takes the user from its own session, and checks that they may join the room.
   const [subject, room] = [searchParams.get("user"), `room-${searchParams.get("room")}`];
   if (!subject || !/^room-\d$/.test(room)) return new Response(null, { status: 403 });
   await client.stream(room, { create: true }).read({ maxRecords: 1 });

@@ -1,4 +1,4 @@
-// A chat's page: /?room=7&user=ada shows that room's history, and follows it.
+// Chat page: /?room=7&user=ada shows that room's history and then its new messages.
 
 import { connect } from "@felix/client";
 

@@ -8,7 +8,7 @@ import { EVENTS_ROUTE } from "./events.ts";
 import { JOB_ROUTES } from "./jobs.ts";
 import { STREAM_ROUTES } from "./streams.ts";
 
-/** In the order of the OpenAPI document. */
+/** All authenticated routes, in the order of the OpenAPI document. */
 export const ROUTES: readonly Route[] = [
   ...JOB_ROUTES,
   ...CLAIM_ROUTES,

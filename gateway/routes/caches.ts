@@ -1,4 +1,4 @@
-// Cache entries (spec/http.md §7). A value is the body as it is, and its version is the `ETag`.
+// Cache entries (spec/http.md §7). A value is the raw body, and its version is the `ETag`.
 
 import type { CacheHandle } from "@felix/client";
 import { z } from "zod";

@@ -1,5 +1,5 @@
-// Working on jobs (spec/http.md §6.1). The gateway holds no claim: a receipt names it at any
-// broker.
+// Routes with which workers claim and settle jobs (spec/http.md §6.1). The gateway stores no
+// claims: a receipt identifies its claim at any broker.
 
 import { z } from "zod";
 import { CONTENT, contentOf, ENCODING, HEADERS, jsonOf } from "../content.ts";
@@ -100,5 +100,5 @@ const fail = route({
   },
 });
 
-/** The routes of workers. */
+/** The routes that workers use to claim and settle jobs. */
 export const CLAIM_ROUTES: readonly Route[] = [claim, extend, complete, fail];

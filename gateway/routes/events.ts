@@ -10,7 +10,7 @@ import { integer, query, type Route, route } from "../route.ts";
 import { recordOf, SHARD } from "./streams.ts";
 
 const POSITION = /^(?:earliest|latest|\d{1,15}(?:\.\d{1,15})*)$/;
-/** Events that wait for a slow reader here; the rest stay in the log. */
+/** Limit on events buffered for a slow reader; the rest stay in the log. */
 const BUFFER = { maxBytes: 256 * 1024 };
 
 /** The route of server-sent events. */
@@ -73,7 +73,7 @@ async function* eventsOf(
   signal.addEventListener("abort", close);
   try {
     if (signal.aborted) return;
-    // The position is known to the reader even if it reconnects before the first record.
+    // Send the position first, so that the reader can resume even if it gets no record.
     yield `retry: 1000\n${idLine()}\n`;
     for await (const item of subscription) {
       if (item.type === "shardLost") return yield problemEvent(item.error);
@@ -86,7 +86,7 @@ async function* eventsOf(
   }
 }
 
-/** The last event of a response that has failed. */
+/** Formats an error as the final event of an event stream. */
 export function problemEvent(error: unknown): string {
   return `retry: 1000\nevent: problem\ndata: ${stringify(describe(error))}\n\n`;
 }

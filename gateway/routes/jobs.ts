@@ -16,7 +16,7 @@ const TIME = z.iso.datetime().optional();
 /** The query parameter of every route of a queue. */
 export const GROUP = { group: z.string().min(1).default("workers") };
 
-/** Payloads and results are encoded by the routes. */
+/** A pass-through codec: the routes encode payloads and results themselves. */
 const AS_BYTES: JobCodec = { encode: (value) => value as string, decode: (bytes) => bytes };
 
 /** The queue that a request names. */
@@ -88,7 +88,7 @@ const add = route({
   },
   async handle(call) {
     const { body } = call;
-    // The standard's draft has it in quotes.
+    // Strip quotes: the IETF draft specifies the header's value as a quoted string.
     const key = call.header("idempotency-key")?.replace(/^"(.*)"$/, "$1");
     const jobs = Array.isArray(body)
       ? body.map((job, index) => newJobOf(job, key && `${key}:${index}`))
@@ -96,7 +96,8 @@ const add = route({
     const queue = queueOf(call);
     const added = await queue.addMany(jobs as Parameters<typeof queue.addMany>[0]).catch(
       (error) => {
-        // Jobs of several shards or requests are not added atomically.
+        // Jobs that span several shards or requests are not added atomically, so some may have been
+        // added.
         if (jobs.length === 1 || !(error.retryable || error.code === "limit_exceeded")) throw error;
         if (error.code === "not_found") throw error;
         throw new Problem(
@@ -112,7 +113,10 @@ const add = route({
   },
 });
 
-/** The job as `addMany` takes it. The usual one is changed in place, which saves a copy. */
+/**
+ * Converts a job to the form that `addMany` takes. In the common case it is modified in place to
+ * avoid a copy.
+ */
 function newJobOf(job: z.infer<typeof NEW_JOB>, key: string | undefined): object {
   if (key !== undefined && (job.id ??= key) !== key) {
     throw invalid("give an id or an Idempotency-Key, not both");
@@ -199,5 +203,5 @@ const counts = route({
   },
 });
 
-/** The routes of producers. */
+/** The routes that producers use to add, inspect and cancel jobs. */
 export const JOB_ROUTES: readonly Route[] = [add, get, cancel, counts];

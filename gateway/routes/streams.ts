@@ -24,7 +24,7 @@ const PAGE_BYTES = 1024 * 1024;
 /** A shard's number. */
 export const SHARD: z.ZodInt = WHOLE.max(0xffff);
 
-/** A record as it is read. */
+/** Schema of a record in a response. */
 export const RECORD = z.object({
   shard: z.int(),
   offset: z.int().nullable().describe("`null` on a stream in memory."),
@@ -42,7 +42,7 @@ const NEW_RECORD = z.strictObject({
 
 const PUBLISHED = z.object({ shard: z.int().nullable(), offset: z.int().nullable() });
 
-/** A record for a response. */
+/** Converts a record for a response. */
 export function recordOf(
   shard: number,
   record: StoredRecord | FelixEvent,
@@ -71,7 +71,8 @@ const publish = route({
     const records = [body].flat().map(({ key, headers, ...content }) => (
       { payload: payloadOf(content), ...key && { key, recordKey: key }, headers }
     ));
-    // A broker would refuse only the records that share its key.
+    // Refuse the whole request: a broker would reject only the records with the oversized one's
+    // key.
     if (records.some(({ payload }) => Buffer.byteLength(payload) > MAX_RECORD_BYTES)) {
       throw new Problem(413, "limit_exceeded", "a record is larger than 8 MiB");
     }
@@ -136,5 +137,5 @@ const read = route({
   },
 });
 
-/** The routes of streams, apart from their events. */
+/** The routes for publishing and reading records; server-sent events are separate. */
 export const STREAM_ROUTES: readonly Route[] = [publish, read];

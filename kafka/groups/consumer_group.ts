@@ -1,6 +1,6 @@
 // The coordinator's state machine for one group in Kafka's classic protocol, with static members
-// (KIP-345). Time comes in as arguments. Responses and stores go out through callbacks, which run
-// only after a transition is complete, so a callback may call the group again.
+// (KIP-345). The caller passes in the time. Responses and snapshot writes use callbacks, which run
+// only after a transition is complete, so a callback may safely call back into the group.
 
 import { ErrorCode } from "../errors.ts";
 import type { Request, Response } from "../messages/apis.ts";
@@ -18,9 +18,11 @@ import type { GroupSnapshot, MemberSnapshot } from "./stored.ts";
 
 /** The bounds and timing of one group. */
 export interface GroupLimits {
-  /** The most members. As many ids again may be handed out but not yet used. */
+  /**
+   * Maximum number of members. Up to as many additional member ids may be issued but still unused.
+   */
   readonly maxMembers: number;
-  /** The most bytes of names, metadata and assignments. */
+  /** Maximum total bytes of names, metadata and assignments. */
   readonly maxBytes: number;
   /** The shortest session timeout that a member may request. */
   readonly minSessionTimeoutMs: number;
@@ -30,7 +32,7 @@ export interface GroupLimits {
   readonly initialRebalanceDelayMs: number;
 }
 
-/** What a group needs from its coordinator. */
+/** The limits and services that a group needs from its coordinator. */
 export interface GroupOptions {
   /** The group's bounds. */
   readonly limits: GroupLimits;
@@ -50,7 +52,7 @@ export interface GroupOptions {
 export interface JoiningClient {
   /** The version of the request. */
   readonly version: number;
-  /** From the request's header. */
+  /** The client id from the request header. */
   readonly clientId: string;
   /** The client's address, for DescribeGroups. */
   readonly clientHost: string;
@@ -69,7 +71,10 @@ type Phase =
   | { readonly state: "Empty" }
   | {
     readonly state: "PreparingRebalance";
-    /** When absent members are dropped; `Infinity` if only absent static members remain. */
+    /**
+     * When members that have not rejoined are removed; `Infinity` if only such static members
+     * remain.
+     */
     deadlineMs: number;
     /** The end of the initial delay; null unless the group was empty. */
     delayEndMs: number | null;
@@ -78,7 +83,7 @@ type Phase =
     readonly state: "CompletingRebalance";
     /** When members that have not synced are dropped. */
     deadlineMs: number;
-    /** Whether the leader's assignment has arrived. Only the first counts (K4). */
+    /** Whether the leader's assignment has arrived. Only the first assignment is accepted (K4). */
     isStoring: boolean;
   }
   | { readonly state: "Stable"; deadlineMs: number };
@@ -86,7 +91,10 @@ type Phase =
 const NO_BYTES = new Uint8Array(0);
 const MAX_PROTOCOLS = 64;
 const MAX_ID_PREFIX_LENGTH = 255;
-/** How far ahead of a snapshot a member's generation is believed; it must not overflow. */
+/**
+ * How far a member's generation may be ahead of a restored snapshot's and still be trusted. The
+ * bound prevents overflow.
+ */
 const MAX_UNSTORED_GENERATIONS = 10_000;
 const MEMBER_ID_REQUIRED_VERSION = 4;
 const SKIP_ASSIGNMENT_VERSION = 9;
@@ -95,22 +103,25 @@ const BATCH_LEAVE_VERSION = 3;
 /** One consumer group. Call {@linkcode tick} at {@linkcode nextDeadlineMs}. */
 export class ConsumerGroup {
   readonly #options: GroupOptions;
-  /** By member id. All have at least one protocol in common. */
+  /** Members by id. All of them have at least one protocol in common. */
   readonly #members = new Map<string, Member>();
   /** The static members, by instance id. */
   readonly #instances = new Map<string, Member>();
-  /** Ids handed out with MEMBER_ID_REQUIRED and not yet used, with their expiry; oldest first. */
+  /** Ids issued with MEMBER_ID_REQUIRED and not yet used, with their expiry; oldest first. */
   readonly #pending = new Map<string, number>();
   /** Callbacks that run, in order, when the current transition is complete. */
   readonly #effects: (() => void)[] = [];
   #phase: Phase = { state: "Empty" };
   #generationId = 0;
-  /** From a restore until the next generation: the highest generation that a member has shown. */
+  /**
+   * The highest generation that a member has reported since a restore; `null` once a new generation
+   * has started.
+   */
   #seenGenerationId: number | null = null;
   #protocolType = "";
   #protocolName: string | null = null;
   #leaderId: string | null = null;
-  /** The answer to every request after `close`. */
+  /** The error code returned for every request after `close`. */
   #closedCode: number | null = null;
 
   /** Creates an empty group, or restores one. The sessions of restored members start at `nowMs`. */
@@ -134,12 +145,12 @@ export class ConsumerGroup {
     return this.#phase.state;
   }
 
-  /** For example `consumer`; empty if no member ever joined. */
+  /** The group's protocol type, such as `consumer`; empty if no member ever joined. */
   get protocolType(): string {
     return this.#protocolType;
   }
 
-  /** The number of members, without ids that are handed out but not yet used. */
+  /** The number of members, excluding ids that were issued but not yet used. */
   get memberCount(): number {
     return this.#members.size;
   }
@@ -149,7 +160,10 @@ export class ConsumerGroup {
     return this.#stored().reduce((sum, stored) => sum + memberBytes(stored), 0);
   }
 
-  /** When {@linkcode tick} has work, or `Infinity`. Any call or `done` may change it. */
+  /**
+   * When {@linkcode tick} is next due, or `Infinity`. Any method call or store completion may
+   * change it.
+   */
   get nextDeadlineMs(): number {
     if (this.#closedCode !== null) return Infinity;
     const phase = this.#phase;
@@ -264,14 +278,14 @@ export class ConsumerGroup {
     this.#settle(nowMs);
   }
 
-  /** Answers every waiting and later request with `errorCode`, which is not 0. Stores nothing. */
+  /** Fails all waiting and later requests with `errorCode`, which must not be 0. Stores nothing. */
   close(errorCode: number): void {
     this.#closedCode ??= errorCode;
     for (const member of this.#members.values()) this.#refuseWaiters(member, errorCode);
     this.#flush();
   }
 
-  /** Returns an error code, or 0 if it has taken charge of `respond`. */
+  /** Returns an error code, or 0 if `respond` has been or will be called. */
   #join(
     body: Request<"JoinGroup">,
     client: JoiningClient,
@@ -341,9 +355,12 @@ export class ConsumerGroup {
       null;
   }
 
-  /** KIP-394: a client joins only with an id, so that its retries do not add members. */
+  /**
+   * Issues a member id that the client must rejoin with, so that retries add no members (KIP-394).
+   */
   #handOutId(memberId: string, expiryMs: number, respond: JoinResponder): void {
-    // The client whose id is dropped asks for another, whereas a refusal would be fatal to it.
+    // When full, evict the oldest pending id: its client just asks again, whereas an error is
+    // fatal.
     if (this.#pending.size >= this.#options.limits.maxMembers) {
       this.#pending.delete(this.#pending.keys().next().value!);
     }
@@ -372,7 +389,7 @@ export class ConsumerGroup {
     else this.#rebalance(nowMs);
   }
 
-  /** A restarted static member takes its predecessor's place, and fences it. */
+  /** Replaces a static member with its restarted instance, and fences the old one. */
   #replace(
     previous: Member,
     stored: MemberSnapshot,
@@ -387,8 +404,9 @@ export class ConsumerGroup {
     const member = this.#add(stored, nowMs);
     member.joinWaiter = respond;
     if (wasLeader) this.#leaderId = stored.memberId;
-    // While a rebalance completes, the leader assigns to the previous id, so it must start again.
-    // Unchanged preferences need no vote, in which a tie could go the other way.
+    // During CompletingRebalance the leader assigns to the old member id, so the rebalance must
+    // restart. If the preferences are unchanged, skip the protocol vote, where a tie could flip the
+    // result.
     const keepsProtocol = sameNames(previous.stored, stored) ||
       selectProtocol(this.#stored()) === this.#protocolName;
     if (this.state !== "Stable" || !keepsProtocol) return this.#rebalance(nowMs);
@@ -396,11 +414,11 @@ export class ConsumerGroup {
     this.#store((errorCode, nowMs) => {
       member.lastSeenMs = nowMs;
       if (errorCode !== ErrorCode.NONE) {
-        // The new id stays secret, so the client's retry replaces the member again.
+        // Do not reveal the new id, so that the client's retry replaces the member again.
         return this.#refuseJoin(member, errorCode, "");
       }
-      // A stable group would ignore a new assignment. An older client cannot be asked to skip it
-      // (KIP-814), so it is not shown that it leads.
+      // A stable group would ignore a new assignment. An older client cannot be told to skip
+      // assigning (KIP-814), so the response does not name it as the leader.
       const asLeader = version >= SKIP_ASSIGNMENT_VERSION
         ? { skipAssignment: true }
         : { leader: previousId, members: [] };

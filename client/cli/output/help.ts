@@ -11,10 +11,10 @@ import { EXIT_CODES } from "../exit_code.ts";
 /** Commands implemented by other packages, with their help text. */
 export type OtherCommands = Readonly<Record<string, string>>;
 
-/** A name and what it means. */
+/** A help entry: a name and its description. */
 type Line = readonly [string, string];
 
-/** Width of a line. */
+/** Maximum width of a help line. */
 const COLUMNS = 100;
 const TOUR = ["pub events hello", "sub events --from earliest", "group list events"];
 
@@ -53,7 +53,7 @@ export function helpText(
     "a command\n";
 }
 
-/** One line for each first word. */
+/** Builds the overview: one line per top-level command word. */
 function overview(commands: readonly Command[]): Line[] {
   return [...new Set(commands.map(({ name }) => name.split(" ")[0]!))].map((word): Line => {
     const own = under(commands, [word]);
@@ -63,12 +63,12 @@ function overview(commands: readonly Command[]): Line[] {
   });
 }
 
-/** How a command is called, without `felix`. */
+/** A command's usage line, without the leading `felix`. */
 export function usageOf({ name, takes }: Command): string {
   return `${name} ${takes}`.trimEnd();
 }
 
-/** Lines about flags: how each is written, and what it does. */
+/** Help entries for flags: the syntax and description of each. */
 export function flagLines(flags: FlagTable): Line[] {
   return Object.entries(flags).map(([name, { takes = "", short, summary }]) => {
     const letter = short === undefined ? "" : `-${short}, `;
@@ -95,7 +95,7 @@ function lines(entries: readonly Line[]): string {
   }).join("");
 }
 
-/** `text` in lines of at most `columns`, unless a word is longer. */
+/** Wraps `text` to lines of at most `columns` characters; longer words are not split. */
 function fold(text: string, columns: number): string[] {
   const folded = [""];
   for (const word of text.split(" ")) {

@@ -31,7 +31,7 @@ export function jsonLine(value: unknown): string {
   return `${visibleJson(text)}\n`;
 }
 
-/** Bytes as a member of a JSON object: `name` when they are text, else `name_base64`. */
+/** Encodes bytes as a JSON field: `name` if they are valid UTF-8, else `name_base64`. */
 export function bytesMember(name: string, bytes: Uint8Array): Readonly<Record<string, string>> {
   try {
     return { [name]: new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes) };

@@ -22,7 +22,7 @@ Deno.test("JSON has large numbers as strings and non-UTF-8 bytes as base64", () 
   assertEquals(bytesMember("payload", new Uint8Array([0xff])), { payload_base64: "/w==" });
 });
 
-Deno.test("a terminal gets no control characters", () => {
+Deno.test("control characters are escaped for a terminal", () => {
   assertEquals(printable(bytes("a\tb\n\x1b[31m\x9b\x7f")), "a\tb\n\\x1b[31m\\x9b\\x7f");
   assertEquals(printable(bytes("a\tb\n"), true), "a\tb\\n");
 });

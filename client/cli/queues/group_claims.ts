@@ -1,6 +1,6 @@
-// `felix group poll`, `ack`, `nack`, `extend` and `dead-letters`: a queue by hand. A claim outlives
-// the command that made it: what `poll` prints is settled by a later call, or comes again when the
-// claim lapses.
+// `felix group poll`, `ack`, `nack`, `extend` and `dead-letters`: manual queue operations. A claim
+// outlives the command that made it: a record that `poll` prints is settled by a later command, or
+// redelivered when its claim expires.
 
 import type { ClaimControl } from "../../groups/claim_types.ts";
 import { readClaim, SHARD, shardsOf, YES } from "../arguments.ts";
@@ -28,7 +28,7 @@ async function poll(call: Call): Promise<void> {
   }
 }
 
-/** Text output for the values of `done` in `--json`, which scripts rely on. */
+/** Maps the `done` values of `--json`, which scripts rely on, to the wording of the text output. */
 const SHOWN_AS: Readonly<Record<string, string>> = {
   "given back": "nacked",
   "set aside": "dead-lettered",
@@ -36,7 +36,7 @@ const SHOWN_AS: Readonly<Record<string, string>> = {
   "forgotten": "discarded",
 };
 
-/** Does the same to each claim that is named, in order. */
+/** Applies `settle` to each claim on the command line, in order. */
 async function each(
   call: Call,
   done: string,
@@ -83,7 +83,7 @@ async function showDeadLetters(call: Call): Promise<void> {
   }
 }
 
-/** Does the same to each dead letter that is named. */
+/** Redrives or discards each dead letter on the command line. */
 async function eachDeadLetter(
   call: Call,
   done: string,

@@ -1,5 +1,5 @@
-// `felix group create`, `seek` and `rm`: where a group stands, and whether it is there at all.
-// Rule: what makes a group read records again, or forget that it read them, is asked about first.
+// `felix group create`, `seek` and `rm`: create, reposition and delete consumer groups. Rule: an
+// action that redelivers records or discards a group's progress needs confirmation.
 
 import type { FelixClient } from "../../client_types.ts";
 import { NotFoundError, UnsupportedError } from "../../errors/classes.ts";
@@ -59,7 +59,7 @@ async function checkUnused(client: FelixClient, group: GroupHandle): Promise<voi
   );
 }
 
-/** Polls of a group that wait; 0 where the broker keeps no list of groups. */
+/** Counts the group's waiting polls; 0 if the broker cannot list groups. */
 async function waitingOf(client: FelixClient, { stream, name }: GroupHandle): Promise<number> {
   try {
     const groups = await client.stream(stream).groups();
@@ -87,7 +87,7 @@ async function remove(call: Call): Promise<void> {
   call.printLine({ group: name, done: "removed" }, `removed ${name}`);
 }
 
-/** Commands that place groups. */
+/** Commands that create, reposition and delete groups. */
 export const GROUP_POSITION_COMMANDS: readonly Command[] = [
   {
     name: "group create",

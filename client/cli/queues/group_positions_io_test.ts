@@ -6,7 +6,7 @@ import { ScriptedBroker } from "../../testing/scripted_broker.ts";
 import type { CommandHost } from "../host.ts";
 import { runCommand } from "../run_command.ts";
 
-networkTest("a group in use is removed with --yes only", async () => {
+networkTest("deleting a group with active consumers requires --yes", async () => {
   await using broker = await ScriptedBroker.start();
   broker.memory.fill("orders", ["a", "b"]);
   await using client = await connectTo(broker);

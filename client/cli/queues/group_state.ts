@@ -1,5 +1,6 @@
-// `felix group list` and `show`: how far groups are. The list of groups, the age of claims and
-// the attempts are an extension that not every broker has; `describe` does without.
+// `felix group list` and `show`: the progress and lag of consumer groups. Listing groups, claim
+// ages and attempt counts need a protocol extension that not every broker has; `show` works without
+// it.
 
 import { NotFoundError, UnsupportedError } from "../../errors/classes.ts";
 import type { GroupShard, StreamGroupShard } from "../../groups/group_types.ts";
@@ -9,7 +10,10 @@ import type { Command } from "../command.ts";
 import { duration, table } from "../output/text.ts";
 import { kafkaGroupObject, kafkaGroupsOf, kafkaPartitionTable } from "./kafka_groups.ts";
 
-/** What is known of one shard; without the extension two members are missing. */
+/**
+ * A group's state on one shard. Claim age and attempts are absent if the broker lacks the extension
+ * for listing groups.
+ */
 type ShardState = GroupShard & Partial<StreamGroupShard>;
 
 const HEAD = [
@@ -66,7 +70,7 @@ async function list(call: Call): Promise<void> {
   });
   const native = table(["GROUP", ...HEAD], states.map((state) => [state.group, ...rowOf(state)]));
   call.print(
-    // Scripts rely on `groups` having only the shards on which a group has state.
+    // Scripts expect `groups` to list only the shards on which a group has state.
     {
       groups: objects(),
       ...unread.length > 0 && { unread },
@@ -96,7 +100,7 @@ async function describe(call: Call): Promise<void> {
   call.print({ group: name, shards: states.map(objectOf) }, table(HEAD, states.map(rowOf)));
 }
 
-/** Commands that look at groups. */
+/** Commands that inspect consumer groups. */
 export const GROUP_STATE_COMMANDS: readonly Command[] = [
   {
     name: "group list",

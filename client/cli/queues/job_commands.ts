@@ -18,7 +18,7 @@ import { visible } from "../output/visible_text.ts";
 export type RawQueue = QueueHandle<Uint8Array, Uint8Array | undefined>;
 type RawJob = JobInfo<Uint8Array, Uint8Array | undefined>;
 
-/** The flag of every command about a queue. */
+/** The `--group` flag, which every queue command accepts. */
 export const GROUP: FlagTable = {
   group: { takes: "NAME", summary: "the queue's consumer group; default `workers`" },
 };
@@ -42,7 +42,7 @@ export function queueOf(client: FelixClient, { args, flags }: Call): RawQueue {
   return client.queue(args[0]!, { codec: BYTES, group: flags.text("group") ?? "workers" });
 }
 
-/** A job's data: `text`, or the whole input. @throws {InvalidArgumentError} it is not JSON */
+/** Returns a job's data: `text`, or all of stdin. @throws {InvalidArgumentError} it is not JSON */
 export async function jobData(call: Call, text: string | undefined): Promise<Uint8Array> {
   const data = text === undefined
     ? await whole(call.host.read(undefined))
@@ -55,7 +55,7 @@ export async function jobData(call: Call, text: string | undefined): Promise<Uin
   return data;
 }
 
-/** What the flags say about a job. */
+/** Reads a job's name, key, priority and attempts from the flags. */
 export function jobFields({ flags }: Call): JobFields {
   const [priority, attempts] = [flags.count("priority"), flags.count("attempts")];
   return { name: flags.text("job-name"), key: flags.text("key"), priority, attempts };
@@ -95,7 +95,7 @@ function objectOf(job: RawJob) {
 export function timeFlag({ flags }: Call, name: string): number | undefined {
   const time = flags.text(name);
   if (time === undefined) return undefined;
-  // `Date.parse` also takes "5", and reads a time without a zone as this machine's.
+  // Check the format: `Date.parse` also accepts "5", and reads a time without a zone as local.
   const ms = /^\d{4}-.+T.+(Z|[+-]\d\d:\d\d)$/.test(time) ? Date.parse(time) : NaN;
   if (Number.isNaN(ms)) misused(`--${name} takes a time with a zone, such as 2030-01-31T09:00Z`);
   return ms;
@@ -174,7 +174,7 @@ async function show(call: Call): Promise<void> {
     const text = value instanceof Uint8Array ? printable(value, true) : visible(`${value}`);
     return `${name.padEnd(14)}${text}\n`;
   });
-  // Every line of a stack is indented, so that it cannot pass for a field.
+  // Indent every line of a stack trace, so that none can be mistaken for a field.
   const failures = errors.map(({ attempt, at, stack }) =>
     `\nattempt ${attempt} failed at ${at}\n  ${visible(stack, "\n").replaceAll("\n", "\n  ")}\n`
   );

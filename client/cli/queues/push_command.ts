@@ -14,10 +14,10 @@ import { GROUP, queueOf } from "./job_commands.ts";
 
 const DEFAULT_TIMEOUT_MS = 30_000;
 const RETRY_AFTER_MS = { least: 1000, most: 86_400_000 };
-/** 24 to 64 bytes. */
+/** Format of a signing secret: `whsec_` followed by 24 to 64 bytes in base64. */
 const SECRET = /^whsec_([A-Za-z0-9+/]{32,86}={0,2})$/;
 
-/** A response that did not complete its job. */
+/** The endpoint's response was not 2xx, so the job is not completed. */
 class PushFailed extends Error {
   override readonly name = "PushFailed";
 
@@ -26,7 +26,7 @@ class PushFailed extends Error {
   }
 }
 
-/** The command. */
+/** The `felix push` command. */
 export const PUSH_COMMAND: Command = {
   name: "push",
   takes: "QUEUE URL",
@@ -88,7 +88,8 @@ async function post(
   job: Job<Uint8Array>,
 ): Promise<Uint8Array | undefined> {
   const { data: body, name } = job;
-  // A job's id may be used again, and its place after the queue was recreated.
+  // Hash the id, ref and body together: a job id can be reused, and so can a ref once the queue is
+  // recreated.
   const hash = createHash("sha256").update(JSON.stringify([queue, job.ref, job.id])).update(body);
   const id = `msg_${hash.digest("hex").slice(0, 32)}`;
   const timestamp = `${Math.floor(Date.now() / 1000)}`;
@@ -133,7 +134,7 @@ export function retryAfterMs(header: string | null, nowMs: number): number | nul
     : Math.min(Math.max(ms, RETRY_AFTER_MS.least), RETRY_AFTER_MS.most);
 }
 
-/** A body up to a little over the size of a result, or until it breaks off. */
+/** Reads a response body until it exceeds the job result limit, ends or fails. */
 async function startOf({ body }: Response): Promise<string> {
   const decoder = new TextDecoder();
   let text = "";
@@ -143,7 +144,7 @@ async function startOf({ body }: Response): Promise<string> {
       if (text.length > JOB_LIMITS.resultBytes) break;
     }
   } catch {
-    // The status has decided the outcome.
+    // Ignore the read error: the status code has already decided the outcome.
   }
   return text;
 }

@@ -50,7 +50,7 @@ async function drain(call: Call): Promise<void> {
   call.printLine({ cancelled }, `cancelled ${cancelled}`);
 }
 
-/** Changes the settings, if `change` names any, and prints the queue. */
+/** Applies `change`, if given, then prints the queue's counts and settings. */
 async function show(call: Call, change?: Partial<QueueSettings>): Promise<void> {
   await using client = await call.connect();
   const queue = queueOf(client, call);

@@ -1,4 +1,5 @@
-// `felix stream commit` and `state`: an event with changes to keyed state, and reading that state.
+// `felix stream commit` writes an event together with changes to keyed state; `felix stream state`
+// reads that state.
 
 import { NotFoundError } from "../../errors/classes.ts";
 import { EXPECT, KEY_OR_SHARD, pairsOf, shardChoiceOf } from "../arguments.ts";
@@ -36,7 +37,7 @@ async function state(call: Call): Promise<void> {
   call.printRecord({ name, version, as_of: asOf }, "value", value, null);
 }
 
-/** Commands about commits. */
+/** The commands `stream commit` and `stream state`. */
 export const COMMIT_COMMANDS: readonly Command[] = [
   {
     name: "stream commit",

@@ -11,7 +11,7 @@ const LINE_BYTES = 16 * 1024 * 1024;
 const LINE_BREAK = 10;
 
 /**
- * The lines of an input, without their breaks; those that arrived together are one batch.
+ * Splits input into lines, without line breaks. Lines that arrive together form one batch.
  * @throws {InvalidArgumentError} a line is longer than any record can be
  */
 export async function* lineBatches(

@@ -1,23 +1,23 @@
-// One page of a cache's keys, kept current by a watch. Listing costs the broker a pass over all
-// keys, so a page is listed once and changes are applied to it.
+// One page of a cache's keys, kept current by a watch. Listing makes the broker scan all keys, so a
+// page is listed once and later changes are applied to it.
 
 import type { CacheHandle } from "@felix/client";
 import { ifOffered } from "../ui/diagnosis.ts";
 import { PAGE_BYTES } from "../ui/page_size.ts";
 
-/** Values that are fetched at a time. */
+/** Number of values fetched concurrently. */
 const READ_BATCH = 5;
 
 /** A cache entry. */
 export interface Entry {
   readonly key: string;
-  /** `null`: it was deleted. */
+  /** The value; `null` if the key was deleted. */
   readonly value: Uint8Array | null;
-  /** `null`: never; `undefined`: unknown. */
+  /** Expiry time; `null` if the key never expires, `undefined` if unknown. */
   readonly expiresAt: Date | null | undefined;
 }
 
-/** The first keys after `after`, in order. */
+/** A page of cache entries: the first keys after the key `after`, in order. */
 export class KeyPage {
   /** The last key of this page if more follow. */
   next: string | undefined;
@@ -54,7 +54,7 @@ export class KeyPage {
     this.next = last!.key;
   }
 
-  /** Replaces the entries with what the cache holds now. */
+  /** Reloads the page's entries from the cache. */
   async load(cache: CacheHandle, prefix: string): Promise<void> {
     const { keys, next } = await cache.keys({ prefix, after: this.#after, limit: this.#limit });
     const entries: Entry[] = [];

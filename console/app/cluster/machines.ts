@@ -1,11 +1,11 @@
-// Groups brokers by machine: the further workers of `node-1` are `node-1.worker-2` and so on.
+// Groups brokers by machine: the additional workers of `node-1` are `node-1.worker-2` and so on.
 
 import type { NodeInfo } from "@felix/client/admin";
 
-/** A broker, and the further workers of its machine. */
+/** A machine's first broker, with the machine's additional workers. */
 export type Machine = NodeInfo & { readonly workers: readonly NodeInfo[] };
 
-/** One entry for each machine. A worker whose first broker is not listed gets its own. */
+/** Groups brokers into machines. A worker whose first broker is not listed is shown on its own. */
 export function machinesOf(nodes: readonly NodeInfo[]): Machine[] {
   const ids = new Set(nodes.map(({ node }) => node.nodeId));
   const groups = Map.groupBy(nodes, ({ node: { nodeId } }) => {

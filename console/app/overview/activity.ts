@@ -6,13 +6,13 @@ import type { GroupSummary } from "../queues/groups.ts";
 /** Lag counts as growing if it rose across this many consecutive samples. */
 const TREND_SAMPLES = 4;
 
-/** A stream at one moment. */
+/** A sample of one stream's consumer groups. */
 export interface Sample {
   readonly atMs: number;
   readonly groups: readonly GroupSummary[];
 }
 
-/** A namespace at one moment. A rate is `null` until some stream has two samples. */
+/** Current totals of a namespace. The rate is `null` until some stream has two samples. */
 export interface Totals {
   readonly finishedPerSecond: number | null;
   readonly backlog: number;
@@ -22,7 +22,7 @@ export interface Totals {
 export class Activity {
   readonly #samples = new Map<string, readonly Sample[]>();
 
-  /** Streams that have a sample. */
+  /** Number of streams that have a sample. */
   get size(): number {
     return this.#samples.size;
   }
@@ -37,7 +37,7 @@ export class Activity {
     for (const stream of this.#samples.keys()) if (isGone(stream)) this.#samples.delete(stream);
   }
 
-  /** Every group, as last seen. */
+  /** The latest sample of every group, and whether its lag is growing. */
   groups(): (GroupSummary & { readonly isLagGrowing: boolean })[] {
     return [...this.#samples.values()].flatMap((samples) =>
       samples.at(-1)!.groups.map((last) => {
@@ -54,7 +54,7 @@ export class Activity {
     for (const samples of this.#samples.values()) {
       const [before, last] = [samples.at(-2), samples.at(-1)!];
       if (before === undefined || last.atMs <= before.atMs) continue;
-      // A count falls when a group seeks back or a stream is created again.
+      // Clamp at zero: a count decreases when a group seeks back or a stream is recreated.
       const rate = (from: number, to: number) =>
         Math.max(0, to - from) * 1000 / (last.atMs - before.atMs);
       finished ??= 0;

@@ -1,4 +1,4 @@
-// What is wrong with one broker's disk or certificates, each with its remedy. Pure.
+// Finds problems with one broker's disk, logs or certificates, each with a remedy. Pure.
 
 import { duration, plural, size } from "../ui/format.ts";
 import type { Finding } from "./finding.ts";
@@ -6,7 +6,7 @@ import type { BrokerState } from "./traffic.ts";
 
 /** A disk is nearly full when less than this share of it is free. */
 const LOW_FREE_SHARE = 0.1;
-/** Matches the alert `FelixCertificateEnds`. */
+/** How long before expiry a certificate is reported; matches the alert `FelixCertificateEnds`. */
 const EXPIRY_WARNING_MS = 14 * 86_400_000;
 
 /** The findings of `broker`, which link to `href`. */

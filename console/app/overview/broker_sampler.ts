@@ -22,15 +22,15 @@ export async function askBrokers(
   };
 }
 
-/** The traffic of all brokers, since the page was opened. */
+/** Samples the traffic of all brokers while the page is open. */
 export class BrokerSampler {
   readonly traffic: Traffic = new Traffic();
-  /** Oldest first. */
+  /** Chart points, oldest first. */
   points: readonly Point<Figure>[] = [];
   /** Errors of the brokers that failed in the last round. */
   failures: readonly Error[] = [];
 
-  /** Asks every broker. Throws the first failure if none answers. */
+  /** Samples every broker once. Throws the first failure if none responds. */
   async round(client: FelixClient): Promise<true> {
     const { answers, failures } = await askBrokers(client);
     this.failures = failures;

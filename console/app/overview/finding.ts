@@ -1,9 +1,9 @@
 // An entry of the overview's "Needs attention" list. Every finding has a remedy.
 
-/** One thing that is wrong. */
+/** A problem shown on the overview page. */
 export interface Finding {
   readonly kind: string;
-  /** `plain`: a notice; nothing has failed. */
+  /** Severity. `plain` is a notice: nothing has failed. */
   readonly tone: "bad" | "warn" | "plain";
   readonly text: string;
   readonly href: string;

@@ -20,7 +20,7 @@ export interface Evidence {
   /** The shards that lack replicas or a leader. */
   readonly shards: readonly ShardCopies[];
   readonly groups: ReturnType<Activity["groups"]>;
-  /** Why streams cannot be read, by their names. */
+  /** The error of each unreadable stream, by stream name. */
   readonly failures: ReadonlyMap<string, Error>;
 }
 
@@ -71,7 +71,7 @@ export function findingsOf(evidence: Evidence): Finding[] {
       remedy: `Check the leaders of the shards: ${[...failures.values()][0]!.message}`,
     },
     ...states.flatMap((state) =>
-      // The control plane's findings cover disks and certificates.
+      // If the control plane reports findings, they already cover disks and certificates.
       brokerFindings(
         reported ? { ...state, isFull: false, disk: null, certificate: null } : state,
         brokers,

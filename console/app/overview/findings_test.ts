@@ -6,7 +6,7 @@ import { Activity } from "./activity.ts";
 import { findingsOf } from "./findings.ts";
 import type { BrokerState } from "./traffic.ts";
 
-/** One sample each two seconds, with 20 more records each time. */
+/** Builds an `Activity` with a sample every two seconds, each with 20 more records. */
 function activityWith(lags: readonly number[]): Activity {
   const activity = new Activity();
   for (const [at, lag] of lags.entries()) {
@@ -32,7 +32,7 @@ Deno.test("lag is growing only if it rose three times in a row", () => {
   assertEquals([[1, 2, 3], [1, 2, 2, 3], [9, 1, 2, 3, 4]].map(isGrowing), [false, false, true]);
 });
 
-Deno.test("findings come by urgency, and name a shard once", () => {
+Deno.test("findings are sorted by urgency, and a shard is reported once", () => {
   const shard = (name: string, leader: string | null) =>
     ({ namespace: "shop", name, leader, underReplicated: true }) as ShardCopies;
   const findings = findingsOf({
@@ -52,7 +52,7 @@ Deno.test("findings come by urgency, and name a shard once", () => {
   ]);
 });
 
-Deno.test("the control plane's findings are shown, and replace the brokers' disk figures", () => {
+Deno.test("control plane findings are shown and replace brokers' disk findings", () => {
   const advice = "enlarge the volume";
   const findings = findingsOf({
     namespace: "shop",

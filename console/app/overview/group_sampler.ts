@@ -1,5 +1,5 @@
-// Samples the groups of a namespace's streams in turn. Rule: a round asks for a fixed number of
-// streams, so an open tab costs the brokers the same however many there are.
+// Samples the groups of a namespace's streams in turn. Rule: each round queries a fixed number of
+// streams, so the load from an open tab does not grow with the number of streams.
 
 import type { NamespaceView } from "@felix/client";
 import { groupsOf } from "../queues/groups.ts";
@@ -9,18 +9,18 @@ import { extended, type Point } from "./history.ts";
 
 const ROUND_STREAMS = 20;
 
-/** The groups of one namespace, since the page was opened. */
+/** Samples the consumer groups of one namespace while the page is open. */
 export class GroupSampler {
   readonly activity: Activity = new Activity();
-  /** Oldest first. */
+  /** Chart points, oldest first. */
   points: readonly Point<keyof Totals>[] = [];
-  /** Why a stream could not be sampled at its last turn, by its name. */
+  /** The error from each stream whose last sample failed, by stream name. */
   readonly failures: Map<string, Error> = new Map();
   /** Whether a round has finished. */
   hasRun = false;
   #next = 0;
 
-  /** Samples the next of `streams`, which are durable. */
+  /** Samples the next batch of `streams`, which must be durable. */
   async round(view: NamespaceView, streams: readonly string[]): Promise<void> {
     await Promise.all(Array.from(
       { length: Math.min(ROUND_STREAMS, streams.length) },

@@ -7,7 +7,7 @@ export type Point<Name extends string> =
   & { readonly atMs: number }
   & Readonly<Record<Name, number | null>>;
 
-/** `points` with `next` after them, and without those that are too old. */
+/** Returns `points` with `next` appended and expired points removed. */
 export function extended<Each extends { readonly atMs: number }>(
   points: readonly Each[],
   next: Each,

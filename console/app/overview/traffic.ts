@@ -6,7 +6,7 @@ import type { InspectedBroker } from "@felix/client";
 /** A disk counts as full for this long after a refused write. */
 const FULL_MS = 5 * 60_000;
 
-/** A count that is charted. */
+/** The name of a broker counter that is charted. */
 export type Figure = "published" | "delivered" | "acknowledged" | "cacheRequests";
 
 /** A broker as last seen. */
@@ -18,7 +18,7 @@ export interface BrokerState extends InspectedBroker {
 interface Seen {
   readonly last: InspectedBroker;
   readonly before: InspectedBroker | undefined;
-  /** Its uptime when `fullWrites` last rose. */
+  /** The broker's uptime when `fullWrites` last increased. */
   readonly fullAtMs: number;
 }
 
@@ -46,7 +46,7 @@ export class Traffic {
     }));
   }
 
-  /** The sum over all brokers; `null` until one has answered twice. */
+  /** A counter's rate, summed over all brokers; `null` until some broker has two samples. */
   perSecond(figure: Figure): number | null {
     let sum: number | null = null;
     for (const { last, before } of this.#seen.values()) {

@@ -20,7 +20,7 @@ const HEALTHY: InspectedBroker = {
   certificate: { listener: "clients", expiresAt: new Date(14 * DAY_MS) },
 };
 
-Deno.test("rates are summed over brokers, and a restart or an absence causes no spike", () => {
+Deno.test("rates sum over brokers; a restarted or missing broker causes no spike", () => {
   const traffic = new Traffic();
   const rate = (...answers: [nodeId: string, uptimeMs: number, published: number][]) => {
     traffic.record(

@@ -13,7 +13,7 @@ export interface GroupSummary {
   readonly finished: number;
   readonly inFlight: number;
   readonly deadLetters: number;
-  /** Its jobs by state, if they were asked for and the brokers have queues. */
+  /** Job counts by state, if they were requested and the brokers support queues. */
   readonly counts?: JobCounts | null;
 }
 

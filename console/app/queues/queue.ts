@@ -1,4 +1,5 @@
-// One queue as its views use it. Data and results stay bytes, whatever codec the application has.
+// A queue as the console's views use it. Job data and results stay raw bytes, whichever codec the
+// application uses.
 
 import type { GroupHandle, JobInfo, QueueHandle } from "@felix/client";
 import { href } from "../route.ts";
@@ -7,20 +8,23 @@ import type { Need } from "../session/permissions.ts";
 
 const BYTES = { encode: (data: unknown) => data as Uint8Array, decode: (data: Uint8Array) => data };
 
-/** A job as its views use it. */
+/** A job whose data and result are raw bytes. */
 export type Job = JobInfo<Uint8Array, Uint8Array>;
 
-/** A queue in a scope. */
+/** A queue with the handles, links and permissions that its views need. */
 export interface Queue {
   readonly name: string;
   readonly group: string;
   readonly handle: () => Promise<QueueHandle<Uint8Array, Uint8Array>>;
   readonly groupHandle: () => Promise<GroupHandle>;
-  /** The permissions to add jobs and schedules, to cancel or promote jobs, and to do the rest. */
+  /**
+   * The permissions needed to add jobs and schedules (`add`), to cancel or promote jobs (`change`),
+   * and for all other actions (`manage`).
+   */
   readonly needs: Readonly<Record<"add" | "change" | "manage", readonly Need[]>>;
-  /** The fragment of one of its views. */
+  /** Builds the URL fragment of one of the queue's views. */
   readonly link: (...parts: readonly string[]) => string;
-  /** The command `felix TOPIC VERB QUEUE ...rest` for it. */
+  /** Builds the command line `felix TOPIC VERB QUEUE ...rest` for this queue. */
   readonly command: (topic: string, verb: string, ...rest: readonly string[]) => string;
 }
 
@@ -48,7 +52,7 @@ export function queueIn(
   };
 }
 
-/** A stable reference to a job: by the time of a click, a newer job may have its id. */
+/** A stable reference to a job. By the time the user clicks, a newer job may have taken its id. */
 export function refOf({ ref, id }: Job): string {
   return ref ?? id;
 }

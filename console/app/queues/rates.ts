@@ -13,12 +13,12 @@ export class GroupRates {
   #last = new Map<string, GroupSummary>();
   #lastMs = 0;
 
-  /** Takes the next sample. */
+  /** Records the next sample and returns the groups with their rates. */
   of(groups: readonly GroupSummary[], atMs: number): RatedGroup[] {
     const keyOf = ({ stream, group }: GroupSummary) => JSON.stringify([stream, group]);
     const rated = groups.map((now) => {
       const last = this.#last.get(keyOf(now));
-      // A count falls when a group seeks back or a stream is created again.
+      // Clamp at zero: a count decreases when a group seeks back or a stream is recreated.
       const rate = (total: (group: GroupSummary) => number) =>
         last ? Math.max(0, total(now) - total(last)) * 1000 / (atMs - this.#lastMs) : null;
       return {

@@ -6,7 +6,7 @@ import { request, SignInError } from "./request.ts";
 
 const KEY = "felix.login";
 
-/** A way to get tokens. */
+/** The source of the user's tokens: a sign-in link, pasted tokens or a credential. */
 export type Login =
   | ({ readonly kind: "link" } & LinkSession)
   | { readonly kind: "tokens"; readonly tokens: Partial<Record<Audience, string>> }
@@ -59,7 +59,7 @@ function parseCredential(text: string): Login {
       return { kind: "credential", tenant, name, secret, namespace };
     }
   } catch {
-    // The parser's message would quote the secret.
+    // Discard the JSON parser's error, whose message could quote the secret.
   }
   throw new SignInError("This is not a file that `felix credential create` wrote.");
 }
@@ -72,7 +72,7 @@ export async function redeemLink(): Promise<Login | null> {
   try {
     return { kind: "link", ...await request<LinkSession>("POST", "session", { secret: code }) };
   } catch (error) {
-    // A second click on the same link, in the browser that it signed in.
+    // The user reopened a used link in the browser that it already signed in.
     if (remembered() !== null) return null;
     throw error;
   }

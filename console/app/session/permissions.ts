@@ -1,9 +1,9 @@
-// What the user's tokens allow (spec/auth.md §9.2). Pure. Rule: this only decides which controls
-// are shown; the servers check every request.
+// Checks what the user's tokens allow (spec/auth.md §9.2). Pure. Rule: this only decides which
+// controls are shown; the servers check every request.
 
 import type { Audience } from "../../server/contract.ts";
 
-/** The action that implies each action. */
+/** Maps an action to a broader action that also grants it. */
 const IMPLIED: Readonly<Record<string, string>> = {
   "group.consume": "stream.subscribe",
   "group.manage": "stream.manage",
@@ -14,12 +14,12 @@ const IMPLIED: Readonly<Record<string, string>> = {
 export type Granted = Readonly<Record<Audience, readonly string[]>>;
 
 /**
- * An action, and the stream, cache or broker that it is on; without a name, any will do. `part` is
- * a group of the stream or a key of the cache.
+ * A required permission: an action and the stream, cache or broker that it applies to (any, if
+ * `name` is omitted). `part` is a group of the stream or a key of the cache.
  */
 export type Need = readonly [action: string, name?: string, part?: string];
 
-/** Whether `granted` covers a need in `place`. */
+/** Whether `granted` includes a required permission in the tenant and namespace `place`. */
 export function allows(
   granted: Granted,
   place: { readonly tenant: string; readonly namespace: string },
@@ -39,7 +39,7 @@ export function allows(
   const kind = action.split(".")[0];
   if (kind === "rbac") return patterns.length > 0;
   if (kind === "node") return has("cluster:*") || has(`node:${name}`);
-  // The operator's token of a development broker is not expanded.
+  // A development broker's operator token has only `tenant.manage`, not the permissions it implies.
   if (isAdmin && permissions.includes(`tenant.manage:tenant:${place.tenant}`)) return true;
   const scope = `${place.tenant}/${place.namespace.replaceAll("/", "%2F")}/`;
   if (name === undefined) return hasWithin(`${kind}:${scope}`);

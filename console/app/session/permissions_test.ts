@@ -1,4 +1,4 @@
-// Controls are shown to exactly those whose tokens allow them.
+// Controls are shown to exactly the users whose tokens allow them.
 
 import { assertEquals } from "@std/assert";
 import { allows, type Need } from "./permissions.ts";
@@ -28,14 +28,14 @@ const CASES: readonly (readonly [permissions: string, Need, boolean])[] = [
   ["rbac.view:tenant:t1", ["rbac.policy.manage"], false],
 ];
 
-Deno.test("wildcards, implied actions, groups and keys count as they do on the servers", () => {
+Deno.test("wildcards, implied actions, groups and keys match as on the servers", () => {
   for (const [text, need, expected] of CASES) {
     const granted = { "felix-broker": text.split(" "), "felix-controlplane": text.split(" ") };
     assertEquals(allows(granted, PLACE, need), expected, `${text} for ${need}`);
   }
 });
 
-Deno.test("a permission counts only in the token of the server that checks it", () => {
+Deno.test("a permission applies only in the token for the server that checks it", () => {
   const granted = { "felix-broker": ["stream.manage:stream:t1/*/*"], "felix-controlplane": [] };
   assertEquals(allows(granted, PLACE, ["stream.manage", "a"]), false);
   assertEquals(allows(granted, PLACE, ["group.manage", "a", "g"]), true);

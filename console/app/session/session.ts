@@ -33,7 +33,10 @@ export class Session {
     };
   }
 
-  /** `onEnded` is called when the login stops giving tokens. @throws {SignInError} */
+  /**
+   * Opens a session. `onEnded` is called when the login can no longer obtain tokens. @throws
+   * {SignInError}
+   */
   static async open(login: Login, onEnded: (reason: string) => void): Promise<Session> {
     const token = login.kind === "tokens"
       ? Object.values(login.tokens)[0]!
@@ -41,13 +44,13 @@ export class Session {
     return new Session(login, token, onEnded);
   }
 
-  /** The control plane, for one namespace. */
+  /** Creates an admin client for one namespace. */
   admin(namespace: string, onWarning: (message: string) => void): AdminClient {
     const [url, token] = [new URL("..", location.href).href, this.#tokens["felix-controlplane"]];
     return new AdminClient({ url, token, tenant: this.tenant, namespace, onWarning });
   }
 
-  /** The client of the brokers. It connects at the first call, and at the next if that fails. */
+  /** Returns the broker client. It connects on the first call, and on the next after a failure. */
   client(): Promise<FelixClient> {
     return this.#client ??= this.#connect().catch((error) => {
       this.#client = null;

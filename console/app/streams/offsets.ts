@@ -1,4 +1,4 @@
-// The offsets that a shard holds. A read outside them is refused with the nearest valid offset,
+// Finds a shard's offset range. A read outside the range is refused with the nearest valid offset,
 // which costs the broker no disk access and needs only `stream.subscribe`.
 
 import type { StreamHandle } from "@felix/client";

@@ -1,12 +1,15 @@
-// One page of the records of some shards, merged by time. Rule: brokers send records whole, so they
-// are fetched in batches that fit their size, and a page ends after `PAGE_BYTES`.
+// One page of records from several shards, merged by time. Rule: brokers send only whole records,
+// so the batch size adapts to the record size, and a page ends after `PAGE_BYTES`.
 
 import type { FelixEvent, StreamHandle } from "@felix/client";
 import { includes } from "../ui/format.ts";
 import { MAX_SCANNED, PAGE_BYTES, PAGE_ROWS } from "../ui/page_size.ts";
 import { boundsOf } from "./offsets.ts";
 
-/** Where a page is: before an offset of each shard, or from one or a time. `null`: the newest. */
+/**
+ * A page's position: `before` one offset per shard, or `from` one offset per shard or a time.
+ * `null` means the newest records.
+ */
 export type Position =
   | { readonly before: readonly bigint[] }
   | { readonly from: readonly bigint[] | Date }
@@ -14,9 +17,9 @@ export type Position =
 
 /** A page, and the positions of its neighbours if there are any. */
 export interface RecordPage {
-  /** Newest first. */
+  /** The page's records, newest first. */
   readonly records: readonly FelixEvent[];
-  /** Records that were examined. */
+  /** Number of records examined. */
   readonly scanned: number;
   readonly newer: Position | undefined;
   readonly older: Position | undefined;
@@ -24,7 +27,7 @@ export interface RecordPage {
   readonly bounds: readonly { readonly oldest: bigint; readonly tail: bigint }[];
 }
 
-/** Reads the records at `position` whose payload or key has the text `filter`. */
+/** Reads a page of records at `position` whose payload or key contains `filter`. */
 export async function readPage(
   stream: StreamHandle,
   shards: readonly number[],
@@ -80,7 +83,7 @@ async function* walk(
   for (let [at, size] = [origin, 1]; at !== limit;) {
     const next = clamp(limit, at - BigInt(size), at + BigInt(size));
     const [start, end] = next > at ? [at, next] : [next, at];
-    // Unlike a read, a subscription has the keys and headers of records.
+    // Subscribe instead of reading, because only a subscription returns record keys and headers.
     const batch = await Array.fromAsync(await stream.subscribe({ shard, start, end }));
     yield* next > at ? batch : batch.reverse();
     const largest = Math.max(1, ...batch.map(({ payload }) => payload.length));

@@ -7,7 +7,7 @@ export interface Diagnosis {
   readonly advice?: string;
 }
 
-/** Classifies an error of either client. */
+/** Classifies an error from the broker client or the admin client. */
 export function diagnose(error: Error): Diagnosis {
   switch ((error as { code?: unknown }).code) {
     case "forbidden":

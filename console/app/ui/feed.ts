@@ -1,5 +1,5 @@
-// Items that a broker pushes. Rules: the view is drawn a few times a second however many arrive,
-// and a feed is open only while its tab is visible.
+// A hook for items that a broker pushes. Rules: the view is redrawn only a few times a second
+// however many items arrive, and a feed is open only while its tab is visible.
 
 import { useEffect, useState } from "preact/hooks";
 
@@ -17,7 +17,7 @@ export interface FeedState {
   readonly error?: Error;
 }
 
-/** Calls `take` for each item, then draws the view again. A feed that fails is opened again. */
+/** Calls `take` for each item, then redraws the view. A failed feed is reopened. */
 export function useFeed<Item>(
   open: () => Promise<Feed<Item>>,
   take: (item: Item) => void,

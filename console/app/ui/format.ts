@@ -4,7 +4,7 @@ const DURATIONS = [["d", 86_400_000], ["h", 3_600_000], ["min", 60_000], ["s", 1
 const SIZES = [["TiB", 2 ** 40], ["GiB", 2 ** 30], ["MiB", 2 ** 20], ["KiB", 2 ** 10]] as const;
 const HEX_LINE_BYTES = 16;
 
-/** How a payload is shown. `auto` is JSON, on one line if it is short. */
+/** How a payload is displayed. `auto` formats JSON, on one line if it is short. */
 export type PayloadFormat = "auto" | "text" | "json" | "hex";
 
 /** A number with separators, and at most one decimal. */
@@ -34,7 +34,7 @@ export function time(date: Date | null | undefined): string {
   return date?.toLocaleString("sv-SE") ?? "–";
 }
 
-/** Whether `text` matches a filter, in any case. */
+/** Whether `text` contains `filter`, ignoring case. */
 export function includes(text: string, filter: string): boolean {
   return filter === "" || text.toLowerCase().includes(filter.trim().toLowerCase());
 }
@@ -64,7 +64,7 @@ function hex(bytes: Uint8Array): string {
   );
 }
 
-/** Whether `text` is JSON or, if it is cut, starts like an object or array of JSON. */
+/** Whether `text` is JSON or, if it is truncated, starts like a JSON object or array. */
 export function isJson(text: string, isCut: boolean): boolean {
   if (isCut) return /^\s*(\{\s*"|\[\s*[{["])/.test(text);
   try {

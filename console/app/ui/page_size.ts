@@ -1,10 +1,10 @@
 // The size of a page of any list.
 
-/** Rows of a page. */
+/** Rows per page. */
 export const PAGE_ROWS = 25;
 /** Records and cache values can only be fetched whole, so their pages end after this many bytes. */
 export const PAGE_BYTES = 2 * 1024 * 1024;
 /** A filter that the browser applies examines at most this many jobs or records for one page. */
 export const MAX_SCANNED = 2000;
-/** Each shard costs requests, so views read a stream with more only when the user asks. */
+/** Each shard costs requests, so a stream with more shards than this is read only on request. */
 export const MAX_SHARDS = 32;

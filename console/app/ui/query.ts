@@ -5,19 +5,19 @@ import { useEffect, useMemo, useState } from "preact/hooks";
 
 /** The state of one load. */
 export interface Query<Data> {
-  /** `undefined` until the first answer. */
+  /** The latest result; `undefined` until the first load succeeds. */
   readonly data: Data | undefined;
   /** Why the last attempt failed. */
   readonly error: Error | undefined;
-  /** Loads again now. */
+  /** Reloads immediately. */
   readonly reload: () => void;
 }
 
 const RETRY_MS = 5000;
 
 /**
- * Loads when `inputs` change, after a failure, and `everyMs` after each answer, unless that is
- * `null` or the answer `isFinal`.
+ * Calls `load` when `inputs` change, after a failure, and `everyMs` after each result. Periodic
+ * reloading stops if `everyMs` is `null` or `isFinal` accepts the result.
  */
 export function useQuery<Data>(
   load: () => Promise<Data>,
