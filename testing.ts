@@ -18,7 +18,7 @@ import { spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
-// Node loads this file without an import map.
+// Use `node:path`, because Node loads this file without an import map.
 import { join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
@@ -35,7 +35,7 @@ export interface TestBrokerOptions {
 export interface TestBroker extends AsyncDisposable {
   /** A connected client. */
   readonly client: FelixClient;
-  /** Manages its streams and caches. */
+  /** An admin client that manages the broker's streams and caches. */
   readonly admin: AdminClient;
   /** Options for `connect`, for further clients. */
   readonly options: ConnectOptions;
@@ -68,7 +68,7 @@ function devArguments(): string[] {
 }
 
 /**
- * Starts a broker and connects to it. It also stops when this process ends.
+ * Starts a broker and connects to it. The broker also stops when this process ends.
  * @throws {TestBrokerError}
  */
 export async function startFelix(

@@ -426,7 +426,7 @@ export class ConsumerGroup {
     });
   }
 
-  /** Returns an error code, or 0 if it has taken charge of `respond`. */
+  /** Returns an error code, or 0 if `respond` has been or will be called. */
   #sync(body: Request<"SyncGroup">, nowMs: number, respond: SyncResponder): number {
     const member = this.#current(body.generationId, body.memberId, body.groupInstanceId, nowMs);
     if (typeof member === "number") return member;
@@ -448,7 +448,7 @@ export class ConsumerGroup {
     return ErrorCode.NONE;
   }
 
-  /** Stores the leader's assignment, and only then hands it out (K4). */
+  /** Stores the leader's assignment, and only then sends it to the members (K4). */
   #assign(
     assignments: Request<"SyncGroup">["assignments"],
     deadlineMs: number,
@@ -462,7 +462,7 @@ export class ConsumerGroup {
     const byId = new Map(assignments.map(({ memberId, assignment }) => [memberId, assignment]));
     let sizeBytes = this.sizeBytes;
     for (const memberId of this.#members.keys()) sizeBytes += byId.get(memberId)?.length ?? 0;
-    // Kafka answers so when a group is too large to store.
+    // Kafka returns this code when a group is too large to store.
     if (sizeBytes > this.#options.limits.maxBytes) {
       return finish(ErrorCode.UNKNOWN_SERVER_ERROR, nowMs);
     }
@@ -489,21 +489,25 @@ export class ConsumerGroup {
     return groupInstanceId === null ? undefined : this.#instances.get(groupInstanceId);
   }
 
-  /** The member that a request names, or an error code. */
+  /** Looks up the member that a request identifies; returns an error code if there is no match. */
   #identify(memberId: string, groupInstanceId: string | null): Member | number {
     const member = groupInstanceId === null
       ? this.#members.get(memberId)
       : this.#instance(groupInstanceId);
     if (member === undefined) return ErrorCode.UNKNOWN_MEMBER_ID;
     if (member.stored.memberId !== memberId) {
-      // The sender may be a successor that the snapshot lacks, and fencing is fatal to a client.
+      // After a restore the sender may be a newer instance that the snapshot lacks, so do not fence
+      // it: fencing is fatal to a client.
       return member.isConfirmed ? ErrorCode.FENCED_INSTANCE_ID : ErrorCode.UNKNOWN_MEMBER_ID;
     }
     member.isConfirmed = true;
     return member;
   }
 
-  /** The member, if it is in the current generation, or an error code. Restarts its session. */
+  /**
+   * Returns the member and restarts its session timer if it is in the current generation; otherwise
+   * returns an error code.
+   */
   #current(
     generationId: number,
     memberId: string,
@@ -514,7 +518,7 @@ export class ConsumerGroup {
     if (typeof member === "number") return member;
     const ahead = generationId - this.#generationId;
     if (this.#seenGenerationId !== null && ahead > 0 && ahead <= MAX_UNSTORED_GENERATIONS) {
-      // The previous coordinator was in a rebalance. Repeat it, with a generation beyond this one.
+      // The previous coordinator was mid-rebalance. Rebalance again, with a higher generation.
       this.#seenGenerationId = Math.max(this.#seenGenerationId, generationId);
       member.lastSeenMs = nowMs;
       this.#rebalance(nowMs);
@@ -567,7 +571,7 @@ export class ConsumerGroup {
         ? absent.length === 0 && this.#pending.size === 0
         : phase.delayEndMs <= nowMs;
       if (isReady || phase.deadlineMs <= nowMs) {
-        // An absent static member keeps its place until its session expires.
+        // A static member that has not rejoined stays in the group until its session expires.
         for (const member of absent) {
           if (member.stored.groupInstanceId === null) this.#remove(member, nowMs);
         }
@@ -604,7 +608,9 @@ export class ConsumerGroup {
     for (const member of joined) this.#answerJoin(member, nowMs);
   }
 
-  /** Stores a snapshot. `then` runs at most once, and only if the phase is still the same. */
+  /**
+   * Stores a snapshot. `then` runs at most once, and only if the phase has not changed meanwhile.
+   */
   #store(then: (errorCode: number, nowMs: number) => void): void {
     const phase = this.#phase;
     const snapshot = {

@@ -20,7 +20,10 @@ import {
 
 const { NONE, REBALANCE_IN_PROGRESS, UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID } = ErrorCode;
 
-/** A group with a manual clock and store. Requests return the list that receives their answers. */
+/**
+ * A group with a manual clock and store. Each request method returns an array that later receives
+ * its responses.
+ */
 class Harness {
   readonly group: ConsumerGroup;
   readonly stores: { snapshot: GroupSnapshot; done: (code: number, nowMs: number) => void }[] = [];
@@ -69,7 +72,7 @@ class Harness {
     this.stores.at(-1)!.done(errorCode, this.nowMs);
   }
 
-  /** Advances the clock while `alive` send heartbeats in generation 2. */
+  /** Advances the clock while the members in `alive` send heartbeats in generation 2. */
   advance(durationMs: number, ...alive: string[]): void {
     for (let step = 0; step < durationMs; step += 100) {
       this.nowMs += 100;
@@ -79,7 +82,9 @@ class Harness {
   }
 }
 
-/** Members m1 (the leader) and m2 have joined generation 2; static ones are instances a and b. */
+/**
+ * A group where m1 (the leader) and m2 have joined generation 2; if static, as instances a and b.
+ */
 function joined(isStatic = false, limits: Partial<GroupLimits> = {}): Harness {
   const harness = new Harness(limits);
   harness.join({ groupInstanceId: isStatic ? "a" : null });
@@ -99,7 +104,7 @@ function stable(isStatic = false): Harness {
 const codes = (...lists: { errorCode?: number | undefined }[][]) =>
   lists.flat().map(({ errorCode }) => errorCode);
 
-Deno.test("from version 4 a member first receives its id, and a rebalance waits for it", () => {
+Deno.test("from JoinGroup v4 a member first gets an id; a rebalance waits for it", () => {
   const harness = stable();
   const [first] = harness.join({}, 4);
   assertEquals([first!.errorCode, first!.memberId], [ErrorCode.MEMBER_ID_REQUIRED, "m3"]);
@@ -111,7 +116,7 @@ Deno.test("from version 4 a member first receives its id, and a rebalance waits 
   assertEquals([leader[0]!.generationId, leader[0]!.members!.length], [3, 3]);
 });
 
-Deno.test("an unused id expires", () => {
+Deno.test("a member id that was issued but never used expires", () => {
   const harness = new Harness();
   harness.join({}, 4);
   harness.advance(SESSION_MS);
@@ -153,7 +158,7 @@ Deno.test("joins outside the limits or without a common protocol are refused", (
   assertEquals(harness.stores, []);
 });
 
-Deno.test("K4: the first assignment is stored before it is handed out", () => {
+Deno.test("K4: the leader's first assignment is stored before members receive it", () => {
   const harness = joined();
   const [follower, first, repeated] = [
     harness.sync("m2", 2),
@@ -170,7 +175,7 @@ Deno.test("K4: the first assignment is stored before it is handed out", () => {
   assertEquals(harness.group.describe().members![1]!.memberAssignment!.length, 2);
 });
 
-Deno.test("a failed store starts a rebalance, and a stale one changes nothing", () => {
+Deno.test("a failed snapshot write starts a rebalance; a stale write is ignored", () => {
   const failed = joined();
   const answers = failed.sync("m1", 2);
   failed.finishStore(ErrorCode.NOT_COORDINATOR);
@@ -196,7 +201,7 @@ Deno.test("silent members expire, and the empty group is stored", () => {
   assertEquals([harness.group.state, harness.stores.at(-1)!.snapshot.members], ["Empty", []]);
 });
 
-Deno.test("a member that only sends heartbeats is dropped from a join or a sync", () => {
+Deno.test("a member that heartbeats but never rejoins or syncs is removed", () => {
   const joining = stable();
   const waiting = joining.join({ memberId: "m2", protocols: protocols("range", "sticky") });
   joining.advance(REBALANCE_MS, "m1");
@@ -228,7 +233,7 @@ Deno.test("a restarted static leader keeps its assignment and fences its predece
   }
 });
 
-Deno.test("a batch leave answers for each member", () => {
+Deno.test("a batch LeaveGroup returns a result for each member", () => {
   const { group } = stable(true);
   const members = [["other", "a"], ["", "b"], ["", "c"], ["m1", null]]
     .map(([memberId, groupInstanceId]) => ({
@@ -241,7 +246,7 @@ Deno.test("a batch leave answers for each member", () => {
   assertEquals(group.state, "Empty");
 });
 
-Deno.test("only the current generation commits, or anyone while the group is empty", () => {
+Deno.test("only the current generation may commit, or anyone if the group is empty", () => {
   assertEquals(new Harness().group.checkCommit(-1, "", null, 0), NONE);
   assertEquals(joined().group.checkCommit(2, "m1", null, 0), REBALANCE_IN_PROGRESS);
   const harness = stable();
@@ -251,7 +256,7 @@ Deno.test("only the current generation commits, or anyone while the group is emp
   assertEquals(harness.group.checkCommit(-1, "", null, 0), UNKNOWN_MEMBER_ID);
 });
 
-Deno.test("a restored group is stable until a member shows a later generation", () => {
+Deno.test("a restored group rebalances if a member reports a later generation", () => {
   const harness = new Harness({}, stable().stores[0]!.snapshot);
   assertEquals([harness.heartbeat("m1", 2), harness.sync("m2", 2)[0]!.assignment!.length], [
     NONE,

@@ -11,15 +11,17 @@ export type SyncResponder = (response: Response<"SyncGroup">) => void;
 
 /** A member in memory. */
 export interface Member {
-  /** What a snapshot holds of it. Replaced, never changed, so that snapshots can share it. */
+  /**
+   * The member's persisted fields. Replaced, never mutated, so that snapshots can share the object.
+   */
   stored: MemberSnapshot;
   joinWaiter: JoinResponder | null;
   syncWaiter: SyncResponder | null;
-  /** When the session last restarted. It does not run while the member has a waiter. */
+  /** When the session timer last restarted. The timer is paused while a join or sync is waiting. */
   lastSeenMs: number;
-  /** Whether it has sent SyncGroup in this generation. */
+  /** Whether the member has sent SyncGroup in this generation. */
   hasSynced: boolean;
-  /** False from a restore until the member's first request. */
+  /** False for a member restored from a snapshot, until its first request. */
   isConfirmed: boolean;
 }
 

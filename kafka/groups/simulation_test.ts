@@ -21,13 +21,13 @@ const RUNS = 100;
 interface Client {
   readonly groupInstanceId: string | null;
   readonly version: number;
-  /** It is down until then. */
+  /** The consumer is down until this time. */
   readonly startMs: number;
   next: "join" | "sync" | "heartbeat";
   memberId: string;
   generationId: number;
   assignments: { memberId: string; assignment: Uint8Array }[];
-  /** The request whose answer it waits for; answers to earlier ones are lost. */
+  /** The request that the consumer is waiting on; responses to earlier requests are dropped. */
   awaited: object | null;
 }
 
@@ -119,7 +119,7 @@ class Simulation {
     }
   }
 
-  /** A failed write may still have been committed. */
+  /** Completes the oldest pending write. A write that reports failure may still be committed. */
   #write(fails: boolean): void {
     const { snapshot, done } = this.#writes.shift()!;
     if (!fails || this.#random.chance(0.5)) {

@@ -1,5 +1,5 @@
-// What a coordinator stores: a group's snapshot and its committed offsets. Each is a 16-bit format
-// version followed by a structure in the protocol's flexible encoding.
+// Storage formats of a coordinator: a group's snapshot and its committed offsets. Each is a 16-bit
+// format version followed by a structure in the protocol's flexible encoding.
 
 import { ErrorCode, KafkaError } from "../errors.ts";
 import { type Field, parseFields } from "../messages/fields.ts";
@@ -8,7 +8,7 @@ import { concatenate, MessageWriter } from "../messages/writer.ts";
 
 /** An assignment strategy that a member supports. */
 export interface GroupProtocol {
-  /** For example `range`. */
+  /** The strategy's name, such as `range`. */
   readonly name: string;
   /** Opaque to the coordinator; a consumer's subscription. */
   readonly metadata: Uint8Array;
@@ -16,21 +16,21 @@ export interface GroupProtocol {
 
 /** A member in a {@linkcode GroupSnapshot}. */
 export interface MemberSnapshot {
-  /** The id that the coordinator gave it. */
+  /** The member id that the coordinator assigned. */
   readonly memberId: string;
-  /** The id that a static member gave itself; null for a dynamic member. */
+  /** The instance id that a static member chose; null for a dynamic member. */
   readonly groupInstanceId: string | null;
-  /** From the header of its JoinGroup request. */
+  /** The client id from the header of the member's JoinGroup request. */
   readonly clientId: string;
-  /** The address that it joined from. */
+  /** The address that the member joined from. */
   readonly clientHost: string;
-  /** How long it may be silent. */
+  /** How long the member may go without a heartbeat before it is removed. */
   readonly sessionTimeoutMs: number;
-  /** How long it may take to rejoin or to sync. */
+  /** How long the member may take to rejoin or to sync during a rebalance. */
   readonly rebalanceTimeoutMs: number;
-  /** In its order of preference. */
+  /** The protocols that the member supports, in its order of preference. */
   readonly protocols: readonly GroupProtocol[];
-  /** Opaque bytes from the leader. */
+  /** The member's assignment: opaque bytes from the group leader. */
   readonly assignment: Uint8Array;
 }
 
@@ -38,7 +38,7 @@ export interface MemberSnapshot {
 export interface GroupSnapshot {
   /** The generation that the assignments belong to. */
   readonly generationId: number;
-  /** For example `consumer`; empty if no member ever joined. */
+  /** The group's protocol type, such as `consumer`; empty if no member ever joined. */
   readonly protocolType: string;
   /** The selected protocol; null in an empty group. */
   readonly protocolName: string | null;
@@ -52,9 +52,9 @@ export interface GroupSnapshot {
 export interface CommittedOffset {
   /** The next offset to read. */
   readonly offset: number;
-  /** As the client committed it; -1 if unknown. */
+  /** The leader epoch as the client committed it; -1 if unknown. */
   readonly leaderEpoch: number;
-  /** The client's text. */
+  /** Arbitrary text that the client committed with the offset. */
   readonly metadata: string;
   /** Distinguishes the stream from an earlier one of the same name. */
   readonly incarnation: string;

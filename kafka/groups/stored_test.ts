@@ -1,4 +1,4 @@
-// The stored forms keep their bytes, and an unknown format version is refused.
+// The stored encodings are stable byte for byte, and an unknown format version is rejected.
 
 import { assertEquals, assertThrows } from "@std/assert";
 import {

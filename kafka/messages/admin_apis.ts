@@ -1,5 +1,5 @@
-// Field tables of the requests that administration tools send.
-// `fields.ts` explains the notation. Only what the offered versions contain is listed.
+// Field tables of the requests that administration tools send. `fields.ts` explains the notation.
+// Only fields that exist in the supported versions are listed.
 
 /** Administration of topics, the cluster and groups. */
 export const ADMIN_APIS = {

@@ -1,4 +1,4 @@
-// The request types and versions that are offered, and the types of their bodies.
+// The supported request types and versions, and the TypeScript types of their bodies.
 
 import { ADMIN_APIS } from "./admin_apis.ts";
 import { DATA_APIS } from "./data_apis.ts";
@@ -23,15 +23,15 @@ export type PartialRequest<A extends ApiName> = Encodable<Tables[A]["request"]>;
 /** A decoded response body. A field that the version lacks has its default. */
 export type DecodedResponse<A extends ApiName> = Decoded<Tables[A]["response"]>;
 
-/** The offered versions of one request type. */
+/** The supported versions of one request type. */
 export interface ApiVersionRange {
   /** The request type. */
   readonly name: ApiName;
-  /** Its number on the wire. */
+  /** The request type's numeric key on the wire. */
   readonly apiKey: number;
-  /** The oldest offered version. */
+  /** The oldest supported version. */
   readonly minVersion: number;
-  /** The newest offered version. */
+  /** The newest supported version. */
   readonly maxVersion: number;
 }
 
@@ -56,7 +56,7 @@ export const APIS: readonly Api[] = Object.entries({ ...DATA_APIS, ...GROUP_APIS
   }))
   .sort((a, b) => a.apiKey - b.apiKey);
 
-/** What an ApiVersions response lists. */
+/** The version ranges that an ApiVersions response lists. */
 export const API_VERSIONS: readonly ApiVersionRange[] = APIS.map(
   ({ name, apiKey, minVersion, maxVersion }) => ({ name, apiKey, minVersion, maxVersion }),
 );

@@ -14,7 +14,9 @@ const PRIMITIVES: Record<keyof Primitives, fc.Arbitrary<unknown>> = {
   bytes: fc.oneof(fc.uint8Array(), fc.nat(6000).map((length) => new Uint8Array(length).fill(7))),
 };
 
-/** Bodies as `version` decodes them: fields that it lacks have their defaults. */
+/**
+ * Generates bodies as `version` decodes them: fields absent in that version have their defaults.
+ */
 export function anyBody(fields: readonly Field[], version: number): fc.Arbitrary<object> {
   const entries = fields.map(({ name, type, isArray, ...field }) => {
     if (version < field.minVersion || version > field.maxVersion) {

@@ -14,7 +14,7 @@ import {
 import { MessageReader } from "./reader.ts";
 import { concatenate, MessageWriter } from "./writer.ts";
 
-/** The most array elements in one request. An element takes far more memory than frame bytes. */
+/** Maximum array elements in one request; a decoded element is far larger than its encoding. */
 export const MAX_REQUEST_ELEMENTS = 100_000;
 
 const HEADER_BYTES = 8;
@@ -27,7 +27,7 @@ export interface RequestHeader {
   readonly apiKey: number;
   /** The version of the request and of its response. */
   readonly apiVersion: number;
-  /** The number that the response must repeat. */
+  /** The id that the response must echo. */
   readonly correlationId: number;
 }
 
@@ -42,14 +42,14 @@ export type AnyRequest = {
   };
 }[ApiName];
 
-/** Reads the start of any request, offered or not. Throws `KafkaError` if it is truncated. */
+/** Reads the header of any request, supported or not. Throws `KafkaError` if it is truncated. */
 export function decodeHeader(frame: Uint8Array): RequestHeader {
   const reader = new MessageReader(frame, 0, false);
   return { apiKey: reader.int16(), apiVersion: reader.int16(), correlationId: reader.int32() };
 }
 
 /**
- * Decodes a request, or returns `undefined` if its key or version is not offered. Byte fields are
+ * Decodes a request, or returns `undefined` if its key or version is not supported. Byte fields are
  * views of `frame`. Bytes after the body are ignored, as Kafka ignores them.
  *
  * @throws {KafkaError} `INVALID_REQUEST` if it is malformed or has too many array elements.
@@ -74,7 +74,7 @@ export function decodeRequest(frame: Uint8Array): AnyRequest | undefined {
 /**
  * Encodes a response as chunks to write in order. Large byte fields are not copied.
  *
- * @throws {KafkaError} if the version is not offered or a string exceeds 32,767 bytes.
+ * @throws {KafkaError} if the version is not supported or a string exceeds 32,767 bytes.
  */
 export function encodeResponse<A extends ApiName>(
   name: A,

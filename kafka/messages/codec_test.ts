@@ -68,7 +68,7 @@ Deno.test("only the ApiVersions response has no tagged fields in its header", ()
   ]);
 });
 
-Deno.test("a key or version that is not offered still has a header", () => {
+Deno.test("the header of an unsupported API key or version can still be decoded", () => {
   const frame = hex("0012 0063 00000005");
   assertEquals(decodeHeader(frame), { apiKey: 18, apiVersion: 99, correlationId: 5 });
   assertEquals([decodeRequest(frame), decodeRequest(hex("7000 0000 00000005"))], [
@@ -82,7 +82,7 @@ Deno.test("null is written as empty in a version that does not allow it", () => 
   assertEquals(decodeResponse("JoinGroup", 6, withoutPrefix(chunks[0]!)).body.protocolName, "");
 });
 
-Deno.test("large records are a chunk of their own", () => {
+Deno.test("large record data is encoded as a separate chunk", () => {
   const records = new Uint8Array(10_000);
   assertStrictEquals(
     encodeResponse("Fetch", 12, 1, { responses: [{ partitions: [{ records }] }] })[1],
@@ -99,7 +99,7 @@ Deno.test("a 64-bit integer saturates at the safe range", () => {
   assertEquals(body.producerId, Number.MAX_SAFE_INTEGER);
 });
 
-Deno.test("K1: counts are limited by the remaining bytes and per request", () => {
+Deno.test("K1: array counts are bounded by the remaining bytes and a request limit", () => {
   assertThrows(
     () => decodeRequest(hex("0003 0001 00000001 0000 7fffffff")),
     KafkaError,
@@ -112,7 +112,7 @@ Deno.test("K1: counts are limited by the remaining bytes and per request", () =>
   assertThrows(() => decodeRequest(withoutPrefix(frame)), KafkaError, "too many");
 });
 
-Deno.test("K1: a string that a response could not echo is refused", () => {
+Deno.test("K1: a string too long to be echoed in a response is rejected", () => {
   const frame = concatenate([
     hex("0011 0001 00000001 0000 4000"),
     new Uint8Array(0x4000).fill(0xff),

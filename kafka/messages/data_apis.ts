@@ -1,5 +1,5 @@
-// Field tables of the requests that open a connection, write records and read them.
-// `fields.ts` explains the notation. Only what the offered versions contain is listed.
+// Field tables of the requests that open a connection, write records and read them. `fields.ts`
+// explains the notation. Only fields that exist in the supported versions are listed.
 
 /** Connection, producer and consumer requests. */
 export const DATA_APIS = {

@@ -4,9 +4,9 @@
 /** Memory charged per queued request, so that tiny ones are not free. */
 const OVERHEAD_BYTES = 128;
 
-/** The requests that were received and not handled yet. */
+/** A queue of the request frames that were received but not yet handled. */
 export class Frames {
-  /** Memory of the complete requests. */
+  /** Memory used by the queued complete requests. */
   queuedBytes = 0;
   readonly #complete: Uint8Array[] = [];
   #length = 0;
@@ -14,7 +14,10 @@ export class Frames {
   #partial: Uint8Array | null = null;
   #filled = 0;
 
-  /** Takes input, of which it may keep views. Returns a length that is out of range, or `null`. */
+  /**
+   * Adds received bytes, and may retain views of them. Returns a frame length that is out of range,
+   * or `null` if there is none.
+   */
   push(bytes: Uint8Array, maxFrameBytes: number): number | null {
     for (let at = 0; at < bytes.length;) {
       if (this.#lengthBytes < 4) {
@@ -36,7 +39,7 @@ export class Frames {
     return null;
   }
 
-  /** The oldest complete request, without its length. */
+  /** Removes and returns the oldest complete request, without its length prefix. */
   shift(): Uint8Array | undefined {
     const frame = this.#complete.shift();
     if (frame !== undefined) this.queuedBytes -= frame.length + OVERHEAD_BYTES;

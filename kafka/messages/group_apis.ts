@@ -1,5 +1,5 @@
-// Field tables of the requests that members of a consumer group send.
-// `fields.ts` explains the notation. Only what the offered versions contain is listed.
+// Field tables of the requests that members of a consumer group send. `fields.ts` explains the
+// notation. Only fields that exist in the supported versions are listed.
 
 /** Membership and committed offsets. */
 export const GROUP_APIS = {
@@ -170,7 +170,7 @@ export const GROUP_APIS = {
       }, "8+"],
     },
   },
-  // Offered only to be refused: without it librdkafka retries silently and forever.
+  // Advertised only so that it can be refused: otherwise librdkafka retries silently forever.
   ConsumerGroupHeartbeat: {
     apiKey: 68,
     versions: [0, 1],
@@ -194,7 +194,7 @@ export const GROUP_APIS = {
       memberId: "string? =null",
       memberEpoch: "int32",
       heartbeatIntervalMs: "int32",
-      // A nullable structure, which is always null.
+      // Really a nullable structure, but always null, which is encoded as -1.
       assignment: "int8 =-1",
     },
   },

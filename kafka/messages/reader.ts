@@ -5,7 +5,7 @@ import { ErrorCode, KafkaError } from "../errors.ts";
 import { getInt64, saturate } from "../int64.ts";
 import type { Field } from "./fields.ts";
 
-/** The longest string of the protocol. */
+/** Maximum string length in the protocol, in bytes. */
 export const MAX_STRING_BYTES = 0x7fff;
 
 const DECODER = new TextDecoder("utf-8", { ignoreBOM: true });
@@ -15,7 +15,7 @@ function malformed(message: string): KafkaError {
   return new KafkaError(ErrorCode.INVALID_REQUEST, message);
 }
 
-/** A position in one message. Methods throw `KafkaError` for malformed input. */
+/** A cursor that reads one message. Methods throw `KafkaError` for malformed input. */
 export class MessageReader {
   readonly #bytes: Uint8Array;
   readonly #view: DataView;
@@ -128,7 +128,8 @@ export class MessageReader {
   #string(length: number): string {
     if (length <= MAX_STRING_BYTES) {
       const text = DECODER.decode(this.#take(length));
-      // An invalid byte becomes a three-byte character, and a response may have to echo the text.
+      // Check the re-encoded length too: an invalid byte decodes to a three-byte replacement
+      // character, and a response may have to echo the text.
       if (length * 3 <= MAX_STRING_BYTES || ENCODER.encode(text).length <= MAX_STRING_BYTES) {
         return text;
       }

@@ -36,7 +36,7 @@ export interface RecordBatch {
   records: KafkaRecord[];
 }
 
-/** The headers of every record that has none. */
+/** The shared empty header list of all records without headers. */
 export const NO_HEADERS: readonly KafkaHeader[] = Object.freeze([]);
 
 /** The only supported message format. */

@@ -124,7 +124,7 @@ function checkedTime(timeMs: number): number {
   throw new KafkaError(ErrorCode.INVALID_TIMESTAMP, "a timestamp is out of range");
 }
 
-/** A position in the plain records of one batch. */
+/** A cursor over the decompressed records of one batch. */
 class RecordReader {
   /** The offset delta of the record that was read last. */
   offsetDelta = -1;

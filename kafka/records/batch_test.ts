@@ -1,4 +1,4 @@
-// Record batches: another implementation's bytes, round trips, and each reason for a refusal.
+// Record batches: interoperability with kafka-python, round trips, and each reason for rejection.
 
 import { assertEquals, assertThrows } from "@std/assert";
 import fc from "fast-check";
@@ -34,7 +34,7 @@ const SAMPLE = {
   ],
 };
 
-/** The sample after `change`, with a correct checksum. */
+/** Returns the encoded sample batch, modified by `change` and with a correct checksum. */
 function changed(change: (view: DataView) => void): Uint8Array {
   const bytes = encodeBatch(SAMPLE);
   const view = new DataView(bytes.buffer);
@@ -59,7 +59,7 @@ Deno.test("kafka-python's batches are read with every codec, and written identic
   assertEquals(encodeBatch(SAMPLE).subarray(AT.magic), BATCHES[0]!.subarray(AT.magic));
 });
 
-Deno.test("each fault of a batch has its error code", () => {
+Deno.test("each kind of malformed batch gets its specific error code", () => {
   assertEquals(refusal(encodeBatch(SAMPLE).fill(0, 100, 101)), ErrorCode.CORRUPT_MESSAGE);
   for (const end of [5, 30, -1]) {
     assertEquals(refusal(encodeBatch(SAMPLE).subarray(0, end)), ErrorCode.CORRUPT_MESSAGE);
@@ -120,7 +120,7 @@ Deno.test("fetched records round-trip with any gaps, timestamps and batch size",
   );
 });
 
-Deno.test("a writer starts a new batch after 1 MiB, and needs rising offsets", () => {
+Deno.test("a writer starts a new batch after 1 MiB and needs increasing offsets", () => {
   const writer = new BatchWriter();
   for (const offset of [0, 1, 2]) writer.add(offset, 0, null, new Uint8Array(600_000), NO_HEADERS);
   assertThrows(() => writer.add(2, 0, null, null, NO_HEADERS), RangeError);

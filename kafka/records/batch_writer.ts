@@ -4,10 +4,10 @@ import { setInt64 } from "../int64.ts";
 import { AT, type KafkaHeader, type KafkaRecord, MAGIC } from "./batch.ts";
 import { crc32c } from "./crc32c.ts";
 
-/** Clients check and hold a batch as a whole, so a new one starts after this size. */
+/** Clients verify and buffer a batch as a whole, so a new batch starts after this size. */
 const BATCH_BYTES = 1024 * 1024;
 const MAX_OFFSET_DELTA = 2 ** 31 - 1;
-/** Keeps the zigzag form of a delta a safe integer. */
+/** Keeps the zigzag encoding of a timestamp delta within the safe integer range. */
 const MAX_TIMESTAMP_DELTA_MS = 2 ** 51;
 
 /** Builds the `records` of one partition in a fetch response. */
@@ -48,7 +48,7 @@ export class BatchWriter {
     return this.#lastOffset;
   }
 
-  /** Adds a record. Offsets may have gaps; throws `RangeError` unless they rise. */
+  /** Adds a record. Offsets may have gaps; throws `RangeError` unless they increase. */
   add(
     offset: number,
     timestampMs: number,
@@ -128,13 +128,13 @@ export class BatchWriter {
 export interface BatchContent {
   /** At least one record. */
   readonly records: readonly KafkaRecord[];
-  /** Default -1. */
+  /** The idempotent producer's id; default -1. */
   readonly producerId?: number;
-  /** Default -1. */
+  /** The producer's epoch; default -1. */
   readonly producerEpoch?: number;
-  /** Default -1. */
+  /** The sequence number of the first record; default -1. */
   readonly baseSequence?: number;
-  /** Default 0. */
+  /** The offset of the first record; default 0. */
   readonly baseOffset?: number;
 }
 

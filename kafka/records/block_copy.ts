@@ -1,4 +1,4 @@
-// The two copies that Snappy and LZ4 are made of. Callers check the bounds.
+// The literal and match copies that Snappy and LZ4 decoding share. Callers check the bounds.
 
 /** Below this length a loop is faster than a native copy. */
 const NATIVE_COPY_BYTES = 48;

@@ -2,7 +2,7 @@
 
 import { ErrorCode, KafkaError } from "../errors.ts";
 
-/** What the batches of one request may still allocate. */
+/** The memory that decoding one request's batches may still allocate. */
 export interface DecodeBudget {
   /** Decreases with each decompressed byte, record and header. */
   remainingBytes: number;

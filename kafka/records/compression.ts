@@ -10,7 +10,7 @@ import { decompressSnappy } from "./snappy.ts";
 /** The codec numbers in a batch's attributes. */
 export const CODEC = { none: 0, gzip: 1, snappy: 2, lz4: 3, zstd: 4 } as const;
 
-/** Returns the plain records. Uncompressed input is returned as it is, free of charge. */
+/** Returns the decompressed records. Uncompressed input is returned as is and not charged. */
 export function decompress(codec: number, input: Uint8Array, budget: DecodeBudget): Uint8Array {
   switch (codec) {
     case CODEC.none:
@@ -39,8 +39,8 @@ function withZlib(
   try {
     output = run(input, { maxOutputLength: Math.min(budget.remainingBytes, 2 ** 31 - 1) });
   } catch (error) {
-    // A failed attempt may have produced the whole budget. If it were free, every partition of a
-    // request could repeat that work.
+    // A failed attempt may have decompressed up to the whole budget, so charge all of it. Otherwise
+    // every partition of a request could repeat that work.
     budget.remainingBytes = 0;
     if ((error as { code?: unknown }).code === "ERR_BUFFER_TOO_LARGE") throw overBudget();
     throw new KafkaError(ErrorCode.CORRUPT_MESSAGE, `invalid ${name} data`);

@@ -20,7 +20,7 @@ for (const { name, codec, sizeBytes, bytes } of COMPRESSED) {
   });
 }
 
-Deno.test("Snappy refuses overflowing lengths, wrong sizes and distances before the start", () => {
+Deno.test("Snappy rejects overflowing lengths, wrong sizes and bad copy distances", () => {
   for (
     const bytes of [
       [1, 0xfc, 0xfa, 0xff, 0xff, 0xff, 0],

@@ -1,7 +1,7 @@
 // The `action:object` permission strings that tokens carry from the control plane to brokers
 // (spec/auth.md §8.2). The spellings are frozen; each side implements its own object matching.
 
-/** Actions that a broker knows. */
+/** The actions that a broker recognizes. */
 export const BROKER_ACTIONS = [
   "rbac.view",
   "rbac.policy.manage",

@@ -4,7 +4,7 @@
 /** Maximum token length, in characters. */
 export const MAX_TOKEN_LENGTH = 65_536;
 
-/** Makes the error for a token that cannot be read. */
+/** Creates the error for a malformed token. */
 export type RefuseToken = (what: string) => Error;
 
 /** The parts of a token, not yet verified. */

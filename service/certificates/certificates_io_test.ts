@@ -39,7 +39,7 @@ Deno.test("a key pair loads despite formatting differences in its files", () => 
   }
 });
 
-Deno.test("unusable certificate files are rejected with their name", () => {
+Deno.test("unusable certificate files are rejected with an error naming the file", () => {
   const block = (label: string) => `-----BEGIN ${label}-----\nAAAA\n-----END ${label}-----\n`;
   const encrypted = createPrivateKey(first.key).export({
     type: "pkcs8",

@@ -1,5 +1,5 @@
-// When the CA of a certificate expires. Rule: other CAs in a bundle do not count, so that the old
-// one may stay in it while it is being replaced.
+// Finds when a certificate's issuing CA expires. Rule: other CAs in the bundle are ignored, so that
+// an old CA may stay in the bundle during a rotation.
 
 import { X509Certificate } from "node:crypto";
 
@@ -10,7 +10,7 @@ function certificatesIn(pem: string): X509Certificate[] {
     try {
       return [new X509Certificate(block)];
     } catch {
-      // TLS skips an entry of a bundle that it cannot parse, too.
+      // Skip an unparsable bundle entry, as the TLS library does.
       return [];
     }
   });

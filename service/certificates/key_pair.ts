@@ -16,7 +16,7 @@ export interface KeyPair {
 const BLOCK = /-----BEGIN ([A-Z0-9 ]+)-----[^]*?-----END \1-----/g;
 
 /**
- * The pair in the two files that the settings `PREFIX_CERT` and `PREFIX_KEY` name.
+ * Loads the key pair from the files that the settings `PREFIX_CERT` and `PREFIX_KEY` name.
  * @throws {ConfigError} `bad_file`
  */
 export function readKeyPair(prefix: string, paths: KeyPair): KeyPair {

@@ -30,9 +30,14 @@ export type ListenerTimeouts = Readonly<Record<"handshakeMs" | "idleMs", number>
 /** Default timeouts. Load balancers reuse an idle connection for up to a minute. */
 const PATIENCE: ListenerTimeouts = { handshakeMs: 10_000, idleMs: 75_000 };
 
-/** Fits the largest token that a control plane issues (22 KiB) beside the headers of proxies. */
+/**
+ * Fits the largest token that a control plane issues (22 KiB) plus the headers that proxies add.
+ */
 const MAX_HEADER_BYTES = 64 * 1024;
-/** A longer body closes its connection. Above the API's own limit, so that a 413 can be read. */
+/**
+ * A longer body closes its connection. This exceeds the API's own limit, so that a client can still
+ * read a 413 response.
+ */
 const MAX_BODY_BYTES = 8 * 1024 * 1024;
 /** Pipelined requests of one connection that may await their responses. */
 const MAX_PIPELINED = 32;
@@ -98,7 +103,7 @@ export class Listener {
   ): Promise<Listener> {
     const listener = new Listener(answer, credentials, { ...PATIENCE, ...timeouts });
     const { promise, resolve, reject } = Promise.withResolvers<void>();
-    // Never removed: a later error, such as descriptor exhaustion, must not crash the process.
+    // This handler stays: a later error, such as descriptor exhaustion, must not crash the process.
     listener.#server.on("error", reject);
     listener.#server.listen(address.port, address.hostname, resolve);
     await promise.catch((error) => {

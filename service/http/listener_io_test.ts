@@ -19,7 +19,7 @@ function dialFrom(localAddress: string, localPort: number, port: number): Promis
 
 const endOf = (socket: net.Socket) => new Promise((resolve) => socket.on("close", resolve));
 
-Deno.test("connections from the same port of two machines are told apart", async () => {
+Deno.test("two hosts that use the same source port are tracked separately", async () => {
   const { cert, key } = await testCertificates();
   const address = { hostname: "127.0.0.1", port: 0 };
   const answer = () => Promise.resolve(new Response());
@@ -59,7 +59,7 @@ Deno.test("an idle connection stays reusable and does not delay shutdown", async
     return new TextDecoder().decode(bytes.subarray(0, count ?? 0)).slice(0, 12);
   };
   assertEquals(await ask(), "HTTP/1.1 200");
-  // The runtime's own limit is 5 s.
+  // Wait longer than the runtime's default idle timeout of 5 s.
   await new Promise((resolve) => setTimeout(resolve, 7000));
   assertEquals(await ask(), "HTTP/1.1 200");
   assertEquals(await listener.stop(AbortSignal.timeout(10_000)), 0);

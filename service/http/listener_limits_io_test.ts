@@ -28,7 +28,7 @@ for (
   });
 }
 
-Deno.test("https: a resumed session does not replace a client certificate", async () => {
+Deno.test("https: session resumption does not bypass the client certificate check", async () => {
   const { ca, cert, key } = await testCertificates();
   const listener = await Listener.open(ADDRESS, () => new Response(), { ca, cert, key });
   const open = await Listener.open(ADDRESS, () => new Response(), { cert, key });

@@ -32,7 +32,7 @@ Deno.test("a scrape that fails is an error, not a crash", async () => {
 });
 
 Deno.test({
-  name: "listens, answers and stops",
+  name: "the probe listener starts, responds and stops",
   fn: async () => {
     const listener = await listenToProbes({ hostname: "127.0.0.1", port: 0 }, ROUTES);
     const base = `http://${listener.address}`;

@@ -23,7 +23,7 @@ const RANK: Readonly<Record<FilterLevel, number>> = {
   off: 5,
 };
 
-/** Level aliases that control planes of the first release accepted. */
+/** Level aliases, accepted for compatibility with the control plane's first release. */
 const ALIASES: Readonly<Record<string, FilterLevel>> = { warning: "warn", fatal: "error" };
 
 const CRATES: Readonly<Record<string, string>> = {

@@ -82,7 +82,7 @@ function cleanValue(value: unknown, depth: number): unknown {
   }
   if (value === null) return null;
   if (value instanceof Error) return cleanText(reasonOf(value));
-  // Bytes may be a payload.
+  // Log only the length of binary data, which may be a payload.
   if (ArrayBuffer.isView(value)) return `<${value.byteLength} bytes>`;
   if (depth >= 3) return "<nested>";
   if (Array.isArray(value)) return value.map((entry) => cleanValue(entry, depth + 1));

@@ -26,7 +26,7 @@ export type Aggregator = "sum" | "first";
 /** A metric family. */
 export interface Family {
   readonly name: string;
-  /** The values now. */
+  /** Returns the current values. */
   get(): FamilySnapshot;
 }
 

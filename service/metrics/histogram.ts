@@ -1,9 +1,9 @@
 // A histogram on plain arrays, so that an observation costs one lookup and an addition. Counts are
 // per bucket; the exporter makes them cumulative at scrape time.
 
-/** Bucket edges of the millisecond families: 0.1 ms to 10 s in 1-2-5 steps. */
+/** Bucket edges for durations in milliseconds: 0.1 ms to 10 s in 1-2-5 steps. */
 export const MILLISECOND_BOUNDS: readonly number[] = oneTwoFive(0.1, 10_000);
-/** Bucket edges of the second families: the same times in seconds. */
+/** Bucket edges for durations in seconds: 0.1 ms to 10 s in 1-2-5 steps. */
 export const SECOND_BOUNDS: readonly number[] = oneTwoFive(0.1, 10_000).map((ms) => ms / 1000);
 /** Bucket edges for sizes in bytes: powers of 4 from 64 B to 16 MiB. */
 export const SIZE_BOUNDS: readonly number[] = Array.from({ length: 10 }, (_, i) => 64 * 4 ** i);
@@ -14,7 +14,7 @@ export const COUNT_BOUNDS: readonly number[] = Array.from({ length: 13 }, (_, i)
 export class Histogram {
   /** Upper edges, ascending; a value equal to an edge belongs to that bucket. */
   readonly bounds: Float64Array;
-  /** Values per bucket; the last one holds those above every edge. */
+  /** Number of observations per bucket; the last bucket counts those above every edge. */
   readonly counts: Float64Array;
   /** Sum of all values. */
   sum = 0;
@@ -48,7 +48,7 @@ export class Histogram {
     this.sum += value;
   }
 
-  /** Values counted so far. */
+  /** Total number of observations. */
   get count(): number {
     let total = 0;
     for (const count of this.counts) total += count;

@@ -1,4 +1,4 @@
-// Buckets: their edges, and that every value lands in the first one that holds it.
+// Histogram bucket edges, and that each value is counted in the lowest bucket that fits it.
 
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";

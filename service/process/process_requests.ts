@@ -5,7 +5,7 @@
 export interface RequestActions {
   /** Called on SIGTERM or SIGINT; a second call asks for an immediate stop. */
   stop(cause: string): void;
-  /** SIGHUP. */
+  /** Called on SIGHUP. */
   reload(): void;
 }
 

@@ -36,7 +36,7 @@ export class Child {
     try {
       this.process.kill(signal);
     } catch {
-      // It has exited.
+      // The process has already exited.
     }
   }
 
@@ -57,7 +57,10 @@ class ShuttingDown extends Error {
   readonly code = "shutting_down";
 }
 
-/** Children that stop together: all at once, or with `inOrder` the oldest after the others. */
+/**
+ * Supervises child processes that stop together. With `inOrder`, the first child started stops
+ * after all the others; otherwise all stop at once.
+ */
 export class Supervisor {
   readonly #end = Promise.withResolvers<number>();
   readonly #stop = new AbortController();
@@ -75,7 +78,7 @@ export class Supervisor {
   /** Starts `deno` with `args`. @throws {ShuttingDown} after `stop` */
   start(args: readonly string[], env: Variables): Child {
     if (this.stopping.aborted) throw new ShuttingDown("the launcher is shutting down");
-    // Detached, a child does not receive the terminal's Ctrl-C before its turn.
+    // Detach the child, so that the terminal's Ctrl-C does not stop it out of order.
     const child = new Child(args, env, { detached: this.inOrder });
     this.#children.unshift(child);
     this.#oldest ??= child;
@@ -86,7 +89,7 @@ export class Supervisor {
     return child;
   }
 
-  /** Stops the children, once. `code` is the exit code of the failure that caused it, if any. */
+  /** Stops the children; later calls do nothing. `code` is the exit code of the causing failure. */
   stop(code = 0): void {
     if (this.stopping.aborted) return;
     this.#code = code;
@@ -109,7 +112,10 @@ export class Supervisor {
     return this.inOrder && others.length > 0 ? others : this.#children;
   }
 
-  /** Actions for `ProcessRequests`. A repeated stop request hurries the children that drain. */
+  /**
+   * Actions for `ProcessRequests`. A repeated stop request sends another SIGTERM to the children
+   * that are draining.
+   */
   readonly actions = {
     stop: (): void => {
       if (!this.stopping.aborted) return this.stop();

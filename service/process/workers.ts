@@ -1,7 +1,7 @@
-// The names of a machine's workers (spec/operations.md §16.5). Rule: a node id alone tells which
-// machine a broker runs on, so that nothing else has to be stored or sent.
+// The names of a machine's workers (spec/operations.md §16.5). Rule: a node id alone identifies the
+// broker's machine, so that nothing else has to be stored or sent.
 
-/** The most workers of one `felix server`; its certificate names them all. */
+/** Maximum workers of one `felix server`; the machine's certificate names all of them. */
 export const MAX_WORKERS = 16;
 
 const WORKER_ID = /^(node-\d+)\.worker-([2-9]|1[0-6])$/;
@@ -11,12 +11,12 @@ export function workerId(machine: string, worker: number): string {
   return worker === 1 ? machine : `${machine}.worker-${worker}`;
 }
 
-/** The machine of a broker. A broker that is not an additional worker is its own machine. */
+/** Maps a broker's node id to its machine's name by removing any `.worker-N` suffix. */
 export function machineOf(nodeId: string): string {
   return WORKER_ID.exec(nodeId)?.[1] ?? nodeId;
 }
 
-/** A broker's number on its machine, from 1. */
+/** A broker's worker number on its machine, starting at 1. */
 export function workerOf(nodeId: string): number {
   return Number(WORKER_ID.exec(nodeId)?.[2] ?? 1);
 }

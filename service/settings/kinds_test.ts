@@ -14,7 +14,7 @@ import {
   URLS,
 } from "./kinds.ts";
 
-Deno.test("numbers and sizes", () => {
+Deno.test("numbers and sizes are parsed with separators and units, within bounds", () => {
   const value = (text: string, units: boolean): unknown => {
     const parsed = BYTES_OR_ZERO.parse(text, units);
     return "value" in parsed ? parsed.value : "refused";
@@ -40,7 +40,7 @@ Deno.test("addresses round-trip through parsing and formatting", () => {
   }
 });
 
-Deno.test("no text makes a parser throw or answer a multi-line problem", () => {
+Deno.test("parsers never throw and always report a problem on one line", () => {
   const kinds = [BYTES_OR_ZERO, BOOLEAN, ADDRESS, HOST_PORT, PATH, URLS, LOG_FILTER, choice("a")];
   fc.assert(fc.property(fc.string({ unit: "binary" }), fc.constantFrom(...kinds), (text, kind) => {
     const parsed = kind.parse(text, true);

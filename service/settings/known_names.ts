@@ -45,7 +45,7 @@ FELIX_SUB_CONNS FELIX_TOKEN FELIX_CREDENTIALS_FILE FELIX_CONTROLPLANE_SEED_FILE
 FELIX_DEFAULT_REPLICATION_FACTOR FELIX_INITIAL_BROKERS FELIX_RAFT_FOUND_WITH_ALL FELIX_RAFT_JOIN
 `.trim().split(/\s+/);
 
-/** Names that only tests set; a production start with one of them warns. */
+/** Variables that only tests set; a server started with one of them logs a warning. */
 export const TEST_ONLY_NAMES: readonly string[] = `
 FELIX_CLOCK_FAULT_FILE FELIX_INTERNAL_DIAL_BIND FELIX_PEER_PARTITION_FILE FELIX_STORAGE_FAULT_FILE
 FELIX_TEST_TIMEOUT_SCALE

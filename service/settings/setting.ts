@@ -27,7 +27,7 @@ export interface SettingDetails {
   readonly derive?: (settings: KnownSettings) => unknown;
   /** Name of a setting whose value caps this one. */
   readonly atMost?: string;
-  /** Its value is never printed. */
+  /** Whether the value must never be printed. */
   readonly secret?: boolean;
   /**
    * Why the setting has no effect. `accepted`: the runtime has no such option. `absent`: the

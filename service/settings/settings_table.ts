@@ -6,11 +6,11 @@ import type { Setting } from "./setting.ts";
 
 /** The settings of a server. */
 export class SettingsTable {
-  /** In the order of the documentation. */
+  /** All settings, in the order of the documentation. */
   readonly all: readonly Setting[];
-  /** By their path in the file. */
+  /** Settings by their path in the YAML file. */
   readonly byKey: ReadonlyMap<string, Setting>;
-  /** By variable name, aliases included. */
+  /** Settings by variable name, aliases included. */
   readonly byName: ReadonlyMap<string, Setting>;
 
   constructor(all: readonly Setting[]) {

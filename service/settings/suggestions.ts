@@ -1,6 +1,6 @@
-// Warnings about `FELIX_*` variables that nothing reads, with what was probably meant.
-// Order of suggestions (spec/operations.md §2.1): known names that contain the written segments in
-// order (a segment was left out), then names within edit distance 2; nothing close: none.
+// Warns about `FELIX_*` variables that nothing reads, and suggests the intended name. Order of
+// suggestions (spec/operations.md §2.1): known names that contain the written segments in order (a
+// segment was left out), then names within edit distance 2. If none is close, none is suggested.
 
 import type { Logger } from "../log/logger.ts";
 import { KNOWN_NAMES } from "./known_names.ts";
@@ -10,7 +10,7 @@ const MAX_DISTANCE = 2;
 
 /** A variable that nothing reads. */
 export interface UnknownVariable {
-  /** The name as it is set. */
+  /** The variable's name as it appears in the environment. */
   readonly name: string;
   /** Similar known names, best first; may be empty. */
   readonly didYouMean: readonly string[];
@@ -62,7 +62,7 @@ export function suggest(name: string, known: Iterable<string>): string[] {
 function containsInOrder(candidate: readonly string[], segments: readonly string[]): boolean {
   let at = 0;
   for (const part of candidate) if (part === segments[at]) at++;
-  // `FELIX` alone is in every name.
+  // Require more than one segment, because `FELIX` alone matches every name.
   return at === segments.length && segments.length > 1;
 }
 
@@ -70,7 +70,7 @@ function compare(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
 
-/** Levenshtein distance of two names, or something above `limit` when it is larger than that. */
+/** Levenshtein distance of two names. A distance above `limit` may be reported as `limit + 1`. */
 export function editDistance(a: string, b: string, limit: number): number {
   if (Math.abs(a.length - b.length) > limit) return limit + 1;
   let previous = Array.from({ length: b.length + 1 }, (_, index) => index);

@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { editDistance, suggest, unknownVariables } from "./suggestions.ts";
 
-Deno.test("missing segments are suggested before typos", () => {
+Deno.test("names with an omitted segment are suggested before typo matches", () => {
   const known = ["FELIX_A_B_C", "FELIX_A_C", "FELIX_A_D"];
   assertEquals(suggest("FELIX_A_C", ["FELIX_A_B_C", "FELIX_A_D"]), ["FELIX_A_B_C", "FELIX_A_D"]);
   assertEquals(suggest("FELIX_C_A", known), ["FELIX_A_C", "FELIX_A_D"], "two letters");

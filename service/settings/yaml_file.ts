@@ -113,7 +113,10 @@ function resolved(node: unknown, { document }: Reading): unknown {
   return isAlias(node) ? node.resolve(document) : node;
 }
 
-/** The text as written (`007` may be a name), or else the number that YAML reads (`1.8e+06`). */
+/**
+ * Returns a scalar's source text (`007` may be a name), or YAML's parsed number (`1.8e+06`) if only
+ * that is valid for the setting.
+ */
 function textOf({ value, source }: Scalar, setting: Setting): string {
   if (typeof value === "string" || source === undefined) return String(value);
   return !accepts(setting, source) && accepts(setting, String(value)) ? String(value) : source;

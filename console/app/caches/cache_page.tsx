@@ -17,7 +17,7 @@ import { type Entry, KeyPage } from "./key_page.ts";
 
 /** Loads `page` and returns a feed of its changes, which is empty if watches are unavailable. */
 async function follow(cache: CacheHandle, prefix: string, page: KeyPage): Promise<Feed<WatchItem>> {
-  // Opened first, so that no change falls between the list and the watch.
+  // Open the watch first, so that no change is missed between listing and watching.
   const watch = await ifOffered(cache.watch({ prefix }));
   try {
     await page.load(cache, prefix);
@@ -41,7 +41,7 @@ function useNowMs(): number {
 /** The keys of the cache `name`. */
 export function CachePage({ name }: { name: string }): JSX.Element {
   const { data, link, command } = useScope();
-  // `starts`: the key that each page so far starts after.
+  // `starts` holds, for each page visited so far, the key that the page starts after.
   const [{ prefix, starts }, setPlace] = useState({ prefix: "", starts: [] as string[] });
   const [format, formatControl] = useFormat();
   const nowMs = useNowMs();

@@ -10,7 +10,7 @@ import { Empty } from "../ui/states.tsx";
 import { PagedTable } from "../ui/table.tsx";
 import { CachePage } from "./cache_page.tsx";
 
-/** The list, or the cache that the URL names. */
+/** Shows the list of caches, or the cache that the URL names. */
 export function CachesPage({ rest: [name] }: { rest: readonly string[] }): JSX.Element {
   return name ? <CachePage name={name} /> : <CacheList />;
 }

@@ -13,7 +13,7 @@ import { type Machine, machinesOf } from "./machines.ts";
 
 const TONES = { live: "good", draining: "warn", down: "bad", left: undefined } as const;
 
-/** Every machine whose brokers have registered. */
+/** Lists every machine whose brokers have registered. */
 export function Brokers(): JSX.Element {
   const { admin } = useScope();
   const nodes = useQuery(() => Array.fromAsync(admin.nodes.list()), []);

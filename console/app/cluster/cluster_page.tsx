@@ -18,7 +18,7 @@ const TABS = {
   permissions: "Permissions",
 };
 
-/** The view that the URL names; default the brokers. */
+/** Shows the cluster tab that the URL names; by default the brokers. */
 export function ClusterPage({ rest: [tab = ""] }: { rest: readonly string[] }): JSX.Element {
   const { link, can } = useScope();
   const current = Object.hasOwn(TABS, tab) ? tab : "brokers";

@@ -14,7 +14,7 @@ import { Empty, Loaded, Prose } from "../ui/states.tsx";
 import { PagedTable } from "../ui/table.tsx";
 import { TOKENS_LAST } from "./access.tsx";
 
-/** The list, below the secrets that were just issued. */
+/** Lists the credentials, below any secrets that were just issued. */
 export function Credentials(): JSX.Element {
   const { admin, tenant, namespace, command } = useScope();
   const all = useQuery(() => Array.fromAsync(admin.credentials.list()), [], CATALOG_REFRESH_MS);

@@ -10,7 +10,7 @@ import { useQuery } from "../ui/query.ts";
 import { Loaded, Problem } from "../ui/states.tsx";
 import { PagedTable } from "../ui/table.tsx";
 
-/** Calls `children` with the statistics of the brokers that respond, below any failure. */
+/** Renders `children` with the responding brokers' statistics, below any error message. */
 export function BrokerStats({ withConnections = false, children }: {
   withConnections?: boolean;
   children: (brokers: readonly InspectedBroker[]) => JSX.Element;

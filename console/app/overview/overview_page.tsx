@@ -21,7 +21,7 @@ import { TrafficCharts } from "./traffic_charts.tsx";
 
 const BROKERS_MS = 5000;
 const GROUPS_MS = 10_000;
-/** Listing thousands of streams is the most expensive request of this page. */
+/** Refresh interval of the stream list, which is this page's most expensive request. */
 const STREAMS_MS = 60_000;
 
 /** The overview of the cluster and the current namespace. */

@@ -13,7 +13,7 @@ const ADVICE: Readonly<Record<string, string>> = {
   unsupported: "The brokers are too old to report them. Upgrade them, or use their metrics.",
 };
 
-/** `error`: why no broker answered in the last round. */
+/** Charts of the brokers' traffic. `error` is why no broker responded in the last round. */
 export function TrafficCharts(
   { sampler: { points, traffic, failures }, error }: {
     sampler: BrokerSampler;

@@ -12,7 +12,7 @@ const jobs = (state: keyof JobCounts) => ({ counts }: RatedGroup) =>
   counts ? count(counts[state] ?? 0) : "–";
 const rate = (perSecond: number | null) => perSecond === null ? "–" : count(perSecond);
 
-/** `empty` is shown if there are no rows. */
+/** A table of consumer groups. `empty` is shown if there are no rows. */
 export function GroupTable(
   { rows, empty }: { rows: readonly RatedGroup[]; empty: ComponentChildren },
 ): JSX.Element {

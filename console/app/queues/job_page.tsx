@@ -13,7 +13,7 @@ import { JobActions } from "./job_actions.tsx";
 import { hasEnded, StateBadge, Steps } from "./job_steps.tsx";
 import { type Job, nameOf, queueIn, refOf } from "./queue.ts";
 
-/** `id`: the job's id or `ref`. */
+/** The page of one job. `id` is the job's id or `ref`. */
 export function JobPage(
   { name, group, id }: { name: string; group: string; id: string },
 ): JSX.Element {
@@ -95,7 +95,7 @@ function Summary({ job }: { job: Job }): JSX.Element {
   );
 }
 
-/** A number from 0 to 100 is drawn as a bar. */
+/** Shows a job's progress. A number from 0 to 100 is drawn as a bar. */
 function Progress({ value }: { value: unknown }): JSX.Element {
   if (typeof value === "number" && value >= 0 && value <= 100) {
     return (

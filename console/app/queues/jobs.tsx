@@ -15,7 +15,10 @@ import { type Job, nameOf, type Queue, refOf } from "./queue.ts";
 
 const PREVIEW_BYTES = 512;
 
-/** One page, and one job more if another page follows. `isPartial`: the filter gave up. */
+/**
+ * Reads one page of jobs, plus one extra job if another page follows. `isPartial` means that the
+ * filter reached its scan limit.
+ */
 async function readJobs(
   queue: Queue,
   state: JobState,
@@ -35,7 +38,10 @@ async function readJobs(
   return { rows, isPartial: false };
 }
 
-/** `onChange` is called when the user has changed a job. `added` changes when one was added. */
+/**
+ * Lists a queue's jobs in one state. `onChange` is called when the user has changed a job. `added`
+ * changes whenever a job was added.
+ */
 export function Jobs({ queue, state, added, onChange }: {
   queue: Queue;
   state: JobState;

@@ -23,7 +23,7 @@ export function KafkaGroups({ topic }: { topic?: string }): JSX.Element | null {
     topic,
   ]);
   const { groups = [], isComplete = true } = query.data ?? {};
-  // The native groups on the same page report a connection that has failed.
+  // Show no error here: the native groups on the same page report a failed connection.
   if (groups.length === 0 && isComplete) return null;
   return (
     <Card title="Kafka consumer groups">

@@ -42,7 +42,7 @@ function labels(counts: JobCounts, hasWorkers: boolean): Record<string, string> 
   );
 }
 
-/** `tab`: a state of jobs, or another view. */
+/** The page of one queue. `tab` is a job state or the name of another view. */
 export function QueuePage(
   { name, group, tab = "" }: { name: string; group: string; tab: string | undefined },
 ): JSX.Element {

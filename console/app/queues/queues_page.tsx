@@ -16,7 +16,7 @@ import { KafkaGroups } from "./kafka_groups.tsx";
 import { QueuePage } from "./queue_page.tsx";
 import { GroupRates } from "./rates.ts";
 
-/** The list, or the queue or job that the URL names. */
+/** Shows the list of queues, or the queue or job that the URL names. */
 export function QueuesPage(
   { rest: [name, group, tab, id] }: { rest: readonly string[] },
 ): JSX.Element {

@@ -16,7 +16,7 @@ function ruleText({ cron, timeZone = "UTC", everyMs }: ScheduleInfo): string {
   return cron === undefined ? `every ${duration(everyMs!)}` : `${cron} (${timeZone})`;
 }
 
-/** What restricts a schedule, if anything does. */
+/** Describes a schedule's limits, if it has any. */
 function limitsText(
   { startAt, endAt, count: runs, fired = 0, overlap, missed }: ScheduleInfo,
 ): string[] {

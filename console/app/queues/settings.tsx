@@ -12,7 +12,7 @@ import type { Queue } from "./queue.ts";
 
 type Name = Exclude<keyof QueueSettings, "paused">;
 
-/** How a kind of value is edited and shown. Its text is that of the command's flag. */
+/** How a kind of value is edited and shown. Its text form is the same as in the CLI flag. */
 interface Format {
   readonly field: Pick<Field, "kind" | "hint" | "isOptional">;
   readonly parse: (text: string) => unknown;
@@ -34,7 +34,7 @@ const BACKOFF = pair(
   (base, max) => `${duration(base)} to ${duration(max)}`,
 );
 
-/** Choices are shown as they are. */
+/** The editable settings. Settings with a list of choices are shown without formatting. */
 const SETTINGS: Readonly<
   Record<Name, readonly [label: string, Format | string[], meaning: string]>
 > = {

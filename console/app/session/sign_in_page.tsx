@@ -5,7 +5,7 @@ import { useState } from "preact/hooks";
 import { Prose } from "../ui/states.tsx";
 import { type Login, parseLogin } from "./login.ts";
 
-/** `reason`: why the last session ended, or a link did not work. */
+/** The sign-in form. `reason` explains why the last session ended or a link failed. */
 export function SignInPage(
   { reason, signIn }: { reason: string | null; signIn: (login: Login) => Promise<void> },
 ): JSX.Element {

@@ -112,7 +112,7 @@ export function LiveTail({ name }: { name: string }): JSX.Element {
   const newest = useRef<FelixEvent[]>([]).current;
   const { isOpen, error } = useFeed(
     async () =>
-      // A slow page loses records rather than hold up a publisher.
+      // If the page is slow, drop records rather than block a publisher.
       (await data()).stream(name).subscribe({ buffer: { overflow: "dropOld" }, onGap: "report" }),
     (event) => newest.length = Math.min(newest.unshift(event), LIVE_ROWS),
     [],

@@ -13,7 +13,7 @@ import { boundsOf } from "./offsets.ts";
 interface ShardRow {
   readonly shard: number;
   readonly leader: string;
-  /** `null` without `node.view`. */
+  /** The shard's followers; `null` without `node.view`. */
   readonly followers: readonly InspectedReplica[] | null;
   /** Bytes on the leader's disk; unknown without `node.view`. */
   readonly bytes: number | undefined;
@@ -61,7 +61,7 @@ export async function readTotals(
   return totalsOf(await readShards(scope, name, Array.from({ length: shards }, (_, at) => at)));
 }
 
-/** A sum is unknown if one of its parts is. */
+/** Sums the rows. A total is unknown if any shard's value is unknown. */
 function totalsOf(rows: readonly ShardRow[]): StreamTotals {
   let [records, bytes] = [0, 0];
   for (const row of rows) {

@@ -18,7 +18,7 @@ import { readTotals, Shards, TOTALS_REFRESH_MS } from "./shards.tsx";
 import { DeleteStream, EditStream, Publish } from "./stream_actions.tsx";
 
 const TABS = { records: "Records", live: "Live tail", shards: "Shards", groups: "Groups" };
-/** A stream in memory has neither a log nor groups. */
+/** The tabs of an in-memory stream, which has neither a log nor groups. */
 const IN_MEMORY_TABS = { live: TABS.live };
 
 /** A stream's retention in a few words. */
@@ -31,13 +31,13 @@ export function retentionText({ durable, retention }: StreamInfo): string {
   return durable ? bounds.filter(Boolean).join(", ") || "not set" : "none";
 }
 
-/** `tab`: one of its views; default the first. */
+/** The page of one stream. `tab` selects its view; by default the first. */
 export function StreamPage(
   { name, tab = "" }: { name: string; tab: string | undefined },
 ): JSX.Element {
   const scope = useScope();
   const { admin, data, link } = scope;
-  // Without a manage permission there are no settings, and the rest still works.
+  // Without a manage permission the settings cannot be loaded, but the page still works.
   const settings = useQuery(() => admin.streams.get(name), [], CATALOG_REFRESH_MS);
   const routing = useQuery(async () => (await data()).stream(name).routing(), [], null);
   const [published, setPublished] = useState(0);

@@ -13,7 +13,7 @@ import { readTotals, TOTALS_REFRESH_MS } from "./shards.tsx";
 import { CreateStream } from "./stream_actions.tsx";
 import { retentionText, StreamPage } from "./stream_page.tsx";
 
-/** The list, or the stream that the URL names. */
+/** Shows the list of streams, or the stream that the URL names. */
 export function StreamsPage({ rest: [name, tab] }: { rest: readonly string[] }): JSX.Element {
   return name ? <StreamPage name={name} tab={tab} /> : <StreamList />;
 }

@@ -11,7 +11,7 @@ import { Problem } from "./states.tsx";
 /** One input of a dialog. */
 export interface Field {
   readonly label: string;
-  /** Default: a line of text. `count` is a whole number from 1, `whole` one from 0. */
+  /** The input type; by default one line of text. `count` is an integer from 1, `whole` from 0. */
   readonly kind?: "count" | "whole" | "lines" | readonly string[];
   readonly initial?: string | number | null;
   readonly isOptional?: boolean;
@@ -20,7 +20,7 @@ export interface Field {
 
 /** Props of `Action`. `Name` is the union of its field names. */
 export interface ActionProps<Name extends string> {
-  /** The text of the button, and of the one that confirms. */
+  /** The label of the button, and of the dialog's confirm button. */
   readonly label: string;
   readonly title: string;
   /** The button is shown only to a user who has all of these permissions. */
@@ -41,7 +41,7 @@ export function flag(name: string, value: string): string[] {
   return value === "" ? [] : [`--${name}`, value];
 }
 
-/** Refuses what the user has typed into a dialog. @throws {InvalidArgumentError} always */
+/** Rejects the user's input in a dialog. @throws {InvalidArgumentError} always */
 export function refuseInput(message: string): never {
   throw new InvalidArgumentError({ message, operation: "console" });
 }

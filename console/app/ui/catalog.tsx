@@ -14,7 +14,7 @@ export const CATALOG_REFRESH_MS = 15_000;
 /** Calls `children` with the entries that match the filter, if there are any. */
 export function Catalog<Entry extends { readonly name: string }>(props: {
   noun: string;
-  /** Default: the number of entries. */
+  /** The list's title; by default the number of entries. */
   title?: string;
   query: Query<readonly Entry[]>;
   link: (name: string) => string;

@@ -1,4 +1,4 @@
-// The parts that pages are laid out with.
+// Layout components shared by the pages.
 
 import type { ComponentChildren, JSX } from "preact";
 
@@ -41,7 +41,7 @@ export function Card(
   );
 }
 
-/** A state in a word or two. */
+/** A colored label that shows a state in a word or two. */
 export function Badge(
   { tone, children }: { tone?: Tone | undefined; children: ComponentChildren },
 ): JSX.Element {

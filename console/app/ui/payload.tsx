@@ -1,4 +1,4 @@
-// Payloads and values. Rule: they are only ever text nodes, and a long one starts folded.
+// Displays payloads. Rule: they are rendered only as text nodes, and long ones start collapsed.
 
 import type { ComponentChildren, JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
@@ -7,7 +7,7 @@ import { isJson, type PayloadFormat, payloadText, size } from "./format.ts";
 const MAX_BYTES = 64 * 1024;
 const FOLDED_FROM = 600;
 const SUMMARY_LENGTH = 100;
-/** A member name, a string, or a number or literal. */
+/** Matches a JSON key, a string, or a number or literal. */
 const JSON_TOKEN = /("(?:[^"\\]|\\.)*"(?=:))|("(?:[^"\\]|\\.)*"?)|([\w.+-]+)/;
 const TOKEN_CLASSES = [undefined, "json-name", "json-string", "json-literal"];
 const FORMATS = { auto: "Auto", text: "Text", json: "JSON", hex: "Hex" } as const;
@@ -29,7 +29,7 @@ export function useFormat(): [PayloadFormat, JSX.Element] {
   return [format, control];
 }
 
-/** Bytes in a format. `isPreview`: they are only the start. `isOpen`: they are never folded. */
+/** Renders a payload. `isPreview`: `bytes` is only its start. `isOpen`: never collapse it. */
 export function Payload({ bytes, format = "auto", isPreview = false, isOpen = false }: {
   bytes: Uint8Array | undefined;
   format?: PayloadFormat;

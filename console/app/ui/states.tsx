@@ -11,7 +11,7 @@ export function Prose({ text }: { text: string }): JSX.Element {
   );
 }
 
-/** Shown until the first answer. */
+/** Placeholder shown until the first response arrives. */
 export function Loading(): JSX.Element {
   return (
     <div class="empty" aria-busy="true">
@@ -46,7 +46,7 @@ export function Problem({ error }: { error: Error }): JSX.Element {
   );
 }
 
-/** The data of a query, below its failure if it has one. */
+/** Renders a query's data, below its error message if it has one. */
 export function Loaded<Data>(
   { query: { data, error }, children }: {
     query: Query<Data>;

@@ -15,7 +15,7 @@ export type Column<Row> = readonly [
 
 /** Props of `Table`. */
 export interface TableProps<Row> {
-  /** Its name for screen readers. */
+  /** The table's name for screen readers. */
   readonly label: string;
   readonly rows: readonly Row[];
   /** Identifies a row, so that its open dialog stays with it when the rows change. */
@@ -25,7 +25,7 @@ export interface TableProps<Row> {
   readonly empty?: ComponentChildren;
 }
 
-/** All rows at once. */
+/** A table that shows all rows at once. */
 export function Table<Row>({ label, rows, rowKey, columns, empty }: TableProps<Row>): JSX.Element {
   if (rows.length === 0) return <>{empty}</>;
   return (
@@ -56,7 +56,7 @@ export function Table<Row>({ label, rows, rowKey, columns, empty }: TableProps<R
   );
 }
 
-/** The rows, a page at a time. With `textOf`, the user can filter them by that text. */
+/** A paginated table. With `textOf`, the user can filter the rows by that text. */
 export function PagedTable<Row>(
   { textOf, ...props }: TableProps<Row> & { textOf?: (row: Row) => string },
 ): JSX.Element {
