@@ -111,7 +111,6 @@ function tokenProvider(
   });
 }
 
-/** Implements `FelixClient`. */
 export class Client implements FelixClient {
   readonly tenant: string;
   readonly inspect: FelixClient["inspect"];

@@ -96,7 +96,6 @@ export interface ClientHooks {
 export class HookRunner {
   /** Warns about unknown options. */
   readonly optionNames: OptionNames = new OptionNames((message) => this.warn(message));
-  /** The client's status now. */
   status: ClientStatus = { state: "disconnected", error: null };
   readonly #hooks: ClientHooks;
   readonly #logger: FelixLogger | undefined;

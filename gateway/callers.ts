@@ -46,7 +46,6 @@ export interface Caller extends Budget {
   readonly views: Map<string, NamespaceView>;
 }
 
-/** The callers of a gateway. */
 export class Callers {
   readonly #options: GatewayOptions;
   readonly #known = new Map<string, Caller>();
@@ -105,7 +104,6 @@ export class Callers {
     }
   }
 
-  /** Closes every client. */
   async close(): Promise<void> {
     for (const caller of this.#known.values()) this.#close(caller);
     this.#known.clear();

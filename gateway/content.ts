@@ -86,7 +86,6 @@ export function payloadOf({ data, text, base64 }: Content): string | Uint8Array 
   return text ?? (base64 === undefined ? jsonOf(data) : Uint8Array.fromBase64(base64));
 }
 
-/** Encodes a payload for a response. */
 export function contentOf(payload: Uint8Array, encoding: z.infer<typeof ENCODING>): Content {
   const text = encoding === "base64" ? null : textOf(payload);
   if (text === null) return { base64: payload.toBase64() };

@@ -31,7 +31,6 @@ interface Chunk {
   readonly encoding: Parameters<typeof Buffer.byteLength>[1];
 }
 
-/** Handles a request. */
 export type OnRequest = (request: IncomingMessage, response: ServerResponse, link: Link) => void;
 
 /** One connection, as the stream that `node:http` parses. */
@@ -175,7 +174,6 @@ export class HttpServer {
     for (const link of this.#links) link.expire(nowMs);
   }
 
-  /** Closes every connection. */
   close(): void {
     for (const link of this.#links) link.destroy();
   }

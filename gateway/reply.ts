@@ -1,7 +1,6 @@
 // The responses of routes. Stored JSON is copied into a response as text, so that numbers keep all
 // their digits.
 
-/** A response. */
 export interface Reply {
   readonly status: number;
   readonly headers?: Readonly<Record<string, string>>;
@@ -11,7 +10,6 @@ export interface Reply {
   readonly body?: string | Uint8Array | AsyncIterable<string>;
 }
 
-/** Text that is valid JSON. */
 export class JsonText {
   constructor(readonly text: string) {}
 }
@@ -19,7 +17,6 @@ export class JsonText {
 /** A response without a body. */
 export const NO_CONTENT: Reply = { status: 204 };
 
-/** A JSON response. */
 export function json(status: number, value: unknown): Reply {
   return { status, type: "application/json", body: `${stringify(value)}\n` };
 }

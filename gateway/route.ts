@@ -74,7 +74,6 @@ export function query<Shape extends z.ZodRawShape>(shape: Shape) {
   });
 }
 
-/** An integer in a query. */
 export function integer<Schema extends z.ZodType>(schema: Schema) {
   return z.preprocess((text) => /^\d{1,16}$/.test(`${text}`) ? Number(text) : text, schema);
 }

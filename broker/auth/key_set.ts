@@ -26,7 +26,6 @@ export interface KeySet {
 /** The document is not a JWKS. */
 export class KeySetError extends Error {
   override readonly name = "KeySetError";
-  /** Stable code of this class. */
   readonly code = "bad_key_set";
 }
 

@@ -16,7 +16,6 @@ export interface AuthClock {
   monotonicMs(): number;
 }
 
-/** A source of keys. */
 export interface KeySource {
   /** Returns the tenant's cached keys, or `null` if the caller has to call `load`. */
   current(tenant: string): KeySet | null;
@@ -33,7 +32,6 @@ export interface KeySource {
 export interface KeyFile {
   /** A value that changes when the file does; `null` if the file is missing. */
   version(path: string): string | null;
-  /** The file's text. */
   read(path: string): string;
 }
 
@@ -95,7 +93,6 @@ export class FileKeySource implements KeySource {
   }
 }
 
-/** Options of `FileKeySource`. */
 export interface FileKeySourceOptions {
   readonly path: string;
   readonly file: KeyFile;

@@ -16,7 +16,6 @@ export interface TokenHeader {
   readonly kid: string | null;
 }
 
-/** The claims of a valid token. */
 export interface TokenClaims {
   readonly tenant: string;
   readonly subject: string;

@@ -22,7 +22,6 @@ export type KeySourceConfig =
   /** Base URL of a control plane. */
   | { readonly kind: "controlplane"; readonly url: string; readonly staleMaxSeconds: number };
 
-/** Options of `createTokenVerifier`. */
 export interface TokenVerifierOptions {
   readonly source: KeySourceConfig;
   readonly clock: AuthClock;

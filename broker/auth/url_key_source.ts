@@ -22,7 +22,6 @@ const MAX_TENANTS = 4096;
 const MAX_BODY_BYTES = 1024 * 1024;
 const LOG_EVERY_MS = 10_000;
 
-/** Options of `UrlKeySource`. */
 export interface UrlKeySourceOptions {
   /** The JWKS address of a tenant. */
   urlOf(tenant: string): string;

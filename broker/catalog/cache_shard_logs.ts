@@ -7,7 +7,6 @@ import type { CacheEnvironment, LogStore, SegmentLog, ShardKey } from "@felix/st
 import { ReplicatedCache, ReplicatedCounters } from "../core/mod.ts";
 import type { CacheOnLogs, LedCache, ServedCache, ServedCounters } from "../core/mod.ts";
 
-/** Dependencies of durable caches. */
 export interface DurableCachesOptions {
   readonly store: LogStore;
   /** Memory and compaction budgets shared by all cache logs. */
@@ -16,7 +15,6 @@ export interface DurableCachesOptions {
   readonly isReplicated: (shard: ShardKey) => boolean;
 }
 
-/** The logs of one cache shard on this broker. */
 export class CacheShardLogs implements CacheOnLogs {
   served: ServedCache | null = null;
   readonly #options: DurableCachesOptions;

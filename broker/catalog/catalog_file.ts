@@ -34,7 +34,6 @@ export interface CatalogFile {
 /** A catalog file is invalid. The message is one line and gives the location of the error. */
 export class CatalogError extends Error {
   override readonly name = "CatalogError";
-  /** Stable code of this class. */
   readonly code = "bad_catalog";
 }
 

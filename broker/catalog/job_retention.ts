@@ -12,7 +12,6 @@ import type { GroupEnvironment, ShardGroups } from "../core/mod.ts";
  */
 const MOVE_WAIT_MS = 5000;
 
-/** Dependencies of `guardJobs`. */
 export interface JobRetentionOptions {
   readonly store: LogStore;
   readonly after: GroupEnvironment["after"];

@@ -20,7 +20,6 @@ function cacheShardKey(definition: CacheDefinition, shard: number): ShardKey {
   return keyOf({ tenant, namespace, name, shard }, incarnation);
 }
 
-/** The keys of all shards. */
 export function shardKeysOf(definition: StreamDefinition | CacheDefinition): ShardKey[] {
   return Array.from(
     { length: definition.shards },

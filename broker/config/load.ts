@@ -27,7 +27,6 @@ export const DEFAULT_CONFIG_PATH = "/usr/local/felix/config.yml";
 /** Obsolete file keys, accepted with a warning. */
 const DEPRECATED_KEYS = ["cache_conn_recv_window", "cache_stream_recv_window"];
 
-/** Inputs of `loadConfig`. */
 export interface LoadInput {
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;

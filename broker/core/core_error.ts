@@ -1,7 +1,6 @@
 // The errors of the broker core, and the assertion that enforces the invariants of README.md, also
 // in production.
 
-/** Error codes of the core. */
 export type CoreErrorCode =
   | "durable_not_available"
   | "definition_changed"

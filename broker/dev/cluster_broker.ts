@@ -14,7 +14,6 @@ export class ClusterFailed extends Error {
   readonly code = "cluster_failed";
 }
 
-/** How a broker is started. */
 export interface BrokerPlan {
   readonly id: string;
   /** Arguments of the `deno` executable. */

@@ -9,7 +9,6 @@ export type DevCommand =
   | { readonly kind: "token"; readonly options: TokenOptions }
   | { readonly kind: "help" };
 
-/** Options of a run. */
 export interface DevOptions {
   /** State directory. */
   readonly state: string;

@@ -24,10 +24,8 @@ export interface Entry {
 /** The two lists of a namespace. */
 export type Kind = "streams" | "caches";
 
-/** A namespace as a catalog file has it. */
 export type NamespaceEntry = { readonly name: string } & Partial<Record<Kind, Entry[] | null>>;
 
-/** A catalog file. */
 export type CatalogDocument = {
   tenants: { readonly id: string; namespaces?: NamespaceEntry[] | null }[];
 };

@@ -9,7 +9,6 @@ import { join } from "@std/path";
 const KEY_FILE = "signing_key.json";
 const JWKS_FILE = "jwks.json";
 
-/** A development signing key. */
 export interface DevelopmentKey {
   /** Key id. */
   readonly kid: string;
@@ -48,7 +47,6 @@ export async function ensureDevelopmentKey(directory: string): Promise<Developme
   return { kid, privateKey, jwksFile };
 }
 
-/** Signs a token. */
 export function signDevelopmentToken(
   key: Pick<DevelopmentKey, "kid" | "privateKey">,
   request: DevelopmentTokenRequest,

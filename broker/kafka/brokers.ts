@@ -21,7 +21,6 @@ export interface BrokerList {
   placementOf(shard: NamedShard): Placement;
 }
 
-/** Lists the brokers. */
 export class Brokers {
   /** The port that this broker listens on. */
   port = 0;

@@ -66,7 +66,6 @@ export interface Failure {
   readonly errorMessage: string;
 }
 
-/** A failure with a Kafka error code. */
 export function failure(errorCode: number, errorMessage: string): Failure {
   return { errorCode, errorMessage };
 }

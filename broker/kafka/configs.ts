@@ -105,7 +105,6 @@ export function describeConfigs(
   return { results };
 }
 
-/** The number of replicas that a topic has now. */
 export function replicationFactorOf(stream: Stream, { kafka }: Call): number {
   return kafka.broker.cluster?.replicaNodesOf?.(namesOf(stream.shards[0]!)).length || 1;
 }

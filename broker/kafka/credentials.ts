@@ -9,7 +9,6 @@ import { type CredentialTokens, credentialTokens } from "@felix/gateway/credenti
 const REMEMBER_MS = 600_000;
 const MAX_REMEMBERED = 1024;
 
-/** Exchanged credentials. */
 export class Credentials {
   readonly #controlPlane: GatewayOptions["controlPlane"];
   /** Oldest first. */

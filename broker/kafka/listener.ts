@@ -76,7 +76,6 @@ export class KafkaListener implements RunningKafka {
     if (broker.quotas !== null) broker.quotas.kafkaGroups = () => coordinator.quotaIds();
   }
 
-  /** The bound port. */
   get port(): number {
     return this.#listener.port;
   }

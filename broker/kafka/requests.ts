@@ -46,7 +46,6 @@ export const HANDLERS: { readonly [Api in Authenticated]: Handler<Api> } = {
 /** The API key of ApiVersions. */
 export const API_VERSIONS_KEY = 18;
 
-/** The response to ApiVersions. */
 export function apiVersions(errorCode: number): Response<"ApiVersions"> {
   return { errorCode, apiKeys: API_VERSIONS };
 }

@@ -12,7 +12,6 @@ import type { BrokerSettings } from "../config/settings.ts";
  */
 export type AdminToken = string | (() => Promise<string>);
 
-/** Identifies a topic. */
 export interface TopicName {
   readonly tenant: string;
   readonly namespace: string;

@@ -99,7 +99,6 @@ export function parseClusterFile(directory: string, text: string | null): Cluste
   }
 }
 
-/** The host of this machine. */
 export function ownHost({ id, machines }: ClusterFile): string {
   return machines.find((machine) => machine.id === id)!.host;
 }

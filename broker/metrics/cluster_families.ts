@@ -30,7 +30,6 @@ export interface ClusterMetrics {
   readonly peers: () => PeerReadings | null;
 }
 
-/** Builds the metric families of a cluster member. */
 export function clusterFamilies(metrics: ClusterMetrics): Family[] {
   return [
     counter(

@@ -51,7 +51,6 @@ export interface ProcessReadings {
   readonly caches?: { readonly bytes: number; readonly evicted: number; readonly expired: number };
 }
 
-/** Builds all metric families of a broker. */
 export function brokerFamilies(metrics: BrokerMetrics, process: ProcessReadings): Family[] {
   return [
     ...publishFamilies(metrics),

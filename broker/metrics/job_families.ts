@@ -7,7 +7,6 @@ import type { JobEnvironment, ShardGroups } from "../core/mod.ts";
 /** Maximum shards per family; those with the highest values are reported. */
 const MAX_SHARDS = 100;
 
-/** Every family of jobs. */
 export function jobFamilies(groups: DurableGroups | null): Family[] {
   const total = (name: keyof JobEnvironment["counters"]) => () => groups?.jobs.counters[name] ?? 0;
   const byShard = (name: string, help: string, read: (shard: ShardGroups) => number): Family =>

@@ -14,7 +14,6 @@ export function endOffsetOf({ base, eventsEnd }: StreamShard): number {
   return Math.max(base, eventsEnd);
 }
 
-/** Every family of a broker with a Kafka listener. */
 export function kafkaFamilies(
   kafka: KafkaMetrics,
   streams: () => readonly Stream[],

@@ -18,7 +18,6 @@ interface Part {
   readonly value: number;
 }
 
-/** Every family that is labelled by queue. */
 export function queueFamilies(groups: DurableGroups | null): Family[] {
   const readings = () =>
     [...groups?.open() ?? []].filter(([shard]) => shard.active).flatMap(([{ stream }, shard]) =>

@@ -5,7 +5,6 @@ import type { LogStore } from "@felix/storage";
 import { counter, gauge, processGauge } from "@felix/service";
 import type { Family } from "@felix/service";
 
-/** Every family of storage. */
 export function storageFamilies(store: LogStore): Family[] {
   const { counters } = store;
   const sum = (of: (log: LogStore["logs"][number]) => number) => () =>

@@ -12,7 +12,6 @@ const MAX_WAITING_BYTES = 64 * 1024 * 1024;
 /** Target size of one write. */
 const WRITE_BYTES = 64 * 1024;
 
-/** A bidirectional stream of frames. */
 export class FrameStream {
   readonly reader: PeerFrameReader;
   readonly #stream: Promise<ByteStream>;

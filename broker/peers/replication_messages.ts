@@ -21,7 +21,6 @@ const LOST = Number.MAX_SAFE_INTEGER;
 
 const LEASE_KINDS = { request: Kind.leaseRequest, release: Kind.leaseRelease } as const;
 
-/** A decoded request to a replica. */
 export interface ReplicationRequest {
   readonly ref: ShardRef;
   readonly shard: ShardKey;
@@ -91,7 +90,6 @@ export function readRequest({ message, incarnation }: PeerFrame): ReplicationReq
   }
 }
 
-/** The message for the answer to a request. */
 export function answerMessage({ ref, log }: ReplicationRequest, answer: LogAnswer): PeerMessage {
   switch (answer.kind) {
     case "stored":

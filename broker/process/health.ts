@@ -6,7 +6,6 @@ import type { LogStore } from "@felix/storage";
 import type { BrokerHealth } from "../server/context.ts";
 import { VERSION } from "./version.ts";
 
-/** Reads the current health. */
 export function readHealth(
   store: LogStore | null,
   certificates: CertificateWatch | null,

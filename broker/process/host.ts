@@ -14,7 +14,6 @@ import { followCaFile } from "./cluster/ca_file.ts";
 import { replaceFile } from "./files.ts";
 import { faultyDisk } from "./storage_faults.ts";
 
-/** Requests to stop or reload the process. */
 export type StopRequests = Pick<ProcessRequests, "toldToStop" | "handle" | "close">;
 
 /** The listener for health probes and metrics. */

@@ -28,7 +28,6 @@ export function programUrl(program: Program): URL {
   return new URL(isBundle ? `./${program}.js` : SOURCES[program], import.meta.url);
 }
 
-/** The root directory of the programs' code. */
 export function codeDirectory(): string {
   return fileURLToPath(new URL(isBundle ? "." : "../..", import.meta.url));
 }

@@ -3,7 +3,6 @@
 /** The lifecycle state of the process. */
 export type ReadyState = "starting" | "ready" | "draining";
 
-/** The state that the probes report. */
 export interface ProbeState {
   /** Changed by the process as it starts and stops. */
   ready: ReadyState;

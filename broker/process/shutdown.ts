@@ -21,7 +21,6 @@ export interface ShutdownOptions {
   sleep(ms: number, signal: AbortSignal): Promise<void>;
 }
 
-/** A shutdown in progress. */
 export interface Shutdown {
   /** Resolves when everything but the probes is closed. Never rejects. */
   readonly done: Promise<void>;

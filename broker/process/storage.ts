@@ -15,7 +15,6 @@ const DISK_WATCH_MS = 1000;
 /** Interval between retention passes while the disk is full. */
 const FULL_RETENTION_MS = 5000;
 
-/** Storage that is open. */
 export interface OpenStorage {
   readonly store: LogStore;
   /** Flushes and closes; resolves to whether that succeeded. */

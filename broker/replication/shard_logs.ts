@@ -54,7 +54,6 @@ export class ShardLogs {
     return this.#open.get(this.#shard.kind)!;
   }
 
-  /** The logs that are open. */
   get all(): ReadonlyMap<ShardLogName, ReplicaLog> {
     return this.#open;
   }

@@ -96,9 +96,7 @@ export interface StreamSession {
   endWith(refusal: Refusal): void;
 }
 
-/** Creates the sessions of a connection. */
 export interface SessionMaker {
-  /** Creates the session for a bidirectional stream. */
   session(connection: ClientConnection, stream: ByteStream): StreamSession;
   /** Creates the session for a unidirectional stream from the client. */
   publishOnly(connection: ClientConnection, stream: ReceiveStream): Pick<StreamSession, "run">;
@@ -272,7 +270,6 @@ export class ClientConnection {
     await within(Promise.all(probes), PROBE_MS);
   }
 
-  /** Probes the idle readers that are due. */
   probeIdleReaders(): void {
     const nowMs = this.#context.nowMs();
     let probes = 0;

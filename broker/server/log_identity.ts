@@ -31,7 +31,6 @@ export class LogIdentity {
     this.#sent = generations?.latest;
   }
 
-  /** The identity of a stream's shard. */
   static of({ stream, log }: StreamShard): LogIdentity {
     return new LogIdentity(stream.definition.incarnation, log?.generations);
   }

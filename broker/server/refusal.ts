@@ -151,7 +151,6 @@ export function unlessStale(
   return cluster?.isStale ? REFUSAL.staleCatalog : notFound;
 }
 
-/** The refusal for an unknown stream. */
 export function streamNotFound(tenant: string, namespace: string, stream: string): Refusal {
   return {
     code: "not_found",
@@ -159,7 +158,6 @@ export function streamNotFound(tenant: string, namespace: string, stream: string
   };
 }
 
-/** The refusal for an unknown cache. */
 export function cacheNotFound(tenant: string, namespace: string, cache: string): Refusal {
   return {
     code: "not_found",
@@ -167,7 +165,6 @@ export function cacheNotFound(tenant: string, namespace: string, cache: string):
   };
 }
 
-/** The retry class that goes with a refusal. */
 export function retryOf(refusal: Refusal): RetryClass {
   return refusal.retry ?? DEFAULT_RETRY[refusal.code];
 }

@@ -81,7 +81,6 @@ export interface HandlerRow<Request> extends HandledRow<Request, Call> {
   readonly owner: "handler";
 }
 
-/** How one type of request is served. */
 export type RequestRow<Request> =
   | KeyRow
   | LogRow<Request>

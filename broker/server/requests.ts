@@ -13,7 +13,6 @@ import type { Outbox } from "./output/outbox.ts";
 import { type ShardRequest, ShardRequests } from "./streams/shard_requests.ts";
 import { rowOf } from "./request_table.ts";
 
-/** The requests of one stream. */
 export class Requests {
   readonly #context: BrokerContext;
   readonly #connection: ClientConnection;

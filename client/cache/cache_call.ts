@@ -44,7 +44,6 @@ export interface OtherRequest {
   message(requestId: bigint): Message;
 }
 
-/** A pending cache request. */
 export type CacheCall = PendingCall<CacheRequest, CacheAnswer>;
 
 /** A request's arguments and routing state. */

@@ -62,7 +62,6 @@ export class CacheEngine implements CacheStreamHost {
     return { namespace, cache, resource: `${namespace}/${cache}`, pieces, route };
   }
 
-  /** Submits a request. */
   request(request: CacheRequest, options: CallOptions): Promise<CacheAnswer> {
     if (this.#core.closed) return Promise.reject(this.#closed(request.operation));
     if (options.signal?.aborted) return Promise.reject(options.signal.reason);

@@ -152,7 +152,6 @@ export interface CacheHandle {
   shards(options?: CallOptions): Promise<number>;
 }
 
-/** Dependencies of a cache handle. */
 export interface CacheParts {
   readonly core: ClientCore;
   readonly fleet: BrokerSet;
@@ -164,7 +163,6 @@ export interface CacheParts {
   readonly clock?: MirrorClock;
 }
 
-/** Implements `CacheHandle`. */
 export class FelixCache implements CacheHandle {
   readonly namespace: string;
   readonly name: string;
@@ -176,7 +174,6 @@ export class FelixCache implements CacheHandle {
   readonly #watches: Watches;
   readonly #clock: MirrorClock;
 
-  /** A handle for one cache. */
   constructor(parts: CacheParts, scope: CacheScope) {
     const { core, engine, queries, watches } = parts;
     this.namespace = scope.namespace;

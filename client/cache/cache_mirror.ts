@@ -48,14 +48,12 @@ export interface MirrorSource {
   close(): Promise<void>;
 }
 
-/** The system clock. */
 export const systemClock: MirrorClock = {
   now: monotonicMs,
   wall: () => Date.now(),
   after: (delayMs, run) => backgroundTimeout(run, delayMs),
 };
 
-/** Implements `CacheMirror`. */
 export class LiveMirror implements CacheMirror {
   readonly ready: Promise<void>;
   readonly #source: MirrorSource;

@@ -24,7 +24,6 @@ const ANSWERS: Readonly<Record<CacheKind, Message["type"]>> = {
   counterDelete: "counter_value",
 };
 
-/** Callbacks of a cache stream. */
 export interface CacheStreamHost {
   /** A request was rejected, or its outcome is unknown. */
   failed(call: CacheCall, error: FelixError): void;
@@ -36,7 +35,6 @@ export interface CacheStreamHost {
   readonly stallMs: number;
 }
 
-/** One stream of cache requests. */
 export class CacheStream implements ChannelUser {
   /** Address of the stream's broker. */
   readonly broker: string;
@@ -66,7 +64,6 @@ export class CacheStream implements ChannelUser {
     return this.#pending.size;
   }
 
-  /** Sends a request. */
   send(call: CacheCall, requestId: number, nowMs: number): void {
     const feature = call.work.other?.feature;
     call.attempts++;

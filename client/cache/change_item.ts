@@ -8,7 +8,6 @@ import type { CacheChangeItem } from "./watch_types.ts";
 /** Latest time that a `Date` holds, in Unix milliseconds. */
 const LAST_DATE = 8_640_000_000_000_000n;
 
-/** Implements `CacheChangeItem`. */
 export class ChangeItem implements CacheChangeItem {
   readonly type = "change";
   readonly key: string;

@@ -11,7 +11,6 @@ interface Waiter {
 
 const DONE: IteratorReturnResult<undefined> = { done: true, value: undefined };
 
-/** Delivers changes to one reader. */
 export class ChangeReader implements AsyncIterableIterator<CacheChange, undefined> {
   readonly #onEnded: (reader: ChangeReader) => void;
   readonly #pending = new Map<string, CacheChange>();
@@ -29,7 +28,6 @@ export class ChangeReader implements AsyncIterableIterator<CacheChange, undefine
     return this.#pending.size;
   }
 
-  /** Queues a change. */
   push(change: CacheChange): void {
     if (this.#ended) return;
     const waiter = this.#waiters.shift();

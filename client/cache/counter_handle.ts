@@ -82,7 +82,6 @@ export interface CounterHandle {
   get(key: string, options?: CallOptions): Promise<bigint | null>;
 }
 
-/** Implements `CounterHandle`. */
 export class FelixCounters implements CounterHandle {
   readonly namespace: string;
   readonly cache: string;
@@ -91,7 +90,6 @@ export class FelixCounters implements CounterHandle {
   readonly #scope: CacheScope;
   readonly #optionNames: OptionNames;
 
-  /** The counters of one cache. */
   constructor(tenant: string, engine: CacheEngine, scope: CacheScope, optionNames: OptionNames) {
     this.namespace = scope.namespace;
     this.cache = scope.cache;

@@ -22,7 +22,6 @@ interface Entry {
   readonly expiresMs: number | null;
 }
 
-/** The entries of a mirror. */
 export class MirrorState {
   readonly #changed: (change: CacheChange) => void;
   readonly #entries = new Map<string, Entry>();
@@ -38,7 +37,6 @@ export class MirrorState {
     this.#expiries = new ExpiryQueue(({ key, atMs }) => this.#entries.get(key)?.expiresMs === atMs);
   }
 
-  /** Number of entries. */
   get size(): number {
     return this.#entries.size;
   }
@@ -48,12 +46,10 @@ export class MirrorState {
     return this.#expiries.peek()?.atMs ?? null;
   }
 
-  /** The value of a key. */
   get(key: string): Uint8Array | undefined {
     return this.#entries.get(key)?.value;
   }
 
-  /** All entries. */
   *entries(): IterableIterator<[string, Uint8Array]> {
     for (const [key, { value }] of this.#entries) yield [key, value];
   }

@@ -42,7 +42,6 @@ interface Queued {
   readonly resume: bigint | null;
 }
 
-/** The watch of one shard. */
 export class ShardWatch implements FrameReceiver {
   readonly shard: number;
   /** Called when an item is available or the watch has ended. */
@@ -99,7 +98,6 @@ export class ShardWatch implements FrameReceiver {
     void this.#run(open);
   }
 
-  /** Takes the next item. */
   take(): FeedItem | undefined {
     const queued = this.#queue.shift();
     if (queued === undefined) return undefined;

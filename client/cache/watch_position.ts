@@ -2,7 +2,6 @@
 // §6.4). Pure. An incomplete snapshot is requested again from the start, because its values arrive
 // in no resumable order.
 
-/** Where a watch starts. */
 export type WatchStart =
   | { readonly kind: "live" }
   | { readonly kind: "retained" }

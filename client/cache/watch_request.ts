@@ -18,7 +18,6 @@ import type { WatchStart } from "./watch_position.ts";
 /** Operation name in errors and hooks. */
 export const WATCH_OPERATION = "cache.watch";
 
-/** An open watch of one shard. */
 export type OpenWatch = OpenEventStream<"cache_watch_started">;
 
 /** The shard and keys to watch. */
@@ -41,7 +40,6 @@ export interface WatchAttempt {
   readonly policy?: ResolvedPolicy;
 }
 
-/** Error context for a target. */
 export function watchContext(target: WatchTarget): { operation: string; resource: string } {
   return { operation: WATCH_OPERATION, resource: `${target.route.resource}/${target.shard}` };
 }

@@ -26,7 +26,6 @@ export interface WatchPurpose<I extends FeedItem> {
   readonly resumeDeadlineMs: number;
 }
 
-/** All watches of one client. */
 export class Watches {
   readonly #context: LeaderContext;
   readonly #queries: Queries;
@@ -68,7 +67,6 @@ export class Watches {
     }
   }
 
-  /** Closes all watches. */
   close(): void {
     for (const watch of [...this.#open]) void watch.close();
   }
@@ -102,7 +100,6 @@ export class Watches {
     });
   }
 
-  /** The shards to watch. */
   async #shards(route: Route, options: ResolvedWatch, guard: CallGuard): Promise<number[]> {
     const { key } = options.filter;
     // Knowing the owners saves a redirect, but is optional.

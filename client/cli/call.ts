@@ -19,7 +19,6 @@ import { decodeFile } from "../runtime/decode_file.ts";
 /** Dial settings: short enough for interactive use, long enough for a slow network. */
 const DIAL = { dialTimeoutMs: 3000, reconnect: { attempts: 2 } };
 
-/** One call of a command. */
 export class Call {
   readonly host: CommandHost;
   readonly args: readonly string[];

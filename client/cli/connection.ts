@@ -16,7 +16,6 @@ import type { FlagValues } from "./flags.ts";
 export interface Fallbacks {
   /** Text of the development file; `null` when there is none. */
   readonly development: string | null;
-  /** The flags of a context. */
   readonly context: FlagValues;
 }
 

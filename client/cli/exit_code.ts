@@ -30,7 +30,6 @@ const CODES: Readonly<Record<string, number>> = {
   validation_error: 2,
 };
 
-/** The exit code for a failure. */
 export function exitCodeOf(error: unknown): number {
   if (error instanceof OutputClosedError) return 0;
   if (error instanceof TransportError && error.code === "bad_certificate") return 2;

@@ -2,7 +2,6 @@
 
 import { InvalidArgumentError } from "../errors/classes.ts";
 
-/** A flag. */
 export interface Flag {
   /** Placeholder for the flag's value; `N` and `MS` denote integers. Absent for a boolean flag. */
   readonly takes?: string;
@@ -54,7 +53,6 @@ export class FlagValues {
     return this.#values.has(name);
   }
 
-  /** A flag's value. */
   text(name: string): string | undefined {
     return this.#values.get(name);
   }

@@ -17,7 +17,6 @@ export interface CommandHost {
   err(text: string): void;
   /** Prompts for yes or no. */
   confirm(question: string): boolean;
-  /** Reads a file. */
   readFile(path: string): Promise<Uint8Array>;
   /** Writes a file that only its owner can read, creating its directory. */
   writePrivateFile(path: string, text: string): Promise<void>;

@@ -31,9 +31,7 @@ interface Dial {
   readonly abort: AbortController;
 }
 
-/** One broker. */
 export class Broker {
-  /** The broker's address. */
   readonly address: BrokerAddress;
   /** The most recently negotiated features; `null` before the first connection. */
   negotiated: Negotiated | null = null;

@@ -11,7 +11,6 @@ import type { ClientCore } from "./client_core.ts";
 import { seedWithSameUrl } from "./endpoint.ts";
 import { firstToAnswer } from "./first_to_answer.ts";
 
-/** The brokers of one client. */
 export class BrokerSet {
   readonly #core: ClientCore;
   readonly #seeds: readonly BrokerAddress[];
@@ -43,7 +42,6 @@ export class BrokerSet {
     return this.#discovered;
   }
 
-  /** All connections. */
   connections(): ConnectionInfo[] {
     return [...this.#brokers.values()].flatMap((broker) => broker.links.map((link) => link.info()));
   }
@@ -64,7 +62,6 @@ export class BrokerSet {
     return [...all.values()];
   }
 
-  /** Replaces the discovered brokers. */
   discover(brokers: readonly BrokerInfo[]): void {
     this.#discovered = brokers;
   }

@@ -32,7 +32,6 @@ const REJECTED_HINT = "the broker may be at FELIX_MAX_CLIENT_CONNECTIONS, or shu
 
 /** Receives a connection's events. */
 export interface LinkObserver {
-  /** The connection has ended. */
   onClosed(link: Link, info: CloseInfo): void;
   /** A response was missing or invalid, so other brokers should be preferred. */
   onDistrusted(): void;
@@ -176,7 +175,6 @@ export class Link {
     this.retire();
   }
 
-  /** Records that a subscription on this connection has ended. */
   subscriptionEnded(): void {
     this.subscriptions--;
     this.#closeIfIdle();
@@ -295,7 +293,6 @@ async function connectTransport(
   });
 }
 
-/** Parameters of a dial. */
 export interface DialTarget {
   readonly address: BrokerAddress;
   readonly port: number;

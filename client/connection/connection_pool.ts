@@ -5,7 +5,6 @@
 import { OverloadedError } from "../errors/classes.ts";
 import type { Link } from "./connection.ts";
 
-/** Settings of a pool. */
 export interface LinkPoolOptions {
   /** Maximum number of connections. */
   readonly maximum: number;
@@ -22,7 +21,6 @@ export class LinkPool {
   #dialling: Promise<Link> | null = null;
   #turn = 0;
 
-  /** An empty pool. */
   constructor(options: LinkPoolOptions) {
     this.#options = options;
   }
@@ -72,7 +70,6 @@ export class LinkPool {
     }
   }
 
-  /** Removes a connection that has ended. */
   remove(link: Link): void {
     const at = this.#links.indexOf(link);
     if (at >= 0) this.#links.splice(at, 1);

@@ -25,7 +25,6 @@ interface Waiting {
 /** How long an unpaired event stream is retained. */
 const UNMATCHED_MS = 30_000;
 
-/** The router of one connection. */
 export class EventRouter {
   readonly #broker: string;
   readonly #maxFrameBytes: number;

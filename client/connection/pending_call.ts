@@ -81,7 +81,6 @@ export class PendingCall<Work extends CallWork, Answer> implements RetryState {
     return this.work.retrySafe;
   }
 
-  /** Resolves the call. */
   succeed(answer: Answer): void {
     if (this.state === "done") return;
     this.#done();
@@ -89,7 +88,6 @@ export class PendingCall<Work extends CallWork, Answer> implements RetryState {
     this.#settled(this, answer);
   }
 
-  /** Rejects the call. */
   fail(error: unknown): void {
     if (this.state === "done") return;
     this.#done();

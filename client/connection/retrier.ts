@@ -9,7 +9,6 @@ import type { ResolvedPolicy, RetryDecision } from "../call/retry_policy.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import type { ClientCore } from "./client_core.ts";
 
-/** A call's retry state. */
 export interface RetryState {
   readonly operation: string;
   readonly resource: string | undefined;

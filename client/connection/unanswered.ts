@@ -150,7 +150,6 @@ export class Unanswered<C extends PipelinedCall> {
     });
   }
 
-  /** The error for an unexpected response. */
   unexpected(answer: string, operation: string = this.#what): ProtocolError {
     return new ProtocolError({
       message: `unexpected ${answer} on a ${this.#what} stream`,

@@ -25,7 +25,6 @@ export interface BrokerRefusal {
   readonly retryAfterMs?: number | undefined;
 }
 
-/** The context of a failure. */
 export interface FailureContext {
   readonly operation: string;
   readonly resource?: string | undefined;

@@ -19,7 +19,6 @@ export interface GroupRequest<T extends Message["type"]> {
   readonly answer: T;
   /** Whether it is safe to send twice. */
   readonly idempotent: boolean;
-  /** Builds the request message. */
   message(fields: GroupFields, requestId: bigint): Message;
 }
 

@@ -11,7 +11,6 @@ export interface GroupFields {
   readonly group: string;
 }
 
-/** A group and its stream. */
 export interface GroupScope {
   readonly tenant: string;
   readonly group: string;

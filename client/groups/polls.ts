@@ -31,7 +31,6 @@ const ANSWER_MS = 10_000;
 const OVERDUE_MS = { least: 1000, most: 8000 };
 const OPERATION = "group.poll";
 
-/** Parameters of a poll. */
 export interface PollRequest {
   readonly scope: GroupScope;
   readonly shard: number;
@@ -56,7 +55,6 @@ export interface PollRequest {
   readonly overdue?: () => void;
 }
 
-/** The result of a poll. */
 export interface PollAnswer {
   readonly records: readonly GroupRecord[];
   /** The earliest time at which the records can have been claimed, on the monotonic clock. */
@@ -71,7 +69,6 @@ export interface PollAnswer {
   readonly token: number | undefined;
 }
 
-/** Polls of all groups. */
 export class Polls {
   readonly #context: LeaderContext;
   readonly #settles: Settles;

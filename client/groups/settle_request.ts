@@ -34,7 +34,6 @@ export interface Why {
   readonly detail?: string | undefined;
 }
 
-/** Builds an ack. */
 export function ackRequest(
   scope: GroupScope,
   { shard, offset, attempts, logId, token }: Delivery,

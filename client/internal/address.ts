@@ -8,7 +8,6 @@ export const DEFAULT_PORT = 5000;
 
 const WEBSOCKET_SCHEME = /^wss?:\/\//i;
 
-/** A parsed broker address. */
 export interface BrokerAddress {
   /** Host name or IP literal; an IPv6 literal has no brackets. */
   readonly host: string;

@@ -1,17 +1,14 @@
 // A FIFO queue whose `shift` only advances an index. The array is compacted once most of it is
 // consumed.
 
-/** A queue. */
 export class Deque<T> {
   #items: (T | undefined)[] = [];
   #head = 0;
 
-  /** Number of items. */
   get size(): number {
     return this.#items.length - this.#head;
   }
 
-  /** Appends an item. */
   push(item: T): void {
     this.#items.push(item);
   }

@@ -11,7 +11,6 @@ export class NumberedQueue<T> {
   #head = 0;
   #size = 0;
 
-  /** Number of items. */
   get size(): number {
     return this.#size;
   }
@@ -21,7 +20,6 @@ export class NumberedQueue<T> {
     return this.#first + this.#items.length;
   }
 
-  /** Appends an item. */
   push(item: T): void {
     this.#items.push(item);
     this.#size++;

@@ -43,7 +43,6 @@ export function randomName(): string {
   return text.replaceAll("+", ".").replaceAll("/", "_");
 }
 
-/** The producer of one shard. */
 export class JobProducer {
   readonly #groups: Groups;
   readonly #scope: GroupScope;

@@ -21,7 +21,6 @@ const OPERATION = "queue.work";
 /** How long a worker caches the queue's backoff setting, and the timeout for fetching it. */
 const BACKOFF = { maxAgeMs: 5000, timeoutMs: 1000 };
 
-/** Starts a worker. */
 export function work<Data>(
   link: QueueLink,
   schema: JobSchema<Data> | undefined,

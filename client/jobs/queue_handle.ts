@@ -34,7 +34,6 @@ import { META_HEADER, metaText, type ParentPlace } from "./job_meta.ts";
 import { followQueue } from "./queue_events.ts";
 import { batching } from "./work_batch.ts";
 
-/** Every state of a job. */
 export const JOB_STATES: readonly types.JobState[] = [
   "delayed",
   "waiting",

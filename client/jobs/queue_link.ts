@@ -48,7 +48,6 @@ export class QueueLink implements WaitLink {
   readonly waitForAny: WaitLink["waitForAny"] = (shard, body, options, stopWaiting) =>
     this.ask(shard, "deno.job_wait", body, options, stopWaiting);
 
-  /** The numbers of all shards. */
   async shards(options: CallOptions): Promise<number[]> {
     this.jobs.groups.checkOpen("routing");
     const guard = new CallGuard("routing", options, Infinity);

@@ -50,7 +50,6 @@ interface Waiter {
   reject(error: unknown): void;
 }
 
-/** The shared waits of one group on one shard. */
 interface ShardWaits {
   readonly key: string;
   readonly link: WaitLink;
@@ -65,7 +64,6 @@ interface ShardWaits {
   requests: number;
 }
 
-/** All waits for results. */
 export class ResultWaits {
   readonly #shards = new Map<string, ShardWaits>();
   readonly #turns = new Deque<() => void>();

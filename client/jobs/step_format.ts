@@ -53,7 +53,6 @@ export interface ChildFailure {
   readonly cause?: string | undefined;
 }
 
-/** The contents of the progress entry. */
 export interface ProgressEntry {
   progress?: unknown;
   /** Unix time, attempt and text of each line, oldest first. */
@@ -64,7 +63,6 @@ const MAX_LOG_LINES = 100;
 const NEWLINE = 10;
 const encoder = new TextEncoder();
 
-/** The id of a child. */
 export function childId({ nonce }: ChildSet, index: number): string {
   return `${CHILD_ID_PREFIX}${nonce}.${index}`;
 }

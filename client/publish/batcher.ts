@@ -60,7 +60,6 @@ function positive(value: number | undefined, name: string, fallback: number): nu
   throw new InvalidArgumentError({ message: `${name} must be positive`, operation: "batcher" });
 }
 
-/** Implements `Batcher`. */
 export class RecordBatcher implements Batcher {
   /** Payload bytes that make a frame full. */
   readonly maxBytes: number;

@@ -47,7 +47,6 @@ export interface ProducerParts {
   readonly stallMs: number;
 }
 
-/** The producers of one client. */
 export class Producers {
   readonly #parts: ProducerParts;
   readonly #open = new Set<Producer>();
@@ -128,7 +127,6 @@ export class Producers {
   }
 }
 
-/** Dependencies of one producer. */
 interface ProducerHost extends ProducerParts {
   readonly window: number;
   newId(): Promise<bigint>;

@@ -16,7 +16,6 @@ export interface BatchContent extends FrameContent {
   readonly budgetBytes: number;
 }
 
-/** One batch. */
 export class ProducerBatch implements BudgetWaiter {
   readonly content: BatchContent;
   readonly promise: Promise<PublishResult>;

@@ -44,7 +44,6 @@ export interface ShardHost {
   stop(error: ProducerError): void;
 }
 
-/** One shard of a producer. */
 export class ProducerShard implements RetryState {
   readonly operation = "publish";
   readonly idempotent = true;

@@ -25,7 +25,6 @@ export interface ProducerStreamUser {
   lost(cause: unknown, stream: ProducerStream): void;
 }
 
-/** A producer's stream to one shard. */
 export class ProducerStream implements ChannelUser {
   /** Address of the stream's broker. */
   readonly broker: string;

@@ -8,7 +8,6 @@ import type { BrokerRefusal } from "../errors/broker_failure.ts";
 import { ProtocolError } from "../errors/classes.ts";
 import { refusalOf } from "../connection/refusal.ts";
 
-/** An answer to one publish. */
 export interface PublishAnswer {
   /** The publish's request id on its stream. */
   readonly id: number;

@@ -27,7 +27,6 @@ export interface CallLane {
   requeue(calls: readonly PublishCall[]): void;
   /** Called when a writer has settled or returned a call. */
   released(): void;
-  /** Called when the lane's writer has ended. */
   writerEnded(writer: object): void;
   /** Fails the waiting calls. */
   close(error: FelixError): void;
@@ -36,7 +35,6 @@ export interface CallLane {
 /** Per-stream state shared by calls and lanes. */
 export type PublishScope = StreamScope<PublishCall, CallLane>;
 
-/** A pending publish. */
 export type PublishCall = PendingCall<PublishWork, PublishResult>;
 
 /** A frame's parameters other than its payloads. */

@@ -17,7 +17,6 @@ const ESCAPE_BYTES = 6;
 
 type Scope = StreamScope<unknown, unknown>;
 
-/** The contents of a publish frame. */
 export interface FrameContent {
   readonly scope: Scope;
   readonly payloads: readonly Uint8Array[];

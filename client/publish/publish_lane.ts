@@ -8,7 +8,6 @@ import { startTimeout } from "../internal/timeout.ts";
 import type { CallLane, PublishCall, PublishScope } from "./publish_call.ts";
 import type { PublishWriter } from "./publish_writer.ts";
 
-/** A lane's interface to the publisher. */
 export interface LaneHost {
   /** A writer for the lane, to the shard's owner or to the entry broker. */
   bind(lane: PublishLane): Promise<{ writer: PublishWriter; viaOwner: boolean }>;
@@ -22,7 +21,6 @@ export interface LaneHost {
   ): { retried: PublishCall[]; delayMs: number };
 }
 
-/** The publishes to one shard. */
 export class PublishLane implements CallLane {
   readonly scope: PublishScope;
   /** `null` if the stream's shard count is unknown. */

@@ -26,7 +26,6 @@ export interface Window {
   readonly pumps: Set<() => void>;
 }
 
-/** Callbacks of a writer. */
 export interface WriterHost {
   /** An acked frame was answered, or an unacked one accepted (`answer` is `null`). */
   answered(call: PublishCall, answer: PublishAnswer | null, writer: PublishWriter): void;
@@ -38,7 +37,6 @@ export interface WriterHost {
   unackedTaken(bytes: number): void;
   /** The stream ended before the transport accepted frames with ack mode `none`. */
   unackedLost(broker: string, frames: number, bytes: number): void;
-  /** The stream has ended. */
   ended(writer: PublishWriter): void;
   /** Milliseconds after which an unanswered frame means that the stream is stuck. */
   readonly stallMs: number;

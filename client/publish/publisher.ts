@@ -30,7 +30,6 @@ const STALL_MS = 30_000;
 /** Maximum time for which a quota rejection also fails later publishes to the same shard. */
 const MAX_HOLD_MS = 1000;
 
-/** All publishes of one client. */
 export class Publisher implements LaneHost, WriterHost {
   readonly stallMs: number;
   readonly #core: ClientCore;
@@ -86,7 +85,6 @@ export class Publisher implements LaneHost, WriterHost {
     return scope;
   }
 
-  /** Publishes one frame. */
   publish(
     scope: PublishScope,
     payloads: readonly Uint8Array[],

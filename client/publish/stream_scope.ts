@@ -41,7 +41,6 @@ export class StreamScope<Call, Lane> {
     return lane;
   }
 
-  /** All lanes. */
   get lanes(): IterableIterator<Lane> {
     return this.#lanes.values();
   }

@@ -17,7 +17,6 @@ import type { Routes } from "./routes.ts";
 /** Redirects followed in one attempt. */
 const MAX_HOPS = 3;
 
-/** Dependencies of a leader request. */
 export interface LeaderContext {
   readonly core: ClientCore;
   readonly fleet: BrokerSet;
@@ -44,7 +43,6 @@ export interface LeaderRequest<T> {
   readonly shard: number;
   /** The shard's reported new address; tried first. */
   readonly hint?: BrokerAddress | null;
-  /** Asks one broker. */
   ask(broker: Broker): Promise<T | Redirect>;
 }
 

@@ -45,7 +45,6 @@ export interface ShardRequest<T extends Message["type"]> {
   readonly idempotent: boolean;
   /** Makes the broker answer a long poll immediately. */
   readonly stopWaiting?: AbortSignal | undefined;
-  /** Builds the message. */
   message(fields: ShardFields): Message;
 }
 

@@ -47,7 +47,6 @@ export class Route {
   isEnsured = false;
   readonly #owners = new Map<number, KnownOwner>();
 
-  /** Creates an empty route. */
   constructor(kind: "stream" | "cache", namespace: string, name: string) {
     this.kind = kind;
     this.namespace = namespace;
@@ -85,7 +84,6 @@ export class Route {
     return this.shardOf(bytes)!;
   }
 
-  /** The remembered owner of a shard. */
   owner(shard: number): KnownOwner | undefined {
     return this.#owners.get(shard);
   }

@@ -23,7 +23,6 @@ const ASK_AGAIN_MS = 5000;
  */
 const PROBE_PAUSE_DIALS = 2;
 
-/** All routes of one client. */
 export class Routes {
   readonly #core: ClientCore;
   readonly #fleet: BrokerSet;

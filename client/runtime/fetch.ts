@@ -7,7 +7,6 @@ import { decodeFile } from "./decode_file.ts";
 /** A `fetch` with connections of its own. */
 export interface TrustingFetch {
   readonly fetch: typeof fetch;
-  /** Closes its connections. */
   close(): void;
 }
 

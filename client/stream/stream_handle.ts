@@ -152,7 +152,6 @@ export interface StreamParts {
   group(name: string, options: StreamGroupOptions): GroupHandle;
 }
 
-/** Implements `StreamHandle`. */
 export class FelixStream implements StreamHandle {
   readonly namespace: string;
   readonly name: string;

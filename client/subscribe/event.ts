@@ -67,7 +67,6 @@ export interface EventRun {
   readonly eventBlocks?: readonly Uint8Array[];
 }
 
-/** A buffered batch of events. */
 export interface QueuedBatch {
   readonly run: EventRun;
   /** Offset of the first payload; `null` on a stream without a log. */

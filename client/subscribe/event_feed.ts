@@ -24,7 +24,6 @@ import { resumeStart } from "./resume_start.ts";
 import { startSubscription } from "./start_subscription.ts";
 import type { ShardOptions } from "./subscribe_options.ts";
 
-/** Counters of a feed. */
 export interface FeedStats {
   dropped: bigint;
   duplicatesDiscarded: bigint;

@@ -5,7 +5,6 @@ import { Deque } from "../internal/deque.ts";
 import { eventBytes, ReceivedEvent } from "./event.ts";
 import type { EventOrigin, QueuedBatch } from "./event.ts";
 
-/** A bounded queue of events. */
 export class EventQueue {
   readonly #origin: EventOrigin;
   readonly #maxEvents: number;
@@ -22,7 +21,6 @@ export class EventQueue {
     this.#maxBytes = maxBytes;
   }
 
-  /** Number of buffered events. */
   get size(): number {
     return this.#events;
   }
@@ -57,7 +55,6 @@ export class EventQueue {
     return bytes;
   }
 
-  /** Takes the next event. */
   take(): ReceivedEvent | undefined {
     const batch = this.#current;
     if (batch === null) return undefined;

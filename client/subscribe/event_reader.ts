@@ -63,7 +63,6 @@ export class EventReader {
     };
   }
 
-  /** Cancels the stream. */
   cancel(): void {
     this.#source.stream.cancel();
   }

@@ -21,12 +21,10 @@ export class EventSource {
     for (const feed of feeds) if (feed.ended) this.#changed(feed);
   }
 
-  /** Name of the stream. */
   get stream(): string {
     return this.#feeds[0]!.origin.stream;
   }
 
-  /** Number of buffered events. */
   get size(): number {
     let size = 0;
     for (const feed of this.#feeds) size += feed.queue.size;

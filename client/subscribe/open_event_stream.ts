@@ -28,7 +28,6 @@ export interface StartedMessages {
 /** The types of `StartedMessages`. */
 export type StartedType = keyof StartedMessages;
 
-/** An event stream that was opened. */
 export interface OpenEventStream<T extends StartedType> {
   readonly id: bigint;
   readonly source: EventStream;
@@ -37,7 +36,6 @@ export interface OpenEventStream<T extends StartedType> {
   readonly started: StartedMessages[T];
 }
 
-/** A request to open an event stream. */
 export interface EventStreamRequest<T extends StartedType> {
   /** Operation name in errors and hooks. */
   readonly operation: string;

@@ -10,7 +10,6 @@ import { openEventStream } from "./open_event_stream.ts";
 import type { EventStreamRequest } from "./open_event_stream.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 
-/** An open subscription. */
 export interface OpenSubscription {
   readonly id: bigint;
   readonly source: EventStream;
@@ -20,7 +19,6 @@ export interface OpenSubscription {
   readonly liveOffset: bigint | null;
 }
 
-/** A request to open a subscription. */
 export interface OpenRequest
   extends Omit<EventStreamRequest<"subscribed">, "operation" | "accepted" | "check"> {
   readonly message: Readonly<SubscribeMessage>;

@@ -22,13 +22,11 @@ export type StreamEnd =
   /** The receiver stopped reading. */
   | { readonly kind: "stopped" };
 
-/** Error context of a stream. */
 export interface StreamContext {
   readonly operation: string;
   readonly broker: string;
 }
 
-/** Receives frames. */
 export interface FrameReceiver {
   /** Handles a frame; `payload` is valid until it returns. Non-null stops reading. May throw. */
   frame(flags: number, payload: Uint8Array): StreamEnd | null;

@@ -20,7 +20,6 @@ import type {
 import type { SubscribeOptions } from "./subscribe_options.ts";
 import type { EventSubscription } from "./subscription.ts";
 
-/** Dependencies of `openSharded`. */
 export interface ShardedContext {
   readonly core: ClientCore;
   readonly stream: string;

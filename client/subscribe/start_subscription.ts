@@ -14,7 +14,6 @@ import type { OpenSubscription } from "./open_subscription.ts";
 import { subscribeMessage } from "./subscribe_message.ts";
 import type { ShardOptions } from "./subscribe_options.ts";
 
-/** A request to start one shard's subscription. */
 export interface StartRequest {
   readonly origin: EventOrigin;
   readonly route: Route;

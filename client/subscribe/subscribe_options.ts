@@ -57,7 +57,6 @@ export interface ResolvedSubscribe {
   readonly resumeDeadlineMs: number;
 }
 
-/** Options of one shard's subscription. */
 export interface ShardOptions extends ResolvedSubscribe {
   readonly shard: number;
 }

@@ -68,7 +68,6 @@ interface Waiter {
 
 const DONE: IteratorReturnResult<undefined> = { done: true, value: undefined };
 
-/** Implements `Subscription`. */
 export class EventSubscription implements Subscription {
   readonly caughtUp: Promise<void>;
   /** Called when `poll` has an event, or the subscription has ended. */

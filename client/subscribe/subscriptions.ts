@@ -14,7 +14,6 @@ import { optionsOfShards, resolveSubscribe } from "./subscribe_options.ts";
 import type { SubscribeOptions } from "./subscribe_options.ts";
 import { EventSubscription } from "./subscription.ts";
 
-/** All subscriptions of one client. */
 export class Subscriptions {
   readonly #context: LeaderContext;
   readonly #queries: Queries;
@@ -60,7 +59,6 @@ export class Subscriptions {
     }
   }
 
-  /** Closes all subscriptions. */
   close(): void {
     for (const feed of [...this.#feeds]) feed.close();
   }

@@ -16,7 +16,6 @@ export class FrameSender {
     this.#stream = stream;
   }
 
-  /** Sends a message. */
   send(message: Message): void {
     const out = new ByteWriter();
     encodeMessage(message, out);
@@ -60,7 +59,6 @@ export class EventSender {
     this.#sender = new FrameSender(stream);
   }
 
-  /** Sends a batch. */
   batch(batch: EventBatchInput): void {
     const out = new ByteWriter();
     encodeEventBatch(out, batch);
@@ -93,7 +91,6 @@ export class EventSender {
     await this.#stream.write(out.take());
   }
 
-  /** Sends a message. */
   send(message: Message): void {
     this.#sender.send(message);
   }
@@ -103,7 +100,6 @@ export class EventSender {
     this.#sender.raw(bytes);
   }
 
-  /** Ends the event stream. */
   finish(): void {
     this.#sender.finish();
   }
@@ -135,7 +131,6 @@ export class BrokerStream {
     return true;
   }
 
-  /** Answers with a message. */
   send(message: Message): void {
     this.#sender.send(message);
   }
@@ -145,14 +140,12 @@ export class BrokerStream {
     this.#sender.raw(bytes);
   }
 
-  /** Answers a publish. */
   ack(ack: PublishAck): void {
     const out = new ByteWriter();
     encodePublishAck(out, ack);
     this.#sender.raw(out.take());
   }
 
-  /** Refuses a publish. */
   refusePublish(
     requestId: bigint,
     code: ErrorCode | undefined,
@@ -190,7 +183,6 @@ export class BrokerStream {
   }
 }
 
-/** One connection of a client. */
 export class BrokerConnection {
   /** The client's streams, in the order they were opened. */
   readonly streams: BrokerStream[] = [];
@@ -211,7 +203,6 @@ export class BrokerConnection {
     return events;
   }
 
-  /** Closes the connection. */
   close(code = 0, reason = "broker shutting down"): void {
     this.connection.close(code, reason);
   }

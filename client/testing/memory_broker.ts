@@ -6,7 +6,6 @@ import type { Message, PublishFrame, SubscribeMessage } from "@felix/wire";
 import type { BrokerStream, EventSender } from "./broker_stream.ts";
 import { isGroupMessage, MemoryGroups } from "./memory_groups.ts";
 
-/** One shard of a stream. */
 export interface MemoryShard {
   readonly records: Uint8Array[];
   /** Offset of the first record that can be read. */
@@ -60,12 +59,10 @@ export class MemoryBroker {
     return this.shard(stream, shard).records.map((record) => decoder.decode(record));
   }
 
-  /** The next subscription id. */
   nextSubscription(): bigint {
     return this.#subscription++;
   }
 
-  /** Serves a publish. */
   publish(stream: BrokerStream, frame: PublishFrame): void {
     const shards = this.streams.get(frame.stream);
     if (shards === undefined) {
@@ -90,7 +87,6 @@ export class MemoryBroker {
     return base;
   }
 
-  /** Serves a message. */
   async message(stream: BrokerStream, message: Message): Promise<void> {
     switch (message.type) {
       case "subscribe":

@@ -4,7 +4,6 @@
 import type { GroupPollMessage, Message } from "@felix/wire";
 import type { BrokerStream } from "./broker_stream.ts";
 
-/** Messages to a group. */
 export type GroupMessage = Extract<
   Message,
   { type: `group_${string}`; group: string; shard: number }
@@ -23,7 +22,6 @@ interface RecordState {
   readonly stream: BrokerStream | null;
 }
 
-/** One shard of a group. */
 export class MemoryGroup {
   /** All records below this offset are finished. */
   committed = 0;
@@ -50,7 +48,6 @@ export class MemoryGroup {
     return (offset < this.committed || this.ahead.has(offset)) && !this.redriven.has(offset);
   }
 
-  /** Finishes a record. */
   finish(offset: number): void {
     this.states.delete(offset);
     this.attempts.delete(offset);
@@ -71,7 +68,6 @@ export class MemoryGroup {
   }
 }
 
-/** All groups. */
 export class MemoryGroups {
   /** Claim duration in milliseconds if a poll does not specify one. */
   visibilityMs = 30_000;
@@ -87,7 +83,6 @@ export class MemoryGroups {
     this.#records = records;
   }
 
-  /** One shard of a group. */
   group(stream: string, name: string, shard = 0): MemoryGroup {
     const key = JSON.stringify([stream, name, shard]);
     let group = this.#groups.get(key);
@@ -95,7 +90,6 @@ export class MemoryGroups {
     return group;
   }
 
-  /** Serves a message. */
   async serve(stream: BrokerStream, message: GroupMessage): Promise<void> {
     const records = this.#records(message.stream, message.shard);
     if (records === undefined) return stream.refuse("not_found", "retry_after", "no such stream");

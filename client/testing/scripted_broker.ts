@@ -63,7 +63,6 @@ export const DEFAULT_FEATURES: number = (FEATURE_CACHE_DELETE | FEATURE_STREAM_S
   FEATURE_GROUP_SKIPPED | FEATURE_GROUP_ADMIN | FEATURE_GROUP_CLAIM_CONTROL | FEATURE_EXTENDED) >>>
   0;
 
-/** A broker for tests. */
 export class ScriptedBroker implements AsyncDisposable {
   /** The broker's listen address. */
   readonly address: string;
@@ -128,7 +127,6 @@ export class ScriptedBroker implements AsyncDisposable {
     return this.#listener.port;
   }
 
-  /** Connections that are open. */
   get open(): BrokerConnection[] {
     return this.connections.filter((connection) => !connection.ended);
   }

@@ -8,7 +8,6 @@ import type { BrokerStream, EventSender } from "./broker_stream.ts";
 import { ScriptedBroker } from "./scripted_broker.ts";
 import type { Advertised } from "./scripted_broker.ts";
 
-/** The script of one watch. */
 export interface WatchTurn {
   /** Offset that live changes begin at; default 0. */
   readonly at?: number;

@@ -92,7 +92,6 @@ function checked(value: unknown, what: string): Credentials {
   return value as Credentials;
 }
 
-/** The text of a credentials file. */
 export function credentialsText(credentials: Credentials): string {
   return `${JSON.stringify(credentials, null, 2)}\n`;
 }

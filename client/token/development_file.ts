@@ -11,7 +11,6 @@ export const DEVELOPMENT_FILE = ".felix/dev.json";
 
 const MEMBERS = ["broker", "tenant", "namespace", "tokenFile", "caFile"] as const;
 
-/** The contents of the development file. */
 export interface Development extends Readonly<Record<typeof MEMBERS[number], string>> {
   /** The admin API; absent if the file has none on this machine. */
   readonly admin?: { readonly urls: readonly string[]; readonly tokenFile: string };

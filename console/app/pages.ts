@@ -18,7 +18,6 @@ export interface Page {
   readonly View: (props: { rest: readonly string[] }) => JSX.Element;
 }
 
-/** Every page. */
 export const PAGES: readonly Page[] = [
   { path: "overview", title: "Overview", icon: "M3 12h4l3-8 4 16 3-8h4", View: OverviewPage },
   { path: "streams", title: "Streams", icon: "M3 6h18M3 12h13M3 18h8", View: StreamsPage },

@@ -27,7 +27,6 @@ export interface Scope {
 /** The Preact context through which the app shell provides the `Scope`. */
 export const ScopeContext: Context<Scope | null> = createContext<Scope | null>(null);
 
-/** The current scope. */
 export function useScope(): Scope {
   return useContext(ScopeContext)!;
 }

@@ -14,7 +14,6 @@ import type { MetadataStore } from "../store/metadata_store.ts";
 import type { AuditEvent } from "./audit_event.ts";
 import type { ApiError } from "./errors.ts";
 
-/** Dependencies of the API. */
 export interface ApiContext {
   readonly store: MetadataStore;
   readonly callers: Callers;

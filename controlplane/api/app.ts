@@ -28,7 +28,6 @@ import { addSystemRoutes } from "./routes/system_routes.ts";
 import { addTenantRoutes } from "./routes/tenant_routes.ts";
 import { addTokenRoutes } from "./routes/token_routes.ts";
 
-/** Options of `createApp`. */
 export interface AppOptions extends ApiContext, BaseOptions {
   /** Version of the running build. */
   readonly version: string;

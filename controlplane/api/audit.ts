@@ -6,7 +6,6 @@ import { Refused } from "../auth/refusal.ts";
 import type { ApiContext, ApiVariables } from "./api_context.ts";
 import type { AuditEvent, AuditEventName } from "./audit_event.ts";
 
-/** Dependencies of the audit middleware. */
 export type AuditSource = Pick<ApiContext, "audit" | "nowMs">;
 
 const MAX_TEXT = 256;

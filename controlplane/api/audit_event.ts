@@ -1,6 +1,5 @@
 // A line of the audit log (spec/auth.md §13).
 
-/** Stable name of an audit event. */
 export type AuditEventName =
   | `${"tenant" | "namespace" | "stream" | "cache"}.${"create" | "delete"}`
   | `${"stream" | "cache" | "node"}.patch`

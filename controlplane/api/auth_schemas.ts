@@ -47,7 +47,6 @@ export const DelegatedBody = z.object({
   expires_in: z.number().int(),
 }).openapi("DelegatedToken");
 
-/** New tokens. */
 export const TokensBody = z.object({
   felix_token: z.string(),
   expires_in: z.number().int(),

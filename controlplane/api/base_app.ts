@@ -10,7 +10,6 @@ import { answerError, ApiError } from "./errors.ts";
 
 const MAX_BODY_BYTES = 2 * 1024 * 1024;
 
-/** Options of `createBaseApp`. */
 export interface BaseOptions extends AuditSource {
   /** Instance name, sent in the `x-felix-instance` response header. */
   readonly instance: string;

@@ -42,7 +42,6 @@ export type BootstrapAttempt =
     "missing_token" | "malformed_token" | "invalid_token" | "no_token_configured",
   ];
 
-/** Options of `createBootstrapApp`. */
 export interface BootstrapOptions extends BaseOptions {
   readonly store: MetadataStore;
   readonly tokens: TokenExchange;

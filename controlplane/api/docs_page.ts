@@ -37,7 +37,6 @@ interface Operation {
   readonly responses?: Readonly<Record<string, Content>>;
 }
 
-/** An OpenAPI document. */
 export interface ApiDocument {
   readonly info: { readonly title: string; readonly version: string };
   readonly paths?: Readonly<Record<string, Readonly<Record<string, Operation>>>>;

@@ -15,7 +15,6 @@ const CATCH_UP_MS = 2000;
 /** Selects a feed from the store's current state. */
 export type FeedOf<Change extends FeedItem> = (state: Metadata) => Feed<Change>;
 
-/** A request for changes. */
 export interface ChangesRequest {
   /** Sequence number of the first change to return. */
   readonly since: number;

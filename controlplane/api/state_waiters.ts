@@ -18,7 +18,6 @@ export class StateWaiters {
     this.#closing = closing;
   }
 
-  /** Number of waiting requests. */
   get waiting(): number {
     return this.#waiting;
   }

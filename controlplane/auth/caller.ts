@@ -15,7 +15,6 @@ import { Refused } from "./refusal.ts";
 import { verifyingKeys } from "./signing_keys.ts";
 import type { TenantKeys } from "./signing_keys.ts";
 
-/** An authenticated caller. */
 export interface Caller {
   /** The tenant that issued the token. */
   readonly tenant: string;
@@ -27,7 +26,6 @@ export interface Caller {
   readonly credentialIds?: readonly string[];
 }
 
-/** Options of `Callers`. */
 export interface CallerOptions {
   /** Returns a tenant's keys, or `null` if this instance has none for it. */
   readonly keysOf: (tenant: string) => TenantKeys | null;

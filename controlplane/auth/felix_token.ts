@@ -33,7 +33,6 @@ export interface TokenContent {
   readonly credentialIds?: readonly string[];
 }
 
-/** The claims of a verified token. */
 export interface TokenClaims {
   readonly audience: Audience;
   readonly tenant: string;

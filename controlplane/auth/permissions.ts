@@ -5,7 +5,6 @@ import { ALL_BROKER_ACTIONS, splitPermission } from "@felix/service";
 import { formatObject, parseObjectOf, within } from "./rbac_object.ts";
 import type { RbacObject } from "./rbac_object.ts";
 
-/** Every action. */
 export const ACTIONS = [
   ...ALL_BROKER_ACTIONS,
   "node.view",

@@ -3,7 +3,6 @@
 
 import { splitKeys } from "@felix/service";
 
-/** The kind of an RBAC object. */
 export type RbacKind = "tenant" | "namespace" | "stream" | "cache" | "group" | "cluster" | "node";
 
 /** An object that permissions apply to. */
@@ -47,7 +46,6 @@ export function tenantObject(
   return { kind, tenant, path: names };
 }
 
-/** The RBAC object of a broker. */
 export function nodeObject(nodeId: string): RbacObject {
   return { kind: "node", tenant: null, path: [nodeId] };
 }

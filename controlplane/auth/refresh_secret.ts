@@ -11,7 +11,6 @@ export interface RefreshCredential {
   readonly secretHash: string;
 }
 
-/** A new refresh token. */
 export interface NewRefreshCredential extends RefreshCredential {
   /** The full token, returned to the client once. */
   readonly token: string;

@@ -15,7 +15,6 @@ export interface TenantKeys {
 /** The public part of a signing key. */
 export type PublishedKey = Pick<SigningKey, "kid" | "public_key">;
 
-/** A key of a JWKS document. */
 export interface PublishedJwk {
   readonly kty: "OKP";
   readonly kid: string;
@@ -26,10 +25,8 @@ export interface PublishedJwk {
   readonly x: string;
 }
 
-/** A signing key is invalid. */
 export class SigningKeyError extends Error {
   override readonly name = "SigningKeyError";
-  /** Stable code of this class. */
   readonly code = "bad_signing_key";
 }
 

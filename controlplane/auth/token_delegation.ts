@@ -15,7 +15,6 @@ import { withGroupLimits } from "./user_token.ts";
 const GRANT = "urn:ietf:params:oauth:grant-type:token-exchange";
 const JWT = "urn:ietf:params:oauth:token-type:jwt";
 
-/** A gateway's request for a delegated token. */
 export interface DelegationRequest {
   readonly grant_type: string;
   /** The client's token for brokers. */
@@ -34,7 +33,6 @@ export interface DelegatedToken {
   readonly expires_in: number;
 }
 
-/** Options of `TokenDelegation`. */
 export interface DelegationOptions {
   /** Returns a tenant's keys, or `null` if this instance has none for it. */
   readonly keysOf: (tenant: string) => TenantKeys | null;
@@ -44,7 +42,6 @@ export interface DelegationOptions {
   readonly takesUnbound: boolean;
 }
 
-/** Issues delegated tokens. */
 export class TokenDelegation {
   readonly #options: DelegationOptions;
 

@@ -20,7 +20,6 @@ import { createRefreshCredential, newFamilyId, readRefreshToken } from "./refres
 import type { TokenEvents, TokenState } from "./token_state.ts";
 import { userPermissions, withGroupLimits } from "./user_token.ts";
 
-/** Options of `TokenExchange`. */
 export interface TokenExchangeOptions {
   readonly state: TokenState;
   readonly providers: Pick<IdentityProviders, "identify">;
@@ -45,13 +44,11 @@ export interface IssuedTokens {
   readonly refresh_expires_in: number;
 }
 
-/** Body of a refresh. */
 export interface RefreshRequest {
   readonly refresh_token: string;
   readonly audience?: string;
 }
 
-/** Issues tokens. */
 export class TokenExchange {
   readonly #options: TokenExchangeOptions;
 

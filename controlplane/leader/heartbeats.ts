@@ -13,7 +13,6 @@ import type { LeaderRequests } from "./leader_requests.ts";
 import { NodeLiveness } from "./node_liveness.ts";
 import type { Clocks, LivenessSettings } from "./node_liveness.ts";
 
-/** A broker's heartbeat. */
 export interface Heartbeat extends NodeIncarnation {
   /** Shard leaders that the broker cannot reach. */
   readonly suspects: readonly string[];
@@ -28,7 +27,6 @@ export interface FleetTerms {
   readonly fleet_features: string[];
 }
 
-/** The response to a heartbeat. */
 export interface HeartbeatAnswer extends FleetTerms {
   readonly node_id: string;
   readonly lifecycle: Lifecycle;

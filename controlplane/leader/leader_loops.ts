@@ -15,7 +15,6 @@ const CHECKPOINT_MS = 5000;
 const FLEET_VIEW_MS = 1000;
 const PURGE_MS = 3_600_000;
 
-/** Options of `LeaderLoops`. */
 export interface LeaderLoopOptions extends Clocks, KafkaProvisionOptions {
   readonly heartbeats: Heartbeats;
   readonly placement: ShardPlacement;
@@ -32,7 +31,6 @@ export class LeaderLoops {
   readonly #unwatch: () => void;
   #sweptMs = Infinity;
 
-  /** Starts the loops. */
   constructor(options: LeaderLoopOptions) {
     this.#options = options;
     const { store, placement } = options;

@@ -14,7 +14,6 @@ import type { LeaderRequests } from "./leader_requests.ts";
 const RESPONSE_MS = 1000;
 const POLL_MS = 20;
 
-/** A member to remove. */
 export interface RemovalRequest {
   readonly id: number;
   /** Only check whether the member can be removed. */

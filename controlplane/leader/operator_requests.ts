@@ -24,7 +24,6 @@ const MAX_ATTEMPTS = 5;
 /** Maximum shards listed in an eviction response. */
 const MAX_LISTED = 100;
 
-/** Request to move a shard. */
 export interface MoveRequest {
   readonly key: ShardKey;
   readonly destination: string;

@@ -4,7 +4,6 @@
 /** Wake-ups within this time are coalesced into one run. */
 const SOON_MS = 20;
 
-/** A periodic task. */
 export class Periodic {
   readonly #run: () => Promise<void>;
   readonly #everyMs: number;

@@ -50,7 +50,6 @@ const FROM_THE_START = [
 /** Maximum assignments per command. */
 export const WRITES_AT_ONCE = 500;
 
-/** Placement metrics. */
 export interface PlacementCounters {
   /** Assignments written. */
   written: number;
@@ -68,7 +67,6 @@ export interface PlacementCounters {
   waiting: number;
 }
 
-/** Options of `ShardPlacement`. */
 export interface PlacementOptions extends Clocks {
   readonly store: MetadataStore;
   readonly policy: PlacementPolicy;

@@ -28,7 +28,6 @@ interface Token {
   readonly expires_in: number;
 }
 
-/** Options of `OperatorAccess`. */
 export interface AccessOptions {
   readonly group: LocalGroup;
   /** URL scheme of the API. */

@@ -178,7 +178,6 @@ export class Fleet {
     return this.#eligible.some(({ machine, domain }) => domain !== `node ${machine}`);
   }
 
-  /** A broker's machine. */
   machine(id: string): string {
     return this.#byId.get(id)?.machine ?? machineOf(id);
   }

@@ -26,7 +26,6 @@ export interface MoveItem extends ShardKey {
   readonly drained: boolean;
 }
 
-/** A shard's replication status. */
 export interface ReplicationItem extends ShardKey {
   /** `null` if the shard was never placed. */
   readonly leader: string | null;
@@ -80,7 +79,6 @@ function describeMove(input: PlacementInput, shard: Shard): MoveItem | null {
   };
 }
 
-/** Lists the moves in progress. */
 export function listMoves(input: PlacementInput): MoveItem[] {
   return openPass(input).shards.flatMap((shard) => describeMove(input, shard) ?? []);
 }

@@ -18,7 +18,6 @@ import { canDrop, isSettled } from "./settled.ts";
 import { compareKeys, keyText, type Shard } from "./shard.ts";
 import { beginMove } from "./rules/start_move.ts";
 
-/** A step that an operator asked for. */
 export interface RequestedStep extends PlannedStep {
   readonly assignment: ShardAssignment;
   /** Distinct zones of the replicas; only if brokers have zones. */

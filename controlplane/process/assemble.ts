@@ -31,7 +31,6 @@ import { InstanceMetrics } from "./instance_metrics.ts";
 import type { ControlPlaneSettings } from "./settings.ts";
 import { VERSION } from "./version.ts";
 
-/** Dependencies of an instance. */
 export interface InstanceOptions {
   readonly settings: ControlPlaneSettings;
   /** The metadata store; the instance closes it. */
@@ -58,7 +57,6 @@ export interface Assembly {
   /** Metrics and probes. */
   readonly probes: ProbeRoutes<Promise<Response>>;
   readonly counts: InstanceMetrics;
-  /** Options of the leader's background tasks. */
   readonly loops: LeaderLoopOptions;
 }
 

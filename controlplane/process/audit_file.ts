@@ -22,7 +22,6 @@ export class AuditFile {
     this.#file = next;
   }
 
-  /** Closes the file. */
   close(): void {
     this.#file.close();
   }

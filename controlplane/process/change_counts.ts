@@ -4,7 +4,6 @@
 import type { Lifecycle, Node } from "../model/records.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
 
-/** Counters of metadata changes. */
 export interface ChangeCounts {
   /** A stream, cache, broker or shard assignment was created, changed or removed. */
   changed(kind: ChangeKind, op: string): void;
@@ -13,7 +12,6 @@ export interface ChangeCounts {
   moved(from: Lifecycle, to: Lifecycle): void;
 }
 
-/** The kind of record that changed. */
 export type ChangeKind = "stream" | "cache" | "node" | "shard_assignment";
 
 const FEEDS = {

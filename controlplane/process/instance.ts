@@ -12,7 +12,6 @@ import type { ControlPlaneSettings } from "./settings.ts";
 
 const LAST_SCRAPE_MS = 1000;
 
-/** The listeners of an instance. */
 interface Listeners {
   readonly api: Listener;
   readonly metrics: Listener;
@@ -20,7 +19,6 @@ interface Listeners {
   readonly bootstrap: Listener | null;
 }
 
-/** A running instance. */
 export class Instance {
   readonly listeners: Listeners;
   readonly #options: InstanceOptions;

@@ -49,7 +49,6 @@ export class InstanceMetrics {
   );
   /** Counts requests cancelled by a shutdown. */
   readonly cut = this.#counter("felix_drain_forced_total", "Requests cancelled by a shutdown");
-  /** Token counters. */
   readonly tokens: TokenEvents = this.#tokenCounts();
   /** Metadata change counters. */
   readonly changes: ChangeCounts = this.#changeCounts();

@@ -29,7 +29,6 @@ import { parseSeed } from "./seed_file.ts";
 import { checkBackend, ineffectiveVariables, readSettings } from "./settings.ts";
 import type { ControlPlaneSettings } from "./settings.ts";
 
-/** Options of `runInstance`. */
 export interface RunOptions {
   readonly read: ReadVariable;
   /** Keep the metadata in memory only; it is lost on exit. */

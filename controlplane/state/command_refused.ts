@@ -14,7 +14,6 @@ export type RefusalCode =
   | "stale_assignment"
   | "still_serving";
 
-/** A command that was refused. */
 export class CommandRefused extends Error {
   override readonly name = "CommandRefused";
 

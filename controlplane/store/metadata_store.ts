@@ -45,7 +45,6 @@ export interface MetadataStore {
   watch(listener: () => void): () => void;
   /** The Raft peer listener, for certificate reloads; absent without peer TLS. */
   readonly certified?: CertifiedListener;
-  /** Closes the store. */
   close(): Promise<void>;
 }
 

@@ -24,7 +24,6 @@ const SEED_MS = 100;
 const REMOVAL_MS = 1500;
 const COMMIT_POLL_MS = 10;
 
-/** Options of `RaftStore.start`. */
 export interface RaftStoreOptions {
   readonly settings: MemberSettings;
   readonly disk: Disk;

@@ -51,5 +51,4 @@ const remove = route({
   },
 });
 
-/** The routes of counters. */
 export const COUNTER_ROUTES: readonly Route[] = [get, add, remove];

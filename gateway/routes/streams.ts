@@ -21,7 +21,6 @@ const MAX_RECORDS = 1000;
 const MAX_RECORD_BYTES = 8 * 1024 * 1024;
 const PAGE_BYTES = 1024 * 1024;
 
-/** A shard's number. */
 export const SHARD: z.ZodInt = WHOLE.max(0xffff);
 
 /** Schema of a record in a response. */

@@ -9,7 +9,6 @@ export type JoinResponder = (response: Response<"JoinGroup">) => void;
 /** Answers a SyncGroup request. */
 export type SyncResponder = (response: Response<"SyncGroup">) => void;
 
-/** A member in memory. */
 export interface Member {
   /**
    * The member's persisted fields. Replaced, never mutated, so that snapshots can share the object.

@@ -57,7 +57,6 @@ export type Encodable<F> = {
       : ValueOf<F[K]>);
 };
 
-/** A parsed field. */
 export interface Field {
   readonly name: string;
   /** The type of the value, or of each element if `isArray`. */

@@ -11,7 +11,6 @@ const MIN_CHUNK_BYTES = 4096;
 
 const ENCODER = new TextEncoder();
 
-/** Builds one message. */
 export class MessageWriter {
   readonly #version: number;
   readonly #isFlexible: boolean;

@@ -41,7 +41,6 @@ export function isVoter({ voters }: Configuration, id: MemberId): boolean {
   return voters.some((member) => member.id === id);
 }
 
-/** All voters and learners. */
 export function membersOf({ voters, learners }: Configuration): readonly Member[] {
   return learners.length === 0 ? voters : [...voters, ...learners];
 }

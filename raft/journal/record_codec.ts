@@ -65,7 +65,6 @@ export class RecordBatch {
   #length = 0;
   #count = 0;
 
-  /** Number of records in the batch. */
   get count(): number {
     return this.#count;
   }
@@ -81,7 +80,6 @@ export class RecordBatch {
     if (this.#bytes.length > RETAINED_BYTES) this.#replace(new Uint8Array(FIRST_BYTES));
   }
 
-  /** Appends a record to the batch. */
   add(record: StoredRecord): void {
     const { kind, fixedBytes } = LAYOUT[record.kind];
     const open = openField(record);

@@ -7,7 +7,6 @@ import type { MemberStatus } from "./status.ts";
 /** Values by label set; an unlabelled value uses "". */
 type Series = Iterable<readonly [label: string, value: number]>;
 
-/** Renders all of a member's metrics. */
 export function metricsText(status: MemberStatus, counters: MemberCounters): string {
   const lines: string[] = [];
   const add = (kind: "gauge" | "counter", name: string, help: string, series: Series | number) => {

@@ -14,7 +14,6 @@ export type WriteResult = Exclude<ProposalResult, { readonly kind: "expired" }>;
 const KINDS: readonly Remembered["kind"][] = ["answer", "applied", "expired"];
 const HEAD_BYTES = 9;
 
-/** Encodes a result. */
 export function encodeResult(result: ProposalResult): Uint8Array {
   const answer = result.kind === "answer" ? result.answer : new Uint8Array(0);
   const bytes = new Uint8Array(HEAD_BYTES + answer.length);

@@ -10,7 +10,6 @@ export const FrameKind = { message: 0, request: 1, answer: 2 } as const;
 /** One of `FrameKind`. */
 export type FrameKind = typeof FrameKind[keyof typeof FrameKind];
 
-/** A received frame. */
 export interface Frame {
   readonly kind: FrameKind;
   readonly payload: Uint8Array;

@@ -27,7 +27,6 @@ const PROOF_MS = 10_000;
 /** A longer body closes its connection, because TLS sockets have no backpressure. */
 const MAX_BODY_BYTES = MAX_FRAME_BYTES + 4 * 1024 * 1024;
 
-/** Options for `PeerListener`. */
 export interface PeerListenerOptions {
   readonly identity: PeerIdentity;
   readonly tls: PeerTls | null;
@@ -38,7 +37,6 @@ export interface PeerListenerOptions {
   readonly proofMs?: number;
 }
 
-/** An open listener. */
 export class PeerListener {
   readonly #options: PeerListenerOptions;
   readonly #server: http.Server;
@@ -81,7 +79,6 @@ export class PeerListener {
     return listener;
   }
 
-  /** The port that it listens at. */
   get port(): number {
     const address = this.#server.address();
     return typeof address === "object" && address !== null ? address.port : 0;

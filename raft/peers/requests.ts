@@ -7,7 +7,6 @@ import { ByteReader } from "./byte_reader.ts";
 import type { ByteWriter } from "./byte_writer.ts";
 import { FrameKind } from "./frames.ts";
 
-/** A request to a member. */
 export interface PeerRequest {
   /** Correlates a request with its response on a connection. */
   readonly id: number;
@@ -43,7 +42,6 @@ export function encodeRequest(writer: ByteWriter, { id, route, body }: PeerReque
   });
 }
 
-/** Reads the payload of a request. */
 export function decodeRequest(payload: Uint8Array): PeerRequest {
   const reader = new ByteReader(payload);
   const id = reader.u32();
@@ -60,7 +58,6 @@ export function encodeAnswer(writer: ByteWriter, id: number, { status, body }: P
   });
 }
 
-/** Reads the payload of an answer. */
 export function decodeAnswer(payload: Uint8Array): PeerAnswer & { readonly id: number } {
   const reader = new ByteReader(payload);
   return { id: reader.u32(), status: reader.u16(), body: reader.raw(reader.left) };

@@ -37,7 +37,6 @@ export function saved(state: Pick<StateMachine, "save">): Uint8Array {
 
 /** A group of replicas with ids 1, 2, 3..., one for each state machine. */
 export class ReplicaGroup {
-  /** The running members. */
   readonly running = new Map<MemberId, Replica>();
   readonly #volumes = new Map<MemberId, Volume>();
   /** Outcomes by ticket; `propose` numbers its tickets from 1. */

@@ -78,7 +78,6 @@ export class Scenario {
     this.start(id);
   }
 
-  /** Starts a member from its volume. */
   start(id: MemberId): void {
     const player = this.#players.get(id)!;
     player.writing = null;
@@ -179,7 +178,6 @@ export class Scenario {
     this.#flight.unshift(...messages);
   }
 
-  /** Delivers messages to their recipients. */
   deliver(messages: readonly Message[]): void {
     for (const message of messages) {
       if (this.#players.get(message.to)?.core === null) continue;
@@ -311,7 +309,6 @@ type Command = (scenario: Scenario, words: readonly string[]) => void;
 
 const text = (words: readonly string[]) => words.join(" ");
 
-/** The scenario commands. */
 const COMMANDS: Readonly<Record<string, Command>> = {
   members: (scenario, ids) => scenario.found(ids.map(Number)),
   join: (scenario, [id]) => scenario.join(Number(id)),

@@ -14,7 +14,6 @@ export interface ProbeRoutes<Ready = Response> {
   readonly "/metrics": () => Promise<string>;
 }
 
-/** Answers one request. */
 export async function answerProbe(
   request: Request,
   routes: ProbeRoutes<Response | Promise<Response>>,

@@ -24,7 +24,6 @@ const MAX_TEXT = 4096;
 /** Control and invisible characters, except the harmless joiners used in words and emoji. */
 const HIDDEN = /[[\p{Cc}\p{Cs}\p{Zl}\p{Zp}\p{DI}\ufff9-\ufffb]--[\u200c\u200d\ufe0f]]/gv;
 
-/** The event as a JSON line, with its line break. */
 export function jsonLine(event: LogEvent): string {
   const { level, component, msg } = event;
   const fields = cleanFields(event.fields);

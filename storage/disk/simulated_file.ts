@@ -80,7 +80,6 @@ export interface FileHost {
   readonly onSync: ((isNow: boolean) => void) | null;
 }
 
-/** An open file of a simulated disk. */
 export class SimulatedFile implements DiskFile {
   #open = true;
 

@@ -52,7 +52,6 @@ export type Allocate = (bytes: number) => Uint8Array;
 
 const ownBytes: Allocate = (bytes) => new Uint8Array(bytes);
 
-/** Encodes a cache record. */
 export function encodeCacheRecord(record: CacheRecord, allocate = ownBytes): Uint8Array {
   const key = isAscii(record.key) ? record.key : encodeUtf8(record.key);
   const put = record.op === "put" ? record : null;

@@ -43,7 +43,6 @@ export function encodeCounterRecord({ op, key, amount, expiresAtMs }: CounterRec
   return bytes;
 }
 
-/** Decodes the payload of a counter record. */
 export function decodeCounterRecord(bytes: Uint8Array): CounterRecord | CounterRecordFault {
   if (bytes.length < HEADER_BYTES) return "truncated";
   const version = bytes[0];

@@ -71,7 +71,6 @@ export interface LogRecord {
   readonly extension?: Uint8Array;
 }
 
-/** The kind with which a new record is stored. */
 export function kindOf(record: NewRecord): RecordKind {
   return record.tag !== undefined ? RecordKind.batchStart : record.kind ?? RecordKind.plain;
 }
@@ -153,7 +152,6 @@ export function extensionSize(extension: Uint8Array | null | undefined): number 
   return extension ? BODY_PREFIX_BYTES + extension.length : 0;
 }
 
-/** Writes the tag of a batch. */
 export function writeTag(view: DataView, at: number, tag: BatchTag): void {
   view.setBigUint64(at, tag.producerId);
   view.setBigUint64(at + 8, tag.sequence);

@@ -15,7 +15,6 @@ export const NEWEST_VERSION = 7;
 /** A version used by another implementation, with an unknown layout. */
 const FOREIGN_VERSION = 6;
 
-/** A decoded segment header. */
 export interface SegmentHeader {
   /** Format version, 2 to 5 or 7. Determines which kinds of record the segment may hold. */
   readonly version: number;
@@ -25,7 +24,6 @@ export interface SegmentHeader {
   readonly createdAtMicros: number;
 }
 
-/** Encodes a segment header. */
 export function encodeSegmentHeader(header: SegmentHeader): Uint8Array {
   const bytes = new Uint8Array(SEGMENT_HEADER_BYTES);
   const view = new DataView(bytes.buffer);

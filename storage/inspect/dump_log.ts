@@ -11,7 +11,6 @@ import { CorruptionError } from "../storage_error.ts";
 import { chainBreak, SegmentWalk } from "./segment_walk.ts";
 import type { Damage } from "./segment_walk.ts";
 
-/** The records to dump. */
 export interface DumpRange {
   /** First offset; the oldest record if absent or no longer in the log. */
   readonly from?: number;

@@ -23,7 +23,6 @@ const WAIT_FOR_REPLICA =
   "other brokers have replicas of this log: start the broker, which rebuilds it from them; use " +
   "--last-copy if no other replica is left";
 
-/** The parameters of a repair. */
 export interface RepairRequest {
   readonly disk: Disk;
   /** Absolute path. */
@@ -37,7 +36,6 @@ export interface RepairRequest {
   readonly isLastReplica: boolean;
 }
 
-/** The result of a repair. */
 export interface RepairedLog {
   /** Damaged records that were dropped. */
   readonly lost: readonly LostRecords[];

@@ -23,7 +23,6 @@ import { recordJson, recordLine } from "./record_text.ts";
 import { repairLog, salvageOf } from "./repair_log.ts";
 import { visible } from "./visible_text.ts";
 
-/** The environment in which a command runs. */
 export interface CommandHost {
   readonly disk: Disk;
   /** Wall clock, microseconds since 1970. */

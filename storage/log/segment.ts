@@ -38,7 +38,6 @@ export function segmentOf(found: FoundSegment, directory: string): Segment {
   return { id, path, indexPath, version, base, next, bytes, newestTimestampMicros };
 }
 
-/** The parameters of a new segment. */
 export interface SegmentPlan {
   readonly directory: string;
   readonly id: number;

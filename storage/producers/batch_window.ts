@@ -23,7 +23,6 @@ export class BatchWindow {
     this.lastSequence = firstSequence - 1n;
   }
 
-  /** Number of batches in the window. */
   get size(): number {
     return this.#size;
   }

@@ -24,7 +24,6 @@ export function isRecordSequence(sequence: bigint): boolean {
   return sequence >= MARK;
 }
 
-/** The epoch in a packed sequence. */
 export function epochOf(sequence: bigint): number {
   return Number((sequence >> 32n) & 0x7FFFn);
 }

@@ -279,7 +279,6 @@ interface CounterRequest {
   readonly reject: (error: StorageError) => void;
 }
 
-/** One pending write to a counter log. */
 class CounterWrite implements Write {
   readonly #request: CounterRequest;
   #before: CounterState | null = null;

@@ -13,12 +13,10 @@ export interface PlannedCut {
   readonly cause: string;
 }
 
-/** Name of a segment's data file. */
 export function segmentFileName(segment: number): string {
   return `${String(segment).padStart(20, "0")}.log`;
 }
 
-/** Name of a segment's index file. */
 export function indexFileName(segment: number): string {
   return `${String(segment).padStart(20, "0")}.index`;
 }

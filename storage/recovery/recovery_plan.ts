@@ -11,7 +11,6 @@ import type { DirectoryView, PlannedCut } from "./directory_view.ts";
 import { readSegmentHeader, scanSegment } from "./segment_scan.ts";
 import type { SegmentScan, TailRepair } from "./segment_scan.ts";
 
-/** The settings that control recovery. */
 export interface RecoverySettings {
   /** Truncate an invalid last record even if it may have been fsynced. */
   readonly repairChecksumTail: boolean;

@@ -25,7 +25,6 @@ export interface TailRepair {
   readonly unsyncedFrom: number | null;
 }
 
-/** What to scan. */
 export interface ScanRequest {
   readonly label: string;
   readonly segment: number;
@@ -45,7 +44,6 @@ export interface TornTail {
   readonly discardedBytes: number;
 }
 
-/** The result of a segment scan. */
 export interface SegmentScan {
   readonly header: SegmentHeader;
   /** Offset after the last valid record. */

@@ -31,7 +31,6 @@ export interface KeyIdentifierClass {
 /** Attributes of a subject or issuer, as the library writes them. */
 export type JsonName = Record<string, string[]>[];
 
-/** A public key in a certificate. */
 export interface PublicKey {
   export(algorithm: EcKeyAlgorithm, usages: KeyUsage[], crypto: Crypto): Promise<CryptoKey>;
 }

@@ -30,7 +30,6 @@ export interface Endpoint {
 
 type Kind = "maxBidirectionalStreams" | "maxUnidirectionalStreams";
 
-/** The streams of one kind. */
 class Streams {
   readonly incoming = new Inbox<ByteStream>();
   /** Stream credit: one item for each locally opened stream that the peer has closed. */
@@ -38,7 +37,6 @@ class Streams {
   opened = 0;
 }
 
-/** A connection of the in-memory engine. */
 export class MemoryConnection implements Connection {
   readonly peerCertificate = null;
   readonly #local: Endpoint;

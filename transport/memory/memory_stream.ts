@@ -14,7 +14,6 @@ export interface StreamCarrier {
   release(): void;
 }
 
-/** A stream of the in-memory engine. */
 export class MemoryStream implements ByteStream {
   readonly #carrier: StreamCarrier;
   readonly #received: Uint8Array[] = [];

@@ -141,7 +141,6 @@ export class QmuxStream implements ByteStream {
     if (count < data.length) this.#unread.push(data.subarray(count));
   }
 
-  /** Handles RESET_STREAM. */
   onReset(code: number, finalSize: number): void {
     const skipped = finalSize - this.#credit.used;
     this.#charge(skipped);

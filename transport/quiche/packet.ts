@@ -16,7 +16,6 @@ const LONG_FORM = 0x80;
 const FIXED_BIT = 0x40;
 const TYPE_BITS = 0x30;
 
-/** A QUIC long header. */
 export interface LongHeader {
   readonly version: number;
   /** Whether it is of the type `Initial` (in QUIC version 1). */

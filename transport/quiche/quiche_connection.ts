@@ -33,7 +33,6 @@ const PACKETS_PER_PUMP = 32;
 
 type Timer = ReturnType<typeof setTimeout>;
 
-/** Dependencies of a connection. */
 export interface ConnectionParts {
   readonly quic: QuicheNative;
   readonly socket: UdpSocket;

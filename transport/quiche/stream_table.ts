@@ -22,7 +22,6 @@ interface Kind {
 const DEFAULT_URGENCY = 127;
 const REAP_BYTES = new Uint8Array(1);
 
-/** Streams of one connection. */
 export class StreamTable {
   readonly #owner: StreamOwner;
   readonly #live = new Map<number, QuicheStream>();

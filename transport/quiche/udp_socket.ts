@@ -14,7 +14,6 @@ import { MAX_SEND_BYTES } from "./configuration.ts";
 /** Called for every datagram; `datagram` is only valid during the call, and may be written to. */
 export type OnDatagram = (datagram: Uint8Array, from: Host) => void;
 
-/** A bound UDP socket. */
 export interface UdpSocket {
   readonly local: Host;
   /** A buffer for the next packet, of at least `MAX_SEND_BYTES`. */

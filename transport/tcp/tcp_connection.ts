@@ -31,7 +31,6 @@ export interface Handshake {
   onFailed(reason: string): void;
 }
 
-/** A connection of the TCP engine. */
 export class TcpConnection implements Connection {
   readonly isTcp = true;
   readonly remoteAddress: string;

@@ -56,7 +56,6 @@ interface Arrival {
   outcome?: { resolve(connection: Connection): void; reject(error: TransportError): void };
 }
 
-/** A listener of the TCP engine. */
 export class TcpListener implements RenewableListener {
   address = "";
   port = 0;

@@ -95,7 +95,6 @@ export function connect(
   });
 }
 
-/** Accepts the next connection. */
 export async function acceptOne(listener: Listener): Promise<Connection> {
   const incoming = await listener.accept();
   assert(incoming !== null, "the listener is closed");
@@ -110,7 +109,6 @@ export interface Pair {
   readonly server: Connection;
 }
 
-/** Options of the two ends. */
 export interface PairOptions {
   readonly server?: Partial<ListenOptions> & CommonOptions;
   readonly client?: Partial<ConnectOptions> & CommonOptions;

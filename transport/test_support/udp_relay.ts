@@ -3,7 +3,6 @@
 
 import { createSocket, type Socket } from "node:dgram";
 
-/** A running relay. */
 export interface UdpRelay {
   /** The port that clients connect to. */
   readonly port: number;

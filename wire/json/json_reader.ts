@@ -105,7 +105,6 @@ export class JsonReader {
     return true;
   }
 
-  /** Reads a boolean. */
   bool(): boolean {
     const first = this.peek();
     if (first === 0x74) return this.#word("true"), true;
@@ -143,7 +142,6 @@ export class JsonReader {
     return -value;
   }
 
-  /** Reads text. */
   text(): string {
     const start = this.#openText();
     const end = this.#plainEnd(start);

@@ -27,19 +27,16 @@ export const KIND: JsonShape = word("stream", "cache");
 export const ACK: JsonShape = word("none", "per_message", "per_batch");
 /** Why a start offset cannot be read. */
 export const CURSOR_REASON: JsonShape = word("too_old", "in_future");
-/** JSON shape of `SubscribeStart`. */
 export const START: JsonShape = {
   kind: "choice",
   words: ["latest", "earliest"],
   members: [required("offset", U64)],
 };
-/** JSON shape of `CacheCondition`. */
 export const CONDITION: JsonShape = {
   kind: "choice",
   words: ["absent"],
   members: [required("version", U64)],
 };
-/** JSON shape of `RefusedReason`. */
 export const REFUSED_REASON: JsonShape = {
   kind: "choice",
   words: ["unknown_producer", "sequence_expired", "sequence_reused"],
@@ -49,7 +46,6 @@ export const REFUSED_REASON: JsonShape = {
     required("not_leader", object(required("node_id", TEXT), optional("addr", TEXT))),
   ],
 };
-/** JSON shape of `StateChange`. */
 export const STATE_CHANGE: JsonShape = {
   kind: "tagged",
   tag: "op",
@@ -58,17 +54,14 @@ export const STATE_CHANGE: JsonShape = {
     delete: [required("key", TEXT)],
   },
 };
-/** JSON shape of `ErrorDetail`. */
 export const ERROR_DETAIL: JsonShape = object(
   optional("reason", TEXT),
   optional("retry_after_ms", U64),
 );
-/** JSON shape of `BrokerAddress`. */
 export const BROKER_ADDRESS: JsonShape = object(
   required("node_id", TEXT),
   required("addr", TEXT),
 );
-/** JSON shape of `ShardOwner`. */
 export const SHARD_OWNER: JsonShape = object(
   required("shard", U32),
   optional("node_id", TEXT),
@@ -76,7 +69,6 @@ export const SHARD_OWNER: JsonShape = object(
   required("generation", U64),
   optional("unavailable", TEXT),
 );
-/** JSON shape of `StreamRecord`. */
 export const STREAM_RECORD: JsonShape = object(
   required("offset", U64),
   required("payload", BYTES),
@@ -84,14 +76,12 @@ export const STREAM_RECORD: JsonShape = object(
   required("timestamp_micros", U64),
   optional("block", BYTES),
 );
-/** JSON shape of `DeadLetterRecord`. */
 export const DEAD_LETTER_RECORD: JsonShape = object(
   required("offset", U64),
   required("payload", BYTES),
   required("attempts", U32),
   required("reason", TEXT),
 );
-/** JSON shape of `GroupRecord`. */
 export const GROUP_RECORD: JsonShape = object(
   required("offset", U64),
   required("payload", BYTES),
@@ -105,13 +95,11 @@ export const GROUP_RECORD: JsonShape = object(
   optional("tick_ms", U64),
   optional("was_lost", BOOL),
 );
-/** JSON shape of `AckDurability`. */
 export const ACK_DURABILITY: JsonShape = object(
   required("ack_at", word("enqueue", "write")),
   required("copies", word("leader", "quorum")),
   optional("fsync", word("none", "periodic", "on_commit")),
 );
-/** JSON shape of `ShardAssignment`. */
 export const SHARD_ASSIGNMENT: JsonShape = object(
   required("generation", U64),
   required("leader", TEXT),
@@ -119,19 +107,16 @@ export const SHARD_ASSIGNMENT: JsonShape = object(
   omitted("draining", BOOL, false),
   optional("successor", TEXT),
 );
-/** JSON shape of `ShardFence`. */
 export const SHARD_FENCE: JsonShape = object(
   required("took", list(TEXT)),
   required("pending", list(TEXT)),
   required("attempts", U32),
   optional("retry_in_ms", U64),
 );
-/** JSON shape of `ShardLease`. */
 export const SHARD_LEASE: JsonShape = object(
   required("held", BOOL),
   optional("remaining_ms", U64),
 );
-/** JSON shape of `ShardReplica`. */
 export const SHARD_REPLICA: JsonShape = object(
   required("node_id", TEXT),
   required("role", TEXT),
@@ -141,7 +126,6 @@ export const SHARD_REPLICA: JsonShape = object(
   required("state", TEXT),
   optional("halted", TEXT),
 );
-/** JSON shape of `ShardView`. */
 export const SHARD_VIEW: JsonShape = object(
   required("node_id", TEXT),
   required("shards", U32),
@@ -161,7 +145,6 @@ export const SHARD_VIEW: JsonShape = object(
   optional("oldest", U64),
   optional("stored_bytes", U64),
 );
-/** JSON shape of `SubscriptionFilter`. */
 export const SUBSCRIPTION_FILTER: JsonShape = object(
   optional("tenant_id", TEXT),
   optional("namespace", TEXT),
@@ -170,7 +153,6 @@ export const SUBSCRIPTION_FILTER: JsonShape = object(
   optional("principal", TEXT),
   omitted("dropping", BOOL, false),
 );
-/** JSON shape of `SubscriptionCursor`. */
 export const SUBSCRIPTION_CURSOR: JsonShape = object(
   required("tenant_id", TEXT),
   required("namespace", TEXT),
@@ -178,7 +160,6 @@ export const SUBSCRIPTION_CURSOR: JsonShape = object(
   required("shard", U32),
   required("subscriber_id", U64),
 );
-/** JSON shape of `SubscriptionInfo`. */
 export const SUBSCRIPTION_INFO: JsonShape = object(
   required("tenant_id", TEXT),
   required("namespace", TEXT),
@@ -197,7 +178,6 @@ export const SUBSCRIPTION_INFO: JsonShape = object(
   required("tail", U64),
   required("age_ms", U64),
 );
-/** JSON shape of `JobState`. */
 export const JOB_STATE: JsonShape = word(
   "delayed",
   "waiting",
@@ -208,7 +188,6 @@ export const JOB_STATE: JsonShape = word(
   "cancelled",
   "expired",
 );
-/** JSON shape of `JobContent`. */
 export const JOB_CONTENT: JsonShape = object(
   required("payload", BYTES),
   optional("block", BYTES),
@@ -220,7 +199,6 @@ export const JOB_CONTENT: JsonShape = object(
   optional("at_ms", U64),
   optional("replace", BOOL),
 );
-/** JSON shape of `JobAck`. */
 export const JOB_ACK: JsonShape = object(
   required("offset", U64),
   required("attempts", U32),
@@ -228,19 +206,16 @@ export const JOB_ACK: JsonShape = object(
   optional("result_error", TEXT),
   optional("token", U32),
 );
-/** JSON shape of `JobReceipt`. */
 export const JOB_RECEIPT: JsonShape = object(
   optional("offset", U64),
   optional("duplicate", BOOL),
   optional("nonce", U32),
 );
-/** JSON shape of `JobFailure`. */
 export const JOB_FAILURE: JsonShape = object(
   required("attempt", U32),
   required("at_ms", U64),
   required("text", TEXT),
 );
-/** JSON shape of `JobEntry`. */
 export const JOB_ENTRY: JsonShape = object(
   required("state", JOB_STATE),
   optional("id", TEXT),
@@ -265,7 +240,6 @@ export const JOB_ENTRY: JsonShape = object(
   optional("progress_version", U64),
   optional("truncated", BOOL),
 );
-/** JSON shape of `ScheduleRule`. */
 export const SCHEDULE_RULE: JsonShape = object(
   optional("cron", TEXT),
   optional("time_zone", TEXT),
@@ -276,7 +250,6 @@ export const SCHEDULE_RULE: JsonShape = object(
   optional("count", U32),
   optional("skip_overlap", BOOL),
 );
-/** JSON shape of `ScheduleEntry`. */
 export const SCHEDULE_ENTRY: JsonShape = object(
   required("name", TEXT),
   required("rule", SCHEDULE_RULE),
@@ -287,7 +260,6 @@ export const SCHEDULE_ENTRY: JsonShape = object(
   optional("attempts", U16),
   optional("fired", U32),
 );
-/** JSON shape of `GroupLimits`. */
 export const GROUP_LIMITS: JsonShape = object(
   optional("paused", BOOL),
   optional("keep", BOOL),
@@ -339,21 +311,18 @@ export const HELD_LOG: JsonShape = object(
   required("next", U64),
   required("fingerprint", U32),
 );
-/** JSON shape of `JobChange`. */
 export const JOB_CHANGE: JsonShape = object(
   required("state", TEXT),
   required("at_ms", U64),
   optional("offset", U64),
   optional("id", TEXT),
 );
-/** JSON shape of `PolledGroup`. */
 export const POLLED_GROUP: JsonShape = object(
   required("namespace", TEXT),
   required("stream", TEXT),
   required("group", TEXT),
   required("idle_ms", U64),
 );
-/** JSON shape of `ConnectionEntry`. */
 export const CONNECTION_ENTRY: JsonShape = object(
   required("peer", TEXT),
   required("tenant_id", TEXT),

@@ -1,7 +1,6 @@
 // The schema language of JSON messages: one table per message, with members in encoding order. The
 // decoder, encoder and property test all use these tables, so none can miss a member.
 
-/** The schema of a JSON value. */
 export type JsonShape =
   | { readonly kind: "text" | "bytes" | "bool" | "json" | "u64" | "i64" }
   | { readonly kind: "uint"; readonly max: number }
@@ -21,7 +20,6 @@ export type JsonShape =
     readonly variants: Readonly<Record<string, readonly JsonMember[]>>;
   };
 
-/** A member of an object. */
 export interface JsonMember {
   readonly name: string;
   /** The bytes `,"name":` that precede the member's value in canonical encoding. */
@@ -51,7 +49,6 @@ export interface MessageSchema {
 
 /** The default of a list. Frozen, because defaults are shared by all messages. */
 export const NONE: readonly never[] = Object.freeze([]);
-/** Text. */
 export const TEXT: JsonShape = { kind: "text" };
 /** Bytes, as base64. */
 export const BYTES: JsonShape = { kind: "bytes" };
@@ -73,12 +70,10 @@ export function word(...words: readonly string[]): JsonShape {
   return { kind: "word", words };
 }
 
-/** A list. */
 export function list(of: JsonShape): JsonShape {
   return { kind: "list", of };
 }
 
-/** An object. */
 export function object(...members: readonly JsonMember[]): JsonShape {
   return { kind: "object", members };
 }
@@ -97,7 +92,6 @@ function member(
   return { name, lead, firstLead, shape, presence, value, always };
 }
 
-/** A required member. */
 export function required(name: string, shape: JsonShape): JsonMember {
   return member(name, shape, "required");
 }
@@ -127,7 +121,6 @@ export function omitted(name: string, shape: JsonShape, value: unknown): JsonMem
   return member(name, shape, "default", { value, always: false });
 }
 
-/** A message. */
 export function message(type: string, ...members: readonly JsonMember[]): MessageSchema {
   return { type, start: texts.encode(`{"type":"${type}"`), members };
 }

@@ -4,7 +4,6 @@ import { list, message, optional, required, TEXT, U64 } from "./json_schema.ts";
 import type { MessageSchema } from "./json_schema.ts";
 import { BACKUP_LOG, BACKUP_SHARD, HELD_LOG } from "../messages/value_shapes.ts";
 
-/** Tables of the messages in messages_backup.ts. */
 export const BACKUP_MESSAGES: readonly MessageSchema[] = [
   message("deno.backup_list"),
   message("deno.backup_catalog", optional("document", TEXT)),

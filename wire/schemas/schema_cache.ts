@@ -19,7 +19,6 @@ import {
 import type { MessageSchema } from "./json_schema.ts";
 import { CONDITION } from "../messages/value_shapes.ts";
 
-/** Tables of the messages in messages_cache.ts. */
 export const CACHE_MESSAGES: readonly MessageSchema[] = [
   message(
     "cache_put",

@@ -27,7 +27,6 @@ import {
   SUBSCRIPTION_INFO,
 } from "../messages/value_shapes.ts";
 
-/** Tables of the messages in messages_group.ts. */
 export const GROUP_MESSAGES: readonly MessageSchema[] = [
   message(
     "group_poll",

@@ -26,7 +26,6 @@ import {
   SCHEDULE_RULE,
 } from "../messages/value_shapes.ts";
 
-/** Tables of the messages in messages_job.ts. */
 export const JOB_MESSAGES: readonly MessageSchema[] = [
   message(
     "deno.job_add",

@@ -20,7 +20,6 @@ const CLAIM = [
   optional("log_id", TEXT),
 ];
 
-/** Tables of the messages in messages_job_steps.ts. */
 export const JOB_STEP_MESSAGES: readonly MessageSchema[] = [
   message(
     "deno.job_save",

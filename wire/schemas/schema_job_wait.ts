@@ -4,7 +4,6 @@ import { list, message, optional, required, TEXT, U32, U64 } from "./json_schema
 import type { MessageSchema } from "./json_schema.ts";
 import { JOB_ENTRY } from "../messages/value_shapes.ts";
 
-/** Tables of the messages in messages_job_wait.ts. */
 export const JOB_WAIT_MESSAGES: readonly MessageSchema[] = [
   message(
     "deno.job_wait",

@@ -14,7 +14,6 @@ const SCOPE = [
   required("request_id", U64),
 ];
 
-/** Tables of the messages in messages_kafka.ts. */
 export const KAFKA_MESSAGES: readonly MessageSchema[] = [
   message("deno.kafka_groups", ...SCOPE, optional("topic", TEXT), optional("after", TEXT)),
   message(

@@ -5,7 +5,6 @@ import { BYTES, list, message, optional, required, TEXT, U32, U64 } from "./json
 import type { MessageSchema } from "./json_schema.ts";
 import { ACK, ERROR_DETAIL, REFUSED_REASON, ROUTING } from "../messages/value_shapes.ts";
 
-/** Tables of the messages in messages_publish.ts. */
 export const PUBLISH_MESSAGES: readonly MessageSchema[] = [
   message(
     "publish",

@@ -23,7 +23,6 @@ import {
   SHARD_OWNER,
 } from "../messages/value_shapes.ts";
 
-/** Tables of the messages in messages_session.ts. */
 export const SESSION_MESSAGES: readonly MessageSchema[] = [
   message(
     "auth",

@@ -4,7 +4,6 @@ import { BOOL, list, message, optional, required, TEXT, U32, U64 } from "./json_
 import type { MessageSchema } from "./json_schema.ts";
 import { CONNECTION_ENTRY } from "../messages/value_shapes.ts";
 
-/** Tables of the messages in messages_stats.ts. */
 export const STATS_MESSAGES: readonly MessageSchema[] = [
   message("deno.broker_stats", required("request_id", U64), optional("with_connections", BOOL)),
   message(

@@ -19,7 +19,6 @@ import {
 import type { MessageSchema } from "./json_schema.ts";
 import { CURSOR_REASON, START, STATE_CHANGE, STREAM_RECORD } from "../messages/value_shapes.ts";
 
-/** Tables of the messages in messages_subscribe.ts. */
 export const SUBSCRIBE_MESSAGES: readonly MessageSchema[] = [
   message(
     "subscribe",

@@ -44,7 +44,6 @@ export function labClaims(changes: Record<string, unknown> = {}): JWTPayload {
   return claims;
 }
 
-/** A signed token. */
 export function labToken(
   key: LabKey,
   changes: Record<string, unknown> = {},
@@ -62,7 +61,6 @@ export function labSigned(key: LabKey, payload: string): Promise<string> {
     .sign(key.privateKey);
 }
 
-/** A key set document. */
 export function labKeySet(...keys: readonly (LabKey | Record<string, unknown>)[]): string {
   return JSON.stringify({ keys: keys.map((key) => "jwk" in key ? key.jwk : key) });
 }
@@ -78,7 +76,6 @@ export class LabClock {
   }
 }
 
-/** A scripted key server. */
 export class LabKeyServer {
   /** URLs asked for, in order. */
   readonly asked: string[] = [];

@@ -8,7 +8,6 @@ import { backoffMs } from "../../replication/mod.ts";
 import type { ControlPlane } from "./control_plane_client.ts";
 import { ControlPlaneError } from "./control_plane_client.ts";
 
-/** Unverified claims of a token. */
 export interface TokenClaims {
   /** `null` if the token names no tenant. */
   readonly tenant: string | null;
@@ -64,7 +63,6 @@ const LAST_RETRY_MS = 60_000;
 const ANSWER_MS = 5000;
 const RENEWAL_MS = 15_000;
 
-/** The credential of one broker. */
 export class NodeCredential {
   readonly #options: NodeCredentialOptions;
   /** The configured token when it was last read; `null`: not read yet. */
@@ -84,7 +82,6 @@ export class NodeCredential {
     this.#options = options;
   }
 
-  /** The current token. */
   token(): string {
     this.#reload();
     return this.#token;

@@ -18,7 +18,6 @@ export class AssignmentTable implements FollowedTable<Assignment, AssignmentChan
     return this.#next;
   }
 
-  /** Number of assigned shards. */
   get size(): number {
     return this.#held.size;
   }

@@ -37,12 +37,10 @@ export class CatalogTable<Item extends object> implements FollowedTable<Item, Ca
     return this.#next;
   }
 
-  /** The record of that name. */
   get(names: Names): Item | undefined {
     return this.#items.get(this.#nameOf(names));
   }
 
-  /** Every record. */
   values(): IterableIterator<Item> {
     return this.#items.values();
   }

@@ -51,7 +51,6 @@ export interface ControlPlaneCache {
   readonly consistency?: "Leader" | "Quorum";
 }
 
-/** A broker of the cluster. */
 export interface KnownBroker extends BrokerAddress {
   /** Whether the control plane is receiving the broker's heartbeats. */
   readonly isRoutable: boolean;
@@ -67,7 +66,6 @@ export interface KnownBroker extends BrokerAddress {
   readonly kafka?: { readonly id: number; readonly addr: string; readonly zone: string | null };
 }
 
-/** The leader of a shard. */
 export interface ShardLeadership {
   readonly leader: string;
   readonly generation: number;

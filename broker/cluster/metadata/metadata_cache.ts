@@ -26,7 +26,6 @@ export interface CacheFile {
   write(text: string): void;
 }
 
-/** The metadata cache of one broker. */
 export class MetadataCache {
   /** The map that was in the file at startup. */
   readonly map: SavedMap | null;
@@ -43,7 +42,6 @@ export class MetadataCache {
     this.#keys = new Map(Object.entries(contents.keys));
   }
 
-  /** Saves the map. */
   saveMap(map: SavedMap): void {
     this.#map = map;
     this.#write();

@@ -38,7 +38,6 @@ export interface TrimRefusal {
   readonly reason: "hides_nothing" | "has_commits";
 }
 
-/** The outcome of a batch. */
 export type BatchVerdict =
   /** It was written, now or earlier; `offset` is that of its first record. */
   | { readonly kind: "written"; readonly offset: number; readonly durable: boolean }

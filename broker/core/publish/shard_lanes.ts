@@ -5,7 +5,6 @@ import { invariant } from "../core_error.ts";
 import type { FairQueue, Lane, QueuedJob } from "./fair_queue.ts";
 import type { StreamShard } from "../stream/stream_shard.ts";
 
-/** The lanes of one queue. */
 export class ShardLanes<Job extends QueuedJob> {
   readonly #queue: FairQueue<Job>;
   readonly #onRunnable: () => void;

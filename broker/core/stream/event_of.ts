@@ -33,7 +33,6 @@ export interface RecordOrigin {
   readonly publisher: string | null;
 }
 
-/** The origin of a stored record. */
 export function originOf({ timestampMicros, extension }: LogRecord): RecordOrigin {
   return { timestampMicros, publisher: extension ? decodeExtension(extension).publisher : null };
 }

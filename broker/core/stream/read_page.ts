@@ -11,7 +11,6 @@ import type { StreamShard } from "./stream_shard.ts";
 /** Payload bytes of one page; a single record may be larger. */
 export const MAX_PAGE_BYTES: number = 4 * 1024 * 1024;
 
-/** What to read. */
 export interface PageRequest {
   /** Offset of the first record wanted. */
   readonly from: number;
@@ -25,7 +24,6 @@ export interface PageRequest {
   readonly withBlocks?: boolean;
 }
 
-/** A record of a page. */
 export interface ReadRecord extends RecordOrigin {
   readonly offset: number;
   readonly payload: Uint8Array;
@@ -33,7 +31,6 @@ export interface ReadRecord extends RecordOrigin {
   readonly block?: Uint8Array;
 }
 
-/** The outcome of a read. */
 export type PageResult =
   | {
     readonly kind: "page";

@@ -147,7 +147,6 @@ export class StreamRegistry {
   }
 }
 
-/** Delivery counters at zero. */
 export function noDeliveries(): DeliveryCounters {
   return { dropped: 0, dropOldEmulated: 0, enqueued: 0, dequeued: 0, queueLength: 0 };
 }

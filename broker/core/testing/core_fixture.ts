@@ -16,7 +16,6 @@ import type { Subscriber, SubscriberOptions } from "../stream/subscriber.ts";
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
-/** A batch of records with these texts. */
 export function batchOf(...texts: string[]): RecordBatch {
   return recordBatchOf(texts.map((text) => encoder.encode(text)));
 }

@@ -26,7 +26,6 @@ export function shardOfGroup({ tenant, namespace }: Scope, group: string): Named
   return { kind: "cache", tenant, namespace: KAFKA_GROUPS.namespace, name, shard };
 }
 
-/** Identifies a group for the quota on groups. */
 export function quotaIdOf({ tenant, namespace }: Scope, group: string): string {
   return JSON.stringify([tenant, namespace, group]);
 }
@@ -110,7 +109,6 @@ export class Coordinator {
     }
   }
 
-  /** Stops coordinating. */
   close(): void {
     this.#isClosed = true;
     for (const shard of this.#shards.values()) shard.close();

@@ -250,7 +250,6 @@ function writeOptional(out: ByteWriter, value: Uint8Array | null): void {
   if (value !== null) writeBlob(out, value);
 }
 
-/** Codecs of the forwarding messages, by kind. */
 export const FORWARDS: readonly (readonly [Kind, BodyCodec<Forward>])[] = [
   [Kind.forwardPublish, publish],
   [Kind.authorizedForwardPublish, publish],

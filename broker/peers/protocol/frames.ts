@@ -20,7 +20,6 @@ import type { ReplicateRecords } from "./records.ts";
 /** Any inter-broker message. */
 export type PeerMessage = Introduction | Forward | ReplicationMessage | ReplicateRecords;
 
-/** A decoded frame. */
 export interface PeerFrame {
   /** Chosen by the sender of a request and echoed in its response. */
   readonly correlation: number;

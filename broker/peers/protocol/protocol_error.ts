@@ -1,7 +1,6 @@
 // The error for invalid bytes from a peer or a message that cannot be encoded. `code` determines
 // what happens to the stream (spec/replication.md §2).
 
-/** The kind of protocol error. */
 export type ProtocolErrorCode =
   /** Invalid frame header; the connection is closed. */
   | "not_a_frame"

@@ -194,7 +194,6 @@ function writeLabels(out: ByteWriter, epochs: readonly Epoch[]): void {
   }
 }
 
-/** Codecs of the record messages, by kind. */
 export const RECORDS: readonly (readonly [Kind, BodyCodec<ReplicateRecords>])[] = Object.keys(
   LAYOUTS,
 ).map((kind) => [Number(kind) as Kind, records]);

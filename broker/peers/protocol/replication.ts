@@ -88,7 +88,6 @@ export type ReplicationMessage =
   | ReplicateError
   | FenceOk;
 
-/** The log that a bootstrap is for. */
 export function bootstrappedLog(kind: ReplicateBootstrap["kind"]): LogName {
   return BOOTSTRAPPED[kind];
 }
@@ -182,7 +181,6 @@ const fenceOk: BodyCodec<FenceOk> = {
   },
 };
 
-/** Codecs of the replication messages, by kind. */
 export const REPLICATION: readonly (readonly [Kind, BodyCodec<ReplicationMessage>])[] = [
   ...Object.keys(BOOTSTRAPPED).map((kind) => [Number(kind) as Kind, bootstrap] as const),
   [Kind.replicateRebuild, rebuild],

@@ -39,7 +39,6 @@ export class RawBroker implements AsyncDisposable {
     return new RawBroker(connection, listener);
   }
 
-  /** Opens a new stream. */
   open(): RawStream {
     return new RawStream(this.connection);
   }
@@ -66,7 +65,6 @@ export class RawBroker implements AsyncDisposable {
   }
 }
 
-/** One stream of a raw broker. */
 export class RawStream {
   readonly #opened;
   readonly #frames: FrameStream;

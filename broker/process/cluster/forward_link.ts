@@ -22,7 +22,6 @@ const POLL_MS = 20;
 const REST_MS = 1000;
 const LINGER_MS = 100;
 
-/** Options for `Forwarding`. */
 export interface ForwardingOptions {
   readonly map: ClusterMap;
   /** Returns the peer transport; called only once it is listening. */

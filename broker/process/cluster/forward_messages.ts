@@ -52,13 +52,11 @@ export function forwardMessage(
   };
 }
 
-/** The shard that a message is about. */
 export function shardIn(message: ForwardMessage): NamedShard {
   const { tenant, namespace, name, shard }: ShardRef = message.shard;
   return { kind: "payloads" in message ? "stream" : "cache", tenant, namespace, name, shard };
 }
 
-/** The request in a message. */
 export function requestIn(message: ForwardMessage): ForwardRequest {
   if ("payloads" in message) {
     const { ack, payloads: { count, parts: bodies }, blocks } = message;

@@ -35,7 +35,6 @@ const CHECKS_PER_PERIOD = 4;
  */
 const MAX_CHECK_MS = 1000;
 
-/** Options for `PeerLink.open`. */
 export interface PeerLinkOptions {
   readonly settings: BrokerSettings;
   readonly identity: PeerIdentity;
@@ -116,7 +115,6 @@ export class PeerLink {
     };
   }
 
-  /** The port of the peer listener. */
   get port(): number {
     return Number(/\d+$/.exec(this.#peers!.address));
   }

@@ -26,7 +26,6 @@ export interface ReplicaStorage {
   readonly retention: RetentionPolicy;
 }
 
-/** Options for `startReplication`. */
 export interface ReplicationOptions
   extends Pick<DriverSetup, "askAbout" | "later" | "clocks" | "onChange"> {
   readonly settings: BrokerSettings;

@@ -10,7 +10,6 @@ export interface Finished {
   readonly stderr: string;
 }
 
-/** A process under test. */
 export interface TestProcess {
   readonly pid: number;
   /** Everything printed on stdout so far. */

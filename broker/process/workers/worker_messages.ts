@@ -18,7 +18,6 @@ export type WorkerOrder =
   /** Drain within `budgetMs`; 0 closes immediately. */
   | { readonly type: "stop"; readonly budgetMs: number };
 
-/** A worker's startup parameters. */
 export interface WorkerStart {
   /** The worker's number, from 1; the main thread is worker 0. */
   readonly number: number;
@@ -33,7 +32,6 @@ export type WorkerReport =
   | { readonly type: "metrics"; readonly values: readonly FamilySnapshot[] }
   | WorkerEnd;
 
-/** A worker's final message. */
 export interface WorkerEnd {
   readonly type: "ended";
   /** The worker's exit code. */

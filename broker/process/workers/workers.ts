@@ -65,7 +65,6 @@ class Link {
   }
 }
 
-/** Options for `Workers`. */
 export interface WorkersOptions {
   readonly settings: BrokerSettings;
   readonly log: Logger;

@@ -400,7 +400,6 @@ export class LogShipper {
     });
   }
 
-  /** Recomputes the high watermark. */
   #updateHighWatermark(): void {
     const { copy: { log }, start, onHighWatermark } = this.#setup;
     const own = this.kept;

@@ -14,7 +14,6 @@ import type { LogAnswer, LogRequest, ShardLogName } from "../messages.ts";
 import type { ReplicatedShard } from "../replica_setup.ts";
 import type { ShardReport } from "../shard_report.ts";
 
-/** The shard. */
 export const SHARD: ReplicatedShard = {
   kind: "stream",
   tenant: "t",

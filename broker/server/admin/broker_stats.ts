@@ -4,7 +4,6 @@
 import type { BrokerStatsInfoMessage, BrokerStatsMessage } from "@felix/wire";
 import type { BrokerContext } from "../context.ts";
 
-/** Answers `deno.broker_stats`. */
 export function brokerStats(
   context: BrokerContext,
   { request_id, with_connections }: BrokerStatsMessage,

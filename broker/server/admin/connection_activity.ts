@@ -11,7 +11,6 @@ const ENTRY_LENGTH = 100;
 
 type Poll = Pick<GroupPollMessage, "tenant_id" | "namespace" | "stream" | "group">;
 
-/** The activity of one connection. */
 export class ConnectionActivity {
   /** The identity in the connection's latest verified token; `null` before authentication. */
   identity: { readonly tenant: string; readonly subject: string } | null = null;

@@ -13,7 +13,6 @@ const MAX_KEYS = 10_000;
 /** A page ends once its keys total this many UTF-16 code units. */
 const MAX_UNITS = 512 * 1024;
 
-/** Answers `deno.cache_keys`. */
 export async function listKeys(request: CacheKeysMessage, { context, client }: Call): Reply {
   const { tenant_id: tenant, namespace, cache: name, shard, prefix, after, request_id } = request;
   const named = { kind: "cache", tenant, namespace, name, shard } as const;

@@ -37,7 +37,6 @@ import { storageRefusal } from "../storage_refusal.ts";
 /** Bytes charged for a pending response, in addition to its value. */
 const ANSWER_BYTES = 256;
 
-/** A request to a durable cache. */
 export type LogCacheRequest =
   | CacheGetMessage
   | CachePutMessage
@@ -56,7 +55,6 @@ export interface QuickValue {
   readonly version: number | null;
 }
 
-/** Opens the counters of the request's shard. */
 export type OpenCounters = () => Promise<ServedCounters>;
 
 /** Serves one client stream. */

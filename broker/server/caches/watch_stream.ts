@@ -28,7 +28,6 @@ const BEGINNING = ((): Uint8Array => {
 /** How many bytes of `BEGINNING` are reserved for probes at the subscription limit. */
 const RETAINED_BYTES = 2;
 
-/** Options of a watch's event stream. */
 export interface WatchStreamOptions {
   /** Id of the subscription. */
   readonly id: bigint;

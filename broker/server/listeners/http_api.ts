@@ -10,7 +10,6 @@ export type HttpApiOptions = Pick<
   "version" | "certificate" | "caCerts" | "controlPlane" | "counters"
 >;
 
-/** The HTTP API of a broker. */
 export class HttpApi {
   readonly prefix = "/v1/";
   readonly #options = Promise.withResolvers<GatewayOptions>();
@@ -42,7 +41,6 @@ export class HttpApi {
     await (await this.#gateway)?.drain();
   }
 
-  /** Closes all HTTP API connections. */
   async close(): Promise<void> {
     this.#isClosed = true;
     await (await this.#gateway)?.close();

@@ -25,7 +25,6 @@ import { jobMessage, recordMessage, withOrigins } from "./group_records.ts";
 
 const MAX_CONSUMER_BYTES = 128;
 
-/** Answers `group_poll`. */
 export async function poll(request: GroupPollMessage, call: JournalCall): Reply {
   const { context, client, shard, groups, connection, stopWaiting, gone } = call;
   const { consumer, request_id } = request;
@@ -112,7 +111,6 @@ export function ackBytes(request: GroupAckMessage | JobAckMessage): number {
   return request.acks.reduce((sum, each) => sum + 64 + bytesOf(each), 0);
 }
 
-/** Answers `group_nack`. */
 export async function nack(request: GroupNackMessage, { context, groups }: JournalCall): Reply {
   const { attempts, token, reason, exact: isExact } = request;
   const [group, offset] = [groups.group(request.group), Number(request.offset)];
@@ -127,7 +125,6 @@ export async function nack(request: GroupNackMessage, { context, groups }: Journ
   return { type: "cache_ok", request_id: request.request_id };
 }
 
-/** Answers `group_extend`. */
 export async function extend(request: GroupExtendMessage, { context, groups }: JournalCall): Reply {
   const { offset, attempts, extend_ms, token, unstarted, request_id } = request;
   const group = groups.group(request.group);
@@ -137,7 +134,6 @@ export async function extend(request: GroupExtendMessage, { context, groups }: J
   return { type: "group_extended", visible_ms: BigInt(granted), request_id };
 }
 
-/** Answers `group_dead_letter`. */
 export async function deadLetter(request: GroupDeadLetterMessage, call: JournalCall): Reply {
   const { group, offset, attempts, token, request_id } = request;
   const [reason, detail] = [shortened(request.reason), shortened(request.detail)];

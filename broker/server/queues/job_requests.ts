@@ -35,7 +35,6 @@ export function getBytes({ wait_ms, with_steps }: wire.JobGetMessage): number {
   return wait_ms === undefined || with_steps ? 1024 * 1024 : 0;
 }
 
-/** Answers `deno.job_add`. */
 export async function add(request: wire.JobAddMessage, call: JournalCall): Reply {
   const { producer, sequence, request_id, jobs: { length } } = request;
   check(length === 0 || length > JOB_LIMITS.batch ? `add 1 to ${JOB_LIMITS.batch} jobs` : null);
@@ -57,7 +56,6 @@ export async function add(request: wire.JobAddMessage, call: JournalCall): Reply
   return { type: "deno.job_added", request_id, jobs: receipts, ...log };
 }
 
-/** Answers `deno.job_cancel`. */
 export async function cancel(request: wire.JobCancelMessage, { groups }: JournalCall): Reply {
   const [group, job] = [groups.group(request.group), referenceOf(request)];
   const place = groups.jobs.steps.isEmpty ? null : await groups.queries.locate(job);
@@ -67,13 +65,11 @@ export async function cancel(request: wire.JobCancelMessage, { groups }: Journal
   return { ...changed(request, found), ...steps.length > 0 && { steps } };
 }
 
-/** Answers `deno.job_promote`. */
 export async function promote(request: wire.JobPromoteMessage, { groups }: JournalCall): Reply {
   const group = groups.group(request.group);
   return changed(request, await groups.actions.promote(group, referenceOf(request)));
 }
 
-/** Answers `deno.queue_drain`. */
 export async function drain(request: wire.QueueDrainMessage, call: JournalCall): Reply {
   const { groups, shard } = call;
   const { group, delayed, before = BigInt(shard.tail), request_id } = request;
@@ -85,7 +81,6 @@ export async function drain(request: wire.QueueDrainMessage, call: JournalCall):
   return { type: "deno.queue_drained", request_id, count, ...hasMore && { next: before } };
 }
 
-/** Answers `deno.job_get`. */
 export async function get(request: wire.JobGetMessage, call: JournalCall): Reply {
   const { wait_ms, with_steps = false, progress_version: seen, request_id } = request;
   const { groups, groups: { queries, jobs: { steps } }, stopWaiting } = call;
@@ -106,7 +101,6 @@ export async function get(request: wire.JobGetMessage, call: JournalCall): Reply
   return { type: "deno.job_page", request_id, jobs: entry === null ? [] : [entry] };
 }
 
-/** Answers `deno.job_list`. */
 export async function list(request: wire.JobListMessage, { groups }: JournalCall): Reply {
   const { group, parked, after, descending, preview_bytes = Infinity, request_id } = request;
   const state = parked && request.state === "retrying" ? "parked" : request.state;
@@ -116,7 +110,6 @@ export async function list(request: wire.JobListMessage, { groups }: JournalCall
   return { type: "deno.job_page", request_id, ...page, ...descending && { descending } };
 }
 
-/** Answers `deno.queue_configure`. */
 export async function configure(request: wire.QueueConfigureMessage, call: JournalCall): Reply {
   const { tenant_id, namespace, stream, settings, if_unset } = request;
   const { retention_ms, dead_retention_ms, ...rest } = settings;
@@ -142,7 +135,6 @@ export async function configure(request: wire.QueueConfigureMessage, call: Journ
   return await describe(request, call);
 }
 
-/** Answers `deno.queue_describe`. */
 export function describe(
   { group, request_id }: Omit<wire.QueueDescribeMessage, "type">,
   { groups }: JournalCall,
@@ -190,7 +182,6 @@ export async function putSchedule(
   );
 }
 
-/** Answers `deno.schedule_delete`. */
 export async function deleteSchedule(
   request: wire.ScheduleDeleteMessage,
   call: JournalCall,
@@ -198,7 +189,6 @@ export async function deleteSchedule(
   return changed(request, await call.groups.jobs.deleteSchedule(request.name));
 }
 
-/** Answers `deno.schedule_list`. */
 export function listSchedules(request: wire.ScheduleListMessage, { groups }: JournalCall): Reply {
   const { items, next } = groups.queries.schedules(request.after);
   return Promise.resolve({

@@ -14,7 +14,6 @@ export function waitBytes({ offsets, ids }: JobWaitMessage): number {
   return ids.reduce((sum, id) => sum + 1024 + id.length, 1024 * offsets.length);
 }
 
-/** Answers `deno.job_wait`. */
 export async function waitForJobs(request: JobWaitMessage, call: JournalCall): Reply {
   const { offsets, ids, nonces, ...fields } = request;
   const count = offsets.length + ids.length;

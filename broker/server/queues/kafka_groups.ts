@@ -16,7 +16,6 @@ const PAGE_BYTES = 256 * 1024;
 const ENTRY_BYTES = 400;
 const OFFSET_BYTES = 50;
 
-/** Answers `deno.kafka_groups`. */
 export function listKafkaGroups(request: KafkaGroupsMessage, { context, client }: Call): Reply {
   const { tenant_id: tenant, namespace, topic: wanted, after = "", request_id } = request;
   const found = new Map<string, KafkaGroupEntry>();

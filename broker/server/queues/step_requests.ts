@@ -11,7 +11,6 @@ export function saveBytes({ steps, progress, load_bytes = 0 }: wire.JobSaveMessa
   return bytes + Math.min(load_bytes, JOB_LIMITS.stepBytes);
 }
 
-/** Answers `deno.job_save`. */
 export async function save(request: wire.JobSaveMessage, call: JournalCall): Reply {
   const { context, client, groups, groups: { jobs } } = call;
   const { steps, attempts, token, load_bytes, request_id } = request;
@@ -34,7 +33,6 @@ export async function save(request: wire.JobSaveMessage, call: JournalCall): Rep
   };
 }
 
-/** Answers `deno.job_park`. */
 export async function park(request: wire.JobParkMessage, { groups }: JournalCall): Reply {
   const { attempts, token, wakes, whole_key: blocksKey, request_id } = request;
   if (!groups.jobs.isEnabled) await groups.jobs.enable();
@@ -46,13 +44,11 @@ export async function park(request: wire.JobParkMessage, { groups }: JournalCall
   return { type: "cache_ok", request_id };
 }
 
-/** Answers `deno.job_wake`. */
 export async function wake(request: wire.JobWakeMessage, { groups }: JournalCall): Reply {
   const found = await groups.group(request.group).wake(Number(request.offset), request.count);
   return { type: "deno.job_changed", request_id: request.request_id, found };
 }
 
-/** Answers `deno.job_hold`. */
 export async function hold(request: wire.JobHoldMessage, { groups }: JournalCall): Reply {
   const { ids, hold_ms, request_id } = request;
   if (ids.length > JOB_LIMITS.batch || hold_ms > JOB_LIMITS.timeMs) {
@@ -63,7 +59,6 @@ export async function hold(request: wire.JobHoldMessage, { groups }: JournalCall
   return { type: "deno.job_changed", request_id, found: true };
 }
 
-/** Answers `deno.queue_events`. */
 export async function events(request: wire.QueueEventsMessage, call: JournalCall): Reply {
   const { group: name, after, wait_ms, request_id } = request;
   const { groups, shard, stopWaiting } = call;

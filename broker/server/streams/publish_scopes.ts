@@ -55,7 +55,6 @@ export class PublishScopes {
     return this.#last = scope;
   }
 
-  /** The scope with these names. */
   ofNames(tenant: string, namespace: string, name: string): PublishScope {
     const key = `${tenant.length}:${tenant}${namespace.length}:${namespace}${name}`;
     const known = this.#known.get(key);

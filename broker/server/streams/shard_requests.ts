@@ -18,7 +18,6 @@ import type { WriteRequest } from "./write_requests.ts";
 import { featureRefusal } from "../record_forms.ts";
 import type { HandlerRow, LogRow, Reply } from "../request_types.ts";
 
-/** A request to the log of a shard. */
 export type ShardRequest = ReadRequest | WriteRequest;
 
 /** Bytes charged for a pending response, in addition to payloads. */

@@ -18,7 +18,6 @@ import type { LogCall, Reply } from "../request_types.ts";
 /** Maximum size of a trim's headers. Every shard keeps the headers of its latest trim in memory. */
 const MAX_TRIM_HEADER_BYTES = 64 * 1024;
 
-/** A conditional publish, commit or trim request. */
 export type WriteRequest = PublishIfMessage | CommitMessage | TrimBeforeMessage;
 
 /** The payload bytes of a request. */

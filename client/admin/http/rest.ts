@@ -15,7 +15,6 @@ const PAGE_ITEMS = 1000;
 /** Base of the linear backoff after every member has failed. */
 const PAUSE_MS = 100;
 
-/** Options of `Rest`. */
 export interface RestOptions {
   /** One or more members, as `https://10.0.0.4:8443`. */
   readonly urls: readonly string[];

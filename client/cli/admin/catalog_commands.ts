@@ -23,7 +23,6 @@ const SPREAD_COLUMNS = {
   CONSISTENCY: ({ consistency }: StreamInfo | CacheInfo) => consistency,
 };
 
-/** Commands about streams. */
 export const STREAM_ADMIN_COMMANDS: readonly Command[] = [
   listing({
     name: "stream list",
@@ -77,7 +76,6 @@ export const STREAM_ADMIN_COMMANDS: readonly Command[] = [
   }),
 ];
 
-/** Commands about caches. */
 export const CACHE_ADMIN_COMMANDS: readonly Command[] = [
   listing({
     name: "cache list",

@@ -16,7 +16,6 @@ type Described = Pick<Command, "name" | "aliases" | "summary" | "flags" | "examp
   readonly takes?: string;
 };
 
-/** A command that lists resources. */
 export interface Listing<Item> extends Described {
   /** Name of the list in JSON output. */
   readonly items: string;
@@ -48,7 +47,6 @@ export async function adminClient(call: Call, isOpen = false): Promise<AdminClie
   return new AdminClient({ ...await adminOptions(call, isOpen), onWarning });
 }
 
-/** Builds a list command. */
 export function listing<Item extends object>(of: Listing<Item>): Command {
   return {
     ...described(of),

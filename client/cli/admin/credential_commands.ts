@@ -127,7 +127,6 @@ function parsedOrNull(text: string): Partial<Credentials> | null {
   }
 }
 
-/** Commands about credentials. */
 export const CREDENTIAL_COMMANDS: readonly Command[] = [
   {
     name: "credential create",

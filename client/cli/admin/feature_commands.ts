@@ -4,7 +4,6 @@ import type { Command } from "../command.ts";
 import { listing, showing } from "./command_forms.ts";
 import { YES } from "../arguments.ts";
 
-/** Commands about features. */
 export const FEATURE_COMMANDS: readonly Command[] = [
   listing({
     name: "feature list",

@@ -4,7 +4,6 @@ import type { Command } from "../command.ts";
 import { duration } from "../output/text.ts";
 import { doing, listing, showing } from "./command_forms.ts";
 
-/** Commands about brokers. */
 export const NODE_COMMANDS: readonly Command[] = [
   listing({
     name: "node list",

@@ -21,7 +21,6 @@ async function demand(removal: Promise<boolean>, what: string): Promise<void> {
   throw new NotFoundError({ message: `there is no such ${what}`, operation: "rbac" });
 }
 
-/** Commands about access control. */
 export const RBAC_COMMANDS: readonly Command[] = [
   listing({
     name: "rbac policy list",

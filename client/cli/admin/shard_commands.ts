@@ -187,7 +187,6 @@ const PLACEMENT_COMMANDS: readonly Command[] = [
   }),
 ];
 
-/** Commands about shard placement. */
 export const PLACEMENT_ADMIN_COMMANDS: readonly Command[] = [
   ...SHARD_COMMANDS,
   ...PLACEMENT_COMMANDS,

@@ -87,5 +87,4 @@ const NAMESPACE_COMMANDS: readonly Command[] = [
   }),
 ];
 
-/** Commands about tenants and namespaces. */
 export const TENANCY_COMMANDS: readonly Command[] = [...TENANT_COMMANDS, ...NAMESPACE_COMMANDS];

@@ -101,5 +101,4 @@ const ISSUER_COMMANDS: readonly Command[] = [
   }),
 ];
 
-/** Commands about keys and identity providers. */
 export const TRUST_COMMANDS: readonly Command[] = [...KEY_COMMANDS, ...ISSUER_COMMANDS];

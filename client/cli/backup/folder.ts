@@ -18,7 +18,6 @@ const PARTIAL = "partial.json";
 /** Read size, small enough that the channel that sends a chunk can reuse its buffer. */
 const CHUNK_BYTES = 384 * 1024;
 
-/** The backups in one directory. */
 export class BackupFolder {
   constructor(readonly path: string) {}
 
@@ -60,7 +59,6 @@ export class BackupFolder {
     for (const piece of pieces) if (await this.sizeOf(piece) < piece.bytes) return piece;
   }
 
-  /** The path of a data file. */
   pathOf({ file }: Pick<Piece, "file">): string {
     return join(this.path, DATA, file);
   }

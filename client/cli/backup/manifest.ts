@@ -96,14 +96,12 @@ export function storedShards({ shards, durable }: Resource): number[] {
   return Array.from({ length: durable === false ? 0 : shards }, (_, shard) => shard);
 }
 
-/** The key of a shard in a manifest. */
 export function shardId(resource: Resource, shard: number): string {
   const { tenant_id, namespace, incarnation = 0 } = resource;
   const names = [tenant_id, namespace, nameOf(resource)].map(encodeURIComponent);
   return [kindOf(resource), ...names, incarnation, shard].join("/");
 }
 
-/** Every piece of these shards. */
 export function piecesOf(shards: Manifest["shards"]): Piece[] {
   return Object.values(shards).flat().flatMap(({ pieces }) => pieces);
 }

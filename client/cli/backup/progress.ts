@@ -15,7 +15,6 @@ export function size(bytes: number): string {
   return `${(bytes / 1024 ** power).toFixed(power === 0 ? 0 : 1)} ${units[power]}`;
 }
 
-/** The progress of one command. */
 export class Progress {
   bytes = 0;
   shardsDone = 0;

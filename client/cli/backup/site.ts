@@ -24,7 +24,6 @@ const RETRY_MS = 250;
 /** Fits a page of one record of the maximum size, 64 MiB; a page never splits a record. */
 const MAX_FRAME_BYTES = 66 * 1024 * 1024;
 
-/** A transfer of one shard. */
 export interface TransferPlan<Opened, Result> {
   readonly request: Message;
   /** The expected type of the response to `request`. */

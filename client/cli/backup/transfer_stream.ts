@@ -38,7 +38,6 @@ export class TransferStream implements Disposable {
     };
   }
 
-  /** Opens and authenticates a stream. */
   static async open(broker: Broker): Promise<TransferStream> {
     return new TransferStream(await (await broker.anyLink()).openChannel());
   }

@@ -16,7 +16,6 @@ export interface Authorities {
   readonly previous: readonly string[];
 }
 
-/** The PEM blocks of a text. */
 export function pemBlocks(text: string): string[] {
   const blocks = text.replaceAll("\r", "").match(/-----BEGIN ([A-Z ]+)-----[^]*?-----END \1-----/g);
   return (blocks ?? []).map((block) => `${block}\n`);

@@ -286,7 +286,6 @@ async function add(call: Call): Promise<void> {
   );
 }
 
-/** Commands about a cluster as a whole. */
 export const CLUSTER_COMMANDS: readonly Command[] = [
   {
     name: "cluster init",

@@ -10,7 +10,6 @@ import { CONTEXT_CREDENTIALS } from "../contexts.ts";
 import { misused } from "../flags.ts";
 import type { FlagTable } from "../flags.ts";
 
-/** The ports of every machine. */
 export interface Ports {
   readonly client: number;
   readonly peer: number;
@@ -154,7 +153,6 @@ export async function writeMachine(
   await writeClusterFile(call, join(parent, name), cluster, machine.id);
 }
 
-/** Writes the administrator's directory. */
 export async function writeAdmin(
   call: Call,
   directory: string,
@@ -186,7 +184,6 @@ export async function readAdmin(call: Call, directory: string): Promise<Cluster>
   return misused(`${join(directory, "cluster.json")} is damaged: restore it from a backup`);
 }
 
-/** The contents of a machine's directory. */
 export interface MachineDirectory {
   readonly cluster: ClusterFile;
   /** This machine's entry in `cluster.machines`. */

@@ -5,7 +5,6 @@
 import type { Finding } from "../../admin/findings.ts";
 import type { ShardCopies } from "../../admin/placement.ts";
 
-/** The observed state of one machine. */
 export interface MachineState {
   readonly host: string;
   /**
@@ -21,7 +20,6 @@ export interface MachineState {
   readonly workers?: readonly NonNullable<MachineState["broker"]>[];
 }
 
-/** The observed state of a cluster. */
 export interface ClusterState {
   readonly machines: readonly MachineState[];
   /** Replication status of each shard; `null` if no member could list brokers and shards. */

@@ -21,7 +21,6 @@ export function table(head: readonly string[], given: readonly (readonly string[
   }).join("");
 }
 
-/** One line of JSON. */
 export function jsonLine(value: unknown): string {
   const text = JSON.stringify(value, (_, member) => {
     if (typeof member !== "bigint") return member;

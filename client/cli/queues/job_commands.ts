@@ -230,7 +230,6 @@ async function retry(call: Call): Promise<void> {
   call.printLine({ retried }, `retried ${retried}`);
 }
 
-/** Commands about single jobs. */
 export const JOB_COMMANDS: readonly Command[] = [
   {
     name: "job create",

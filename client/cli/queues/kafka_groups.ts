@@ -23,7 +23,6 @@ export function kafkaGroupObject({ name, ...rest }: KafkaGroup): object {
   return { group: name, ...rest };
 }
 
-/** A table with a row for each partition of each group. */
 export function kafkaPartitionTable(groups: readonly KafkaGroup[]): string {
   const head = ["KAFKA_GROUP", "STATE", "MEMBERS", "TOPIC", "PARTITION", "COMMITTED", "END", "LAG"];
   const rows = groups.flatMap(({ name, state, members, partitions }) => {

@@ -174,7 +174,6 @@ async function deleteSchedule(call: Call): Promise<void> {
   call.printLine({ name, done: "deleted" }, `deleted ${name}`);
 }
 
-/** Commands about whole queues and their schedules. */
 export const QUEUE_COMMANDS: readonly Command[] = [
   {
     name: "queue list",

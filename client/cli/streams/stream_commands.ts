@@ -102,7 +102,6 @@ async function subscribe(call: Call): Promise<void> {
   }
 }
 
-/** Commands about records of streams. */
 export const STREAM_COMMANDS: readonly Command[] = [
   {
     name: "pub",

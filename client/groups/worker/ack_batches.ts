@@ -24,7 +24,6 @@ interface Batch {
   readonly isDone: Promise<boolean>;
 }
 
-/** The batches of one group. */
 export class AckBatches {
   readonly #settles: Settles;
   readonly #scope: GroupScope;

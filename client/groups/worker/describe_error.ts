@@ -14,7 +14,6 @@ export interface ErrorText {
   readonly detail: string;
 }
 
-/** Describes a thrown value. */
 export function describeError(thrown: unknown): ErrorText {
   const chain = new Set([thrown]);
   for (const error of chain) {

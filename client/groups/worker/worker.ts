@@ -50,7 +50,6 @@ export interface WorkerSource {
   ): Promise<readonly HeldClaim[]>;
   /** Called, at most once, when the worker receives no records because of the tenant's quota. */
   overQuota?(error: OverloadedError): void;
-  /** The worker has ended. */
   ended(worker: GroupWorker): void;
 }
 

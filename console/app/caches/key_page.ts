@@ -8,7 +8,6 @@ import { PAGE_BYTES } from "../ui/page_size.ts";
 /** Number of values fetched concurrently. */
 const READ_BATCH = 5;
 
-/** A cache entry. */
 export interface Entry {
   readonly key: string;
   /** The value; `null` if the key was deleted. */

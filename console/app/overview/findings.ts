@@ -27,7 +27,6 @@ export interface Evidence {
 const TONES = { critical: "bad", warning: "warn", notice: "plain" } as const;
 const URGENCY = { bad: 0, warn: 1, plain: 2 } as const;
 
-/** All findings. */
 export function findingsOf(evidence: Evidence): Finding[] {
   const { namespace, reported, nodes, states, nowMs, shards, groups, failures } = evidence;
   const brokers = href(namespace, "cluster");

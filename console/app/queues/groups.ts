@@ -3,7 +3,6 @@
 import type { JobCounts, NamespaceView } from "@felix/client";
 import { ifOffered } from "../ui/diagnosis.ts";
 
-/** One group of one stream. */
 export interface GroupSummary {
   readonly stream: string;
   readonly group: string;

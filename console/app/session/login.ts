@@ -78,13 +78,11 @@ export async function redeemLink(): Promise<Login | null> {
   }
 }
 
-/** Stores a login. */
 export function remember(login: Login): void {
   sessionStorage.removeItem(KEY);
   (login.kind === "link" ? localStorage : sessionStorage).setItem(KEY, JSON.stringify(login));
 }
 
-/** The stored login. */
 export function remembered(): Login | null {
   return JSON.parse(sessionStorage.getItem(KEY) ?? localStorage.getItem(KEY) ?? "null");
 }

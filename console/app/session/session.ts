@@ -44,7 +44,6 @@ export class Session {
     return new Session(login, token, onEnded);
   }
 
-  /** Creates an admin client for one namespace. */
   admin(namespace: string, onWarning: (message: string) => void): AdminClient {
     const [url, token] = [new URL("..", location.href).href, this.#tokens["felix-controlplane"]];
     return new AdminClient({ url, token, tenant: this.tenant, namespace, onWarning });
@@ -71,7 +70,6 @@ export class Session {
     return { "felix-broker": broker, "felix-controlplane": controlPlane };
   }
 
-  /** Closes the connections. */
   close(): void {
     this.#client?.then((client) => client.close({ drainMs: 0 }), () => {});
   }

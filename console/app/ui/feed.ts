@@ -11,7 +11,6 @@ export interface Feed<Item> extends AsyncIterable<Item> {
   close(): Promise<void>;
 }
 
-/** The connection state of a feed. */
 export interface FeedState {
   readonly isOpen: boolean;
   readonly error?: Error;

@@ -5,7 +5,6 @@ const KEY = "felix.theme";
 /** The label of each theme. */
 export const THEMES = { system: "System", light: "Light", dark: "Dark" } as const;
 
-/** The name of a theme. */
 export type Theme = keyof typeof THEMES;
 
 /** The theme that the user chose last. */

@@ -23,7 +23,6 @@ export interface RoutedAssignment extends ShardAssignment {
   readonly copies?: readonly ReplicaStatus[];
 }
 
-/** A replica's progress. */
 interface ReplicaStatus {
   readonly node_id: string;
   /** One past the replica's last record on disk; absent if the leader has not reached it. */
@@ -73,7 +72,6 @@ export function routedChange(state: Metadata, change: AssignmentChange): Assignm
   return assignment === null ? change : { ...change, assignment: routed(state, assignment) };
 }
 
-/** Adds the route. */
 export function addAssignmentRoute(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
   routesOf(app, context, "Shards")("GET /v1/shard-assignments", {
     summary: "List shard assignments",

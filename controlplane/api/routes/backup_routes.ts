@@ -69,7 +69,6 @@ const Replica = z.object({ node_id: z.string(), store_id: z.string() });
 /** Features that a restore does not require, because no stored record depends on them. */
 const OPTIONAL_FEATURES = ["publisher_principal", "jump_hash_routing"];
 
-/** Adds the routes. */
 export function addBackupRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
   const { store, providers, operators } = context;
   const route = routesOf(app, context, "Backup");

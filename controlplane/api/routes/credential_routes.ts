@@ -53,7 +53,6 @@ const IssuedBody = z.object({
   brokers: z.array(z.string()).openapi({ description: "Client addresses of the brokers" }),
 }).openapi("IssuedCredential");
 
-/** Adds the routes. */
 export function addCredentialRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
   addReading(app, context);
   addWriting(app, context);
@@ -212,7 +211,6 @@ function checkPermissions(tenant: string, permissions: readonly string[]): void 
   throw new ApiError(400, "validation_error", `${wrong} is not a permission: ${advice}`);
 }
 
-/** The client addresses of all brokers. */
 export function brokerAddresses({ state }: MetadataStore): string[] {
   return [...state.nodes.values()].flatMap(({ spec }) => spec.client_addr ?? []);
 }

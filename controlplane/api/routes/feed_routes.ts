@@ -35,7 +35,6 @@ interface ServedFeed<Change extends FeedItem> {
   readonly shown?: (state: Metadata, change: Change) => unknown;
 }
 
-/** Adds the routes. */
 export function addFeedRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
   const feeds = new Feeds(context.store, new StateWaiters(context.store, context.closing));
   const route = routesOf(app, context, "Feeds");

@@ -24,7 +24,6 @@ const Finalized = z.object({
   serving_nodes: z.number().int(),
 }).openapi("FinalizedFeature");
 
-/** Adds the routes. */
 export function addFleetRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
   const { store } = context;
   const route = routesOf(app, context, "Fleet");

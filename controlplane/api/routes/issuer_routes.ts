@@ -12,7 +12,6 @@ import { json, routesOf } from "../route.ts";
 
 const ALL = "/v1/tenants/{tenant}/idp-issuers";
 
-/** Adds the routes. */
 export function addIssuerRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
   const { store, providers } = context;
   const route = routesOf(app, context, "Identity providers");

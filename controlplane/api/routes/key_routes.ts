@@ -12,7 +12,6 @@ import { json, routesOf } from "../route.ts";
 
 const ALL = "/v1/tenants/{tenant}/signing-keys";
 
-/** Adds the routes. */
 export function addKeyRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
   const { store } = context;
   const route = routesOf(app, context, "Signing keys");

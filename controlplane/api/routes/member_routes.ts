@@ -26,7 +26,6 @@ const Eviction = z.object({
     .openapi({ description: "Up to 100 of them; first those that need an operator" }),
 }).openapi("Eviction");
 
-/** Adds the routes. */
 export function addMemberRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
   const { store, operators, removeMember } = context;
   const route = routesOf(app, context, "System");

@@ -76,7 +76,6 @@ const Outcomes = z.object({
   shards: z.array(ShardKeyBody.extend({ generation: z.number(), outcome: z.string() })),
 }).openapi("ReplicaStatusOutcomes");
 
-/** Adds the routes. */
 export function addMembershipRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
   const { store, heartbeats } = context;
   const route = routesOf(app, context, "Membership");

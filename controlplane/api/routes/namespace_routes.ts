@@ -14,7 +14,6 @@ import { NamespaceBody, NewNamespace } from "../../model/schemas.ts";
 
 const ALL = "/v1/tenants/{tenant}/namespaces";
 
-/** Adds the routes. */
 export function addNamespaceRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
   const { store } = context;
   const route = routesOf(app, context, "Namespaces");

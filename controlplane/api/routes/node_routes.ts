@@ -91,7 +91,6 @@ async function switchWorkers(
   );
 }
 
-/** Adds the routes. */
 export function addNodeRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
   const { store, heartbeats } = context;
   const route = routesOf(app, context, "Nodes");

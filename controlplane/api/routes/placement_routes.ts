@@ -79,7 +79,6 @@ const Adoption = z.object({
   skipped: z.array(ShardKeyBody).readonly(),
 }).openapi("Adoption");
 
-/** Adds the routes. */
 export function addPlacementRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
   addMoves(app, context);
   addPlan(app, context);

@@ -32,7 +32,6 @@ interface Rules<Rule> {
   readonly visible: (tenant: string, scopes: readonly RbacObject[]) => readonly Rule[];
 }
 
-/** Adds the routes. */
 export function addRbacRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
   const rulesOf = (tenant: string) => ({
     policies: [...context.store.state.policies.under([tenant])],

@@ -92,7 +92,6 @@ const Resources = z.object({
   caches: z.array(z.object({ status: Status, cache: CacheBody })),
 }).openapi("Resources");
 
-/** Adds the routes. */
 export function addResourceRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
   addKind(app, context, "stream");
   addKind(app, context, "cache");

@@ -20,7 +20,6 @@ const Setting = z.object({
 const Region = z.string().trim().min(1).max(253).regex(/^[^,>]+$/, "a region has no ',' or '>'");
 const Bridge = z.object({ source: Region, destination: Region });
 
-/** Adds the routes. */
 export function addSettingRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
   const { store, policy, defaultReplicationFactor } = context;
   const route = routesOf(app, context, "Settings");

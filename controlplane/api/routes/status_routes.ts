@@ -16,7 +16,6 @@ const Finding = z.object({
   host: z.string().optional(),
 }).openapi("Finding");
 
-/** Adds the route. */
 export function addStatusRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
   routesOf(app, context, "Fleet")("GET /v1/fleet/findings", {
     summary: "List what is wrong with the cluster, and what to do about it",

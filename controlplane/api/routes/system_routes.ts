@@ -54,7 +54,6 @@ const RaftStatus = z.object({
   ).openapi({ description: "On the leader: each follower's progress" }),
 }).openapi("RaftStatus");
 
-/** Adds the routes. */
 export function addSystemRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
   const { regionId: region_id, policy, store } = context;
   const route = routesOf(app, context, "System");

@@ -9,7 +9,6 @@ import { afterOf, pageFrom, pageOf, PageQuery } from "../paging.ts";
 import { json, routesOf } from "../route.ts";
 import { TenantBody } from "../../model/schemas.ts";
 
-/** Adds the routes. */
 export function addTenantRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
   const { store } = context;
   const route = routesOf(app, context, "Tenants");

@@ -23,7 +23,6 @@ const TENANT = "/v1/tenants/{tenant}";
 /** Bounds how long a user token can outlive the permissions it was derived from. */
 const MAX_USER_TOKEN_SECONDS = 3600;
 
-/** Adds the routes. */
 export function addTokenRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
   addIssuing(app, context);
   const { store, tokenEvents } = context;

@@ -2,7 +2,6 @@
 
 import fc from "fast-check";
 
-/** An OpenAPI schema. */
 interface Schema {
   readonly $ref?: string;
   readonly type?: string | readonly string[];

@@ -4,7 +4,6 @@
 import type { IdpIssuer } from "../../model/records.ts";
 import { Refused } from "../refusal.ts";
 
-/** A user's identity at an identity provider. */
 export interface ProviderIdentity {
   readonly issuer: string;
   readonly subject: string;

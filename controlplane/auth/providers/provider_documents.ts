@@ -12,7 +12,6 @@ export interface ProviderNetwork {
    * Fetches `url` from one of its host's `addresses` (any, if empty). Does not follow redirects.
    */
   fetch(url: URL, addresses: readonly string[], signal: AbortSignal): Promise<Response>;
-  /** Every address of a host. */
   resolve(host: string): Promise<readonly string[]>;
   /** Milliseconds since the epoch. */
   nowMs(): number;
@@ -26,7 +25,6 @@ export type ProviderDocument = Readonly<Record<string, unknown>>;
 /** A provider's document could not be fetched. */
 export class ProviderDocumentError extends Error {
   override readonly name = "ProviderDocumentError";
-  /** Stable code of this class. */
   readonly code = "provider_unavailable";
 }
 

@@ -26,13 +26,11 @@ export function labIssuer(changes: Partial<IdpIssuer> = {}): IdpIssuer {
   };
 }
 
-/** A key pair of a provider. */
 export interface ProviderKey {
   readonly privateKey: CryptoKey;
   readonly jwk: JWK;
 }
 
-/** A new key pair. */
 export async function providerKey(kid: string, alg = "ES256"): Promise<ProviderKey> {
   const { privateKey, publicKey } = await generateKeyPair(alg, { extractable: true });
   return { privateKey, jwk: { ...await exportJWK(publicKey), kid, alg, use: "sig" } };
@@ -50,7 +48,6 @@ export function providerToken(
     .sign(key.privateKey);
 }
 
-/** A fake provider and its network. */
 export class ProviderLab implements ProviderNetwork {
   /** Requested URLs, in order. */
   readonly asked: string[] = [];
@@ -78,7 +75,6 @@ export class ProviderLab implements ProviderNetwork {
     this.served.set(KEYS, { keys: keys.map(({ jwk }) => jwk) });
   }
 
-  /** Number of JWKS requests so far. */
   get keyRequests(): number {
     return this.asked.filter((url) => url === KEYS).length;
   }

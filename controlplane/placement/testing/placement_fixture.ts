@@ -21,7 +21,6 @@ import { plan } from "../plan.ts";
 import { carrySettled } from "../settled.ts";
 import { keyText } from "../shard.ts";
 
-/** Options of a test broker. */
 export interface BrokerOptions {
   readonly zone?: string;
   readonly region?: string;
@@ -203,7 +202,6 @@ export class Cluster {
     throw new Error(`no rest after ${maxPasses} passes`);
   }
 
-  /** The assignment of a shard. */
   at(name: string, shard = 0): ShardAssignment {
     const found = [...this.assignments.values()].find((entry) =>
       entry.stream === name && entry.shard === shard

@@ -15,7 +15,6 @@ export class TestMachine {
   level = 3;
   #index = 0;
 
-  /** The applied state. */
   get state(): Metadata {
     return this.machine.state;
   }
@@ -49,7 +48,6 @@ export class TestMachine {
     return machine;
   }
 
-  /** Registers a broker. */
   register(node_id: string, features: readonly string[] = [], store_id?: string): unknown {
     return this.run({
       op: "register_node",
@@ -65,7 +63,6 @@ export class TestMachine {
     });
   }
 
-  /** Creates streams. */
   create(...streams: readonly Stream[]): unknown {
     return this.run({ op: "create_resources", streams, caches: [] });
   }

@@ -72,7 +72,6 @@ export class TestGroup implements AsyncDisposable {
     return member.running;
   }
 
-  /** Starts all members. */
   async startAll(): Promise<RaftMember[]> {
     return await Promise.all(this.all.map(({ id }) => this.start(id)));
   }

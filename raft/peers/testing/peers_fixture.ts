@@ -24,7 +24,6 @@ export class Receiver {
   /** Called with every message; may throw. */
   hear: (message: Message) => void = () => {};
 
-  /** Opens its listener. */
   listen(
     port = 0,
     tls: PeerTls | null = null,

@@ -43,12 +43,10 @@ export async function writeTestLog(
   return directory;
 }
 
-/** Path of a segment's file. */
 export function segmentPath(directory: string, segment: number): string {
   return `${directory}/${segmentFileName(segment)}`;
 }
 
-/** Flips one bit of a file. */
 export function flipBit(disk: SimulatedDisk, path: string, position: number): void {
   const bytes = disk.bytes(path);
   bytes[position]! ^= 1;

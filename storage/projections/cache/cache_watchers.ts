@@ -60,7 +60,6 @@ type Past =
   | { readonly kind: "changes"; from: number }
   | { readonly kind: "values"; readonly entries: readonly CacheEntry[]; at: number };
 
-/** The watches of one shard. */
 export class CacheWatchers {
   readonly #cache: WatchedCache;
   readonly #byKey = new Map<string, Set<CacheWatch>>();
@@ -70,7 +69,6 @@ export class CacheWatchers {
     this.#cache = cache;
   }
 
-  /** Number of open watches. */
   get size(): number {
     let size = this.#byPrefix.size;
     for (const watches of this.#byKey.values()) size += watches.size;

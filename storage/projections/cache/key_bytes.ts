@@ -52,7 +52,6 @@ export interface KeyRange {
   before?: string | undefined;
 }
 
-/** The range of all keys. */
 export const ALL_KEYS: Readonly<KeyRange> = { prefix: "" };
 
 /** Whether the key from `start` to `end` is in `range`, without making a string of it. */

@@ -69,7 +69,6 @@ export class WaitingPolls {
     this.#armLapse();
   }
 
-  /** Ends every wait. */
   end(): void {
     for (const wake of this.#wakes) wake(false);
   }

@@ -15,7 +15,6 @@ export const MAX_OUTCOMES = 100_000;
 const STEP_ENTRIES = 32_768;
 const TURN_ENTRIES = 1024;
 
-/** Sweeps one shard. */
 export class EntrySweeper {
   readonly #on: GroupShard;
   readonly #ledger: JobLedger;

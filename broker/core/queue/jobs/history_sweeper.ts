@@ -22,7 +22,6 @@ interface Page {
   readonly index: number;
 }
 
-/** Sweeps one shard. */
 export class HistorySweeper {
   readonly #on: GroupShard;
   /** Journals the checkpoint. */

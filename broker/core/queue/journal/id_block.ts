@@ -40,7 +40,6 @@ export function mayHold(filter: Uint8Array, hash: number): boolean {
   return true;
 }
 
-/** The value of an `ids` key. */
 export function encodeBlock(ids: readonly ArchivedId[], wallMs: number): Uint8Array {
   const filter = new Uint8Array(2 * ids.length);
   let [end, bytes] = [0, 16 + filter.length];

@@ -164,7 +164,6 @@ export function retentionMsOf(groups: Iterable<QueueSettings>): number {
   return Math.max(...asked.map(({ retention_ms }) => retention_ms ?? Infinity));
 }
 
-/** The value of a `moved` key. */
 export function encodeMoved({ payload, block, publisher, timestampMicros }: MovedJob): Uint8Array {
   const body = {
     payload: payload ?? new Uint8Array(0),
@@ -191,7 +190,6 @@ export function outcomeKey(group: string, epoch: number, offset: number): string
   return PREFIX.outcome + [group, epoch, offset].join(SEPARATOR);
 }
 
-/** The value of an outcome key. */
 export function encodeOutcome(outcome: Outcome): Uint8Array {
   if (outcome === "cancelled") return Uint8Array.of(1);
   return new FieldWriter(1 + outcome.length).uint(1, 0).bytes(outcome).written;
@@ -202,7 +200,6 @@ export function decodeOutcome(value: Uint8Array): Outcome {
   return value[0] === 1 ? "cancelled" : value.subarray(1);
 }
 
-/** The value of a JSON entry. */
 export function encodeJson(value: object): Uint8Array {
   return encoder.encode(JSON.stringify(value));
 }
@@ -235,7 +232,6 @@ export function decodeTimer(value: Uint8Array): Timer {
   return { dueMs, request, dedupeMs, addedMs, body: readBody(fields) };
 }
 
-/** The value of an entry's key. */
 export function encodeEntry(entry: Entry): Uint8Array {
   if (entry.type === "producer") return encodeJson({ sequence: entry.sequence, runs: entry.runs });
   if (entry.type === "schedule") {

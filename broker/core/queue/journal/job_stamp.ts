@@ -58,7 +58,6 @@ export function writeStamped(out: FieldWriter, block: Uint8Array, stamp: Stamp):
   out.close(whole);
 }
 
-/** The stamp in a block. */
 export function stampIn(block: Uint8Array): Stamp | null {
   const fields = fieldsOf(block);
   if (fields === null) return null;

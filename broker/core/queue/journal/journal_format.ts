@@ -172,7 +172,6 @@ export function addPage(finished: OffsetSet, index: number, { from, bitmap }: Pa
   }
 }
 
-/** The value of a `retry` key. */
 export function encodeRetry(retry: Retry): Uint8Array {
   const { epoch, attempts, dueMs, limit = 0, claimMs = 0, detail } = retry;
   if (detail === undefined) {
@@ -212,7 +211,6 @@ function parkedDetail(exactMs: number): RetryDetail {
   return PARKED_DETAILS[exponent] ??= { token: 0, sinceMs: 0, delayMs: 2 ** exponent, ...flags };
 }
 
-/** The value of a `claims` key. */
 export function encodeClaims(batch: ClaimBatch): Uint8Array {
   const { epoch, token, claimMs, sinceMs, limit, runs } = batch;
   return pack([epoch, token, claimMs, sinceMs, limit, ...runs.flat()]);
@@ -232,7 +230,6 @@ export function decodeClaims(value: Uint8Array): ClaimBatch | null {
   };
 }
 
-/** The value of a `letter` key. */
 export function encodeLetter(letter: Letter): Uint8Array {
   const { epoch, attempts, state, finishes, reason, sinceMs } = letter;
   const flags = (state === "redriven" ? REDRIVEN : 0) | (finishes ? FINISHES : 0);

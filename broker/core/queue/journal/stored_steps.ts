@@ -23,7 +23,6 @@ export function parseStepOwner(owner: string): { group: string; epoch: number } 
   return { group: group!, epoch: Number(epoch) };
 }
 
-/** The journal key of one slot. */
 export function stepKey(owner: string, offset: number, slot: number): string {
   return [owner, offset, slot].join(SEPARATOR);
 }

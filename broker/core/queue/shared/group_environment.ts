@@ -48,7 +48,6 @@ export interface GroupEnvironment {
   readonly warn: (what: string) => void;
 }
 
-/** Counters at zero. */
 export function groupCounters(): GroupCounters {
   return { capped: 0, claims: 0, redeliveries: 0, deadLetters: 0, trimmed: 0 };
 }

@@ -1,7 +1,6 @@
 // Why a group did not do what a client asked: codes and retry classes of spec/semantics.md §8. The
 // message is for the client.
 
-/** A refused group request. */
 export class GroupRefused extends Error {
   override readonly name = "GroupRefused";
 

@@ -35,7 +35,6 @@ export class SimulatedTime {
   nowMs = 0;
   readonly #timers = new Set<Timer>();
 
-  /** Timers that are armed. */
   get armed(): number {
     return this.#timers.size;
   }
@@ -70,7 +69,6 @@ export async function settled(): Promise<void> {
   for (let turn = 0; turn < 200; turn++) await null;
 }
 
-/** Options of the simulated shard. */
 export interface GroupWorldOptions extends Partial<GroupSettings> {
   readonly log?: Partial<LogSettings>;
   /** The fsync mode for acks, if it differs from the log's. */
@@ -84,7 +82,6 @@ export interface GroupWorldOptions extends Partial<GroupSettings> {
   readonly compactionFloorBytes?: number;
 }
 
-/** One shard with its groups. */
 export class GroupWorld {
   disk = new SimulatedDisk();
   readonly time = new SimulatedTime();
@@ -196,7 +193,6 @@ export class GroupWorld {
     await this.#open();
   }
 
-  /** Closes everything. */
   async close(): Promise<void> {
     await this.groups.close();
     await this.#store.close();

@@ -11,14 +11,12 @@ interface Entry {
   letter: "dead" | "redriven" | null;
 }
 
-/** Bounds of the model. */
 export interface ModelSettings {
   readonly visibilityMs: number;
   readonly maxAttempts: number;
   readonly maxInFlight: number;
 }
 
-/** One group on one shard. */
 export class GroupModel {
   readonly #settings: ModelSettings;
   readonly #entries: Entry[] = [];

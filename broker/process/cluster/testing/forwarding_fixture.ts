@@ -54,10 +54,8 @@ const tokens: (node: string) => TokenVerifier = (node) => ({
   },
 });
 
-/** A running broker. */
 export type LinkedBroker = Awaited<ReturnType<typeof startLinked>>;
 
-/** Options for the linked brokers. */
 interface LinkedOptions {
   /** Runs the brokers without storage. */
   readonly memory?: boolean;
@@ -143,7 +141,6 @@ export class LinkedBrokers implements AsyncDisposable {
     this.#brokers = brokers;
   }
 
-  /** Starts the brokers. */
   static async start(
     nodes: readonly string[],
     options: LinkedOptions = {},

@@ -25,7 +25,6 @@ export const SHARD = {
   name: "orders",
   shard: 0,
 } as const;
-/** The shard of the cache. */
 export const CACHE_SHARD = { ...SHARD, kind: "cache", name: "prices" } as const;
 /** The cache, with quorum consistency. */
 export const QUORUM_CACHE: ControlPlaneCache = {
@@ -42,7 +41,6 @@ export const clockOf = (node: string): number => 1 + NODES.indexOf(node);
 
 type Assigned = Parameters<typeof assignmentOf>[1];
 
-/** One broker. */
 export interface Broker {
   readonly store: LogStore;
   readonly map: ClusterMap;
