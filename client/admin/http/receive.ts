@@ -40,7 +40,7 @@ export async function receive(sending: Sending): Promise<unknown> {
     code = "unexpected_answer",
     message = `${url.origin} answered ${status}, but not like a control plane: check the URL`,
   } = (isDone ? {} : body ?? {}) as { code?: string; message?: string };
-  const retry = retryClassOf(status, code, method !== "GET");
+  const retry = retryClassOf(status, code, method !== "GET" && !sending.isRepeatable);
   throw new AdminError(status, code, { ...about(sending), message, retry });
 }
 

@@ -11,6 +11,7 @@ import {
 } from "../../errors/classes.ts";
 import { AdminClient } from "../admin_client.ts";
 import { AdminError } from "./admin_error.ts";
+import { Rest } from "./rest.ts";
 
 /** A canned response: a status and body, or a network failure. */
 type Answer = readonly [status: number, body?: unknown] | "unreachable" | "silent";
@@ -88,6 +89,21 @@ Deno.test("a read is retried on the next member", async () => {
   assertEquals(lines(), ["a", "b", "a"].map((host) => `GET ${host}/v1/placement/plan`));
 });
 
+Deno.test("a repeatable POST is retried on the next member after a 503", async () => {
+  const rest = new Rest({
+    urls: ["http://a", "http://b"],
+    token: { token: () => Promise.resolve(TOKEN) },
+    timeoutMs: 60_000,
+    retries: 0,
+    pause: () => Promise.resolve(),
+    fetch: (url) => {
+      const status = String(url).startsWith("http://a") ? 503 : 200;
+      return Promise.resolve(Response.json({ code: "unavailable", status }, { status }));
+    },
+  });
+  assertEquals((await rest.repeatable<{ status: number }>("POST", "/v1/any", {})).status, 200);
+});
+
 Deno.test("a read without a response fails with the underlying cause", async () => {
   const refused = clientWith(["unreachable", "unreachable", "unreachable"]);
   await assertRejects(() => refused.client.placement.plan(), ConnectionError, "http://a");
@@ -117,8 +133,8 @@ Deno.test("a write is sent once, to a member that has just responded", async () 
     const cut = clientWith([READY, silence]);
     await assertRejects(() => cut.client.tenants.create(spec), OutcomeUnknownError, "may have");
   }
-  const doubtful = clientWith([READY, UNAVAILABLE]);
-  const error = await assertRejects(() => doubtful.client.tenants.create(spec), AdminError);
+  const unsure = clientWith([READY, UNAVAILABLE]);
+  const error = await assertRejects(() => unsure.client.tenants.create(spec), AdminError);
   assertEquals([error.outcomeUnknown, error.retryable], [true, false]);
 });
 
