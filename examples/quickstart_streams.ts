@@ -15,7 +15,7 @@ await using subscription = await events.subscribe();
 console.log("subscribed to", `${events.namespace}/${events.name}`);
 
 const one = await events.publish("hello");
-console.log("published 1 record; offset", one.offset ?? "not told (the stream is in memory)");
+console.log("published 1 record; offset", one.offset ?? "unknown (the stream is in memory)");
 const three = await events.publishBatch(["one", "two", "three"]);
 console.log("published", three.count, "records in one frame");
 

@@ -3,7 +3,7 @@
 import type { RecordReference } from "../groups/claim_types.ts";
 import type { ShardChoice } from "../routing/shard_choice.ts";
 import type { StartPosition } from "../types.ts";
-import { misused } from "./flags.ts";
+import { usageError } from "./flags.ts";
 import type { FlagTable, FlagValues } from "./flags.ts";
 
 /** A claimed record as written on the command line. */
@@ -34,14 +34,16 @@ export const YES: FlagTable = { yes: { short: "y", summary: "do not ask for conf
 export function readPosition(text: string): StartPosition {
   if (text === "latest" || text === "earliest") return text;
   if (/^\d+$/.test(text)) return BigInt(text);
-  return misused(`a position is latest, earliest or an offset, not ${JSON.stringify(text)}`);
+  return usageError(`a position is latest, earliest or an offset, not ${JSON.stringify(text)}`);
 }
 
 /** Parses `SHARD:OFFSET` or `SHARD:OFFSET:ATTEMPTS`. @throws {InvalidArgumentError} */
 export function readClaim(text: string): ClaimReference {
   const parts = /^(\d{1,9}):(\d+)(?::(\d{1,9}))?$/.exec(text);
   if (parts === null) {
-    return misused(`a claim is SHARD:OFFSET or SHARD:OFFSET:ATTEMPTS, not ${JSON.stringify(text)}`);
+    return usageError(
+      `a claim is SHARD:OFFSET or SHARD:OFFSET:ATTEMPTS, not ${JSON.stringify(text)}`,
+    );
   }
   const [, shard, offset, attempts = "0"] = parts;
   return { shard: Number(shard), offset: BigInt(offset!), attempts: Number(attempts) };
@@ -57,14 +59,14 @@ export function shardChoiceOf(flags: FlagValues): ShardChoice {
   const key = flags.text("key");
   const shard = flags.count("shard");
   if (shard === undefined) return key === undefined ? {} : { key };
-  return key === undefined ? { shard } : misused("--key cannot be combined with --shard");
+  return key === undefined ? { shard } : usageError("--key cannot be combined with --shard");
 }
 
 /** Parses every `NAME=VALUE` given for a repeatable flag. @throws {InvalidArgumentError} */
 export function pairsOf(flags: FlagValues, flag: string): [name: string, value: string][] {
   return flags.all(flag).map((text) => {
     const at = text.indexOf("=");
-    if (at < 1) misused(`--${flag} takes NAME=VALUE, not ${JSON.stringify(text)}`);
+    if (at < 1) usageError(`--${flag} takes NAME=VALUE, not ${JSON.stringify(text)}`);
     return [text.slice(0, at), text.slice(at + 1)];
   });
 }

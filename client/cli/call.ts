@@ -10,7 +10,7 @@ import type { ConnectOptions } from "../config/options.ts";
 import { connectionOptions } from "./connection.ts";
 import { chosenContext, CONTEXT_CREDENTIALS, contextsPath, readContexts } from "./contexts.ts";
 import type { Contexts } from "./contexts.ts";
-import { FlagValues, misused } from "./flags.ts";
+import { FlagValues, usageError } from "./flags.ts";
 import type { CommandHost } from "./host.ts";
 import { bytesMember, joinBytes, jsonLine, printable } from "./output/text.ts";
 import { visible } from "./output/visible_text.ts";
@@ -52,7 +52,7 @@ export class Call {
         return { isNamed: true, flags: new FlagValues([["credentials", file]]) };
       }
       if (/[\\/.]/.test(name)) {
-        misused(`${file} cannot be read: give a directory such as admin/ of felix cluster init`);
+        usageError(`${file} cannot be read: give a directory such as admin/ of felix cluster init`);
       }
     }
     return { isNamed: name !== null, flags: chosenContext(contexts, name) };
@@ -115,7 +115,7 @@ export class Call {
    */
   confirm(question: string): void {
     if (this.flags.has("yes")) return;
-    if (!this.host.isInputTerminal || this.json) misused(`${question} Confirm with --yes`);
+    if (!this.host.isInputTerminal || this.json) usageError(`${question} Confirm with --yes`);
     if (this.host.confirm(visible(question))) return;
     throw new FelixError("declined", { message: "nothing was changed", operation: "confirm" });
   }

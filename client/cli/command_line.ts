@@ -4,7 +4,7 @@
 import { parseArgs } from "node:util";
 import { arity } from "./command.ts";
 import type { Command } from "./command.ts";
-import { FlagValues, GENERAL_FLAGS, misused } from "./flags.ts";
+import { FlagValues, GENERAL_FLAGS, usageError } from "./flags.ts";
 import type { FlagTable } from "./flags.ts";
 import { didYouMean } from "../internal/nearest.ts";
 
@@ -27,7 +27,7 @@ export function parseCommandLine(commands: readonly Command[], args: readonly st
   if (foreign !== undefined && (command !== undefined || unknown !== null)) {
     const guess = didYouMean(`--${foreign}`, Object.keys(own).map((name) => `--${name}`));
     const where = command === undefined ? "" : ` of ${command.name}`;
-    return misused(`no such flag${where}: --${foreign}${guess}`);
+    return usageError(`no such flag${where}: --${foreign}${guess}`);
   }
   if (values.has("help")) return { help: topic };
   if (command === undefined) {
@@ -36,12 +36,12 @@ export function parseCommandLine(commands: readonly Command[], args: readonly st
     const wrong = words[topic.length]!;
     const others = topic.length === 0 ? "" : `; there are ${[...next].join(", ")}`;
     const guess = didYouMean(wrong, next) || others;
-    return misused(`no such command: ${[...topic, wrong].join(" ")}${guess}`);
+    return usageError(`no such command: ${[...topic, wrong].join(" ")}${guess}`);
   }
   const rest = words.slice(topic.length);
   const { least, most } = arity(command.takes);
   if (rest.length < least || rest.length > most) {
-    return misused(`usage: felix ${command.name} ${command.takes}`.trimEnd());
+    return usageError(`usage: felix ${command.name} ${command.takes}`.trimEnd());
   }
   const flags = new FlagValues(given);
   for (const name of values.keys()) {
@@ -103,8 +103,8 @@ function split(args: readonly string[], known: FlagTable) {
       continue;
     }
     const { takes } = known[name]!;
-    if (takes === undefined && value !== undefined) misused(`--${name} takes no value`);
-    if (takes !== undefined && value === undefined) misused(`--${name} takes a value: ${takes}`);
+    if (takes === undefined && value !== undefined) usageError(`--${name} takes no value`);
+    if (takes !== undefined && value === undefined) usageError(`--${name} takes a value: ${takes}`);
     given.push([name, value ?? ""]);
   }
   return { words, given, unknown };

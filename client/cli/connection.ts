@@ -9,7 +9,7 @@ import { parseDevelopment } from "../token/development_file.ts";
 import type { ConnectOptions } from "../config/options.ts";
 import { tokenFile } from "../token/token_file.ts";
 import type { TokenProvider } from "../token/token_provider.ts";
-import { misused } from "./flags.ts";
+import { usageError } from "./flags.ts";
 import type { FlagValues } from "./flags.ts";
 
 /** Sources of the settings that neither flags nor the environment supply. */
@@ -33,13 +33,15 @@ export function connectionOptions(
   const local = hasCredentials ? {} : localOptions(development, given.addresses);
   const { addresses, tenant, token, ...rest } = merged(local ?? optionsOf(context), given);
   if (addresses === undefined) {
-    return misused(
+    return usageError(
       "no brokers: give --brokers, set FELIX_BROKERS or run `deno task dev` in this directory",
     );
   }
-  if (tenant === undefined) return misused("no tenant: give --tenant or set FELIX_AUTH_TENANT");
+  if (tenant === undefined) return usageError("no tenant: give --tenant or set FELIX_AUTH_TENANT");
   if (token === undefined) {
-    return misused("no token: give --token-file or set FELIX_AUTH_TOKEN_FILE or FELIX_AUTH_TOKEN");
+    return usageError(
+      "no token: give --token-file or set FELIX_AUTH_TOKEN_FILE or FELIX_AUTH_TOKEN",
+    );
   }
   return { clientName: "felix", ...rest, addresses, tenant, token };
 }

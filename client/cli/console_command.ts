@@ -6,7 +6,7 @@ import type { ConnectOptions } from "../config/options.ts";
 import { adminOptions } from "./admin/access.ts";
 import type { Call } from "./call.ts";
 import type { Command } from "./command.ts";
-import { misused } from "./flags.ts";
+import { usageError } from "./flags.ts";
 
 async function tokenFrom(source: ConnectOptions["token"]): Promise<string> {
   if (typeof source === "string") return source;
@@ -15,9 +15,9 @@ async function tokenFrom(source: ConnectOptions["token"]): Promise<string> {
 
 async function serve(call: Call): Promise<void> {
   const { host, flags } = call;
-  if (host.serveConsole === undefined) misused("this program has no console: use `felix`");
+  if (host.serveConsole === undefined) usageError("this program has no console: use `felix`");
   const port = flags.count("port") ?? 0;
-  if (port > 65_535) misused("--port is at most 65535");
+  if (port > 65_535) usageError("--port is at most 65535");
   const admin = await adminOptions(call, false);
   // Fail here, rather than in the browser, if no token is available.
   await tokenFrom(admin.token);

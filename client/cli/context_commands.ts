@@ -8,12 +8,12 @@ import type { Call } from "./call.ts";
 import type { Command } from "./command.ts";
 import { CONTEXT_FLAGS, contextsPath, contextsText } from "./contexts.ts";
 import type { Contexts } from "./contexts.ts";
-import { misused } from "./flags.ts";
+import { usageError } from "./flags.ts";
 import { table } from "./output/text.ts";
 
 async function keep(call: Call, contexts: Contexts): Promise<void> {
   const path = contextsPath(call.flags, call.host.environment);
-  if (path === null) misused("there is no home directory: name the contexts file with --config");
+  if (path === null) usageError("there is no home directory: name the contexts file with --config");
   await call.host.writePrivateFile(path, contextsText(contexts));
 }
 
@@ -27,14 +27,14 @@ async function contextsWith(call: Call, name: string): Promise<Contexts> {
 async function add(call: Call): Promise<void> {
   const name = call.args[0]!;
   const { flags } = call;
-  if (!/^[\w-]+$/.test(name)) misused("a context's name has letters, digits, _ and - only");
+  if (!/^[\w-]+$/.test(name)) usageError("a context's name has letters, digits, _ and - only");
   const { current, named } = await call.contexts();
-  if (named.has(name) && !flags.has("replace")) misused(`${name} already exists: use --replace`);
+  if (named.has(name) && !flags.has("replace")) usageError(`${name} already exists: use --replace`);
   const values = CONTEXT_FLAGS.filter((flag) => flags.has(flag)).map((flag) => {
     const text = flags.text(flag)!;
     return [flag, flag.endsWith("-file") || flag === "credentials" ? resolve(text) : text] as const;
   });
-  if (values.length === 0) misused("give the flags to save in the context, such as --brokers");
+  if (values.length === 0) usageError("give the flags to save in the context, such as --brokers");
   const isCurrent = current === null || flags.has("use");
   const next = isCurrent ? name : current;
   await keep(call, { current: next, named: new Map([...named, [name, new Map(values)]]) });

@@ -2,7 +2,7 @@
 // strings and `true`. Anything else is an error, because silently ignoring a setting could connect
 // to the wrong cluster.
 
-import { FlagValues, misused } from "./flags.ts";
+import { FlagValues, usageError } from "./flags.ts";
 import { didYouMean } from "../internal/nearest.ts";
 
 /** Flags that a context may hold. */
@@ -61,7 +61,7 @@ export function readContexts(text: string): Contexts {
     const value = written === "true" ? "" : unquoted(written);
     const known: readonly string[] = context === null ? ["current"] : CONTEXT_FLAGS;
     if (value === null || !known.includes(key)) {
-      return misused(`line ${index + 1} of the contexts is not understood: ${key || line}`);
+      return usageError(`line ${index + 1} of the contexts is not understood: ${key || line}`);
     }
     if (context === null) current = value;
     else context.set(key, value);
@@ -75,7 +75,7 @@ export function readContexts(text: string): Contexts {
 export function chosenContext({ current, named }: Contexts, name: string | null): FlagValues {
   const values = named.get(name ?? current ?? "");
   if (values === undefined && name !== null) {
-    return misused(`there is no context ${name}${didYouMean(name, named.keys())}`);
+    return usageError(`there is no context ${name}${didYouMean(name, named.keys())}`);
   }
   return new FlagValues(values ?? new Map());
 }

@@ -68,11 +68,11 @@ export class FlagValues {
     if (text === undefined) return undefined;
     const number = Number(text);
     if (/^\d+$/.test(text) && Number.isSafeInteger(number)) return number;
-    return misused(`--${name} takes a whole number, not ${JSON.stringify(text)}`);
+    return usageError(`--${name} takes a whole number, not ${JSON.stringify(text)}`);
   }
 }
 
 /** Reports a usage error. @throws {InvalidArgumentError} always */
-export function misused(message: string): never {
+export function usageError(message: string): never {
   throw new InvalidArgumentError({ message, operation: "command line" });
 }

@@ -4,7 +4,7 @@
 import { X509Certificate } from "node:crypto";
 import type { Call } from "./call.ts";
 import type { Command } from "./command.ts";
-import { misused } from "./flags.ts";
+import { usageError } from "./flags.ts";
 import type { FlagTable } from "./flags.ts";
 
 const DAY_MS = 24 * 60 * 60 * 1000;
@@ -23,22 +23,22 @@ const DAYS: FlagTable = { days: { takes: "N", summary: "validity in days; defaul
 
 function endOf(call: Call): Date {
   const days = call.flags.count("days") ?? 365;
-  return days > 0 ? new Date(Date.now() + days * DAY_MS) : misused("--days must be 1 or more");
+  return days > 0 ? new Date(Date.now() + days * DAY_MS) : usageError("--days must be 1 or more");
 }
 
 async function makeCertificate(call: Call): Promise<void> {
   const { args: names, host } = call;
   const file = names[0]!;
   if (!/^[\w.-]+$/.test(file)) {
-    misused(`the first name is also used as the file name, so it cannot be ${file}`);
+    usageError(`the first name is also used as the file name, so it cannot be ${file}`);
   }
-  if (file === "ca") misused("`ca` is reserved for the CA: choose another name");
+  if (file === "ca") usageError("`ca` is reserved for the CA: choose another name");
   const wantedEnd = endOf(call);
   // Imported lazily: no other command needs this module's dependencies.
   const certificates = await import("@felix/transport/certificates");
   const [cert, key] = await Promise.all([call.textOf(AUTHORITY.cert), call.textOf(AUTHORITY.key)]);
   if ((cert === null) !== (key === null)) {
-    misused(
+    usageError(
       `only one of ${AUTHORITY.cert} and ${AUTHORITY.key} exists: restore the other, or use an ` +
         "empty folder to create a new CA",
     );
@@ -86,7 +86,7 @@ function readSigningKey(text: string): SigningKey {
   } catch {
     // Reported below.
   }
-  return misused(`${SIGNING_KEY} is not a key from \`felix keygen token\``);
+  return usageError(`${SIGNING_KEY} is not a key from \`felix keygen token\``);
 }
 
 async function makeToken(call: Call): Promise<void> {
@@ -144,7 +144,7 @@ export const KEYGEN_COMMANDS: readonly Command[] = [
     summary: "issue a token for a standalone broker, which verifies it with jwks.json",
     flags: {
       permissions: {
-        takes: "RIGHTS",
+        takes: "LIST",
         summary: "permissions, such as stream.publish:stream:acme/default/orders; default all data",
       },
       subject: { takes: "NAME", summary: "the token's subject; default client" },

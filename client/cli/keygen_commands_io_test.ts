@@ -11,8 +11,8 @@ Deno.test("certificates in one directory share a CA", async () => {
   await using folder = await temporaryFolder();
   const felix = felixIn(folder.path);
   const read = (file: string) => Deno.readTextFile(`${folder.path}/${file}`);
-  const said = await done(felix, "keygen certificate broker-1 10.0.0.1 --days 30");
-  assertStringIncludes(said, "broker-1.pem and broker-1_key.pem");
+  const output = await done(felix, "keygen certificate broker-1 10.0.0.1 --days 30");
+  assertStringIncludes(output, "broker-1.pem and broker-1_key.pem");
   const ca = new X509Certificate(await read("ca.pem"));
   await done(felix, "keygen certificate broker-2");
   for (const name of ["broker-1", "broker-2"]) {

@@ -51,18 +51,18 @@ async function serve(
     stderr: "piped",
   });
   const server = command.spawn();
-  const said = new Response(server.stderr).text();
+  const output = new Response(server.stderr).text();
   let ended = false;
   server.status.then(() => ended = true);
   try {
     await poll(() => ended || isReady(), { deadlineMs: 300_000, what: "a broker" });
-    if (ended) assert(false, `it ended: ${await said}`);
+    if (ended) assert(false, `it ended: ${await output}`);
     await use();
   } finally {
     if (!ended) server.kill("SIGTERM");
     await server.status;
   }
-  return await said;
+  return await output;
 }
 
 /** Runs a `dev` command of the README on free ports; returns its standard error. */
@@ -73,8 +73,8 @@ function serveDev(line: string, cwd: string, use: () => Promise<void>): Promise<
 
 /** Like `serveDev`, but fails if the broker logs a warning. */
 async function whileServing(line: string, cwd: string, use: () => Promise<void>): Promise<void> {
-  const said = await serveDev(line, cwd, use);
-  assertEquals(/warn/i.test(said), false, said);
+  const output = await serveDev(line, cwd, use);
+  assertEquals(/warn/i.test(output), false, output);
 }
 
 /** Runs the README's CLI walkthrough with the `felix` command installed in `cwd`. */
@@ -355,12 +355,14 @@ export const encode: typeof encodeMessage = encodeMessage;
 
 Deno.test("the libraries install together, and their types pass a strict compiler", async () => {
   await using folder = await temporaryFolder();
-  const rooms = ["wire", "transport", "client"];
-  const packages = rooms.map((room) => `${ROOT}dist/felix-${room}-${VERSION}.tgz`);
+  const names = ["wire", "transport", "client"];
+  const packages = names.map((library) => `${ROOT}dist/felix-${library}-${VERSION}.tgz`);
   packages.push(`${ROOT}dist/felix-${VERSION}.tgz`);
   const compiler = ["typescript@5.9.3", "@types/node@20"];
   await run("npm", ["install", "--ignore-scripts", ...packages, ...compiler], folder.path);
-  for (const room of rooms) await Deno.stat(`${folder.path}/node_modules/@felix/${room}/LICENSE`);
+  for (const library of names) {
+    await Deno.stat(`${folder.path}/node_modules/@felix/${library}/LICENSE`);
+  }
   await Deno.writeTextFile(`${folder.path}/program.mts`, PROGRAM);
   const strict = ["--strict", "--exactOptionalPropertyTypes", "--noUncheckedIndexedAccess"];
   const how = ["--noEmit", "--module", "nodenext", "--target", "esnext", "--types", "node"];

@@ -72,12 +72,13 @@ function start(args: readonly string[]): ChildProcess {
 
 const child = start(process.argv.slice(2));
 // A terminal sends Ctrl-C to the child too, so it must not be forwarded.
-const told = (signal: NodeJS.Signals): boolean => signal === "SIGINT" && process.stdin.isTTY;
+const isFromTerminal = (signal: NodeJS.Signals): boolean =>
+  signal === "SIGINT" && process.stdin.isTTY;
 let isStopping = false;
 for (const signal of SIGNALS) {
   process.on(signal, () => {
     isStopping ||= signal !== "SIGHUP";
-    if (!told(signal)) child.kill(signal);
+    if (!isFromTerminal(signal)) child.kill(signal);
   });
 }
 // `npx` runs this through a shell that exits on a signal without forwarding it.

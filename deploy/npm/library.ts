@@ -3,11 +3,11 @@
 import { join } from "@std/path";
 import { run } from "./run.ts";
 
-/** Writes the workspace package `room` in npm's format to the existing `folder`. */
-export async function writeLibrary(root: string, room: string, folder: string): Promise<void> {
+/** Writes the workspace package `library` in npm's format to the existing `folder`. */
+export async function writeLibrary(root: string, library: string, folder: string): Promise<void> {
   const packed = join(folder, "packed.tgz");
   const args = ["pack", "--quiet", "--allow-dirty", "--no-source-maps", "--output", packed];
-  await run(Deno.execPath(), args, join(root, room));
+  await run(Deno.execPath(), args, join(root, library));
   await run("tar", ["-xzf", packed, "-C", folder, "--strip-components=1"], ".");
   await Deno.remove(packed);
 }

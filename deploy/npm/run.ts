@@ -12,6 +12,6 @@ export async function run(command: string, args: readonly string[], cwd: string)
     .output();
   const decoder = new TextDecoder();
   if (success) return decoder.decode(stdout);
-  const said = decoder.decode(stderr) + decoder.decode(stdout);
-  throw new PackagingFailed(`${command} ${args.join(" ")}: ${said}`);
+  const output = decoder.decode(stderr) + decoder.decode(stdout);
+  throw new PackagingFailed(`${command} ${args.join(" ")}: ${output}`);
 }

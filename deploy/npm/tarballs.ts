@@ -80,10 +80,10 @@ export async function packClient(root: string, dist: string, built: string): Pro
 }
 
 /** Packs a workspace package as a library. */
-export async function packLibrary(root: string, dist: string, room: string): Promise<string> {
-  const { version } = await readJson<Manifest>(join(root, room, "deno.json"));
-  return await pack(join(dist, `felix-${room}-${version}.tgz`), async (folder) => {
-    await writeLibrary(root, room, folder);
+export async function packLibrary(root: string, dist: string, library: string): Promise<string> {
+  const { version } = await readJson<Manifest>(join(root, library, "deno.json"));
+  return await pack(join(dist, `felix-${library}-${version}.tgz`), async (folder) => {
+    await writeLibrary(root, library, folder);
     await Deno.copyFile(join(root, "LICENSE"), join(folder, "LICENSE"));
     const path = join(folder, "package.json");
     const manifest = await readJson<Manifest>(path);

@@ -56,7 +56,7 @@ export class BatchWriter {
     value: Uint8Array | null,
     headers: readonly KafkaHeader[],
   ): void {
-    if (!(offset > this.#lastOffset)) throw new RangeError(`offset ${offset} does not rise`);
+    if (!(offset > this.#lastOffset)) throw new RangeError(`offset ${offset} is not increasing`);
     if (
       offset - this.#baseOffset > MAX_OFFSET_DELTA ||
       Math.abs(timestampMs - this.#baseTimestampMs) > MAX_TIMESTAMP_DELTA_MS ||

@@ -28,7 +28,7 @@ export interface Credentials extends KeyPair {
 export type ListenerTimeouts = Readonly<Record<"handshakeMs" | "idleMs", number>>;
 
 /** Default timeouts. Load balancers reuse an idle connection for up to a minute. */
-const PATIENCE: ListenerTimeouts = { handshakeMs: 10_000, idleMs: 75_000 };
+const DEFAULT_TIMEOUTS: ListenerTimeouts = { handshakeMs: 10_000, idleMs: 75_000 };
 
 /**
  * Fits the largest token that a control plane issues (22 KiB) plus the headers that proxies add.
@@ -101,7 +101,7 @@ export class Listener {
     credentials: Credentials | null = null,
     timeouts: Partial<ListenerTimeouts> = {},
   ): Promise<Listener> {
-    const listener = new Listener(answer, credentials, { ...PATIENCE, ...timeouts });
+    const listener = new Listener(answer, credentials, { ...DEFAULT_TIMEOUTS, ...timeouts });
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     // This handler stays: a later error, such as descriptor exhaustion, must not crash the process.
     listener.#server.on("error", reject);

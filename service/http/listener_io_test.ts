@@ -77,9 +77,9 @@ for (const isSecure of [false, true]) {
     const credentials = isSecure ? { cert, key } : null;
     const listener = await Listener.open(address, answer, credentials, { idleMs: 3000 });
     const there = { hostname: "localhost", port: listener.port, caCerts: [ca] };
-    const untilClosed = async (said: string) => {
+    const untilClosed = async (sent: string) => {
       using connection = await (isSecure ? Deno.connectTls(there) : Deno.connect(there));
-      if (said !== "") await connection.write(new TextEncoder().encode(said));
+      if (sent !== "") await connection.write(new TextEncoder().encode(sent));
       const bytes = new Uint8Array(1000);
       for (let heard = "";;) {
         const count = await connection.read(bytes).catch(() => null);

@@ -15,9 +15,9 @@ export interface RequestActions {
  */
 const SAME_REQUEST_MS = 1000;
 
-/** Wraps `told` to ignore quick repeats of a request. `nowMs` returns monotonic milliseconds. */
+/** Wraps `onRequest` to ignore quick repeats of a request. `nowMs` returns monotonic milliseconds. */
 export function oncePerRequest(
-  told: (cause: string) => void,
+  onRequest: (cause: string) => void,
   nowMs: () => number = () => performance.now(),
 ): (cause: string) => void {
   let lastMs = -Infinity;
@@ -25,7 +25,7 @@ export function oncePerRequest(
     const now = nowMs();
     if (now - lastMs < SAME_REQUEST_MS) return;
     lastMs = now;
-    told(cause);
+    onRequest(cause);
   };
 }
 
@@ -46,7 +46,7 @@ export function onSignals(handlers: Partial<Record<Deno.Signal, () => void>>): (
 
 /** Captures stop and reload requests from startup on; an early stop is deferred to `handle`. */
 export class ProcessRequests {
-  readonly #told = new AbortController();
+  readonly #stopRequested = new AbortController();
   /** Stops listening. */
   readonly close: () => void;
   #cause: string | null = null;
@@ -65,7 +65,7 @@ export class ProcessRequests {
 
   /** Aborted by the first stop request, to cancel pending waits. */
   get toldToStop(): AbortSignal {
-    return this.#told.signal;
+    return this.#stopRequested.signal;
   }
 
   /** Sets the handlers, and replays a stop request that arrived earlier. */
@@ -76,7 +76,7 @@ export class ProcessRequests {
 
   #stop(cause: string): void {
     this.#cause ??= cause;
-    this.#told.abort();
+    this.#stopRequested.abort();
     this.#actions?.stop(cause);
   }
 }

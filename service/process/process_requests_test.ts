@@ -6,7 +6,7 @@ import { oncePerRequest } from "./process_requests.ts";
 Deno.test("a forwarded signal is a duplicate; a later one is a new request", () => {
   let nowMs = 0;
   const counted: number[] = [];
-  const told = oncePerRequest(() => counted.push(nowMs), () => nowMs);
-  for (nowMs of [5, 6, 900, 1004, 1005, 1500, 9000]) told("SIGINT");
+  const request = oncePerRequest(() => counted.push(nowMs), () => nowMs);
+  for (nowMs of [5, 6, 900, 1004, 1005, 1500, 9000]) request("SIGINT");
   assertEquals(counted, [5, 1005, 9000]);
 });

@@ -25,14 +25,14 @@ export interface FileSettings {
 }
 
 /**
- * Reads the file at `path`. `saidBy` is the flag or variable that named it; if `null`, the file is
+ * Reads the file at `path`. `source` is the flag or variable that named it; if `null`, the file is
  * optional. `readFile` returns `null` for a missing file.
  * @throws {ConfigError} `bad_file`, `unknown_key`
  */
 export function readSettingsFile(
   table: SettingsTable,
   path: string,
-  saidBy: string | null,
+  source: string | null,
   readFile: (path: string) => string | null,
 ): FileSettings {
   let text: string | null;
@@ -43,8 +43,8 @@ export function readSettingsFile(
     throw new ConfigError("bad_file", `${path}: cannot be read: ${reason}`, { cause: error });
   }
   if (text !== null) return { path, values: parseFile(table, path, text) };
-  if (saidBy === null) return { path: null, values: new Map() };
-  throw new ConfigError("bad_file", `${saidBy}: there is no file ${path}`);
+  if (source === null) return { path: null, values: new Map() };
+  throw new ConfigError("bad_file", `${source}: there is no file ${path}`);
 }
 
 function parseFile(table: SettingsTable, path: string, text: string): Map<string, FileValue> {

@@ -13,7 +13,7 @@ interface Guarantees {
 
 /**
  * Calls `create`, or `get` if the resource exists.
- * @throws {AdminError} `conflict` when a requested setting in `lasting` differs, or there are fewer
+ * @throws {AdminError} `conflict` when a requested setting in `immutable` differs, or there are fewer
  * replicas than requested
  */
 export async function ensured<
@@ -22,7 +22,7 @@ export async function ensured<
 >(
   rest: Rest,
   spec: Spec,
-  lasting: readonly (keyof Spec & keyof Info & string)[],
+  immutable: readonly (keyof Spec & keyof Info & string)[],
   create: (spec: Spec) => Promise<Info>,
   get: () => Promise<Info>,
 ): Promise<Info> {
@@ -32,7 +32,7 @@ export async function ensured<
     if (!(error instanceof AdminError) || error.code !== "conflict") throw error;
   }
   const info = await get();
-  const other = lasting.filter((member) =>
+  const other = immutable.filter((member) =>
     spec[member] !== undefined && `${spec[member]}` !== `${info[member]}`
   );
   if ((info.replicationFactor ?? 1) < (spec.replicationFactor ?? 1)) {

@@ -12,7 +12,7 @@ import type { Call } from "../call.ts";
 import { isLocalUrl, parseDevelopment } from "../../token/development_file.ts";
 import { present } from "../../connect_from_environment.ts";
 import { tokenOf } from "../connection.ts";
-import { FlagValues, misused } from "../flags.ts";
+import { FlagValues, usageError } from "../flags.ts";
 import type { FlagTable } from "../flags.ts";
 
 /** Written by `deno task controlplane` once it is serving. */
@@ -57,7 +57,7 @@ export async function bootstrapAccess(call: Call): Promise<BootstrapAccess> {
   const url = flags.text("bootstrap")?.split(",") ?? local?.bootstrap?.urls;
   const file = flags.text("bootstrap-token-file") ?? local?.bootstrap?.tokenFile;
   if (url === undefined || file === undefined) {
-    misused(
+    usageError(
       "no bootstrap listener: give --bootstrap and --bootstrap-token-file or run " +
         "`deno task controlplane` in this directory",
     );
@@ -66,7 +66,7 @@ export async function bootstrapAccess(call: Call): Promise<BootstrapAccess> {
   return {
     url,
     token: decodeFile(await host.readFile(file)).trim(),
-    tenant: tenant ?? misused("name the token's tenant with --tenant"),
+    tenant: tenant ?? usageError("name the token's tenant with --tenant"),
   };
 }
 
@@ -102,12 +102,12 @@ async function credentialAccess(call: Call, credentials: string): Promise<AdminO
     : environment.has("credentials")
     ? [flags, environment]
     : [flags, environment, (await call.context()).flags];
-  const said = (flag: string) => sources.map((each) => each.text(flag)).find((text) => text);
-  const [url, caFile] = [said("controlplane"), said("ca-file")];
+  const firstGiven = (flag: string) => sources.map((each) => each.text(flag)).find((text) => text);
+  const [url, caFile] = [firstGiven("controlplane"), firstGiven("ca-file")];
   const given = present<Partial<AdminOptions>>({
     url: url && addresses(url),
-    tenant: said("tenant"),
-    namespace: said("namespace"),
+    tenant: firstGiven("tenant"),
+    namespace: firstGiven("namespace"),
     token: sources.map(tokenOf).find((token) => token !== undefined),
     caCerts: caFile === undefined ? undefined : [decodeFile(await host.readFile(caFile))],
   });
@@ -124,17 +124,17 @@ export async function adminOptions(call: Call, isOpen: boolean): Promise<AdminOp
   const { flags, host } = call;
   const { isNamed, flags: context } = await call.context();
   const environment = flagsOf(host.environment);
-  const said = (flag: string): string | undefined =>
+  const firstGiven = (flag: string): string | undefined =>
     [flags, environment, context].map((each) => each.text(flag)).find((text) => text);
   const place: Place = await placeIn(call, environment, isNamed) ??
-    { urls: addresses(said("controlplane")) };
+    { urls: addresses(firstGiven("controlplane")) };
   const own = place.tokenFile === undefined ? undefined : tokenFile(place.tokenFile);
   const token = tokenOf(flags) ?? own ?? tokenOf(environment) ?? tokenOf(context);
   if (token === undefined && !isOpen) {
-    misused("no token: give --token-file or set FELIX_AUTH_TOKEN_FILE or FELIX_AUTH_TOKEN");
+    usageError("no token: give --token-file or set FELIX_AUTH_TOKEN_FILE or FELIX_AUTH_TOKEN");
   }
-  const [tenant, namespace] = [said("tenant"), said("namespace")];
-  const caFile = place.caFile ?? said("ca-file");
+  const [tenant, namespace] = [firstGiven("tenant"), firstGiven("namespace")];
+  const caFile = place.caFile ?? firstGiven("ca-file");
   const isSecure = place.urls.some((url) => url.startsWith("https:"));
   return {
     url: place.urls,
@@ -158,7 +158,7 @@ function flagsOf(environment: Readonly<Record<string, string | undefined>>): Fla
 
 function addresses(text: string | undefined): readonly string[] {
   if (text !== undefined) return text.split(",").map((url) => url.trim());
-  return misused(
+  return usageError(
     "no control plane: give --controlplane, set FELIX_CONTROLPLANE_URL or run " +
       "`deno task controlplane` in this directory",
   );
@@ -198,5 +198,5 @@ function readPlace(text: string, path: string): Place {
   } catch {
     // Reported below.
   }
-  return misused(`${path} is not what \`deno task controlplane\` writes: start it again`);
+  return usageError(`${path} is not what \`deno task controlplane\` writes: start it again`);
 }

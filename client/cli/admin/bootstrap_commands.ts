@@ -6,7 +6,7 @@ import { bootstrap } from "../../admin/bootstrap.ts";
 import type { Policy } from "../../admin/rbac.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
-import { misused } from "../flags.ts";
+import { usageError } from "../flags.ts";
 import { BOOTSTRAP_FLAGS, bootstrapAccess } from "./access.ts";
 import { ISSUER_FLAGS, issuerOf } from "./trust_commands.ts";
 
@@ -42,7 +42,9 @@ async function begin(call: Call): Promise<void> {
 function printPrincipal(call: Call): Promise<void> {
   const [issuer, subject] = call.args as [string, string];
   if (!URL.canParse(issuer) || issuer.includes("|")) {
-    misused(`ISSUER is the \`iss\` of the provider's tokens, a URL, not ${JSON.stringify(issuer)}`);
+    usageError(
+      `ISSUER is the \`iss\` of the provider's tokens, a URL, not ${JSON.stringify(issuer)}`,
+    );
   }
   const principal = createHash("sha256").update(`${issuer}|${subject}`).digest("hex");
   call.printLine({ principal }, principal);

@@ -7,7 +7,7 @@ import type { Command } from "../command.ts";
 import { doing, listing, showing } from "./command_forms.ts";
 import {
   CONSISTENCY,
-  COPIES,
+  REPLICATION_FLAGS,
   SPREAD,
   spreadOf,
   STREAM_PLACE,
@@ -58,7 +58,7 @@ export const STREAM_ADMIN_COMMANDS: readonly Command[] = [
     name: "stream update",
     takes: "STREAM",
     summary: "change a stream's settings",
-    flags: { ...STREAM_SETTINGS, ...COPIES },
+    flags: { ...STREAM_SETTINGS, ...REPLICATION_FLAGS },
     examples: [
       "stream update orders --max-age-seconds 604800",
       "stream update orders --replication-factor 3",
@@ -104,7 +104,7 @@ export const CACHE_ADMIN_COMMANDS: readonly Command[] = [
     name: "cache update",
     takes: "CACHE",
     summary: "change a cache's settings",
-    flags: { ...CONSISTENCY, ...COPIES },
+    flags: { ...CONSISTENCY, ...REPLICATION_FLAGS },
     examples: ["cache update sessions --consistency quorum"],
     show: (admin, { args, flags }) => admin.caches.update(args[0]!, spreadOf(flags)),
   }),

@@ -9,7 +9,7 @@ import { credentialsText, readCredentials } from "../../token/credentials.ts";
 import type { Credentials } from "../../token/credentials.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
-import { misused } from "../flags.ts";
+import { usageError } from "../flags.ts";
 import type { FlagTable } from "../flags.ts";
 import { adminOptions, credentialsFile, setting } from "./access.ts";
 import { adminClient, doing, listing, showing } from "./command_forms.ts";
@@ -33,7 +33,9 @@ export function brokerPermissions(node: string): string[] {
 export function permissionsOf(allow: string, tenant: string, namespace: string): string[] {
   const [, actions, object] = /^([^:]+):(.+)$/.exec(allow) ?? [];
   if (actions === undefined || object === undefined) {
-    misused(`--allow takes ACTION:OBJECT, as stream.publish:orders, not ${JSON.stringify(allow)}`);
+    usageError(
+      `--allow takes ACTION:OBJECT, as stream.publish:orders, not ${JSON.stringify(allow)}`,
+    );
   }
   return actions.split(",").map((action) => {
     if (object.includes(":")) return `${action}:${object}`;
@@ -47,7 +49,7 @@ async function placeOf(call: Call): Promise<Place> {
   const { url, token, caCerts, namespace, ...options } = await adminOptions(call, false);
   const tenant = options.tenant ??
     claimsOf(typeof token === "string" ? token : await token.token())?.["tid"];
-  if (typeof tenant !== "string") misused("no tenant: give --tenant or set FELIX_AUTH_TENANT");
+  if (typeof tenant !== "string") usageError("no tenant: give --tenant or set FELIX_AUTH_TENANT");
   const own = await ownCredentials(call);
   const caFile = await setting(call, "ca-file");
   return present<Place>({
@@ -87,7 +89,7 @@ async function create(call: Call): Promise<void> {
   const { flags } = call;
   const name = call.args[0]!;
   if (!flags.has("allow") && !flags.has("node")) {
-    misused("name its permissions, as in --allow stream.publish,stream.subscribe:orders");
+    usageError("name its permissions, as in --allow stream.publish,stream.subscribe:orders");
   }
   const place = await placeOf(call);
   const { tenant, namespace = "default" } = place;
@@ -96,7 +98,7 @@ async function create(call: Call): Promise<void> {
     ...flags.all("node").flatMap(brokerPermissions),
   ];
   const file = flags.text("out") ?? `${name}.credentials.json`;
-  if (await call.textOf(file) !== null) misused(`${file} exists: remove it, or give --out FILE`);
+  if (await call.textOf(file) !== null) usageError(`${file} exists: remove it, or give --out FILE`);
   using admin = await adminClient(call);
   await save(call, file, place, await admin.credentials.create({ name, permissions }));
 }
@@ -110,7 +112,7 @@ async function rotate(call: Call): Promise<void> {
   const before = await call.textOf(file);
   const old = before === null ? null : parsedOrNull(before);
   if (before !== null && (old?.name !== name || old.tenant !== place.tenant)) {
-    misused(`${file} is not the file of credential ${name}: give --out FILE`);
+    usageError(`${file} is not the file of credential ${name}: give --out FILE`);
   }
   const namespace = call.flags.text("namespace") ?? old?.namespace ?? place.namespace;
   using admin = await adminClient(call);
@@ -187,7 +189,7 @@ export const CREDENTIAL_COMMANDS: readonly Command[] = [
     async run(admin, call) {
       const name = call.args[0]!;
       if ((await ownCredentials(call))?.name === name) {
-        misused(`this command uses ${name} itself: delete it with another credential`);
+        usageError(`this command uses ${name} itself: delete it with another credential`);
       }
       await admin.credentials.delete(name);
     },

@@ -1,7 +1,7 @@
 // `felix setting` and `felix bridge`: cluster-wide configuration.
 
 import type { Command } from "../command.ts";
-import { misused } from "../flags.ts";
+import { usageError } from "../flags.ts";
 import { doing, listing, showing } from "./command_forms.ts";
 
 /** Commands about cluster-wide settings and bridges. */
@@ -25,7 +25,7 @@ export const SETTING_COMMANDS: readonly Command[] = [
     summary: "change a setting for the whole cluster, without a restart",
     examples: ["setting update max_concurrent_shard_moves 4"],
     show(admin, { args: [name, value] }) {
-      if (!/^\d{1,15}$/.test(value!)) misused(`VALUE is a whole number, not "${value}"`);
+      if (!/^\d{1,15}$/.test(value!)) usageError(`VALUE is a whole number, not "${value}"`);
       return admin.settings.set(name!, Number(value));
     },
   }),

@@ -3,7 +3,7 @@
 
 import type { CacheSpec } from "../../admin/caches.ts";
 import type { StreamPatch, StreamSpec } from "../../admin/streams.ts";
-import { misused } from "../flags.ts";
+import { usageError } from "../flags.ts";
 import type { FlagTable, FlagValues } from "../flags.ts";
 
 /** Flags for shard count and replication factor. */
@@ -16,7 +16,7 @@ export const SPREAD: FlagTable = {
 };
 
 /** The flag that changes the replication factor. */
-export const COPIES: FlagTable = {
+export const REPLICATION_FLAGS: FlagTable = {
   "replication-factor": {
     takes: "N",
     summary: "replicas of each shard, including the leader; added or removed one at a time",
@@ -36,8 +36,8 @@ export const STREAM_SETTINGS: FlagTable = {
   ...CONSISTENCY,
   delivery: { takes: "WORD", summary: "atLeastOnce or atMostOnce: a label, brokers ignore it" },
   durable: { takes: "WORD", summary: "yes (records are written to disk) or no; fixed at creation" },
-  "max-age-seconds": { takes: "N", summary: "retention time; 0: unlimited" },
-  "max-size-bytes": { takes: "N", summary: "retention size of each shard; 0: unlimited" },
+  "max-age-seconds": { takes: "N", summary: "retention time; 0: the broker's default" },
+  "max-size-bytes": { takes: "N", summary: "retention size per shard; 0: the broker's default" },
 };
 
 /** Flags that apply only when a stream is created. */
@@ -60,11 +60,11 @@ function choice<const Word extends string>(
   const text = flags.text(name);
   const word = words.find((each) => each === text);
   if (text === undefined || word !== undefined) return word;
-  return misused(`--${name} is ${words.join(" or ")}, not ${JSON.stringify(text)}`);
+  return usageError(`--${name} is ${words.join(" or ")}, not ${JSON.stringify(text)}`);
 }
 
 /** Returns `members` without its undefined properties. */
-function said<Members extends object>(members: Members) {
+function withoutUndefined<Members extends object>(members: Members) {
   const there = Object.entries(members).filter(([, value]) => value !== undefined);
   return Object.fromEntries(there) as {
     [Name in keyof Members]?: Exclude<Members[Name], undefined>;
@@ -73,7 +73,7 @@ function said<Members extends object>(members: Members) {
 
 /** The shard count, replication factor and consistency from the flags. */
 export function spreadOf(flags: FlagValues): Omit<CacheSpec, "name"> {
-  return said({
+  return withoutUndefined({
     shards: flags.count("shards"),
     replicationFactor: flags.count("replication-factor"),
     consistency: consistencyOf(flags),
@@ -88,11 +88,11 @@ function consistencyOf(flags: FlagValues) {
 export function streamPatch(flags: FlagValues): StreamPatch {
   const [age, size] = [flags.count("max-age-seconds"), flags.count("max-size-bytes")];
   const durable = choice(flags, "durable", ["yes", "no"]);
-  const retention = said({
+  const retention = withoutUndefined({
     maxAgeSeconds: age === undefined ? undefined : age || null,
     maxSizeBytes: size === undefined ? undefined : size || null,
   });
-  return said({
+  return withoutUndefined({
     consistency: consistencyOf(flags),
     replicationFactor: flags.count("replication-factor"),
     delivery: choice(flags, "delivery", ["atLeastOnce", "atMostOnce"]),
@@ -106,7 +106,7 @@ export function streamSettings(flags: FlagValues): Omit<StreamSpec, "name"> {
   return {
     ...spreadOf(flags),
     ...streamPatch(flags),
-    ...said({
+    ...withoutUndefined({
       kind: choice(flags, "kind", ["stream", "queue"]),
       region: flags.text("region"),
       keyMapping: choice(flags, "key-mapping", ["modulo", "jumpHash"]),

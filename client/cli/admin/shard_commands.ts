@@ -4,7 +4,7 @@
 import type { ShardKey, ShardRef, ShardReplicaInfo } from "../../admin/shards.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
-import { misused } from "../flags.ts";
+import { usageError } from "../flags.ts";
 import type { FlagTable } from "../flags.ts";
 import { doing, listing, showing } from "./command_forms.ts";
 
@@ -17,7 +17,7 @@ export function readShard({ args, flags }: Pick<Call, "args" | "flags">): ShardR
   const shard = parts.pop()!;
   const [name, namespace, tenant, ...more] = parts.reverse();
   if (!/^\d{1,4}$/.test(shard) || !name || more.length > 0) {
-    return misused(`a shard is NAME/NUMBER, as orders/0, not ${JSON.stringify(args[0])}`);
+    return usageError(`a shard is NAME/NUMBER, as orders/0, not ${JSON.stringify(args[0])}`);
   }
   return {
     kind: flags.has("cache") ? "cache" : "stream",
@@ -36,9 +36,9 @@ const SHARD_COLUMNS = {
 };
 
 /** Formats replica progress: the leader's offset, then each follower's lag. */
-export function replicasText(copies: readonly ShardReplicaInfo[] = []): string {
-  const end = copies[0]?.durableOffset;
-  return copies.map(({ nodeId, durableOffset, halted }, at) => {
+export function replicasText(replicas: readonly ShardReplicaInfo[] = []): string {
+  const end = replicas[0]?.durableOffset;
+  return replicas.map(({ nodeId, durableOffset, halted }, at) => {
     if (halted !== undefined) return `${nodeId} stopped (${halted})`;
     if (durableOffset === undefined) return `${nodeId} not reached`;
     if (at === 0 || end === undefined) return `${nodeId} at ${durableOffset}`;

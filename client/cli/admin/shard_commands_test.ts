@@ -5,8 +5,8 @@ import { replicasText } from "./shard_commands.ts";
 
 Deno.test("replicas are shown relative to the leader", () => {
   const leader = { nodeId: "a", durableOffset: 1200n };
-  const copies = [leader, { nodeId: "b", durableOffset: 1200n }, { nodeId: "c" }];
-  assertEquals(replicasText(copies), "a at 1200, b in sync, c not reached");
+  const replicas = [leader, { nodeId: "b", durableOffset: 1200n }, { nodeId: "c" }];
+  assertEquals(replicasText(replicas), "a at 1200, b in sync, c not reached");
   const late = { nodeId: "b", durableOffset: 900n };
   const halted = { nodeId: "c", durableOffset: 7n, halted: "diverged" } as const;
   assertEquals(

@@ -5,7 +5,7 @@ import { devToken } from "../../admin/bootstrap.ts";
 import type { Audience, TokenPair } from "../../admin/tokens.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
-import { misused } from "../flags.ts";
+import { usageError } from "../flags.ts";
 import type { FlagTable } from "../flags.ts";
 import { whole } from "../streams/input.ts";
 import { BOOTSTRAP_FLAGS, bootstrapAccess } from "./access.ts";
@@ -21,18 +21,18 @@ const TOKEN_FLAGS: FlagTable = {
 
 async function secretOf(call: Call): Promise<string> {
   const text = new TextDecoder().decode(await whole(call.host.read(call.args[0]))).trim();
-  return text === "" ? misused("there is no token in the input") : text;
+  return text === "" ? usageError("there is no token in the input") : text;
 }
 
 function audienceOf({ flags }: Call): { audience?: Audience } {
   const audience = flags.text("audience");
   if (audience === undefined) return {};
   if (audience === "felix-broker" || audience === "felix-controlplane") return { audience };
-  return misused(`--audience is felix-broker or felix-controlplane, not ${audience}`);
+  return usageError(`--audience is felix-broker or felix-controlplane, not ${audience}`);
 }
 
 /** The output for new tokens: the tokens, or with `--save` the files that they were written to. */
-async function kept({ flags, host }: Call, tokens: TokenPair): Promise<object> {
+async function saveTokens({ flags, host }: Call, tokens: TokenPair): Promise<object> {
   const file = flags.text("save");
   if (file === undefined) return tokens;
   const { felixToken, refreshToken, expiresIn } = tokens;
@@ -60,7 +60,7 @@ export const TOKEN_COMMANDS: readonly Command[] = [
     examples: ["token exchange id-token --tenant acme --save acme.token"],
     isOpen: true,
     show: async (admin, call) =>
-      kept(call, await admin.tokens.exchange(await secretOf(call), audienceOf(call))),
+      saveTokens(call, await admin.tokens.exchange(await secretOf(call), audienceOf(call))),
   }),
   showing({
     name: "token refresh",
@@ -70,7 +70,7 @@ export const TOKEN_COMMANDS: readonly Command[] = [
     examples: ["token refresh acme.token.refresh --tenant acme --save acme.token"],
     isOpen: true,
     show: async (admin, call) =>
-      kept(call, await admin.tokens.refresh(await secretOf(call), audienceOf(call))),
+      saveTokens(call, await admin.tokens.refresh(await secretOf(call), audienceOf(call))),
   }),
   showing({
     name: "token revoke",
@@ -95,7 +95,7 @@ export const TOKEN_COMMANDS: readonly Command[] = [
         principal,
         ...audienceOf(call),
       });
-      printMembers(call, await kept(call, tokens));
+      printMembers(call, await saveTokens(call, tokens));
     },
   },
 ];

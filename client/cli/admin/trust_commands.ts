@@ -2,7 +2,7 @@
 
 import type { IdpIssuer } from "../../admin/trust.ts";
 import type { Command } from "../command.ts";
-import { misused } from "../flags.ts";
+import { usageError } from "../flags.ts";
 import type { FlagTable, FlagValues } from "../flags.ts";
 import { doing, listing, showing } from "./command_forms.ts";
 
@@ -18,7 +18,7 @@ export const ISSUER_FLAGS: FlagTable = {
 /** An identity provider as flags describe it. @throws {InvalidArgumentError} */
 export function issuerOf(issuer: string, flags: FlagValues): IdpIssuer {
   const audiences = flags.text("audiences") ??
-    misused("name the accepted token audiences with --audiences");
+    usageError("name the accepted token audiences with --audiences");
   return {
     issuer,
     audiences: audiences.split(","),

@@ -3,7 +3,7 @@
 import { FelixError } from "../../errors/felix_error.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
-import { misused } from "../flags.ts";
+import { usageError } from "../flags.ts";
 import type { FlagTable } from "../flags.ts";
 import { table } from "../output/text.ts";
 import { visible } from "../output/visible_text.ts";
@@ -54,7 +54,7 @@ function refuseOutdated({ number, outdated }: Manifest): void {
 
 async function create(call: Call): Promise<void> {
   const keep = call.flags.count("keep") ?? DEFAULT_KEEP;
-  if (keep < 1) misused("--keep is 1 or more");
+  if (keep < 1) usageError("--keep is 1 or more");
   const [folder, progress] = [new BackupFolder(call.args[0]!), new Progress(call)];
   await using site = await Site.open(call);
   using _lock = await folder.lock();
@@ -134,7 +134,7 @@ async function verify(call: Call): Promise<void> {
 function namesOf(text: string, scope: Pick<Resource, "tenant_id" | "namespace">) {
   const [name, namespace = scope.namespace, tenant_id = scope.tenant_id, more] = text.split("/")
     .reverse();
-  if (more !== undefined || !name) misused(`"${text}" is not [[TENANT/]NAMESPACE/]NAME`);
+  if (more !== undefined || !name) usageError(`"${text}" is not [[TENANT/]NAMESPACE/]NAME`);
   return { tenant_id, namespace, name };
 }
 
@@ -166,7 +166,7 @@ async function restore(call: Call): Promise<void> {
   const [folder, progress] = [new BackupFolder(call.args[0]!), new Progress(call)];
   const isWhole = call.args.length === 1;
   if (isWhole && (call.flags.has("as") || call.flags.has("cache"))) {
-    misused("--as and --cache need the NAME of one stream, queue or cache");
+    usageError("--as and --cache need the NAME of one stream, queue or cache");
   }
   const manifest = await folder.manifest(call.flags.count("backup"));
   const { streams, caches, entries } = manifest.metadata;

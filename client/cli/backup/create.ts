@@ -45,7 +45,7 @@ export async function createBackup(
   const earlier = await folder.usable();
   const isRestored = resources.some((each) => earlier.some(({ id }) => id === each.restored_from));
   const listed = new Set(ids);
-  if (!isRestored) refuseStranger(folder, previous, (id) => listed.has(id));
+  if (!isRestored) refuseOtherCluster(folder, previous, (id) => listed.has(id));
   progress.shards = ids.length;
   const shards: Shards = {};
   const outdated: string[] = [];
@@ -74,7 +74,7 @@ export async function createBackup(
   }
   // A standalone broker that lost its disk still lists the same shards, so also compare offsets.
   const hasGrown = (id: string) => endOf(shards[id]) >= endOf(previous[id]);
-  if (!isRestored) refuseStranger(folder, previous, hasGrown);
+  if (!isRestored) refuseOtherCluster(folder, previous, hasGrown);
   const [streams, caches] = [metadata.streams, metadata.caches].map((all) =>
     all.filter((resource) => saved.has(resource))
   );
@@ -98,7 +98,7 @@ function endOf(logs: readonly SavedLog[] = []): number {
  * Refuses to back up an empty or different cluster into this folder, because `--keep` would then
  * prune the real backups.
  */
-function refuseStranger(
+function refuseOtherCluster(
   { path }: BackupFolder,
   previous: Shards,
   continues: (shard: string) => boolean,

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { crc32 } from "node:zlib";
 import { FelixError } from "../../errors/felix_error.ts";
-import { misused } from "../flags.ts";
+import { usageError } from "../flags.ts";
 import { damaged, PIECE_NAME, piecesOf, seal, unseal } from "./manifest.ts";
 import type { Manifest, Piece } from "./manifest.ts";
 
@@ -33,9 +33,9 @@ export class BackupFolder {
    */
   async manifest(number?: number): Promise<Manifest> {
     const numbers = await this.numbers();
-    if (numbers.length === 0) misused(`${this.path} holds no backup`);
+    if (numbers.length === 0) usageError(`${this.path} holds no backup`);
     if (number !== undefined && !numbers.includes(number)) {
-      misused(`${this.path} has no backup ${number}, only ${numbers.join(", ")}`);
+      usageError(`${this.path} has no backup ${number}, only ${numbers.join(", ")}`);
     }
     const path = join(this.path, manifestName(number ?? numbers.at(-1)!));
     return unseal(await fs.readFile(path, "utf8"), path);
@@ -105,7 +105,7 @@ export class BackupFolder {
     const names: string[] = await orElse(fs.readdir(this.path), []);
     const isOurs = names.some((name) => name === LOCK || MANIFEST_NAME.test(name));
     if (!isOurs && names.some((name) => name !== DATA && !/^(\.|lost\+found$)/.test(name))) {
-      misused(`${this.path} holds other files: give a new or empty directory`);
+      usageError(`${this.path} holds other files: give a new or empty directory`);
     }
     await fs.mkdir(join(this.path, DATA), { recursive: true, mode: 0o700 });
     // The operating system releases the file lock however the process ends.
@@ -141,8 +141,8 @@ export class BackupFolder {
   /** Deletes all but the newest `keep` backups, and the data that only they needed. */
   async prune(keep: number): Promise<void> {
     const numbers = await this.numbers();
-    const kept = numbers.slice(-keep);
-    const usable = (await this.usable()).filter(({ number }) => kept.includes(number));
+    const retained = numbers.slice(-keep);
+    const usable = (await this.usable()).filter(({ number }) => retained.includes(number));
     const needed = new Set(
       usable.flatMap(({ shards }) => piecesOf(shards)).map(({ file }) => file),
     );
@@ -152,7 +152,7 @@ export class BackupFolder {
     await syncDirectory(this.path);
     // Delete no data if a retained manifest is damaged: it may be repaired, and it is unknown which
     // files it needs.
-    if (usable.length < kept.length) return;
+    if (usable.length < retained.length) return;
     for (const file of await fs.readdir(join(this.path, DATA))) {
       if (PIECE_NAME.test(file) && !needed.has(file)) await fs.rm(this.pathOf({ file }));
     }

@@ -1,7 +1,7 @@
 // Counts the bytes of a backup or restore, throttles them, and reports progress.
 
 import type { Call } from "../call.ts";
-import { misused } from "../flags.ts";
+import { usageError } from "../flags.ts";
 import { duration } from "../output/text.ts";
 import { visible } from "../output/visible_text.ts";
 
@@ -30,7 +30,7 @@ export class Progress {
   constructor(call: Call) {
     this.#call = call;
     this.#bytesPerMs = (call.flags.count("mib-per-second") ?? Infinity) * MIB / 1000;
-    if (this.#bytesPerMs === 0) misused("--mib-per-second is 1 or more");
+    if (this.#bytesPerMs === 0) usageError("--mib-per-second is 1 or more");
   }
 
   /** Bytes and elapsed time, such as `1.5 GiB in 12s`. */

@@ -8,7 +8,7 @@ import { AdminError } from "../../admin/http/admin_error.ts";
 import { readCredentials } from "../../token/credentials.ts";
 import { credentialsFile } from "../admin/access.ts";
 import type { Call } from "../call.ts";
-import { misused } from "../flags.ts";
+import { usageError } from "../flags.ts";
 import { credentialsOf, nodeName, readAdmin, writeAdmin, writeClusterFile } from "./directories.ts";
 import type { Cluster } from "./directories.ts";
 
@@ -24,7 +24,7 @@ export interface AdminDirectory {
 /** Reads the directory. @throws {InvalidArgumentError} the context is not an admin directory */
 export async function openAdminDirectory(call: Call): Promise<AdminDirectory> {
   const file = await credentialsFile(call) ??
-    misused("give --context the admin/ directory of felix cluster init");
+    usageError("give --context the admin/ directory of felix cluster init");
   return { file, parent: join(dirname(file), ".."), cluster: await readAdmin(call, dirname(file)) };
 }
 

@@ -4,7 +4,7 @@
 
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import type { KeyedCertificate } from "@felix/transport";
-import { misused } from "../flags.ts";
+import { usageError } from "../flags.ts";
 
 /** The CAs that a cluster trusts. */
 export interface Authorities {
@@ -29,7 +29,7 @@ export function parseAuthorities(files: KeyedCertificate): Authorities {
     const cert = certs.find((one) => belongTogether(one, key));
     return cert === undefined ? null : { cert, key };
   });
-  if (!signing) misused("ca_key.pem does not belong to ca.pem: restore both from a backup");
+  if (!signing) usageError("ca_key.pem does not belong to ca.pem: restore both from a backup");
   const previous = certs.filter((cert) => cert !== signing.cert && cert !== next?.cert);
   return { signing, next, previous };
 }

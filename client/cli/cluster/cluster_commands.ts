@@ -11,7 +11,7 @@ import { brokerPermissions } from "../admin/credential_commands.ts";
 import { YES } from "../arguments.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
-import { misused } from "../flags.ts";
+import { usageError } from "../flags.ts";
 import { currentCluster, openAdminDirectory, saveCluster } from "./admin_directory.ts";
 import { BLOCKED_PORTS } from "./blocked_ports.ts";
 import {
@@ -47,19 +47,19 @@ const WORKERS = `broker processes of each machine, 1 to ${MAX_WORKERS} or auto`;
 
 const KAFKA = {
   kafka: { summary: "every machine also serves Kafka clients, with TLS on port 9092" },
-  "kafka-port": { takes: "N", summary: "the same on port N; workers use the following ports" },
+  "kafka-port": { takes: "N", summary: "like --kafka, on port N and up for workers" },
 };
 
 function hostsOf({ flags }: Call): string[] {
   const hosts = flags.all("hosts").flatMap((text) => text.split(","))
     .map((host) => host.trim().toLowerCase());
-  if (hosts.length === 0) misused("name the machines, as --hosts 10.0.0.1,10.0.0.2,10.0.0.3");
+  if (hosts.length === 0) usageError("name the machines, as --hosts 10.0.0.1,10.0.0.2,10.0.0.3");
   for (const [at, host] of hosts.entries()) {
     const isName = /^([a-z\d]([a-z\d-]*[a-z\d])?\.)*[a-z]([a-z\d-]*[a-z\d])?$/.test(host);
     if ((isIP(host) === 0 && !isName) || /^[0.:]+$/.test(host)) {
-      misused(`--hosts takes addresses that others can reach, without ports, not "${host}"`);
+      usageError(`--hosts takes addresses that others can reach, without ports, not "${host}"`);
     }
-    if (hosts.indexOf(host) < at) misused(`--hosts names ${host} twice`);
+    if (hosts.indexOf(host) < at) usageError(`--hosts names ${host} twice`);
   }
   return hosts;
 }
@@ -69,7 +69,9 @@ function workersOf({ flags }: Call): Pick<Machine, "workers"> {
   if (text === undefined) return {};
   if (text === "auto") return { workers: text };
   const workers = /^\d+$/.test(text) ? Number(text) : 0;
-  if (workers < 1 || workers > MAX_WORKERS) misused(`--workers takes 1 to ${MAX_WORKERS}, or auto`);
+  if (workers < 1 || workers > MAX_WORKERS) {
+    usageError(`--workers takes 1 to ${MAX_WORKERS}, or auto`);
+  }
   return { workers };
 }
 
@@ -88,7 +90,7 @@ function placesOf(call: Call): Omit<Machine, "id">[] {
   if (!call.flags.has("zones")) return hosts.map((host) => ({ host, ...workers }));
   const zones = call.flags.all("zones").flatMap((text) => text.split(","));
   if (zones.length !== hosts.length || zones.some((zone) => !/^[\w.-]{1,63}$/.test(zone))) {
-    misused(`--zones takes one name for each of the ${hosts.length} host(s), as --zones a,b,c`);
+    usageError(`--zones takes one name for each of the ${hosts.length} host(s), as --zones a,b,c`);
   }
   return hosts.map((host, at) => ({ host, zone: zones[at]!, ...workers }));
 }
@@ -96,12 +98,12 @@ function placesOf(call: Call): Omit<Machine, "id">[] {
 function portsOf({ flags }: Call): Ports {
   const first = flags.count("base-port");
   if (first === undefined) return DEFAULT_PORTS;
-  if (first < 1 || first > 65_530) misused("--base-port is from 1 to 65530");
+  if (first < 1 || first > 65_530) usageError("--base-port is from 1 to 65530");
   const entries = Object.keys(DEFAULT_PORTS).map((name, at) => [name, first + at]);
   const ports: Ports = Object.fromEntries(entries);
   const blocked = [ports.api, ports.raft].find((port) => BLOCKED_PORTS.has(port));
   if (blocked !== undefined) {
-    misused(`HTTP clients refuse to connect to port ${blocked}: choose another --base-port`);
+    usageError(`HTTP clients refuse to connect to port ${blocked}: choose another --base-port`);
   }
   return ports;
 }
@@ -113,7 +115,7 @@ function withKafka({ flags }: Call, ports: Ports): Ports {
   const isBased = ports.controlPlaneMetrics === ports.client + 5;
   const kafka = flags.count("kafka-port") ?? current ?? (isBased ? ports.client + 6 : KAFKA_PORT);
   if (kafka < 1 || kafka > 65_535 || Object.values(others).includes(kafka)) {
-    misused(`Kafka clients cannot use port ${kafka}: choose another with --kafka-port`);
+    usageError(`Kafka clients cannot use port ${kafka}: choose another with --kafka-port`);
   }
   return { ...others, kafka };
 }
@@ -131,7 +133,7 @@ function maxWorkers(machines: readonly Machine[]): number {
 
 function checkSize(machines: readonly Machine[]): void {
   if (machines.length <= MAX_MACHINES) return;
-  misused(`a cluster has at most ${MAX_MACHINES} servers; add more brokers with felix broker`);
+  usageError(`a cluster has at most ${MAX_MACHINES} servers; add more brokers with felix broker`);
 }
 
 function adminPermissions(tenant: string): string[] {
@@ -156,17 +158,17 @@ async function init(call: Call): Promise<void> {
     workers: place.workers ?? defaultWorkers(place.host),
   }));
   checkSize(machines);
-  const out = flags.text("out") || misused("name the output directory, as in --out prod");
+  const out = flags.text("out") || usageError("name the output directory, as in --out prod");
   const tenant = flags.text("tenant") ?? "default";
   if (!/^(?!snapshot$|changes$)[A-Za-z\d][\w.-]{0,127}$/.test(tenant)) {
-    misused(`--tenant takes letters, digits, "-", "_" and ".", not "${tenant}"`);
+    usageError(`--tenant takes letters, digits, "-", "_" and ".", not "${tenant}"`);
   }
   const ports = withKafka(call, portsOf(call));
   // Refuses a bad --days before anything is written.
   certificateEnd(call);
   for (const name of ["admin", ...machines.map(nodeName)]) {
     if (await call.textOf(join(out, name, "cluster.json")) === null) continue;
-    misused(`${out} holds a cluster already: give another --out, or use felix cluster add`);
+    usageError(`${out} holds a cluster already: give another --out, or use felix cluster add`);
   }
   const { createCertificateAuthority } = await import("@felix/transport/certificates");
   const clusterId = `felix-${randomBytes(8).toString("hex")}`;
@@ -235,7 +237,7 @@ async function brokerSecret(admin: AdminClient, name: string): Promise<string> {
     if (!(error instanceof AdminError) || error.code !== "already_exists") throw error;
   }
   if (`${(await admin.credentials.get(name)).permissions}` !== `${permissions}`) {
-    misused(`the credential ${name} exists with other permissions: delete it first`);
+    usageError(`the credential ${name} exists with other permissions: delete it first`);
   }
   return (await admin.credentials.rotate(name)).secret;
 }
@@ -257,7 +259,9 @@ async function add(call: Call): Promise<void> {
   const added = places.map((place): Machine => {
     const known = before.machines.find(({ host }) => host === place.host);
     if (known !== undefined && !call.flags.has("replace")) {
-      misused(`${place.host} is ${nodeName(known)} already; --replace writes its directory again`);
+      usageError(
+        `${place.host} is ${nodeName(known)} already; --replace writes its directory again`,
+      );
     }
     return { ...known ?? { id: nextId++, ...workers !== undefined && { workers } }, ...place };
   });

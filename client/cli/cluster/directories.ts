@@ -7,7 +7,7 @@ import { credentialsText } from "../../token/credentials.ts";
 import type { Credentials } from "../../token/credentials.ts";
 import type { Call } from "../call.ts";
 import { CONTEXT_CREDENTIALS } from "../contexts.ts";
-import { misused } from "../flags.ts";
+import { usageError } from "../flags.ts";
 import type { FlagTable } from "../flags.ts";
 
 export interface Ports {
@@ -66,7 +66,7 @@ export const DAYS: FlagTable = {
 /** When a certificate that is issued now should expire. @throws {InvalidArgumentError} */
 export function certificateEnd({ flags }: Call): Date {
   const days = flags.count("days") ?? CERTIFICATE_DAYS;
-  if (days < 1 || days > MAX_CERTIFICATE_DAYS) misused(`--days is 1 to ${MAX_CERTIFICATE_DAYS}`);
+  if (days < 1 || days > MAX_CERTIFICATE_DAYS) usageError(`--days is 1 to ${MAX_CERTIFICATE_DAYS}`);
   return new Date(Date.now() + days * 86_400_000);
 }
 
@@ -172,7 +172,7 @@ export async function writeAdmin(
 export async function readAdmin(call: Call, directory: string): Promise<Cluster> {
   const read = async (name: string) =>
     await call.textOf(join(directory, name)) ??
-      misused(`${directory} has no ${name}: give --context the admin/ of felix cluster init`);
+      usageError(`${directory} has no ${name}: give --context the admin/ of felix cluster init`);
   const ca = { cert: await read("ca.pem"), key: await read("ca_key.pem") };
   const [peerToken, text] = [(await read("peer.token")).trim(), await read("cluster.json")];
   try {
@@ -181,7 +181,7 @@ export async function readAdmin(call: Call, directory: string): Promise<Cluster>
   } catch {
     // Reported below.
   }
-  return misused(`${join(directory, "cluster.json")} is damaged: restore it from a backup`);
+  return usageError(`${join(directory, "cluster.json")} is damaged: restore it from a backup`);
 }
 
 export interface MachineDirectory {
@@ -197,7 +197,8 @@ export interface MachineDirectory {
 export async function readMachine(call: Call, directory: string): Promise<MachineDirectory> {
   const advice = "give a directory that felix server runs on, such as prod/node-1";
   const read = async (name: string): Promise<string> =>
-    await call.textOf(join(directory, name)) ?? misused(`${directory} has no ${name}: ${advice}`);
+    await call.textOf(join(directory, name)) ??
+      usageError(`${directory} has no ${name}: ${advice}`);
   const [text, credentials] = [await read("cluster.json"), await read("broker.credentials.json")];
   const tls = {
     cert: await read("cert.pem"),
@@ -215,7 +216,7 @@ export async function readMachine(call: Call, directory: string): Promise<Machin
   } catch {
     // Reported below.
   }
-  return misused(`the JSON files in ${directory} are damaged: copy them there again`);
+  return usageError(`the JSON files in ${directory} are damaged: copy them there again`);
 }
 
 async function writeFiles(call: Call, directory: string, files: Readonly<Record<string, string>>) {

@@ -7,7 +7,7 @@ import type { Eviction } from "../../admin/members.ts";
 import { FelixError } from "../../errors/felix_error.ts";
 import { adminClient } from "../admin/command_forms.ts";
 import type { Call } from "../call.ts";
-import { misused } from "../flags.ts";
+import { usageError } from "../flags.ts";
 import { visible } from "../output/visible_text.ts";
 import { currentCluster, openAdminDirectory, saveCluster } from "./admin_directory.ts";
 import { machineOf, nodeName, toleranceNote } from "./directories.ts";
@@ -22,7 +22,7 @@ const ATTEMPTS = 20;
 export async function removeMachine(call: Call): Promise<void> {
   const [given, ...more] = [...call.args, ...call.flags.all("hosts")];
   if (given === undefined || more.length > 0 || given.includes(",")) {
-    misused("name one machine, as in felix cluster remove node-3");
+    usageError("name one machine, as in felix cluster remove node-3");
   }
   const waitMs = 1000 * (call.flags.count("wait-seconds") ?? DEFAULT_WAIT_SECONDS);
   const directory = await openAdminDirectory(call);
@@ -30,7 +30,7 @@ export async function removeMachine(call: Call): Promise<void> {
   const { removed } = await admin.members.group();
   const id = idOf(given, directory.cluster.machines, removed);
   const name = nodeName({ id });
-  await patiently(() => admin.members.remove(id, { dryRun: true }));
+  await withRetries(() => admin.members.remove(id, { dryRun: true }));
   const held = await evictAll(admin, name, true);
   if (held.remaining > 0) await checkMovable(admin, name, held);
   call.confirm(`Remove ${name} from the cluster permanently?`);
@@ -40,9 +40,9 @@ export async function removeMachine(call: Call): Promise<void> {
   // Revoke the credential before deleting the brokers, so that they cannot register again.
   await ifPresent(() => admin.credentials.delete(name));
   for (const worker of workers) await ifPresent(() => admin.nodes.delete(worker));
-  const { cluster } = await patiently(() => currentCluster(admin, directory.cluster));
+  const { cluster } = await withRetries(() => currentCluster(admin, directory.cluster));
   // Remove the Raft member last, because the server stops when it learns of its removal.
-  await patiently(() => admin.members.remove(id));
+  await withRetries(() => admin.members.remove(id));
   const machines = cluster.machines.filter((machine) => machine.id !== id);
   await saveCluster(call, directory, { ...cluster, machines });
   call.print(
@@ -65,7 +65,7 @@ function idOf(given: string, machines: readonly Machine[], removed: readonly num
 
 /** The node ids of a machine's brokers. */
 async function workersOf(admin: AdminClient, machine: string): Promise<string[]> {
-  const nodes = await patiently(() => Array.fromAsync(admin.nodes.list()));
+  const nodes = await withRetries(() => Array.fromAsync(admin.nodes.list()));
   const ids = nodes.map(({ node }) => node.nodeId).filter((id) => machineOf(id) === machine);
   return [...new Set([machine, ...ids])];
 }
@@ -111,7 +111,7 @@ async function evict(call: Call, admin: AdminClient, id: number, waitMs: number)
   for (let reported = 0;; await pause()) {
     // Repeat the quorum check and the drain every round: another machine may fail, and a restarted
     // broker becomes live again.
-    await patiently(() => admin.members.remove(id, { dryRun: true }));
+    await withRetries(() => admin.members.remove(id, { dryRun: true }));
     const held = await evictAll(admin, name, false);
     if (held.remaining === 0) return;
     refuseStranded(name, held);
@@ -133,7 +133,7 @@ function pause(): Promise<void> {
 }
 
 /** Repeats a step while the control plane is unavailable. */
-async function patiently<Result>(step: () => Promise<Result>): Promise<Result> {
+async function withRetries<Result>(step: () => Promise<Result>): Promise<Result> {
   for (let attempt = 1;; attempt++, await pause()) {
     try {
       return await step();
@@ -149,7 +149,7 @@ async function patiently<Result>(step: () => Promise<Result>): Promise<Result> {
 /** Runs a step with retries; `null` if its target does not exist. */
 async function ifPresent<Result>(step: () => Promise<Result>): Promise<Result | null> {
   try {
-    return await patiently(step);
+    return await withRetries(step);
   } catch (error) {
     if (error instanceof AdminError && error.status === 404) return null;
     throw error;

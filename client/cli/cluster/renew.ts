@@ -6,7 +6,7 @@ import { dirname, join } from "node:path";
 import { credentialsText, readCredentials } from "../../token/credentials.ts";
 import type { Credentials } from "../../token/credentials.ts";
 import type { Call } from "../call.ts";
-import { misused } from "../flags.ts";
+import { usageError } from "../flags.ts";
 import { openAdminDirectory } from "./admin_directory.ts";
 import { authorityFiles, parseAuthorities, pemBlocks, validityOf } from "./authorities.ts";
 import type { Authorities } from "./authorities.ts";
@@ -30,7 +30,7 @@ function hasExpired({ signing }: Authorities): boolean {
 const addCa: Step = async (_call, { clusterId }, now) => {
   const { createCertificateAuthority } = await import("@felix/transport/certificates");
   if (now.previous.length > 0 && !hasExpired(now)) {
-    misused("the CA has been switched already: finish with felix cluster renew --ca drop");
+    usageError("the CA has been switched already: finish with felix cluster renew --ca drop");
   }
   // Verifiers look a CA up by its name, so two that are trusted together need different ones.
   const name = `${clusterId} ${new Date().toISOString()}`;
@@ -42,10 +42,10 @@ const addCa: Step = async (_call, { clusterId }, now) => {
 const switchCa: Step = async (call, cluster, now) => {
   const { signing, next, previous } = now;
   if (next === null) {
-    return previous.length > 0 ? now : misused("begin with felix cluster renew --ca add");
+    return previous.length > 0 ? now : usageError("begin with felix cluster renew --ca add");
   }
   if (!call.flags.has("yes")) {
-    misused(
+    usageError(
       "clients without the new CA in their credentials file will be unable to connect: update " +
         "the files with felix cluster renew FILE..., distribute them, and repeat this with --yes",
     );
@@ -56,7 +56,7 @@ const switchCa: Step = async (call, cluster, now) => {
 };
 
 const dropCa: Step = async (call, cluster, now) => {
-  if (now.next !== null) misused("the old CA still signs: run felix cluster renew --ca switch");
+  if (now.next !== null) usageError("the old CA still signs: run felix cluster renew --ca switch");
   await awaitMachines(call, cluster, { ca: now.signing.cert, startMs: 0 });
   return { ...now, previous: [] };
 };
@@ -74,7 +74,7 @@ async function awaitMachines(call: Call, cluster: Cluster, expected: Expected): 
     const lagging = await laggingMachines(cluster, expected);
     if (lagging.length === 0) return;
     if (Date.now() >= deadlineMs) {
-      misused(
+      usageError(
         `these machines do not serve the files of the previous step: ${lagging.join("; ")}. ` +
           "Copy their *.pem files to them and repeat this; --force skips the check",
       );
@@ -89,7 +89,7 @@ function readClientFile(path: string, own: Credentials): Credentials {
   const trusted = pemBlocks(own.ca ?? "");
   const isOurs = pemBlocks(client.ca ?? "").some((cert) => trusted.includes(cert)) ||
     client.controlPlanes.some((url) => own.controlPlanes.includes(url));
-  return isOurs ? client : misused(`${path} is a credentials file of another cluster`);
+  return isOurs ? client : usageError(`${path} is a credentials file of another cluster`);
 }
 
 /** The flags for the next step of a CA rotation; `null` if no rotation is in progress. */
@@ -108,14 +108,14 @@ export async function renewCertificates(call: Call): Promise<void> {
   const stepName = flags.text("ca");
   const step = stepName === undefined
     ? null
-    : STEPS.get(stepName) ?? misused("--ca takes add, switch or drop");
+    : STEPS.get(stepName) ?? usageError("--ca takes add, switch or drop");
   const wantedEnd = certificateEnd(call);
   const { file, parent, cluster: before } = await openAdminDirectory(call);
   const own = readCredentials(file);
   const clients = clientFiles.map((path) => [path, readClientFile(path, own)] as const);
   const found = parseAuthorities(before.ca);
   const authorities = await step?.(call, before, found) ?? found;
-  if (hasExpired(authorities)) misused("the CA has expired: run felix cluster renew --ca add");
+  if (hasExpired(authorities)) usageError("the CA has expired: run felix cluster renew --ca add");
   const ca = authorityFiles(authorities);
   const admin = dirname(file);
   if (step !== null) {

@@ -7,7 +7,7 @@ import { formatAddress } from "../../internal/address.ts";
 import { FelixError } from "../../errors/felix_error.ts";
 import { credentialsText } from "../../token/credentials.ts";
 import type { Call } from "../call.ts";
-import { misused } from "../flags.ts";
+import { usageError } from "../flags.ts";
 import { table } from "../output/text.ts";
 import { credentialsOf, nodeName, readMachine, writeClusterFile } from "./directories.ts";
 import type { Recovery, ServerRepairs } from "./server_repairs.ts";
@@ -26,12 +26,12 @@ async function repairing<Result>(
   repair: (repairs: ServerRepairs) => Promise<Result>,
 ): Promise<Result> {
   const repairs = await host.loadRepairs?.() ??
-    misused(`this program has no server code: run felix ${operation} from a full installation`);
+    usageError(`this program has no server code: run felix ${operation} from a full installation`);
   try {
     return await repair(repairs);
   } catch (cause) {
     if (!(cause instanceof Error && "code" in cause)) throw cause;
-    if (cause.code === "bad_argument" || cause.code === "missing") misused(cause.message);
+    if (cause.code === "bad_argument" || cause.code === "missing") usageError(cause.message);
     throw new FelixError(String(cause.code), { message: cause.message, operation, cause });
   }
 }
@@ -58,10 +58,10 @@ export async function recoverMachine(call: Call): Promise<void> {
       ...(isConfirmed ? { commit } : {}),
     }));
   const { removedBrokers, shards, lastWriteMs, oldMetadata } = recovery;
-  const kept = machines.filter((one) => one !== machine).map(({ host }) => host);
-  const next = kept.length === 0
+  const remaining = machines.filter((one) => one !== machine).map(({ host }) => host);
+  const next = remaining.length === 0
     ? "add machines with felix cluster add"
-    : `write new directories for the others: felix cluster add --hosts ${kept} --replace`;
+    : `write new directories for the others: felix cluster add --hosts ${remaining} --replace`;
   call.print(
     {
       recovered: isConfirmed,
@@ -100,7 +100,7 @@ export async function createAdministrator(call: Call): Promise<void> {
   const [directory = "", name = ""] = call.args;
   const { cluster, tls, peerToken: token } = await readMachine(call, directory);
   const file = call.flags.text("out") ?? `${name}.credentials.json`;
-  if (await call.textOf(file) !== null) misused(`${file} exists: remove it, or give --out FILE`);
+  if (await call.textOf(file) !== null) usageError(`${file} exists: remove it, or give --out FILE`);
   const { clusterId, tenant, machines, ports } = cluster;
   const addresses = machines.map(({ host }) => formatAddress(host, ports.raft));
   const secret = `felix_${randomBytes(32).toString("hex")}`;

@@ -3,7 +3,7 @@
 
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
-import { GENERAL_FLAGS, misused } from "../flags.ts";
+import { GENERAL_FLAGS, usageError } from "../flags.ts";
 
 /** Maps the words typed so far, each followed by a space, to the possible next words. */
 function nextWords(commands: readonly Command[]): Map<string, Set<string>> {
@@ -72,7 +72,7 @@ function completionScript(shell: string, commands: readonly Command[]): string {
     case "fish":
       return fishScript(commands);
     default:
-      return misused(`completions are for bash, zsh or fish, not ${shell}`);
+      return usageError(`completions are for bash, zsh or fish, not ${shell}`);
   }
 }
 

@@ -7,7 +7,7 @@ import { readClaim, SHARD, shardsOf, YES } from "../arguments.ts";
 import type { ClaimReference } from "../arguments.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
-import { misused } from "../flags.ts";
+import { usageError } from "../flags.ts";
 
 async function poll(call: Call): Promise<void> {
   const [stream, name] = call.args as [string, string];
@@ -16,7 +16,7 @@ async function poll(call: Call): Promise<void> {
   const maxRecords = flags.count("max") ?? 1;
   const visibilityMs = flags.count("for-ms") ?? 0;
   const reclaim = flags.has("reclaim");
-  if (reclaim && consumer === undefined) misused("--reclaim needs --consumer");
+  if (reclaim && consumer === undefined) usageError("--reclaim needs --consumer");
   await using client = await call.connect();
   const options = { ...shardsOf(flags), ...(consumer === undefined ? {} : { consumer }) };
   const waitMs = flags.count("wait-ms") ?? 0;
@@ -61,7 +61,7 @@ function nack(call: Call): Promise<void> {
 function extend(call: Call): Promise<void> {
   const forMs = call.flags.count("for-ms") ?? 30_000;
   const unnamed = call.args.slice(2).find((text) => readClaim(text).attempts === 0);
-  if (unnamed !== undefined) misused(`extend needs the attempts too: ${unnamed}:ATTEMPTS`);
+  if (unnamed !== undefined) usageError(`extend needs the attempts too: ${unnamed}:ATTEMPTS`);
   return each(call, "extended", async (claim) => ({ for_ms: await claim.extend(forMs) }));
 }
 

@@ -8,7 +8,7 @@ import type { StartPosition } from "../../types.ts";
 import { FROM, readPosition, SHARD, shardsOf, YES } from "../arguments.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
-import { misused } from "../flags.ts";
+import { usageError } from "../flags.ts";
 import { table } from "../output/text.ts";
 
 function printPositions(call: Call, positions: readonly GroupPosition[]): void {
@@ -54,7 +54,7 @@ async function checkUnused(client: FelixClient, group: GroupHandle): Promise<voi
   const why = held > 0
     ? `${held} of its records are claimed`
     : `${waiting} of its workers' polls wait for records`;
-  misused(
+  usageError(
     `${group.name} is in use: ${why}, and its workers would stop. Use --yes to delete it anyway`,
   );
 }

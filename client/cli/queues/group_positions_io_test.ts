@@ -12,7 +12,7 @@ networkTest("deleting a group with active consumers requires --yes", async () =>
   await using client = await connectTo(broker);
   const caFile = await Deno.makeTempFile();
   await Deno.writeTextFile(caFile, broker.ca);
-  const told: string[] = [];
+  const printed: string[] = [];
   const host: CommandHost = {
     environment: {
       FELIX_BROKERS: broker.address,
@@ -23,24 +23,24 @@ networkTest("deleting a group with active consumers requires --yes", async () =>
     },
     isOutputTerminal: true,
     isInputTerminal: true,
-    out: (text) => void told.push(String(text)),
-    err: (text) => void told.push(text),
-    confirm: (question) => told.push(question) > 0,
+    out: (text) => void printed.push(String(text)),
+    err: (text) => void printed.push(text),
+    confirm: (question) => printed.push(question) > 0,
     readFile: () => Promise.reject(Object.assign(new Error("none"), { code: "ENOENT" })),
     writePrivateFile: () => Promise.resolve(),
     async *read() {},
   };
   const remove = async (...flags: string[]): Promise<number> => {
-    told.length = 0;
+    printed.length = 0;
     return await runCommand(host, ["group", "rm", "orders", "g", ...flags]);
   };
   const [claim] = await client.group("orders", "g").poll({ maxRecords: 1 });
   assertEquals(await remove(), 2);
-  assertStringIncludes(told.join(), "g is in use: 1 of its records");
-  assertStringIncludes(told.join(), "--yes");
+  assertStringIncludes(printed.join(), "g is in use: 1 of its records");
+  assertStringIncludes(printed.join(), "--yes");
   assertEquals(await remove("--yes"), 0);
   await client.group("orders", "g").poll({ maxRecords: 1 }).then(([again]) => again!.ack());
   assertEquals([claim!.settled, await remove()], [false, 0]);
-  assertStringIncludes(told[0]!, "Remove the group g of orders");
+  assertStringIncludes(printed[0]!, "Remove the group g of orders");
   await Deno.remove(caFile);
 });

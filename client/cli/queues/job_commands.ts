@@ -9,7 +9,7 @@ import { JOB_STATES } from "../../jobs/queue_handle.ts";
 import type { JobFields, JobInfo, JobState, JobStep, QueueHandle } from "../../jobs/queue_types.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
-import { type FlagTable, misused } from "../flags.ts";
+import { type FlagTable, usageError } from "../flags.ts";
 import { whole } from "../streams/input.ts";
 import { bytesMember, printable, table } from "../output/text.ts";
 import { visible } from "../output/visible_text.ts";
@@ -50,7 +50,7 @@ export async function jobData(call: Call, text: string | undefined): Promise<Uin
   try {
     if (!call.flags.has("raw") && data.length > 0) JSON.parse(fromUtf8(data));
   } catch {
-    misused(`DATA is not JSON, which workers expect: write '{"to":"ada"}', or add --raw`);
+    usageError(`DATA is not JSON, which workers expect: write '{"to":"ada"}', or add --raw`);
   }
   return data;
 }
@@ -97,7 +97,7 @@ export function timeFlag({ flags }: Call, name: string): number | undefined {
   if (time === undefined) return undefined;
   // Check the format: `Date.parse` also accepts "5", and reads a time without a zone as local.
   const ms = /^\d{4}-.+T.+(Z|[+-]\d\d:\d\d)$/.test(time) ? Date.parse(time) : NaN;
-  if (Number.isNaN(ms)) misused(`--${name} takes a time with a zone, such as 2030-01-31T09:00Z`);
+  if (Number.isNaN(ms)) usageError(`--${name} takes a time with a zone, such as 2030-01-31T09:00Z`);
   return ms;
 }
 
@@ -136,7 +136,7 @@ async function add(call: Call): Promise<void> {
 async function list(call: Call): Promise<void> {
   const state = call.flags.text("state") as JobState | undefined;
   if (state !== undefined && !JOB_STATES.includes(state)) {
-    misused(`--state takes one of ${JOB_STATES.join(", ")}`);
+    usageError(`--state takes one of ${JOB_STATES.join(", ")}`);
   }
   const max = call.flags.count("max") ?? DEFAULT_LISTED;
   const order = { newestFirst: call.flags.has("newest") };
@@ -223,7 +223,7 @@ async function change(
 }
 
 async function retry(call: Call): Promise<void> {
-  if (call.flags.has("all") === call.args.length > 1) misused("name jobs, or give --all");
+  if (call.flags.has("all") === call.args.length > 1) usageError("name jobs, or give --all");
   if (!call.flags.has("all")) return await change(call, "retry", "retried");
   await using client = await call.connect();
   const retried = await queueOf(client, call).retryDead();

@@ -8,7 +8,7 @@ import type { Job } from "../../jobs/queue_types.ts";
 import type { Verdict } from "../../groups/worker/worker_types.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
-import { misused } from "../flags.ts";
+import { usageError } from "../flags.ts";
 import { visible } from "../output/visible_text.ts";
 import { GROUP, queueOf } from "./job_commands.ts";
 
@@ -40,7 +40,9 @@ export const PUSH_COMMAND: Command = {
   examples: ["push mail https://app.example/hooks/mail --secret-file mail.secret"],
   async run(call): Promise<void> {
     const url = URL.parse(call.args[1]!);
-    if (!/^https?:$/.test(url?.protocol ?? "")) misused("URL must begin with https:// or http://");
+    if (!/^https?:$/.test(url?.protocol ?? "")) {
+      usageError("URL must begin with https:// or http://");
+    }
     const keys = await signingKeys(call);
     await using client = await call.connect();
     const queue = queueOf(client, call);
@@ -62,9 +64,10 @@ export const PUSH_COMMAND: Command = {
 async function signingKeys({ flags, host }: Call): Promise<Uint8Array[]> {
   const path = flags.text("secret-file");
   const advice = 'make one with: echo "whsec_$(openssl rand -base64 32)" > FILE';
-  if (path === undefined) return misused(`--secret-file is missing; ${advice}`);
+  if (path === undefined) return usageError(`--secret-file is missing; ${advice}`);
   return fromUtf8(await host.readFile(path)).trim().split(/\s+/).map((line) => {
-    const base64 = SECRET.exec(line)?.[1] ?? misused(`${path} holds no signing secret; ${advice}`);
+    const base64 = SECRET.exec(line)?.[1] ??
+      usageError(`${path} holds no signing secret; ${advice}`);
     return Uint8Array.from(atob(base64), (byte) => byte.charCodeAt(0));
   });
 }

@@ -5,7 +5,7 @@ import type { QueueSettings, ScheduleRule } from "../../jobs/queue_types.ts";
 import { YES } from "../arguments.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
-import { type FlagValues, misused } from "../flags.ts";
+import { type FlagValues, usageError } from "../flags.ts";
 import {
   GROUP,
   JOB_FLAGS,
@@ -86,24 +86,26 @@ function changeOf(flags: FlagValues): Partial<QueueSettings> {
   for (const [name, flag] of [["rate", "rate"], ["keyRate", "key-rate"]] as const) {
     if (!flags.has(flag)) continue;
     const [, max, perMs] = /^0$|^(\d+)\/(\d+)$/.exec(flags.text(flag)!) ??
-      misused(`--${flag} takes MAX/MS, or 0`);
+      usageError(`--${flag} takes MAX/MS, or 0`);
     change[name] = max === undefined ? null : { max: Number(max), perMs: Number(perMs) };
   }
   if (flags.has("backoff")) {
     const [, base, max] = /^0$|^(\d+)(?:\/(\d+))?$/.exec(flags.text("backoff")!) ??
-      misused("--backoff takes BASE or BASE/MAX in milliseconds, or 0");
+      usageError("--backoff takes BASE or BASE/MAX in milliseconds, or 0");
     change.backoff = base ? { baseMs: Number(base), ...max && { maxMs: Number(max) } } : null;
   }
   const [claims, keep] = [flags.text("claims"), flags.text("keep")];
   if (claims !== undefined) change.claims = claims as QueueSettings["claims"];
-  if (keep !== undefined && keep !== "true" && keep !== "false") misused("--keep is true or false");
+  if (keep !== undefined && keep !== "true" && keep !== "false") {
+    usageError("--keep is true or false");
+  }
   if (keep !== undefined) change.keep = keep === "true";
-  return Object.keys(change).length > 0 ? change : misused("name a setting to change");
+  return Object.keys(change).length > 0 ? change : usageError("name a setting to change");
 }
 
 async function putSchedule(call: Call): Promise<void> {
   const { flags, args: [, name, text] } = call;
-  if (flags.has("cron") === flags.has("every-ms")) misused("give --cron or --every-ms");
+  if (flags.has("cron") === flags.has("every-ms")) usageError("give --cron or --every-ms");
   const rule: ScheduleRule = {
     cron: flags.text("cron"),
     timeZone: flags.text("time-zone"),

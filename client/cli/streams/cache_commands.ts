@@ -6,7 +6,7 @@ import type { WatchOptions } from "../../cache/watch_types.ts";
 import { NotFoundError } from "../../errors/classes.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
-import { misused } from "../flags.ts";
+import { usageError } from "../flags.ts";
 import { whole } from "./input.ts";
 import { bytesMember, printable } from "../output/text.ts";
 
@@ -27,7 +27,7 @@ async function put(call: Call): Promise<void> {
   const [cache, key, text] = call.args as [string, string, string?];
   const file = call.flags.text("file");
   const ttlMs = call.flags.count("ttl-ms");
-  if (text !== undefined && file !== undefined) misused("VALUE cannot be combined with --file");
+  if (text !== undefined && file !== undefined) usageError("VALUE cannot be combined with --file");
   const value = text ?? await whole(call.host.read(file));
   await using client = await call.connect();
   await client.cache(cache).put(key, value, ttlMs === undefined ? {} : { ttlMs });
@@ -57,8 +57,10 @@ function watchOptions({ flags }: Call): WatchOptions {
   const key = flags.text("key");
   const prefix = flags.text("prefix");
   const from = flags.count("from");
-  if (from !== undefined && key === undefined) misused("--from needs --key");
-  if (key !== undefined && prefix !== undefined) misused("--key cannot be combined with --prefix");
+  if (from !== undefined && key === undefined) usageError("--from needs --key");
+  if (key !== undefined && prefix !== undefined) {
+    usageError("--key cannot be combined with --prefix");
+  }
   return {
     ...(key === undefined ? { prefix: prefix ?? "" } : { key }),
     ...(from === undefined ? {} : { from: BigInt(from) }),
@@ -91,7 +93,7 @@ async function watch(call: Call): Promise<void> {
 
 async function add(call: Call): Promise<void> {
   const [cache, key, text = "1"] = call.args as [string, string, string?];
-  if (!/^[+-]?\d+$/.test(text)) misused(`DELTA is a whole number, not ${JSON.stringify(text)}`);
+  if (!/^[+-]?\d+$/.test(text)) usageError(`DELTA is a whole number, not ${JSON.stringify(text)}`);
   const delta = BigInt(text.replace("+", ""));
   const ttlMs = call.flags.count("ttl-ms");
   await using client = await call.connect();

@@ -5,14 +5,14 @@ import { NotFoundError } from "../../errors/classes.ts";
 import { EXPECT, KEY_OR_SHARD, pairsOf, shardChoiceOf } from "../arguments.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
-import { misused } from "../flags.ts";
+import { usageError } from "../flags.ts";
 
 async function commit(call: Call): Promise<void> {
   const [stream, event] = call.args as [string, string];
   const { flags } = call;
   const changes = new Map<string, string | null>(pairsOf(flags, "put"));
   for (const name of new Set(flags.all("delete"))) {
-    if (changes.has(name)) misused(`${JSON.stringify(name)} is in --put and in --delete`);
+    if (changes.has(name)) usageError(`${JSON.stringify(name)} is in --put and in --delete`);
     changes.set(name, null);
   }
   const expected = flags.count("expect");

@@ -1,7 +1,7 @@
 // Splits chunked input into records: one per line, or one in total. Batches are bounded, so no
 // input produces a frame that a broker rejects.
 
-import { misused } from "../flags.ts";
+import { usageError } from "../flags.ts";
 import { joinBytes } from "../output/text.ts";
 
 /** Maximum records per batch. */
@@ -33,7 +33,7 @@ export async function* lineBatches(
     }
     if (from < piece.length) begun.push(piece.subarray(from));
     begunBytes += piece.length - from;
-    if (begunBytes > LINE_BYTES) misused("a line of the input is too long for a record");
+    if (begunBytes > LINE_BYTES) usageError("a line of the input is too long for a record");
     if (lines.length > 0) yield lines;
   }
   if (begun.length > 0) yield [joinBytes(...begun)];
@@ -44,10 +44,10 @@ export async function whole(pieces: AsyncIterable<Uint8Array>): Promise<Uint8Arr
   return joinBytes(...await Array.fromAsync(pieces));
 }
 
-/** Repeats a record `copies` times, in batches of about 1 MiB. */
-export function* replicasOf(record: Uint8Array, copies: number): Generator<Uint8Array[]> {
-  const most = Math.max(1, Math.min(BATCH_RECORDS, Math.floor(2 ** 20 / (record.length + 1))));
-  for (let left = copies; left > 0; left -= most) {
-    yield Array.from({ length: Math.min(left, most) }, () => record);
+/** Repeats a record `times` times, in batches of about 1 MiB. */
+export function* repeated(record: Uint8Array, times: number): Generator<Uint8Array[]> {
+  const max = Math.max(1, Math.min(BATCH_RECORDS, Math.floor(2 ** 20 / (record.length + 1))));
+  for (let left = times; left > 0; left -= max) {
+    yield Array.from({ length: Math.min(left, max) }, () => record);
   }
 }

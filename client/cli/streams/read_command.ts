@@ -5,7 +5,7 @@ import type { Offset } from "../../types.ts";
 import { readPosition, SHARD } from "../arguments.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
-import { misused } from "../flags.ts";
+import { usageError } from "../flags.ts";
 
 /** A shard's start offset; `null` if it has no matching records. */
 async function startOf(
@@ -16,7 +16,7 @@ async function startOf(
   const since = call.flags.text("since");
   if (since !== undefined) return await stream.offsetAt(new Date(since), { shard });
   const from = readPosition(call.flags.text("from") ?? "earliest");
-  if (from === "latest") misused("to read from latest, use felix sub");
+  if (from === "latest") usageError("to read from latest, use felix sub");
   return from === "earliest" ? undefined : from;
 }
 
@@ -26,17 +26,17 @@ async function read(call: Call): Promise<void> {
   const one = flags.count("shard");
   let left = flags.count("count") ?? Infinity;
   if (since !== undefined && flags.text("from") !== undefined) {
-    misused("--since cannot be combined with --from");
+    usageError("--since cannot be combined with --from");
   }
   if (since !== undefined && Number.isNaN(Date.parse(since))) {
-    misused(`--since is a time like 2026-12-31T18:00:00Z, not ${JSON.stringify(since)}`);
+    usageError(`--since is a time like 2026-12-31T18:00:00Z, not ${JSON.stringify(since)}`);
   }
   await using client = await call.connect();
   const stream = client.stream(call.args[0]!);
   const { shards } = await stream.routing();
   const isOffset = typeof readPosition(flags.text("from") ?? "earliest") === "bigint";
   if (isOffset && one === undefined && shards > 1) {
-    misused(`${stream.name} has ${shards} shards: an offset needs --shard`);
+    usageError(`${stream.name} has ${shards} shards: an offset needs --shard`);
   }
   const wanted = one === undefined ? Array.from({ length: shards }, (_, shard) => shard) : [one];
   for (const shard of wanted) {

@@ -7,8 +7,8 @@ import type { FelixEvent } from "../../subscribe/event.ts";
 import { FROM, KEY_OR_SHARD, pairsOf, readPosition, SHARD, shardChoiceOf } from "../arguments.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
-import { misused } from "../flags.ts";
-import { lineBatches, replicasOf, whole } from "./input.ts";
+import { usageError } from "../flags.ts";
+import { lineBatches, repeated, whole } from "./input.ts";
 import { bytesMember } from "../output/text.ts";
 
 type Send = (records: readonly Uint8Array[]) => Promise<PublishResult>;
@@ -18,26 +18,26 @@ function recordsOf({ args, flags, host }: Call): AsyncIterable<Uint8Array[]> {
   const data = args[1];
   const file = flags.text("file");
   const isWhole = flags.has("whole");
-  const copies = flags.count("count");
+  const times = flags.count("count");
   if (data !== undefined && (file !== undefined || isWhole)) {
-    misused("DATA cannot be combined with --file and --whole");
+    usageError("DATA cannot be combined with --file and --whole");
   }
   if (data === undefined && !isWhole) {
-    if (copies !== undefined) misused("--count needs DATA or --whole");
+    if (times !== undefined) usageError("--count needs DATA or --whole");
     return lineBatches(host.read(file));
   }
   return (async function* () {
     const one = data === undefined ? await whole(host.read(file)) : new TextEncoder().encode(data);
-    yield* replicasOf(one, copies ?? 1);
+    yield* repeated(one, times ?? 1);
   })();
 }
 
 async function publish(call: Call): Promise<void> {
   const { flags } = call;
   const ack = flags.text("ack") ?? "message";
-  if (ack !== "message" && ack !== "none") misused(`--ack is message or none, not ${ack}`);
+  if (ack !== "message" && ack !== "none") usageError(`--ack is message or none, not ${ack}`);
   const isIdempotent = flags.has("idempotent");
-  if (isIdempotent && ack === "none") misused("--idempotent needs an ack");
+  if (isIdempotent && ack === "none") usageError("--idempotent needs an ack");
   const records = recordsOf(call);
   const options = {
     ...shardChoiceOf(flags),
@@ -64,7 +64,7 @@ async function publish(call: Call): Promise<void> {
 /** An offset applies to one shard, so it needs `--shard` unless there is only one. */
 async function checkStart(client: FelixClient, stream: string): Promise<void> {
   const { shards } = await client.stream(stream).routing();
-  if (shards > 1) misused(`${stream} has ${shards} shards: an offset needs --shard`);
+  if (shards > 1) usageError(`${stream} has ${shards} shards: an offset needs --shard`);
 }
 
 /** An event's JSON fields other than its payload. */
@@ -83,7 +83,7 @@ async function subscribe(call: Call): Promise<void> {
   const [name] = call.args as [string];
   const format = flags.text("format") ?? "raw";
   if (!["raw", "offsets", "json"].includes(format)) {
-    misused(`--format is raw, offsets or json, not ${format}`);
+    usageError(`--format is raw, offsets or json, not ${format}`);
   }
   const start = readPosition(flags.text("from") ?? "latest");
   const shard = flags.count("shard");

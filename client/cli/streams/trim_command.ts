@@ -5,7 +5,7 @@ import { OffsetMismatchError } from "../../errors/classes.ts";
 import { EXPECT, SHARD, YES } from "../arguments.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
-import { misused } from "../flags.ts";
+import { usageError } from "../flags.ts";
 
 /** Maximum attempts while concurrent writes move the shard's tail. */
 const MAX_TRIES = 10;
@@ -13,7 +13,7 @@ const MAX_TRIES = 10;
 async function trim(call: Call): Promise<void> {
   const [name, digits] = call.args as [string, string];
   const { flags } = call;
-  if (!/^\d+$/.test(digits)) misused(`BEFORE is an offset, not ${JSON.stringify(digits)}`);
+  if (!/^\d+$/.test(digits)) usageError(`BEFORE is an offset, not ${JSON.stringify(digits)}`);
   const before = BigInt(digits);
   const shard = flags.count("shard") ?? 0;
   const note = flags.text("note");
@@ -23,7 +23,7 @@ async function trim(call: Call): Promise<void> {
   const stream = client.stream(name);
   const { shards } = await stream.routing();
   if (shards > 1 && !flags.has("shard")) {
-    misused(`${name} has ${shards} shards: an offset needs --shard`);
+    usageError(`${name} has ${shards} shards: an offset needs --shard`);
   }
   let expectedOffset = BigInt(flags.count("expect") ?? before);
   for (let left = flags.has("expect") ? 1 : MAX_TRIES;;) {

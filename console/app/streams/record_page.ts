@@ -92,8 +92,8 @@ async function* walk(
   }
 }
 
-function clamp(offset: bigint, least: bigint, most: bigint): bigint {
-  return offset < least ? least : offset > most ? most : offset;
+function clamp(offset: bigint, least: bigint, max: bigint): bigint {
+  return offset < least ? least : offset > max ? max : offset;
 }
 
 function textOf({ payload, recordKey }: FelixEvent): string {
