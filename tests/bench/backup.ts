@@ -1,5 +1,5 @@
-// Backup and restore of one broker, beside `cp` of its data directory, with the peak memory of
-// the command and the broker (Linux): `deno task bench-backup [MIB] [RECORD_BYTES] [ROUNDS]`.
+// Backup and restore of one broker, compared with `cp` of its data directory, with the peak memory
+// of the command and the broker (Linux): `deno task bench-backup [MIB] [RECORD_BYTES] [ROUNDS]`.
 
 import { connectTo } from "../support/dev_client.ts";
 import { print } from "../support/print.ts";
@@ -13,7 +13,7 @@ const [mib = 2048, recordBytes = 1024, rounds = 3] = Deno.args.map(Number);
 const streams = [{ name: "orders", durable: true }];
 const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", streams }] }] };
 
-/** The most memory that a process has had resident, in MiB; 0 once it has ended. */
+/** Peak resident memory of a process, in MiB; 0 once it has exited. */
 async function peakMib(pid: number): Promise<number> {
   const status = await Deno.readTextFile(`/proc/${pid}/status`).catch(() => "");
   return Math.round(Number(/VmHWM:\s+(\d+)/.exec(status)?.[1] ?? 0) / 1024);

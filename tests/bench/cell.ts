@@ -2,7 +2,7 @@
 // and results as JSON lines. A cell fully describes the load, so that the broker, the raw ceiling
 // and other systems are measured with the same bytes, counts and concurrency.
 
-/** Bytes of send time in front of every streamed payload (spec/operations.md §14.1). */
+/** Length of the send timestamp that prefixes every streamed payload (spec/operations.md §14.1). */
 export const STAMP_BYTES = 16;
 
 /** Publishes acknowledged batches, with no subscriber. */
@@ -10,7 +10,7 @@ export interface IngestCell {
   readonly kind: "ingest";
   readonly payloadBytes: number;
   readonly batch: number;
-  /** Records of the measured run. */
+  /** Number of records published in the measured run. */
   readonly records: number;
 }
 
@@ -22,7 +22,7 @@ export interface FanoutCell {
   readonly fanout: number;
   /** Records published in the measured run; `records × fanout` are delivered. */
   readonly records: number;
-  /** Records of the latency profile (one in flight, next after the ack); 0 leaves it out. */
+  /** Records in the latency run, which has one publish in flight at a time; 0 skips that run. */
   readonly latencyRecords: number;
 }
 
@@ -30,10 +30,10 @@ export interface FanoutCell {
 export interface AckedCell {
   readonly kind: "acked";
   readonly payloadBytes: number;
-  /** Records of one publish; absent: one. Only in `bench-copies`. */
+  /** Records per publish (default 1). Used only by `bench-copies`. */
   readonly batch?: number;
   readonly inFlight: number;
-  /** Publishes at this rate instead, however many are unanswered; a late one counts as slow. */
+  /** If set, publishes at this fixed rate and ignores `inFlight`. A late send counts as latency. */
   readonly ratePerSecond?: number;
   readonly durationMs: number;
 }
@@ -49,7 +49,7 @@ export interface CacheCell {
   readonly durationMs: number;
 }
 
-/** The published Python client, `threads` threads, one call each in flight. */
+/** Load from the published Python client: `threads` threads, each with one call in flight. */
 export interface PythonCell {
   readonly kind: "python";
   readonly operation: "publish" | "cache-get";
@@ -58,11 +58,11 @@ export interface PythonCell {
   readonly durationMs: number;
 }
 
-/** A subscriber that reads a whole stream from its first record, which was written before. */
+/** A subscriber reads a previously written stream from its first record to its end. */
 export interface ReplayCell {
   readonly kind: "replay";
   readonly payloadBytes: number;
-  /** Records of a published batch. */
+  /** Records per published batch. */
   readonly batch: number;
   readonly records: number;
 }
@@ -74,7 +74,7 @@ export interface RecoveryCell {
   readonly bytes: number;
 }
 
-/** Memory at rest: connections as the published client opens them, or subscriptions. */
+/** Memory used by idle connections (opened as the published client does) or subscriptions. */
 export interface IdleCell {
   readonly kind: "idle";
   readonly what: "connection" | "subscription";
@@ -83,7 +83,6 @@ export interface IdleCell {
   readonly settleMs: number;
 }
 
-/** One measurement. */
 export type Cell =
   | IngestCell
   | FanoutCell
@@ -98,7 +97,7 @@ export type Cell =
 export interface LoadResult {
   /** Records, deliveries or requests completed. */
   readonly completed: number;
-  /** Records, deliveries or requests that should have completed; fewer void the run. */
+  /** Number of records, deliveries or requests that must complete for the run to be valid. */
   readonly expected: number;
   /** Length of the measured window. */
   readonly elapsedMs: number;
@@ -122,7 +121,7 @@ export interface Target {
   readonly token?: string;
   /** A credentials file, instead of the address, CA and token. */
   readonly credentials?: string;
-  /** Where a load without a server writes. */
+  /** Data directory for a load that runs without a server. */
   readonly directory?: string;
 }
 

@@ -10,7 +10,6 @@ export class ChildFailed extends Error {
   readonly code = "child_failed";
 }
 
-/** How to start a child. */
 export interface ChildOptions {
   readonly command: string;
   readonly args: readonly string[];
@@ -18,14 +17,13 @@ export interface ChildOptions {
   readonly cwd?: string;
   /** Discards its output; for third-party servers. */
   readonly quiet?: boolean;
-  /** User to run it as; default the harness's own. */
+  /** User id to run the child as; defaults to that of the harness. */
   readonly uid?: number;
-  /** Group to run it as. */
   readonly gid?: number;
 }
 
 const STOP_WAIT_MS = 5000;
-/** Clock ticks a second of /proc/PID/stat; 100 on every Linux that Deno runs on. */
+/** Clock ticks per second in /proc/PID/stat; 100 on every Linux that Deno runs on. */
 const TICKS_PER_SECOND = 100;
 
 /** Config that maps the other systems' client packages, which deno.json leaves out. */
@@ -37,7 +35,6 @@ export function moduleArguments(module: string, args: readonly string[]): string
   return [...flags, new URL(module, import.meta.url).pathname, ...args];
 }
 
-/** One child process. */
 export class Child implements AsyncDisposable {
   readonly #process: Deno.ChildProcess;
   readonly #lines: AsyncGenerator<string>;
@@ -64,7 +61,6 @@ export class Child implements AsyncDisposable {
     return new Child({ command: Deno.execPath(), args: moduleArguments(module, args) });
   }
 
-  /** Process id. */
   get pid(): number {
     return this.#process.pid;
   }
@@ -87,12 +83,11 @@ export class Child implements AsyncDisposable {
     return await this.answer<T>();
   }
 
-  /** Core-microseconds used so far, user and system, all threads. */
+  /** CPU time used so far in microseconds (user and system, all threads). */
   cpuMicroseconds(): number {
     return cpuMicroseconds(this.pid);
   }
 
-  /** Resident memory in bytes. */
   residentBytes(): number {
     return residentBytes(this.pid);
   }
@@ -126,7 +121,7 @@ export class Child implements AsyncDisposable {
   }
 }
 
-/** Core-microseconds that process `pid` has used, all threads; 0 where /proc is missing. */
+/** CPU time of process `pid` in microseconds (all threads); 0 if /proc is missing. */
 export function cpuMicroseconds(pid: number): number {
   const text = readProc(`/proc/${pid}/stat`);
   const fields = text.slice(text.lastIndexOf(")") + 2).split(" ");
@@ -141,8 +136,8 @@ export function residentBytes(pid: number): number {
 }
 
 /**
- * Text of a `/proc` file, empty where there is none. Read through `cat`: the runtime itself reads
- * `/proc` only when it has every permission there is.
+ * Returns the text of a `/proc` file, or "" if it is missing. Uses `cat`, because Deno requires all
+ * permissions to read `/proc` directly.
  */
 export function readProc(path: string): string {
   try {

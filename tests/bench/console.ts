@@ -12,14 +12,14 @@ import { cpuMicroseconds } from "./child.ts";
 
 const STREAMS = 10_000;
 const KEYS = 1_000_000;
-/** A slow machine is measured with the keys that it stored in this time. */
+/** Time limit for storing keys. A slow machine is measured with fewer than `KEYS` keys. */
 const FILL_MS = 25_000;
 const PUTS_IN_FLIGHT = 2000;
 const TRIALS = 3;
 const QUEUES = 20;
 const TABS = 5;
 const IDLE_MS = 10_000;
-/** Two periods of the slowest refresh that reaches a broker. */
+/** Twice the longest interval at which the console polls a broker. */
 const WATCH_MS = 20_000;
 
 function catalogOf(count: number, durable: boolean): object {
@@ -27,7 +27,7 @@ function catalogOf(count: number, durable: boolean): object {
   return { tenants: [{ id: "t1", namespaces: [{ name: "default", streams }] }] };
 }
 
-/** A signed-in tab, on a page that loads little. */
+/** Opens a signed-in tab on a page that loads little data. */
 async function signIn(browser: Browser, broker: DevBroker): Promise<Page> {
   const page = await (await browser.newContext()).newPage();
   await page.goto(await printedLink(() => broker.stdout));
@@ -84,7 +84,7 @@ async function corePercent(pid: number, ms: number): Promise<number> {
   return (cpuMicroseconds(pid) - before) / (performance.now() - startMs) / 10;
 }
 
-/** All tabs show the overview, the page that asks the broker most. */
+/** Measures the broker's CPU cost of tabs on the overview, the page with the most requests. */
 async function openTabs(browser: Browser): Promise<void> {
   const catalog = catalogOf(QUEUES, true);
   await using broker = await DevBroker.start({ launcher: true, durable: true, catalog });

@@ -6,7 +6,7 @@ import { type CacheCell, STAMP_BYTES } from "./cell.ts";
 /** Names that every benchmark uses: the development broker's defaults. */
 export const NAMES = { tenant: "t1", namespace: "default", stream: "events", cache: "sessions" };
 
-/** Keys written before a cache cell starts. */
+/** Number of keys written before a cache measurement starts. */
 export const KEY_COUNT = 1024;
 
 const HEADER_BYTES = 12;
@@ -30,7 +30,6 @@ export function replayFrameBytes(payloadBytes: number, batch: number): number {
   return HEADER_BYTES + 4 + 8 + batch * (4 + payloadBytes);
 }
 
-/** The key with number `index`. */
 export function cacheKey(index: number): string {
   return `key-${String(index % KEY_COUNT).padStart(4, "0")}`;
 }

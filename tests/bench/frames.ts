@@ -3,10 +3,9 @@
 
 import type { Target } from "./cell.ts";
 
-/** Length of a frame header. */
 export const HEADER_BYTES = 12;
 
-/** The `auth` of the published client (spec/interop.md §2.2). */
+/** The `auth` frame that the published client sends (spec/interop.md §2.2). */
 export function authFrame(target: Target): Uint8Array<ArrayBuffer> {
   return jsonFrame({
     type: "auth",
@@ -18,7 +17,7 @@ export function authFrame(target: Target): Uint8Array<ArrayBuffer> {
   });
 }
 
-/** A frame with flags 0 around `message`. */
+/** Encodes `message` as a JSON frame with no flags set. */
 export function jsonFrame(message: unknown): Uint8Array<ArrayBuffer> {
   const body = new TextEncoder().encode(JSON.stringify(message));
   const frame = new Uint8Array(HEADER_BYTES + body.length);
@@ -30,7 +29,7 @@ export function jsonFrame(message: unknown): Uint8Array<ArrayBuffer> {
   return frame;
 }
 
-/** Length of the whole frame at the front of `bytes`, or 0 when not all of it is there. */
+/** Length of the first frame in `bytes`, or 0 if that frame is incomplete. */
 export function wholeFrame(bytes: Uint8Array): number {
   if (bytes.length < HEADER_BYTES) return 0;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
@@ -38,12 +37,11 @@ export function wholeFrame(bytes: Uint8Array): number {
   return length <= bytes.length ? length : 0;
 }
 
-/** The text of a JSON frame's body. */
 export function frameText(frame: Uint8Array): string {
   return new TextDecoder().decode(frame.subarray(HEADER_BYTES));
 }
 
-/** The next JSON message of a low-volume reader; `null` at the end. */
+/** Reads the next JSON message, or `null` at the end of the stream. For low volumes only. */
 export async function readMessage(
   reader: ReadableStreamBYOBReader,
 ): Promise<Record<string, unknown> | null> {

@@ -5,7 +5,6 @@ import { findPython } from "../interop/venv.ts";
 import { readProc } from "./child.ts";
 import { findProgram } from "./load/peer_servers.ts";
 
-/** The machine and the versions, as lines of "name: value". */
 export interface Machine {
   readonly cpu: string;
   readonly cores: number;
@@ -16,7 +15,6 @@ export interface Machine {
   readonly versions: Readonly<Record<string, string>>;
 }
 
-/** Collects the description of this machine. */
 export async function describeMachine(): Promise<Machine> {
   const python = await findPython();
   const asked: [string, string | null, string[]][] = [

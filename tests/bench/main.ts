@@ -1,5 +1,5 @@
-// `deno task bench`: measures rows and prints each beside its ceiling and its peers.
-// `deno task bench NAME` runs one of the other benchmarks instead.
+// `deno task bench`: measures each workload (row) and prints Felix next to the machine's upper
+// bound and other systems. `deno task bench NAME` runs one of the other benchmarks instead.
 
 import { onSignals } from "@felix/service";
 import { print } from "../support/print.ts";
@@ -11,12 +11,11 @@ import { jsonLine, markdownPage, TABLE, tableRow } from "./report.ts";
 import { runBenchmark } from "./runner.ts";
 import { type Certificates, makeCertificates, Session } from "./session.ts";
 
-/** One session for everything in a smoke run, one for each measurement otherwise. */
+/** Provides a new session for each measurement, or one shared session in a smoke run. */
 class Sessions implements AsyncDisposable {
   readonly #keep: boolean;
   readonly #certificates: Certificates;
   #current: Session | null = null;
-  /** Whether the run was stopped. */
   stopped = false;
 
   constructor(keep: boolean, certificates: Certificates) {
@@ -35,7 +34,7 @@ class Sessions implements AsyncDisposable {
     }
   };
 
-  /** Ends the processes of the session that is open; no other is opened. */
+  /** Stops the open session's processes and prevents new sessions. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.stopped = true;
     await this.#close();

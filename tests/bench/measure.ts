@@ -7,7 +7,7 @@ import { Turns } from "./runner.ts";
 import { type LoadKind, NotInstalled, type Session } from "./session.ts";
 import { median, spread } from "./statistics.ts";
 
-/** Core-microseconds per record, delivery or request. */
+/** CPU microseconds per record, delivery or request. */
 export interface CoreMicroseconds {
   readonly server: number;
   readonly client: number;
@@ -22,28 +22,27 @@ export interface Figures {
   readonly p50_ms: number | null;
   readonly p99_ms: number | null;
   readonly core_us_per_record: CoreMicroseconds | null;
-  /** Largest over smallest rate of the trials. */
+  /** The highest rate of the trials divided by the lowest. */
   readonly spread: number;
   readonly trials: number;
-  /** Why there are no figures. */
+  /** Set if the run is invalid: the reason why it has no figures. */
   readonly void?: string;
 }
 
-/** How our figures compare: ours divided by theirs. */
+/** Felix's figures divided by another contender's. */
 export interface Ratios {
   readonly rate: number | null;
   readonly p50: number | null;
   readonly core_us_server: number | null;
 }
 
-/** A measured row. */
 export interface RowResult extends Figures {
   readonly row: string;
   readonly unit: string;
   readonly contender: Contender;
-  /** Figures of the others by name, ceilings first. */
+  /** The other contenders' figures by name, baselines first. */
   readonly beside: Readonly<Record<string, Figures>>;
-  /** Ours divided by each of theirs. */
+  /** Felix's figures divided by each other contender's, by name. */
   readonly ratios: Readonly<Record<string, Ratios>>;
 }
 
@@ -143,7 +142,7 @@ function settle(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));
 }
 
-/** Medians over trials; none when the contender was void in any of them. */
+/** Returns the medians over the trials, or no figures if a trial failed for the reason `why`. */
 export function summarize(trials: readonly Trial[], why?: string): Figures {
   if (why !== undefined || trials.length === 0) {
     const nothing = { rate: null, p50_ms: null, p99_ms: null, core_us_per_record: null };
@@ -162,7 +161,7 @@ export function summarize(trials: readonly Trial[], why?: string): Figures {
   };
 }
 
-/** Ours divided by theirs, where both have a figure. */
+/** Divides `ours` by `theirs`; a ratio is `null` if either figure is missing. */
 export function compare(ours: Figures, theirs: Figures): Ratios {
   const ratio = (a: number | null | undefined, b: number | null | undefined): number | null =>
     a === null || b === null || a === undefined || b === undefined || b === 0 ? null : a / b;

@@ -1,7 +1,7 @@
-// What a tenant that publishes at ten times its quota costs another tenant:
-// `deno task bench noisy-tenant [SECONDS=20] [QUOTA_RECORDS_PER_SECOND=1000] [BATCH=10]`.
-// The noisy client shares this machine's cores, which is not the broker's doing. So it runs all the
-// time, and the neighbour alternates between the broker that gets the noise and one that does not.
+// Measures how much a tenant that publishes at ten times its quota slows another tenant: `deno task
+// bench noisy-tenant [SECONDS=20] [QUOTA_RECORDS_PER_SECOND=1000] [BATCH=10]`. The noisy client's
+// own CPU use must not count against the broker, so it runs throughout, while the neighbour
+// alternates between the broker that gets the noise and a quiet broker.
 
 import type { FelixClient } from "@felix/client";
 import { OverloadedError } from "@felix/client/errors";
@@ -13,10 +13,9 @@ import { connectFelix } from "./load/felix_load.ts";
 const NOISY = "noisy";
 const EXCESS = 10;
 const TURN_SECONDS = 0.2;
-/** The neighbour's batches that are unanswered at once. */
+/** Number of batches that the well-behaved tenant keeps in flight. */
 const IN_FLIGHT = 8;
 
-/** What the noisy tenant does. */
 interface Noise {
   readonly target: Target;
   readonly perSecond: number;
@@ -61,7 +60,7 @@ async function rateOf(client: FelixClient, seconds: number): Promise<number> {
   return published * 1000 / (performance.now() - startedMs);
 }
 
-/** The rates of `clients`, which take turns, while another process makes `noise`. */
+/** Measures the publish rate of each client in turn, while another process generates `noise`. */
 async function ratesBeside(noise: Noise, clients: readonly FelixClient[]): Promise<number[]> {
   const args = ["run", "-A", import.meta.url, "--noise", JSON.stringify(noise)];
   const command = new Deno.Command("nice", {

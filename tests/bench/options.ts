@@ -3,7 +3,7 @@
 import { FULL, isPeer, type Row, rows, SMOKE } from "./rows.ts";
 import { readCommandLine, type RunOptions } from "./runner.ts";
 
-/** The module that `deno task bench NAME` runs. No name is the prefix of a row. */
+/** Maps NAME in `deno task bench NAME` to its module. No name may be a prefix of a row name. */
 export const BENCHMARKS: ReadonlyMap<string, string> = new Map([
   ...["queue", "copies", "compare", "raft", "peers", "controlplane", "runtimes", "workers"]
     .concat("everyday", "http", "kafka")
@@ -20,13 +20,11 @@ export const BENCHMARKS: ReadonlyMap<string, string> = new Map([
   ["five-million-jobs", "queue/five_million_jobs.ts"],
 ]);
 
-/** What to run and how to print it. */
 export interface Options extends RunOptions<Row> {
   /** Markdown file to write the results to. */
   readonly write: string | null;
 }
 
-/** Shown with every usage error. */
 export const USAGE = `deno task bench [row ...] [--smoke] [--json] [--trials N] [--alone]
                 [--transport quic|tcp] [--write FILE]
 

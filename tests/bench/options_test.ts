@@ -73,7 +73,7 @@ Deno.test("invalid arguments are rejected with the row names or the usage", () =
   }
 });
 
-Deno.test("every named benchmark exists, and its name hides no row", () => {
+Deno.test("every named benchmark exists, and its name is not a prefix of a row name", () => {
   for (const [name, module] of BENCHMARKS) {
     assert(Deno.statSync(new URL(module, import.meta.url)).isFile, name);
     assertThrows(() => parseOptions([name]), UsageError);

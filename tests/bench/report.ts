@@ -29,7 +29,7 @@ export function formatRatio(value: number | null | undefined): string {
   return value === null || value === undefined ? "-" : `${value.toFixed(2)}x`;
 }
 
-/** The last two columns are our figure divided by that line's. */
+/** The result table. Its last two columns are Felix's figure divided by the figure on that line. */
 export const TABLE = table([
   ["row", 26],
   ["", 23],
@@ -42,7 +42,7 @@ export const TABLE = table([
   ["p50", 9],
 ]);
 
-/** The lines of a row, ours first: a name with its cells, or with the reason why it has none. */
+/** One entry per contender, Felix first: its name, and its cells or the reason why it has none. */
 function linesOf(result: RowResult): [string, string[] | string][] {
   const all: [string, Figures][] = [[result.contender, result], ...Object.entries(result.beside)];
   return all.map(([name, figures], index) => [
@@ -59,7 +59,6 @@ function linesOf(result: RowResult): [string, string[] | string][] {
   ]);
 }
 
-/** A row's lines of the table. */
 export function tableRow(result: RowResult): string {
   return linesOf(result).map(([name, cells], index) => {
     const start = [index === 0 ? result.row : "", name];
@@ -106,7 +105,6 @@ connection with the 40 streams that the published client keeps open. The last tw
 divided by that line. With one request in flight, a round trip on one core takes less than half as
 long as across two, so compare CPU time as well. A run that lost a record has no figures.`;
 
-/** A Markdown page of a run. */
 export function markdownPage(
   results: readonly RowResult[],
   machine: Machine,

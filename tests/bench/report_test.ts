@@ -23,18 +23,18 @@ const result: RowResult = {
   ratios: { raw: compare(ours, ceiling), nats: compare(ours, summarize([], "x")) },
 };
 
-Deno.test("figures are medians over trials with the spread of the rate", () => {
+Deno.test("a result has the medians over all trials and the max/min spread of the rate", () => {
   assertEquals([ours.rate, ours.p50_ms, ours.p99_ms, ours.trials], [200, 2, 4, 3]);
   assertEquals(ours.core_us_per_record, { server: 7, client: 1 });
   assertEquals(ours.spread, 3);
 });
 
-Deno.test("one void trial voids the figures", () => {
+Deno.test("one failed trial invalidates a contender's figures", () => {
   const figures = summarize([trial(100, 3, 5)], "lost 3 of 10");
   assertEquals([figures.rate, figures.void], [null, "lost 3 of 10"]);
 });
 
-Deno.test("ratios are ours over theirs, and absent if either figure is", () => {
+Deno.test("a ratio is Felix's figure over the other's, or null if either is missing", () => {
   assertEquals(result.ratios.raw, { rate: 0.5, p50: 2, core_us_server: 2 });
   assertEquals(result.ratios.nats, { rate: null, p50: null, core_us_server: null });
 });
@@ -47,7 +47,7 @@ Deno.test("the table says why a contender has no figures", () => {
   assertEquals(text.split("\n").length, 3);
 });
 
-Deno.test("the JSON line lists the ceiling and the peers separately", () => {
+Deno.test("the JSON line lists the baseline and third-party systems separately", () => {
   const line = JSON.parse(jsonLine(result));
   assertEquals(line.ceiling, { of: "raw", ...ceiling });
   assertEquals(Object.keys(line.peers), ["nats"]);

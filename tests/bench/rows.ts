@@ -1,5 +1,5 @@
-// The rows of the benchmark: their names, workloads and contenders. A row's cell is the same for
-// every contender; only its volume depends on the mode.
+// The rows of the benchmark: their names, workloads and contenders. Every contender in a row gets
+// the same workload; only its volume differs between full and smoke runs.
 
 import type { Cell } from "./cell.ts";
 
@@ -51,18 +51,20 @@ export interface Row {
   readonly name: string;
   readonly unit: Unit;
   readonly ours: "felix" | "felix (fsync)" | "log";
-  /** Ceilings first, then peers. */
+  /** The contenders to compare with: baselines first, then third-party systems. */
   readonly beside: readonly Contender[];
   readonly cell: Cell;
 }
 
-/** How much each row moves. */
+/** The data volumes and durations of a run. */
 export interface Volume {
-  /** Published bytes of a throughput row; below the send window it would measure buffers. */
+  /**
+   * Bytes published in a throughput row. Less than the send window would only measure buffering.
+   */
   readonly bytes: number;
   /** Upper bound on records where payloads are small. */
   readonly maxRecords: number;
-  /** Records of a latency profile. */
+  /** Number of records in a latency run. */
   readonly latencyRecords: number;
   /** Length of a closed-loop run. */
   readonly durationMs: number;
@@ -89,7 +91,7 @@ export const FULL: Volume = {
   subscriptionSettleMs: 40_000,
 };
 
-/** Volumes that only show that every row works. */
+/** Small volumes that only verify that every row runs. */
 export const SMOKE: Volume = {
   bytes: 2 * 1024 * 1024,
   maxRecords: 4096,

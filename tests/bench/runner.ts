@@ -1,5 +1,5 @@
-// What all benchmarks share: the command line, interleaved trials, tables and the exit code.
-// Rule: only a lost record or a failure fails a run, never a slow figure.
+// Code shared by all benchmarks: the command line, interleaved trials, tables and the exit code.
+// Only a lost record or an error fails a run, never a slow result.
 // deno-lint-ignore-file no-console -- prints usage errors
 
 import { onSignals } from "@felix/service";
@@ -64,7 +64,7 @@ export function readCommandLine<Row extends { readonly name: string }>(
   }
 }
 
-/** For each name, the row of that name or else the rows with that prefix; all without names. */
+/** Selects rows by exact name, or else by prefix. Returns all rows if `names` is empty. */
 function selectRows<Row extends { readonly name: string }>(all: readonly Row[], names: string[]) {
   const wanted = names.flatMap((name) => {
     const rows = all.filter((row) => row.name.startsWith(name));
@@ -76,12 +76,14 @@ function selectRows<Row extends { readonly name: string }>(all: readonly Row[], 
 
 /** Runs contenders in turn, so that other load on the machine affects them equally. */
 export class Turns<Contender> {
-  /** Why a contender has no figures. After its first failure it is skipped. */
+  /** The error message of each failed contender, which is skipped from then on. */
   readonly failures = new Map<Contender, string>();
 
   constructor(readonly contenders: readonly Contender[], readonly stop?: AbortSignal) {}
 
-  /** Calls `run` `count` times for each contender; returns the results of those without failure. */
+  /**
+   * Calls `run` `count` times per contender. Returns a lookup of results (empty after a failure).
+   */
   async run<Result>(
     count: number,
     run: (contender: Contender) => Promise<Result>,

@@ -12,7 +12,6 @@ import { temporaryFolder } from "../support/temporary_folder.ts";
 import { type PeerServer, startJetStream, startNats, startRedis } from "./load/peer_servers.ts";
 import type { Contender } from "./rows.ts";
 
-/** A kind of load generator. */
 export type LoadKind =
   | "felix"
   | "raw"
@@ -26,7 +25,6 @@ export type LoadKind =
   | "python"
   | "idle";
 
-/** A server under load. */
 export interface MeasuredServer {
   readonly target: Target;
   cpuMicroseconds(): number;
@@ -39,7 +37,9 @@ export class NotInstalled extends Error {
   readonly code = "not_installed";
 }
 
-/** Block instead of dropping, wait instead of shedding (spec/operations.md §14.1). */
+/**
+ * Broker settings that apply backpressure instead of dropping records (spec/operations.md §14.1).
+ */
 export const LOSSLESS: Readonly<Record<string, string>> = {
   FELIX_PUB_INGRESS_WAIT: "true",
   FELIX_SUB_QUEUE_POLICY: "block",
@@ -64,7 +64,7 @@ const LOAD_MODULES: Readonly<Record<Exclude<LoadKind, "python">, string>> = {
   idle: "load/idle_load.ts",
 };
 
-/** Lazily started processes. */
+/** Starts servers and load generators on first use, and stops them when disposed. */
 export class Session implements AsyncDisposable {
   readonly #servers = new Map<Contender, MeasuredServer>();
   readonly #loads = new Map<LoadKind, Child>();
@@ -208,7 +208,6 @@ export interface Certificates {
   readonly keyFile: string;
 }
 
-/** Makes the certificates of a run in `folder`. */
 export async function makeCertificates(folder: string): Promise<Certificates> {
   return await ensureDevelopmentCertificates(folder, ["localhost", "127.0.0.1"]);
 }

@@ -1,6 +1,6 @@
-// Measures how a stalled subscriber affects a healthy one: the healthy one's rate with and without
-// it, the broker's memory, and whether every record is accounted for. It only reports. Run with
-// `deno task bench slow-neighbour [seconds a phase, default 60]`.
+// Measures how a stalled subscriber affects a healthy subscriber: reports the healthy rate with and
+// without it, the broker's memory, and whether every record is accounted for. It never fails. Run
+// with `deno task bench slow-neighbour [seconds per phase, default 60]`.
 
 import type { FelixClient, Subscription } from "@felix/client";
 import { DevBroker } from "../support/servers.ts";
@@ -11,7 +11,6 @@ const PAYLOADS = Array.from({ length: 64 }, () => new Uint8Array(256));
 /** Batches in flight. */
 const IN_FLIGHT = 8;
 
-/** The figures of one phase. */
 interface Phase {
   readonly published: number;
   readonly received: number;

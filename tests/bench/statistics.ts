@@ -7,13 +7,13 @@ export function percentile(sorted: Float64Array | readonly number[], p: number):
   return sorted[Math.round((sorted.length - 1) * p)] ?? null;
 }
 
-/** The middle of the `values` that are present; of two middle ones the lower. */
+/** The median of `values`, ignoring missing ones. For an even count, the lower middle value. */
 export function median(values: readonly (number | null | undefined)[]): number | null {
   const sorted = values.filter((value) => typeof value === "number").sort((a, b) => a - b);
   return sorted[Math.floor((sorted.length - 1) / 2)] ?? null;
 }
 
-/** Largest over smallest of `values`; 1 for fewer than two. */
+/** The largest value divided by the smallest; 1 for fewer than two values. */
 export function spread(values: readonly number[]): number {
   if (values.length < 2) return 1;
   const least = Math.min(...values);
@@ -40,7 +40,7 @@ export class Samples {
     return this.#count;
   }
 
-  /** Takes one sample in milliseconds. */
+  /** Records a duration in milliseconds. */
   add(ms: number): void {
     if (++this.#skipped < this.#stride) return;
     this.#skipped = 0;
@@ -58,7 +58,6 @@ export class Samples {
     };
   }
 
-  /** Removes all samples. */
   clear(): void {
     this.#count = 0;
     this.#stride = 1;

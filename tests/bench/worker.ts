@@ -9,7 +9,6 @@ import type { Cell, LoadCommand, LoadResult, Target } from "./cell.ts";
 export interface PreparedLoad {
   /** The measured run. */
   run(): Promise<LoadResult>;
-  /** Disconnects. */
   finish(): Promise<void>;
 }
 
@@ -18,7 +17,7 @@ export function sendLine(value: unknown): void {
   print(JSON.stringify(value));
 }
 
-/** The lines of a byte stream, without their ends. */
+/** Yields the lines of a byte stream, without line terminators. */
 export async function* linesOf(stream: ReadableStream<Uint8Array>): AsyncGenerator<string> {
   let rest = "";
   for await (const text of stream.pipeThrough(new TextDecoderStream() as TextDecoderPair)) {
@@ -59,7 +58,7 @@ export async function serveLoad(
   Deno.exit(0);
 }
 
-/** Keeps a server process alive until stdin ends, then ends it. */
+/** Keeps a server process alive until stdin closes, then exits. */
 export async function untilStdinEnds(): Promise<never> {
   for await (const _ of Deno.stdin.readable) { /* nothing is said to servers */ }
   Deno.exit(0);

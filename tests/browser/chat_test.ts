@@ -29,7 +29,8 @@ testWith(needed, "a chat user reaches one room, and outlasts being offline", asy
   const nginx = await startNginx(`${folder.path}/nginx`, brokers, `${folder.path}/ca.pem`, hostOf);
   await using _nginx = nginx.process;
   await using link = new CuttableLink(nginx.port);
-  // The page enters at the room's leader, which it then knows by URL and by advertised address.
+  // The page connects first to the room's leader, so it knows that broker both by URL and by
+  // advertised address.
   await felix(machines, "stream create room-7");
   const leader = await poll(async () => {
     return JSON.parse(await felix(machines, "topology room-7 --json")).shards[0].address;

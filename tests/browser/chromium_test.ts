@@ -84,7 +84,7 @@ testWith("chromium", "over wss://, a listed origin connects and another is refus
   const page = await browser.newPage({ ignoreHTTPSErrors: true });
 
   await page.goto(listed!);
-  // Larger than a record and the windows, so the browser's frames are split and must wait.
+  // Larger than a transport record and the flow control windows, so frames are split and wait.
   const text = "x".repeat(3_000_000);
   await page.locator("#publish button:enabled").waitFor();
   await page.addStyleTag({ content: "main { display: none }" });

@@ -1,5 +1,5 @@
-// The console of `felix server` in real Chromium: from its control plane over TLS, and through
-// `felix console`. One machine is enough for every action.
+// Tests the console of a one-machine `felix server` cluster in real Chromium, both served by the
+// control plane over TLS and through `felix console`.
 
 import { AdminClient } from "@felix/client/admin";
 import { assertEquals } from "@std/assert";

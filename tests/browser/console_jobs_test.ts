@@ -163,7 +163,7 @@ async function largeValues({ tab, client }: Setting): Promise<void> {
   for (let at = 0; at < 30; at++) {
     const { shard, offset } = await orders.publish(`order ${at}.`, { key: `k${at}` });
     places.unshift(`${shard}:${offset}`);
-    // Shards are merged by the millisecond of each record.
+    // The console merges shards by record timestamp, which has millisecond resolution.
     const publishedMs = Date.now();
     await eventually(() => Date.now() > publishedMs + 1, "the next millisecond");
   }

@@ -14,12 +14,11 @@ export const MARKUP = `<img src=x onerror="document.title='ran'"><b>bold</b>`;
 /** The overview of a healthy broker, whatever the state of this machine's disk. */
 export const HEALTHY = /All clear|Disk nearly full/;
 
-/** Starts the installed Chromium. */
 export function launchChromium(): Promise<Browser> {
   return chromium.launch({ executablePath: locate("chromium")!, args: ["--disable-gpu"] });
 }
 
-/** Waits until `output` has more than `index` one-time links, and returns that one. */
+/** Waits until `output` contains one-time sign-in link number `index` (from 0), and returns it. */
 export function printedLink(output: () => string, index = 0): Promise<string> {
   const links = () => output().match(/http:\S+#code=\w+(?=[\n"])/g);
   return eventually(() => links()?.[index], "a one-time link");
@@ -33,7 +32,7 @@ export function eventually<T>(
   return poll(ask, { deadlineMs: DEADLINE_MS, what });
 }
 
-/** A tab with storage of its own. */
+/** A browser tab with its own storage. */
 export class ConsoleTab implements AsyncDisposable {
   /** Uncaught errors, and violations of the content security policy. */
   readonly faults: string[] = [];
@@ -46,7 +45,6 @@ export class ConsoleTab implements AsyncDisposable {
     });
   }
 
-  /** Opens `url`. */
   static async open(browser: Browser, url: string): Promise<ConsoleTab> {
     const tab = new ConsoleTab(await browser.newPage({ ignoreHTTPSErrors: true }));
     await tab.page.goto(url);
@@ -84,7 +82,7 @@ export class ConsoleTab implements AsyncDisposable {
     return this.page.getByRole("table", { name, exact: true });
   }
 
-  /** Waits until the first cells of the table's rows are `expected`. */
+  /** Waits until the table's first column equals `expected`. */
   async lists(expected: readonly string[], within: Page | Locator = this.page): Promise<void> {
     const cells = within.locator("tbody td:first-child");
     await eventually(
@@ -124,7 +122,7 @@ export class ConsoleTab implements AsyncDisposable {
     return dialog;
   }
 
-  /** Like `attempt`, and the action has to succeed. */
+  /** Runs an action like `attempt`, and asserts that it succeeds. */
   async act(...args: Parameters<ConsoleTab["attempt"]>): Promise<void> {
     const dialog = await this.attempt(...args);
     const refusal = dialog.getByRole("alert");

@@ -216,7 +216,7 @@ async function readOnlyToken({ browser, broker, client, address }: Setting): Pro
   await tab.sees("your permissions");
   await tab.go("overview");
   await tab.sees("they need the permission node.view:cluster:*");
-  // With another name for the request, this broker answers as an older one does.
+  // Rename the request, so that the broker rejects it as an older release would.
   const script = await (await fetch(`${address}app.js`)).text();
   const body = script.replaceAll('"deno.broker_stats"', '"deno.unknown_request"');
   await tab.page.route(
@@ -261,7 +261,7 @@ async function certificateExpires({ tab, broker }: Setting): Promise<void> {
   await tab.sees("Replace the certificate and key files");
 }
 
-/** The page has valid tokens, so only its origin is against it. */
+/** Checks that a page from another origin is refused even though it has valid tokens. */
 async function anotherOrigin({ browser, broker, address }: Setting): Promise<void> {
   const code = (await printedLink(() => broker.stdout, 1)).split("=")[1];
   const headers = { origin: "https://elsewhere.example", authorization: `Bearer ${code}` };
@@ -279,7 +279,8 @@ async function anotherOrigin({ browser, broker, address }: Setting): Promise<voi
       const socket = new WebSocket("ws://${broker.broker}", "qmux-02.felix-1");
       socket.onopen = socket.onerror = ({ type }) => resolve(type);
     })`);
-  // A development broker admits 127.0.0.1 and localhost. Chromium resolves both names itself.
+  // A development broker accepts the origins 127.0.0.1 and localhost. Chromium resolves both names
+  // below without DNS.
   await page.goto(`http://127.0.0.1:${site.addr.port}`);
   assertEquals(await openSocket(), "open");
   await page.goto(`http://elsewhere.localhost:${site.addr.port}`);

@@ -64,7 +64,7 @@ testWith(needed, "HTTP callers outlast the loss of a server", async () => {
   await using browser = await chromium.launch({ executablePath: locate("chromium")!, args });
   const page = await browser.newPage();
   await page.goto(origin);
-  // Each server has one reader, so one of them loses its connection.
+  // One reader connects to each server, so exactly one reader loses its connection.
   await page.evaluate(`globalThis.seen = [[], [], []]; globalThis.opened = 0;
     for (const list of seen) {
       const events = new EventSource("${url}/v1/streams/news/events?access_token=${token}");

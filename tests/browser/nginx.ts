@@ -7,8 +7,8 @@ import { REPOSITORY_ROOT } from "../support/repository.ts";
 const ONE_PROCESS = "master_process off; events {}";
 
 /**
- * Starts nginx with the documented `location` once per broker, by default at `/PORT`.
- * `isForManyUsers`: with the documented workers and limits, not as one small process.
+ * Starts nginx with the documented `location` once per broker, by default at `/PORT`. With
+ * `isForManyUsers` it uses the documented workers and limits instead of a single process.
  */
 export async function startNginx(
   folder: string,

@@ -169,8 +169,8 @@ Deno.test("the admin client manages every resource of a control plane", async (t
   await using plane = await LocalControlPlane.start();
   const admin = new AdminClient({ url: plane.api, token: await plane.token() });
   assertEquals(await admin.health(), { live: true, ready: true });
-  await test.step("tenants, namespaces, streams, caches", () => catalog(admin));
-  await test.step("permissions, identity providers and keys", () => rights(admin));
-  await test.step("brokers, shards, placement, features", () => cluster(admin, plane));
-  await test.step("tenant bootstrap and tokens", () => beginning(plane));
+  await test.step("manages tenants, namespaces, streams and caches", () => catalog(admin));
+  await test.step("manages permissions, identity providers and keys", () => rights(admin));
+  await test.step("manages brokers, shards, placement and features", () => cluster(admin, plane));
+  await test.step("bootstraps a tenant and manages tokens", () => beginning(plane));
 });

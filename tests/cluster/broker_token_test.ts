@@ -56,7 +56,7 @@ Deno.test("a broker renews its own token and logs no secrets", async () => {
     return metricIn(text, "felix_broker_credential_refreshes_total", 'outcome="ok"');
   };
   let logs = "";
-  // The second process finds a token that has expired.
+  // The second broker process starts with an expired token.
   for (const least of [2, 1]) {
     await using broker = start();
     const isRenewed = async () => await renewals() >= least && broker.stdout.includes("registered");

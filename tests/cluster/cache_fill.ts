@@ -1,5 +1,5 @@
-// For `cache_memory_test.ts`: fills a durable cache with keys that expire, and
-// prints the bytes of heap and buffers that a key takes beyond the key and its value.
+// For `cache_memory_test.ts`: fills a durable cache with keys that expire, and prints the bytes of
+// heap and buffers used per entry, excluding the key and value themselves.
 
 import { CacheLog, LogStore, RealDisk, Throttle, ValueMemory } from "@felix/storage";
 import { collectGarbage } from "../support/collect_garbage.ts";

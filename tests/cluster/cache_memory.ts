@@ -1,4 +1,4 @@
-// Measures what a cache key costs a broker process, beyond the key and a value held in memory:
+// Measures a broker's memory overhead per cache entry, excluding the key and any in-memory value:
 // `deno run -A tests/cluster/cache_memory.ts [memory] [durable] [replicated] [--keys N] [--ttl]`.
 // Every figure is the difference from the same broker with an almost empty cache.
 

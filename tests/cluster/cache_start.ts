@@ -29,7 +29,7 @@ async function fill(root: string): Promise<void> {
   await store.close();
 }
 
-/** Prints five starts; `prepare` runs before each, while the broker is stopped. */
+/** Times five broker starts. `prepare` runs before each, while the broker is stopped. */
 async function measure(broker: DevBroker, name: string, prepare = () => {}): Promise<void> {
   const timesMs = [];
   while (timesMs.length < 5) {

@@ -13,7 +13,7 @@ import { temporaryFolder } from "../support/temporary_folder.ts";
 
 const PATIENT = { everyMs: 300, deadlineMs: 120_000 };
 const IDS = [1, 2, 3];
-/** `scp -p FILE... 10.0.0.N:PATH`, into the folder of machine N. */
+/** A fake `scp -p FILE... 10.0.0.N:PATH` that copies into the local folder of machine N. */
 const SCP = `#!/bin/bash
 target="\${!#}"
 cp "\${@:1:$#-1}" "machines/\${target:7:1}/\${target#*:}"
@@ -37,7 +37,7 @@ async function foundAndExpire(machines: Machines): Promise<void> {
   await Deno.writeTextFile(`${folder}/prod/node-1/key.pem`, expired.key);
   for (const id of IDS) {
     await machines.install(id);
-    // Brokers with TCP also check the certificates of those that connect to them.
+    // Over TCP, a broker also verifies the certificates of peers that connect to it.
     const transport = id === 1 ? "quic" : "tcp";
     machines.start(id, `env FELIX_INTERNAL_TRANSPORT=${transport} felix server prod/node-${id}`);
   }
@@ -45,7 +45,7 @@ async function foundAndExpire(machines: Machines): Promise<void> {
   assertMatch(machines.log(1), /a certificate has (ended|expired)/);
 }
 
-/** Spares the test the 30 seconds after which servers read their files by themselves. */
+/** Reloads certificates immediately; otherwise the servers reread the files every 30 seconds. */
 function reload(machines: Machines): void {
   for (const id of IDS) machines.signal(id, "SIGHUP");
 }
@@ -95,7 +95,7 @@ Deno.test("expired certificates are renewed, and the CA is replaced under load",
     reload(machines);
     await shell.type(drop!);
     reload(machines);
-    // Its clients, followers and Raft peers, which have not restarted, all have to connect again.
+    // Restart this server, so that its clients, followers and Raft peers must all reconnect.
     assertEquals(await machines.stop(id), 0);
     machines.start(id, `env FELIX_INTERNAL_TRANSPORT=tcp felix server prod/node-${id}`);
     await poll(() => machines.log(id).includes("serves clients"), PATIENT);

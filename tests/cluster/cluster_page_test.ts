@@ -1,5 +1,5 @@
-// docs/cluster-manual.md works: typed block by block, it leads from an empty folder to a
-// record that was published and read through three brokers. Its machines are addresses of this one.
+// Runs the code blocks of docs/cluster-manual.md in order, from an empty folder to a record
+// published and read through three brokers. The page's machines map to loopback addresses.
 
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { testCertificates } from "../support/certificates.ts";
@@ -12,7 +12,7 @@ import type { Block } from "../support/clusters/shell_page.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 
 const MACHINES = [1, 2, 3];
-/** Every port of the page, and those of the probes. */
+/** Every port that the page uses, plus the health probe ports. */
 const PORTS = ["5000", "5001", "8080", "8081", "8443", "8444", "9095"];
 
 /** Commands that the page repeats until they show the expected output. */
@@ -21,7 +21,7 @@ const LOOKS: readonly (readonly [command: string, seen: RegExp])[] = [
   ["felix shard list", /in sync, .*in sync/],
 ];
 
-/** `scp` to a machine that is a folder here. */
+/** A fake `scp` that copies into the local folder that represents a machine. */
 const SCP = `#!/bin/bash
 shift
 to="\${@: -1}"

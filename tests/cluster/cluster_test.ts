@@ -19,7 +19,7 @@ class Traffic {
     this.#done = this.#run();
   }
 
-  /** Waits for `more` further records. */
+  /** Waits until `more` further records are acknowledged. */
   async flows(more = 20): Promise<void> {
     const wanted = this.acknowledged.length + more;
     await poll(() => this.acknowledged.length >= wanted, { what: `${more} more records` });
@@ -41,7 +41,7 @@ class Traffic {
   }
 }
 
-/** Everything in a stream, of all shards, sorted. */
+/** Returns the records of all shards of a stream, sorted. */
 async function readAll(client: FelixClient, stream: string, count: number): Promise<string[]> {
   const texts: string[] = [];
   await using subscription = await client.stream(stream).subscribeSharded({ start: "earliest" });
@@ -106,7 +106,7 @@ async function shardsAreSpread(cluster: ReplicatedCluster): Promise<void> {
   }
 }
 
-/** Faults for one control plane, which is back or restarting when one resolves. */
+/** Faults for one control plane member. When a fault resolves, the member is up or restarting. */
 const STRIKES: Readonly<Record<string, (cluster: ReplicatedCluster, id: number) => Promise<void>>> =
   {
     killed: (cluster, id) => Promise.resolve(Deno.kill(memberOf(cluster, id).pid, "SIGKILL")),

@@ -1,5 +1,5 @@
-// Credentials from end to end: a broker, a client, the admin client and the command work with
-// nothing but their files, through a rotation, and no secret reaches a log or the screen.
+// End-to-end test of credentials: a broker, a client, the admin client and the CLI work with only
+// their credentials files, even across a rotation, and no secret is logged or printed.
 
 import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { connect } from "@felix/client";

@@ -1,17 +1,17 @@
-// A broker whose volume is not mounted lacks the records that it acknowledged.
+// A broker that starts without its data volume must not serve shards whose records it lacks.
 
 import { assertEquals } from "@std/assert";
 import { shardForKey } from "@felix/wire";
 import { CONTROL_GROUP, ReplicatedCluster } from "./replication/replicated_cluster.ts";
 import { poll } from "../support/poll.ts";
 
-/** A key of each of two shards. */
+/** One routing key for each of the two shards. */
 const KEYS = [0, 1].map((shard) => {
   const bytes = (at: number) => new TextEncoder().encode(`${at}`);
   for (let at = 0;; at++) if (shardForKey(bytes(at), 2, "modulo") === shard) return `${at}`;
 });
 
-Deno.test("a broker without its volume refuses its shards until that is back", async () => {
+Deno.test("a broker refuses to serve its shards until its missing volume is back", async () => {
   await using cluster = await ReplicatedCluster.start(CONTROL_GROUP);
   await cluster.requestStream("kept", 2, 1);
   await cluster.knownEverywhere("stream", "kept", 2);

@@ -1,6 +1,6 @@
-// `deno task dev --cluster` as a person runs it: everything that its file names works, a broker
-// that dies fails over as docs/getting-started.md says and comes back, and nothing is left when it
-// stops.
+// Tests `deno task dev --cluster` as a user runs it: every address and token in its development
+// file works, a killed broker fails over as docs/getting-started.md describes and rejoins, and no
+// process is left after it stops.
 
 import { assertEquals, assertExists, assertMatch } from "@std/assert";
 import { connectToCluster, startDevCluster } from "../support/clusters/dev_cluster.ts";
@@ -24,7 +24,7 @@ async function tryFailover(folder: string, dev: ClusterFile): Promise<number> {
   const before = await shell.type(lines.slice(0, killAt).join("\n"));
   assertMatch(before, /^\d+\n[^]*\bledger\b.*\bbroker-\d/);
 
-  // The hardest choice that the page allows: the leader of the record's shard.
+  // Kill the leader of the record's shard, the worst case that the page allows.
   const felix = felixIn(folder);
   const record = JSON.parse(await done(felix, "sub ledger --from earliest --count 1 --json"));
   const { shards } = JSON.parse(await done(felix, "shard list ledger --json"));
@@ -41,7 +41,7 @@ async function tryFailover(folder: string, dev: ClusterFile): Promise<number> {
   return index;
 }
 
-Deno.test("a development cluster serves, and ends with its launcher", async () => {
+Deno.test("a development cluster serves clients, and stops when its launcher stops", async () => {
   await using folder = await temporaryFolder();
   const state = `${folder.path}/.felix`;
   const { launcher, dev } = await startDevCluster(state);

@@ -23,7 +23,7 @@ interface Listed {
 const groupsIn = (json: string): Listed[] => JSON.parse(json).groups;
 const lagsIn = (json: string) => groupsIn(json).map(({ group, lag }) => [group, lag]);
 
-Deno.test("dev --kafka shows its groups", async (test) => {
+Deno.test("felix dev --kafka reports its Kafka consumer groups", async (test) => {
   await using folder = await temporaryFolder();
   const state = `${folder.path}/.felix`;
   const { launcher, dev } = await startKafkaDev(state, { FELIX_TENANT_MAX_STORED_BYTES: "100000" });
@@ -49,7 +49,7 @@ Deno.test("dev --kafka shows its groups", async (test) => {
     protocols: [{ name: "range", metadata: bytes("") }],
   }, 3);
 
-  await test.step("in the command, as text", async () => {
+  await test.step("the CLI lists the groups as text", async () => {
     assertEquals((await done(felix, "kafka group list")).split("\n"), [
       "KAFKA_GROUP       STATE                MEMBERS  LAG  TOPICS",
       'a "b"\\\\n\\x1b[31m  Empty                      0    1  sales',
@@ -71,7 +71,7 @@ Deno.test("dev --kafka shows its groups", async (test) => {
     assertEquals(lagsIn(await done(felix, "kafka group list --json --namespace other")), []);
   });
 
-  await test.step("only as far as the token may read them", async () => {
+  await test.step("only groups that the token may read are listed", async () => {
     const lagsWith = async (permission: string) => {
       await using token = new ServerProcess({
         module: "broker/dev/dev.ts",
@@ -87,7 +87,7 @@ Deno.test("dev --kafka shows its groups", async (test) => {
     assertEquals(await lagsWith("stream.publish:stream:t1/default/*"), []);
   });
 
-  await test.step("in the metrics", async () => {
+  await test.step("the metrics include the groups", async () => {
     const lines = (await metrics()).split("\n");
     const sales = 'topic="t1/default/sales",partition="0"';
     const expected = [
@@ -99,7 +99,7 @@ Deno.test("dev --kafka shows its groups", async (test) => {
     assertEquals(expected.filter((line) => !lines.includes(line)), []);
   });
 
-  await test.step("in several pages, and outside the quota of stored bytes", async () => {
+  await test.step("groups are listed across pages, and use no storage quota", async () => {
     const names = Array.from({ length: 300 }, (_, at) => `${at}`.padStart(1000, "z"));
     const codes = await Promise.all(names.map((name) => kafka.commit(name, "audit", 0)));
     assertEquals(new Set(codes), new Set([0]));
@@ -114,7 +114,7 @@ Deno.test("dev --kafka shows its groups", async (test) => {
   });
 });
 
-/** Starts a cluster, and returns its command and its Kafka brokers. */
+/** Starts a cluster; returns a runner for `felix` commands and the Kafka broker addresses. */
 async function found(machines: Machines, ids: readonly number[]) {
   const { flags, kafkaPort } = await freeKafkaPorts();
   const { shell, folder } = machines;
@@ -164,7 +164,7 @@ Deno.test("three servers join lag across brokers, and a backup restores it", asy
   const copied = Object.keys(JSON.parse(manifest).content.shards);
   assertEquals(copied.findLastIndex((id) => id.includes("kafka-groups")), 15);
 
-  // The groups of a lost broker return, and its partitions' new leaders report the same ends.
+  // After a broker dies, its groups reappear and the new leaders report the same end offsets.
   await machines.kill(3);
   await poll(async () => await felix("kafka group list --json") === before, SLOWLY);
 

@@ -23,7 +23,7 @@ interface AccessFile {
   readonly clientTokenFile: string;
 }
 
-/** A running control plane; disposing of it removes everything. */
+/** A running control plane. Disposing of it kills its processes and removes its files. */
 export class LocalControlPlane implements AsyncDisposable {
   #process: ServerProcess;
   readonly #options: ServerProcessOptions;
@@ -44,8 +44,8 @@ export class LocalControlPlane implements AsyncDisposable {
   }
 
   /**
-   * Starts one with extra variables and waits for an operator token. With `restore` it is a group
-   * of three; the callback may fill the state directory or leave it empty.
+   * Starts a control plane with the extra variables `env`, and waits for an operator token. With
+   * `restore` it has three members; the callback may fill the state directory or leave it empty.
    */
   static async start(
     env: Readonly<Record<string, string>> = {},
@@ -85,17 +85,16 @@ export class LocalControlPlane implements AsyncDisposable {
     }
   }
 
-  /** Its working directory, which contains `.felix/`. */
+  /** The control plane's working directory, which contains `.felix/`. */
   get directory(): string {
     return this.#folder.path;
   }
 
-  /** All of its output. */
+  /** The process's stdout and stderr. */
   get logs(): string {
     return this.#process.stdout + this.#process.stderr;
   }
 
-  /** Address of the API. */
   get api(): string {
     return this.#access.members[0]!.api;
   }
@@ -116,12 +115,11 @@ export class LocalControlPlane implements AsyncDisposable {
     return this.api;
   }
 
-  /** Stops all members. */
   async stop(): Promise<void> {
     await this.#process.stop();
   }
 
-  /** Stops a group if it runs, and starts it again with this checkout's code. */
+  /** Restarts the control plane with this checkout's code, stopping it first if necessary. */
   async restart(): Promise<void> {
     await this.stop();
     await Deno.remove(`${this.state}/controlplane.json`).catch(() => {});
@@ -169,12 +167,11 @@ export class LocalControlPlane implements AsyncDisposable {
     return this.#access.tokenFile;
   }
 
-  /** A token for clients that may do everything. */
+  /** Returns a client token with all permissions. */
   async clientToken(): Promise<string> {
     return (await Deno.readTextFile(this.#access.clientTokenFile)).trim();
   }
 
-  /** An operator's token. */
   async token(): Promise<string> {
     return (await Deno.readTextFile(this.#access.tokenFile)).trim();
   }

@@ -25,7 +25,7 @@ async function expectFenced(machines: Machines, id: number): Promise<void> {
   assertEquals(await machines.ended(id), 2);
 }
 
-/** Asks the leader to add a member, as one with an empty disk does. */
+/** Asks the Raft leader to add a member, as a member with an empty disk does. */
 function addMember({ folder, shell }: Machines, id: number): Promise<string> {
   const { clusterId, ports: { raft } } = JSON.parse(
     Deno.readTextFileSync(`${folder}/prod/admin/cluster.json`),
@@ -63,7 +63,7 @@ Deno.test("running, dead and never-started machines are removed under load", asy
 
     await machines.kill(4);
     using admin = new AdminClient(credentialsOf(machines));
-    // Check immediately: a response from before the request must not count.
+    // Ask immediately: the killed member's earlier responses must not count towards the quorum.
     const verdict = () =>
       admin.members.remove(2, { dryRun: true })
         .then(() => "accepted", ({ message }) => /lose its quorum/.test(message) && "refused");
@@ -91,7 +91,7 @@ Deno.test("one machine recovers the cluster, and old directories restore it", as
   const [preview, confirmed] = recover!.split("\n");
   const records: string[] = [];
   await underLoad(machines, records, async () => {
-    // From another member, and older than the replicas, which move on to a later generation.
+    // Save another member's metadata, which the move below makes older than the replicas.
     await shell.type("cp -a machines/3/prod/node-3/data/metadata old-metadata");
     await assertRejects(() => onFirst(confirmed!), Error, "stop felix server first");
     await poll(async () => {

@@ -22,7 +22,7 @@ function shows(machines: Machines, command: string, pattern: RegExp) {
   return poll(async () => assertMatch(await felix(machines, command), pattern) ?? true, PATIENT);
 }
 
-/** Moves `orders/0` once the destination may have it. */
+/** Retries moving `orders/0` to `node` until that node leads it. */
 async function moveTo(machines: Machines, node: string, command = `shard move orders/0 ${node}`) {
   await poll(async () => {
     await felix(machines, `${command.trim()} || true`);
@@ -61,7 +61,7 @@ Deno.test("brokers are added, renamed and removed, and machines restart, under l
   await found(machines);
   const ports = portsOf(machines);
   const [prepare, run] = await commandsOf("Add a broker");
-  /** Machine `id` runs `broker-ID`, on the data directory that it has. */
+  /** Starts `broker-ID` on machine `id`, with that machine's existing data directory. */
   const startBroker = async (id: number) => {
     const own = (code: string) =>
       code.replaceAll("broker-4", `broker-${id}`).replaceAll("127.0.0.4", `127.0.0.${id}`)
@@ -103,7 +103,7 @@ Deno.test("brokers are added, renamed and removed, and machines restart, under l
 
     const [move] = await commandsOf("Move a shard");
     await moveTo(machines, "node-3", move!.replace("felix ", ""));
-    // "Use TCP between brokers" is such a restart with one more variable.
+    // The "Use TCP between brokers" procedure is a rolling restart with one extra variable.
     const [wait] = await commandsOf("Restart or upgrade");
     for (const id of [3, 1, 2]) {
       assertEquals(await machines.stop(id), 0);
@@ -140,7 +140,7 @@ Deno.test("recovery from copied directories, damaged logs and lost brokers", asy
   let copied: string[] = [];
   await underLoad(machines, records, async () => {
     copied = [...records];
-    // Files come and go while they are copied.
+    // Ignore errors, because the broker creates and deletes files during the copy.
     for (const id of [1, 2, 3]) await shell.type(`cp -a ${dataOf(id)} copy-${id} || true`);
     await felix(machines, "placement resume");
     await machines.kill(2);

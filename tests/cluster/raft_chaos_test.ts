@@ -1,6 +1,6 @@
-// Three real processes under continuous writes, killed, frozen, wiped and started again at random
-// moments: every acknowledged write is on every member afterwards, and all hold the same bytes.
-// FELIX_TEST_KILLS says how often, FELIX_TEST_SEED repeats the choices.
+// Kills, freezes, wipes and restarts three real Raft members at random under continuous writes.
+// Afterwards every member must have every acknowledged write, and identical state. FELIX_TEST_KILLS
+// sets the number of faults; FELIX_TEST_SEED repeats the random choices.
 
 import { assert, assertEquals } from "@std/assert";
 import { Random } from "../simulation/random.ts";
@@ -96,7 +96,7 @@ Deno.test("a member without its volume joins again, and votes once it has caught
   await load.stop();
   await agreed(members);
   assertEquals((await wiped!.status()).voteWithheld, false);
-  // The other two go: with a vote of its own it keeps the group alive.
+  // Kill another member, so that a majority needs the wiped member's vote.
   await members[1]!.kill();
   await poll(async () => await wiped!.put("after", "it") !== null, { what: "a write by two" });
 });

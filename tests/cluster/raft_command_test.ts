@@ -24,7 +24,7 @@ async function raftProcess(member: StoreProcess, ...args: string[]) {
   return { code, text: new TextDecoder().decode(code === 0 ? stdout : stderr) };
 }
 
-Deno.test("felix raft: status, members, a fourth member, a new leader", async () => {
+Deno.test("felix raft shows status, adds a member and transfers leadership", async () => {
   await using folder = await temporaryFolder();
   const members = await threeMembers(folder.path);
   const [first] = members;

@@ -17,7 +17,7 @@ Deno.test("settings of streams and caches", async (test) => {
   const warned = () => warnings.splice(0).join("\n");
   await admin.namespaces.create({ namespace: "default" });
 
-  await test.step("durable cannot change", async () => {
+  await test.step("the durable setting cannot be changed", async () => {
     for (const durable of [true, false]) {
       const { name } = await admin.streams.create({ name: `${durable}`, durable });
       const change = () => admin.streams.update(name, { durable: !durable });
@@ -47,7 +47,7 @@ Deno.test("settings of streams and caches", async (test) => {
     assertMatch(warned(), /exists with durable false/);
   });
 
-  await test.step("three replicas default to quorum once the cluster replicates", async () => {
+  await test.step("three replicas default to quorum once replication is enabled", async () => {
     const created = (name: string, more = {}) =>
       Promise.all(
         [admin.streams, admin.caches].map(async (resources) =>

@@ -1,4 +1,5 @@
-// Deleting a credential on three servers ends everything that its tokens opened, and nothing else.
+// Deleting a credential in a three-server cluster closes every connection and subscription that
+// uses its tokens, and no others.
 
 import { assert, assertEquals, assertInstanceOf, assertRejects } from "@std/assert";
 import { connect, type FelixClient } from "@felix/client";
@@ -14,7 +15,7 @@ const DELETED = "the token's credential was deleted";
 
 /** The error that ends a reader. */
 async function endOf(reader: AsyncIterable<unknown>): Promise<unknown> {
-  // A watch reports it in its last item.
+  // A watch reports the error in its last item instead of throwing.
   const items = Array.fromAsync(reader) as Promise<{ error?: unknown }[]>;
   return await items.then((all) => all.at(-1)?.error, (error) => error);
 }
@@ -62,7 +63,7 @@ Deno.test("deleting a credential ends its clients and its users' clients", async
     assertInstanceOf(error, AuthError);
     assert(!end.retryable && !error.retryable && error.message.includes("deleted"), error.message);
   }
-  // Brokers learn of it one by one, and a publish cut off by that has an unknown outcome.
+  // Brokers learn of the deletion one by one, so an interrupted publish has an unknown outcome.
   const publish = () => backend.stream("orders").publish("after");
   await poll(() => assertRejects(publish, AuthError, "deleted"), PATIENT);
   await assertRejects(() => tokenOf(backend), Error, "deleted");

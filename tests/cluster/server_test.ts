@@ -13,7 +13,7 @@ Deno.test("four commands make a cluster that loses a machine and no record", asy
   await using machines = new Machines(folder.path, folder.path);
   await foundAndReplace(machines);
 
-  // `{ create: true }` needs the permission only for what is missing.
+  // `{ create: true }` needs the create permission only if the resource does not exist.
   const connectAs = (name: string) => connect({ credentials: `${folder.path}/${name}.json` });
   await using shop = await connectAs("shop.credentials");
   await shop.stream("orders", { create: true }).publish("exists");
@@ -57,7 +57,7 @@ Deno.test("one machine grows to three, keeps its data and bootstraps only once",
 
   await felix("cluster add --hosts 127.0.0.2,127.0.0.3");
   await assertRejects(() => felix("cluster add --hosts 127.0.0.2"), Error, "--replace");
-  // Its first secret stops working; the directory gets the next.
+  // `--replace` revokes the machine's first secret and writes a new one to its directory.
   await felix("cluster add --hosts 127.0.0.2 --replace");
   for (const id of [2, 3]) {
     await machines.install(id);

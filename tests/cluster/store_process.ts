@@ -13,11 +13,10 @@ export interface StoreStatus {
   readonly applied: number;
   readonly voteWithheld: boolean;
   readonly notReady: string | null;
-  /** SHA-256 of everything that it holds. */
+  /** SHA-256 of the member's entire state. */
   readonly state: string;
 }
 
-/** One member of the store. */
 export class StoreProcess {
   #process: ServerProcess | null = null;
   frozen = false;
@@ -36,12 +35,11 @@ export class StoreProcess {
     return this.#process !== null;
   }
 
-  /** Its process id; 0 when it does not run. */
+  /** The process id; 0 if the member is not running. */
   get pid(): number {
     return this.#process?.pid ?? 0;
   }
 
-  /** Its output so far. */
   get output(): string {
     return `${this.#process?.stdout ?? ""}${this.#process?.stderr ?? ""}`;
   }
@@ -57,7 +55,7 @@ export class StoreProcess {
     };
   }
 
-  /** `host:port` of its peer listener. */
+  /** `host:port` of the member's Raft listener. */
   get address(): string {
     return this.peers.split(",").find((peer) => peer.startsWith(`${this.id}=`))!.split("=")[1]!;
   }
@@ -78,33 +76,30 @@ export class StoreProcess {
     });
   }
 
-  /** Kills the process. */
   async kill(): Promise<void> {
     this.thaw();
     await this.#process?.kill();
     this.#process = null;
   }
 
-  /** Stops it gracefully, handing over leadership. */
+  /** Stops the member gracefully, so that it hands over leadership. */
   async stop(): Promise<void> {
     this.thaw();
     await this.#process?.stop();
     this.#process = null;
   }
 
-  /** Freezes the process. */
   freeze(): void {
     this.frozen = true;
     this.#process?.signal("SIGSTOP");
   }
 
-  /** Unfreezes the process. */
   thaw(): void {
     if (this.frozen) this.#process?.signal("SIGCONT");
     this.frozen = false;
   }
 
-  /** Puts `value`; the index of the write when it is acknowledged, else `null`. */
+  /** Writes `value`. Returns the write's log index if it is acknowledged, otherwise `null`. */
   async put(key: string, value: string): Promise<number | null> {
     try {
       const response = await this.#fetch(`/keys/${key}`, { method: "PUT", body: value });

@@ -1,5 +1,5 @@
-// Three `felix server` whose number of workers is raised and lowered under load
-// (spec/operations.md §16.5). Every acknowledged record must be read back.
+// Raises and lowers the worker count of three `felix server` nodes under load (spec/operations.md
+// §16.5). Every acknowledged record must be read back.
 
 import { connect } from "@felix/client";
 import { AdminClient } from "@felix/client/admin";
@@ -82,7 +82,7 @@ Deno.test("workers are added, retired despite a crash, and leave with their mach
     const worker = "node-1.worker-2";
     for (const name of ["solo", "orders"]) await moveTo(name, worker);
 
-    // The pause holds the retirement in the middle, where the server then dies.
+    // Pausing placement stalls the retirement, so that the server is killed in the middle of it.
     await felix(machines, "placement pause");
     await restart(1, 1);
     await machines.status(/node-1\.worker-2 on 127\.0\.0\.1 is draining/);
@@ -108,7 +108,7 @@ Deno.test("workers are added, retired despite a crash, and leave with their mach
   const page = await (await fetch(`http://127.0.0.1:${port + 4}/metrics`)).text();
   assert(/^felix_broker_peer_tcp_connections [1-9]/m.test(page), "a new cluster uses TCP");
 
-  // A retired worker's id can be used again, and a recovery keeps what the worker holds.
+  // A retired worker's id can be reused, and cluster recovery preserves that worker's shards.
   await restart(1, 2);
   await moveTo("orders", "node-1.worker-2");
   for (const id of [1, 3]) await machines.kill(id);

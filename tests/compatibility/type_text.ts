@@ -17,7 +17,7 @@ export class TypeText {
     this.#name = name;
   }
 
-  /** A type. */
+  /** Prints a type. */
   type(node: Described): string {
     if (node === undefined || node === null) return "any";
     const { kind, value } = node;
@@ -67,7 +67,7 @@ export class TypeText {
     }
   }
 
-  /** A function, as a type. */
+  /** Prints a function signature as a function type. */
   signature({ typeParams, params, returnType }: Described, isConstructor = false): string {
     const args = params.map((param: Described, at: number) => this.#parameter(param, at));
     const start = isConstructor ? "new " : "";
@@ -76,13 +76,13 @@ export class TypeText {
     return `${start}${generic}(${args.join(", ")}) => ${this.type(returnType)}`;
   }
 
-  /** A function that is declared once or several times. */
+  /** Prints a function's overloads as an intersection of function types. */
   overloaded(declared: readonly Described[]): string {
     const texts = declared.map((each) => this.signature(each));
     return texts.length === 1 ? texts[0]! : texts.map((text) => `(${text})`).join(" & ");
   }
 
-  /** Type parameters with their bounds, or nothing. */
+  /** Prints type parameters with their bounds; "" if there are none. */
   generic(parameters: readonly Described[] = []): string {
     if (parameters.length === 0) return "";
     const texts = parameters.map(({ name, constraint, default: given }) =>
@@ -134,7 +134,7 @@ export class TypeText {
   }
 }
 
-/** Without `readonly`, which the type checker does not compare. */
+/** Prints a member without `readonly`, which the type checker does not compare. */
 function member(name: string, type: string, optional = false): string {
   const isPlain = /^([\w$]+|\[.*\])$/.test(name);
   return `${isPlain ? name : JSON.stringify(name)}${optional ? "?" : ""}: ${type}`;

@@ -12,7 +12,7 @@ const IMPLEMENTED = new Map([["@felix/transport", "Transport"], ["@felix/storage
   "@felix/client/tokens",
   "TokenProvider",
 ]]);
-/** Only `package.json` exports it, so the records import it by path. */
+/** Only `package.json` exports this entry point, so the generated files import it by path. */
 const TESTING = "@felix/felix/testing";
 
 /** Entry point names and files, from each package's `deno.json`. */
@@ -71,7 +71,7 @@ class Door {
     });
   }
 
-  /** Its exported types, followed by one type for all its values. */
+  /** Prints the entry point's exported types, followed by one type for all its values. */
   lines(): string[] {
     const types: string[] = [];
     const constants: string[] = [];

@@ -12,7 +12,7 @@ type Message = Record<string, unknown>;
 
 const BIG = "A".repeat(4 * 3 * 1024 * 1024);
 
-/** Requests with an immediate response, its type, and whether it ends the stream. */
+/** Requests that get an immediate response, with the response type and whether the stream ends. */
 function atHand(namespace: string): [request: Message, answer: string, ends?: "ends"][] {
   const scope = { tenant_id: "t1", namespace };
   const cache = { ...scope, cache: "sessions", key: "k" };

@@ -66,7 +66,7 @@ Deno.test("a standalone broker is restored with its records, values and jobs", a
   // Offset 2 is the new generation's marker, which warns readers of the old log (log identity).
   assertEquals((await client.stream("orders").publish("new")).offset, 3n);
 
-  // The folder's newest backup is of the other history now, and the first one is still whole.
+  // The newest backup in the folder has a different history; the first backup must stay intact.
   await done(old.felix, `backup create ${folder.path}`);
   const { copied_bytes } = JSON.parse(
     await done(next.felix, `backup create ${folder.path} --json`),
@@ -138,7 +138,7 @@ Deno.test("backups follow retention, and pruning old ones frees their data", asy
   await done(felix, `backup verify ${folder.path}`);
 });
 
-Deno.test("a backup is throttled, excludes another, and needs the permission", async () => {
+Deno.test("a backup is throttled, blocks a concurrent backup, and needs a permission", async () => {
   await using folder = await temporaryFolder();
   const { broker, felix } = await start();
   await using _ = broker;
@@ -167,7 +167,7 @@ Deno.test("a restore that does not fit is refused before anything is sent", asyn
   assertEquals(await full.broker.metric("felix_storage_full_total"), 0);
 });
 
-Deno.test("an emptied broker cannot push the backups out of their directory", async () => {
+Deno.test("backups of an emptied broker do not cause earlier backups to be pruned", async () => {
   await using folder = await temporaryFolder();
   const [old, empty] = [await start(), await start()];
   await using _old = old.broker;
@@ -180,7 +180,7 @@ Deno.test("an emptied broker cannot push the backups out of their directory", as
   assertMatch(await done(empty.felix, again), /^Wrote backup 2 /);
 });
 
-Deno.test("damage to an older backup is listed, and stops no newer one", async () => {
+Deno.test("damage to an older backup is reported, and does not affect newer backups", async () => {
   await using folder = await temporaryFolder();
   const { broker, felix } = await start();
   await using _ = broker;

@@ -10,10 +10,10 @@ export type Expected =
 
 export interface BadInputRow {
   readonly name: string;
-  /** Offer of the `auth` before it; `null` sends none. */
+  /** The capabilities offered in a preceding `auth` frame; `null` sends no `auth`. */
   readonly offer: Offer | null;
   readonly send: Uint8Array;
-  /** End this side after sending. */
+  /** Whether to close the sending side of the stream after `send`. */
   readonly finish?: true;
   readonly answers: readonly Expected[];
   readonly then: "goes on" | "ends";

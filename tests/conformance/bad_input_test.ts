@@ -18,7 +18,7 @@ function assertAnswer(frame: RawFrame | null, expected: Expected): void {
   assertEquals(Object.fromEntries(seen), { ...wanted }, JSON.stringify(answer));
 }
 
-/** The stream answers an ordinary request, and nothing else came before. */
+/** Asserts that the stream still serves an ordinary request, with no other frame before it. */
 async function assertGoesOn(stream: RawStream): Promise<void> {
   const question = {
     type: "stream_shards",

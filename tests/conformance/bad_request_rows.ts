@@ -1,5 +1,5 @@
-// Rows of the bad-input table about requests that can be read and must be refused
-// (spec/wire.md §4.2, §8.2 and §10).
+// Rows of the bad-input table about requests that are well-formed but must be refused (spec/wire.md
+// §4.2, §8.2 and §10).
 
 import { type BadInputRow, error } from "./bad_input_row.ts";
 import { concat, frame, json, publish, publishBody, uint, utf8 } from "./frames.ts";

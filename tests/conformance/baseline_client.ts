@@ -7,7 +7,7 @@ import type { Ack, Publish } from "./frames.ts";
 import { RawConnection } from "./raw_client.ts";
 import type { FrameStream, RawStream, RawTarget } from "./raw_client.ts";
 
-/** Its baseline capabilities plus all optional ones. */
+/** The 0.8 client's offer: the baseline capabilities plus all optional ones. */
 export const NEWEST_OFFER = {
   client_flags: 0xffff,
   client_features: 0xffff_ffff,
@@ -15,11 +15,11 @@ export const NEWEST_OFFER = {
   client_flags_ext: 1,
 };
 
-/** The blocks of §7, in hex. */
+/** The example key and header blocks of spec/wire.md §7, in hex. */
 export const H = "00000000010001610000000131";
 export const K = "01000000026b31000000020001610000000131000262630000000378797a";
 
-/** A payload and its block in hex. */
+/** A payload and its key and header block in hex. */
 export type Sent = readonly [payload: string, block: string];
 
 /** An event decoded from a frame. */
@@ -30,7 +30,7 @@ export interface Seen {
   readonly skipped: number;
 }
 
-/** A publish with the extension (§4.1). */
+/** Builds a publish frame with the key and header extension (§4.1). */
 export function extendedPublish(records: readonly Sent[], to: Partial<Publish>): Uint8Array {
   const plain = publish({ ...to, payloads: [] });
   const sized = (bytes: Uint8Array) => concat(uint(bytes.length, 4), bytes);
@@ -82,7 +82,7 @@ export class BaselineClient implements AsyncDisposable {
     return new BaselineClient(connection, stream, answer, name);
   }
 
-  /** `sub` of its token. */
+  /** The `sub` claim of the client's token. */
   get principal(): string {
     const claims = this.connection.broker.token.split(".")[1]!;
     return JSON.parse(textOf(Uint8Array.fromBase64(claims, { alphabet: "base64url" }))).sub;
@@ -102,7 +102,7 @@ export class BaselineClient implements AsyncDisposable {
     return answer;
   }
 
-  /** Type, code and reason of the answer. */
+  /** Sends a request, and returns the response's type, code and reason as one string. */
   async refusal(type: string, members: Record<string, unknown>): Promise<string> {
     const answer = await this.ask(type, members);
     return [answer.type, answer.code, answer.detail?.reason].join(" ").trim();

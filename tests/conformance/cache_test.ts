@@ -1,5 +1,5 @@
-// spec/wire.md §4.6: cache requests of one stream are answered in order, with the id they came
-// with; values and ids come back exactly.
+// Tests spec/wire.md §4.6: cache requests on one stream are answered in order, each with its
+// request id. Values and ids round-trip exactly.
 
 import { assert, assertEquals } from "@std/assert";
 import { poll } from "../support/poll.ts";
@@ -157,13 +157,13 @@ KINDS.forEach(({ name, durable }) =>
       await test.step("request ids past 2^53 round-trip", () => requestIdsPast53Bits(connection));
       await test.step("values expire", () => expiry(connection));
       await test.step("values up to 8 MiB round-trip", () => tooLarge(connection));
-      await test.step("one answer of several shards", () => widerThanOneShard(connection));
-      await test.step("the connection still serves", () => connection.assertServes());
+      await test.step("one response can cover several shards", () => widerThanOneShard(connection));
+      await test.step("the connection is still usable afterwards", () => connection.assertServes());
     },
   })
 );
 
-Deno.test("a cache in memory has versions for a 0.8 client, new ones after a restart", async () => {
+Deno.test("an in-memory cache gives 0.8 clients versions that change on restart", async () => {
   await using broker = await DevBroker.start();
   let before = 0;
   for (const life of [1, 2]) {

@@ -1,4 +1,4 @@
-// `FELIX_TLS_CIPHER_SUITES` on a real broker: enforced on TCP, and no QUIC beside it.
+// Tests `FELIX_TLS_CIPHER_SUITES` on a real broker: it is enforced on TCP, and disables QUIC.
 
 import { tcpTransport, TransportError } from "@felix/transport";
 import { assertEquals, assertRejects } from "@std/assert";

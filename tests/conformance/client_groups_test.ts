@@ -62,7 +62,7 @@ Deno.test({
       await using publisher = await connectTo(broker);
       await Promise.all(jobs.map((job) => publisher.stream("wide").publish(job, { key: job })));
       await publisher.close();
-      // Half of the rounds strike while there is work, the others when all is done.
+      // Even rounds stop the broker after all work is done, odd rounds while work remains.
       const wanted = round % 2 === 0 ? RECORDS * round : RECORDS * (round - 1) + 1;
       await poll(() => seen.size >= wanted, { what: `round ${round}` });
       if (round > 2) await broker.kill();

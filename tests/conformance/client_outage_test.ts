@@ -1,5 +1,5 @@
-// Readers and workers end on a refusal only; everything else is retried and shows in the client's
-// status (spec/client.md §7, §14, §16).
+// Only a refusal ends readers and workers. The client retries every other error and reports it in
+// its status (spec/client.md §7, §14, §16).
 
 import { AuthError, SubscriptionLostError } from "@felix/client/errors";
 import { assert, assertEquals, assertRejects } from "@std/assert";
@@ -7,7 +7,7 @@ import { connectTo } from "../support/dev_client.ts";
 import { poll, sleep } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 
-/** With a minute of leeway, the broker accepts such a token for four more seconds. */
+/** A token that expired 56 s ago stays valid for 4 s, given the broker's 60 s leeway. */
 const ALMOST_OVER_SECONDS = -56;
 const PERMISSIONS = ["stream.subscribe:stream:t1/*/*", "cache.read:cache:t1/*/*"];
 
@@ -25,7 +25,7 @@ async function expiring(broker: DevBroker, options = {}) {
 }
 
 for (const trouble of ["fails", "has only an expired token"]) {
-  Deno.test(`subscriptions, watches and workers outlast a source that ${trouble}`, async () => {
+  Deno.test(`readers and workers survive a token source that ${trouble}`, async () => {
     await using broker = await DevBroker.start({ durable: true });
     await using writer = await connectTo(broker);
     const { client, source, states } = await expiring(broker);
@@ -37,7 +37,7 @@ for (const trouble of ["fails", "has only an expired token"]) {
       jobs.push(job.text());
     });
     if (trouble === "fails") source.next = () => Promise.reject(new Error("502"));
-    // Long enough for the broker to have ended all three.
+    // Long enough for the broker to have ended the subscription, the watch and the worker's poll.
     await sleep(5000);
     await poll(() => client.status.state === "disconnected", { what: "the outage" });
     const { code, retryable, detail } = client.status.error!;

@@ -188,7 +188,7 @@ Deno.test("felix: every subcommand works against a broker", async (test) => {
   await Deno.symlink(broker.state, `${folder.path}/.felix`);
   const felix = felixIn(folder.path);
   const task = felixTaskIn(folder.path);
-  await test.step("pub and sub", () => streams(felix, task));
+  await test.step("pub and sub publish and read records", () => streams(felix, task));
   await test.step("group commands", () => groups(felix));
   await test.step("a group whose worker waits", () => waitingWorker(felix, broker));
   await test.step("cache and counter commands", () => caches(felix));

@@ -32,7 +32,7 @@ Deno.test("a commit writes an event and state, and survives a restart", async ()
   }
 });
 
-Deno.test("ID12 no event is seen without its state, and no state without its event", async () => {
+Deno.test("ID12 a commit's event and its state become visible atomically", async () => {
   await using broker = await DevBroker.start({ durable: true });
   await using writer = await BaselineClient.connect(broker);
   await using reader = await BaselineClient.connect(broker);

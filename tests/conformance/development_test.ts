@@ -1,5 +1,5 @@
-// What `felix dev` gives a developer: the admin API, `{ create: true }`, `connect()` without
-// arguments, and the `testing` entry (spec/operations.md §17, spec/client.md §17 to §19).
+// Tests the developer features of `felix dev`: the admin API, `{ create: true }`, `connect()`
+// without arguments, and the `testing` entry (spec/operations.md §17, spec/client.md §17 to §19).
 
 import { configFromEnv, connect } from "@felix/client";
 import type { ConnectOptions } from "@felix/client";
@@ -17,13 +17,13 @@ async function codeOf(call: Promise<unknown>): Promise<unknown> {
 }
 
 testWithPermissions(
-  "a test broker creates what handles ask for, and leaves nothing behind",
+  "a test broker creates resources on demand, and cleans up when stopped",
   async (test) => {
     await using felix = await startFelix();
     const { client, admin } = felix;
     const create = { create: true };
 
-    await test.step("calls wait for the creation, in order", async () => {
+    await test.step("calls wait until the resource is created, and keep their order", async () => {
       const orders = client.stream("orders", create);
       const sent = [0, 1, 2].map((at) => orders.publish(`${at}`));
       // A flush waits for creation and sending; only the acks guarantee that reads see the records.
@@ -41,7 +41,7 @@ testWithPermissions(
       assertEquals(await Array.fromAsync(client.queue("listed", create).jobs("dead")), []);
     });
 
-    await test.step("an add creates a deleted queue again, with its retention", async () => {
+    await test.step("adding a job recreates a deleted queue with its retention", async () => {
       const queue = client.queue("deleted", { create: { retentionMs: 60_000 } });
       await queue.add(1);
       await admin.streams.delete("deleted");
@@ -51,7 +51,7 @@ testWithPermissions(
       assertEquals((await queue.settings()).retentionMs, 60_000);
     });
 
-    await test.step("a worker alone creates its queue", async () => {
+    await test.step("starting a worker is enough to create its queue", async () => {
       const worker = client.queue<number, number>("mail", create).work(({ data }) => data + 1);
       assertEquals((await poll(() => admin.streams.get("mail"))).durable, true);
       const widen = (): Promise<unknown> => admin.streams.update("mail", { shards: 9 } as object);
@@ -60,7 +60,7 @@ testWithPermissions(
       await worker.stop();
     });
 
-    await test.step("without a control plane, only what exists can be used", async () => {
+    await test.step("without a control plane, only existing resources can be used", async () => {
       const { controlPlane: _, ...options } = felix.options;
       await using plain = await connect(options);
       await plain.stream("wide", create).publish("exists");

@@ -29,14 +29,14 @@ Deno.test({
   },
 });
 
-/** What a publisher under load saw. */
+/** The counts and responses that a publisher under load observed. */
 interface Load {
   sent: number;
   readonly acked: number[];
   readonly refused: number[];
 }
 
-/** Publishes with up to 64 unanswered until the stream ends; never rejects. */
+/** Publishes with up to 64 requests in flight until the stream ends; never rejects. */
 function publishUntilTheEnd(stream: RawStream): { load: Load; done: Promise<unknown> } {
   const load: Load = { sent: 0, acked: [], refused: [] };
   const answered = (): number => load.acked.length + load.refused.length;
@@ -117,7 +117,7 @@ Deno.test({
     assertEquals(await publishing.closed(60_000), CLOSED);
     await Promise.all([done, subscriber.done]);
     assertEquals((await broker.ended()).code, 0);
-    // The budget, and time for a loaded machine to start and end a process.
+    // Allow the drain budget plus the time that a busy machine needs to end a process.
     assert(performance.now() - started < budgetMs + 20_000, "the drain overran its budget");
     const answered = [...load.acked, ...load.refused];
     assertEquals(answered, answered.map((_, index) => index + 1), "from some point on refused");
@@ -130,7 +130,7 @@ Deno.test({
 });
 
 Deno.test({
-  name: "a client that publishes and uses a cache sees no failed call in a planned restart",
+  name: "a planned restart fails no publish or cache call",
   fn: async () => {
     await using broker = await DevBroker.start({ durable: true, port: await freeUdpPort() });
     await using felix = await connectTo(broker);
@@ -171,7 +171,7 @@ Deno.test({
   },
 });
 
-Deno.test("a second SIGTERM ends a broker that would wait for an hour [SD5]", async () => {
+Deno.test("a second SIGTERM cuts a one-hour drain short [SD5]", async () => {
   await using broker = await DevBroker.start({ env: { FELIX_SHUTDOWN_PREDRAIN_MS: "3600000" } });
   broker.signal("SIGTERM");
   await poll(async () => (await broker.page("/ready")).status === 503, { what: "not ready" });

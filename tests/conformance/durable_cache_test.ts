@@ -54,7 +54,7 @@ async function valueOf(stream: RawStream, key: string): Promise<string | null> {
   return value === null ? null : atob(value);
 }
 
-/** Opens a watch; `events` is its event stream, past the hello. */
+/** Opens a watch. `events` is its event stream, with the hello frame already consumed. */
 async function watch(
   connection: RawConnection,
   request: Message,

@@ -1,6 +1,6 @@
-// Durable streams over the wire: offsets on acks and events, history from the log that joins the
-// live tail, positions, what survives a restart and a kill (spec/semantics.md §4.5, §12 ST10-ST15,
-// ST35).
+// Tests durable streams over the wire: offsets on acks and events, the switch from replay to the
+// live tail, start positions, and recovery after a restart or kill (spec/semantics.md §4.5, §12
+// ST10-ST15, ST35).
 
 import { assert, assertEquals } from "@std/assert";
 import type { FelixClient } from "@felix/client";
@@ -15,7 +15,7 @@ import { json, readJson } from "./frames.ts";
 import { RawConnection } from "./raw_client.ts";
 
 const NAMES = { tenant_id: "t1", namespace: "default", stream: "events" };
-/** Small segments, so that everything below crosses several. */
+/** Small segments, so that every test in this file spans several of them. */
 const SMALL = { FELIX_DURABLE_SEGMENT_BYTES: "65536", FELIX_STREAM_RING_RECORDS: "64" };
 
 function test(name: string, body: (broker: DevBroker) => Promise<void>): void {
@@ -38,7 +38,7 @@ async function publishAll(felix: FelixClient, from: number, to: number): Promise
   results.forEach(({ offset }, at) => assertEquals(Number(offset), from + at));
 }
 
-/** Reads until it has `count` events; offsets have to follow each other. */
+/** Reads `count` events, and asserts that their offsets are consecutive. */
 async function readFrom(
   felix: FelixClient,
   start: "earliest" | "latest" | bigint,
@@ -82,7 +82,7 @@ test("acks and events carry offsets; history comes from the log [ST10, ST13]", a
   });
 });
 
-test("history joins the live tail under full load: every offset once [ST15]", async (broker) => {
+test("replay switches to live under load without gaps or duplicates [ST15]", async (broker) => {
   await using felix = await connectTo(broker);
   await publishAll(felix, 0, 3000);
   const publishing = (async () => {
@@ -109,7 +109,7 @@ test("records and offsets survive a restart and a kill [ST35]", async (broker) =
 });
 
 Deno.test("a subscription resumes by offset after a kill and a restart", async () => {
-  // The same port again, so that the client finds the broker where it was.
+  // Use a fixed port, so that the client can reconnect after the restart.
   const port = await freeUdpPort();
   await using broker = await DevBroker.start({ durable: true, env: SMALL, port });
   await using felix = await connectTo(broker);
@@ -133,7 +133,7 @@ Deno.test("a subscription resumes by offset after a kill and a restart", async (
   assertEquals(seen, texts(0, 600));
 });
 
-Deno.test("retention moves the base: `too_old` names it [ST11, ST12]", async () => {
+Deno.test("retention advances the base offset, which `too_old` reports [ST11, ST12]", async () => {
   const env = {
     ...SMALL,
     FELIX_DURABLE_RETENTION_BYTES: "131072",

@@ -112,7 +112,7 @@ Deno.test("idling or reading slowly does not extend a token", async (test) => {
   assertEquals((await witness.message())["code"], "revoked");
   await write("late");
 
-  await test.step("a subscriber gets what was queued, and nothing newer", async () => {
+  await test.step("a subscriber gets only the events queued before its token expired", async () => {
     const frames = await unread.rest();
     assertEquals(readJson(frames.at(-1)!)["code"], "revoked");
     const payloads = frames.slice(1, -1).flatMap((frame) => readEvents(frame).payloads);

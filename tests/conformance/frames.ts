@@ -5,7 +5,7 @@ const MAGIC = 0x464c5831;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder("utf-8", { fatal: true });
 
-/** A whole frame as it came in. */
+/** A complete received frame. */
 export interface RawFrame {
   readonly flags: number;
   readonly payload: Uint8Array;
@@ -18,7 +18,6 @@ export interface HeaderFault {
   readonly length?: number;
 }
 
-/** Concatenates byte arrays. */
 export function concat(...parts: readonly Uint8Array[]): Uint8Array {
   const out = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
   let at = 0;
@@ -36,12 +35,11 @@ export function uint(value: number | bigint, size: 1 | 2 | 4 | 8): Uint8Array {
   return out.subarray(8 - size);
 }
 
-/** UTF-8. */
 export function utf8(text: string): Uint8Array {
   return encoder.encode(text);
 }
 
-/** Frame of §2.1. */
+/** Builds a frame (§2.1); `fault` overrides header fields. */
 export function frame(flags: number, payload: Uint8Array, fault: HeaderFault = {}): Uint8Array {
   const { magic = MAGIC, version = 1, length = payload.length } = fault;
   return concat(uint(magic, 4), uint(version, 2), uint(flags, 2), uint(length, 4), payload);
@@ -101,7 +99,7 @@ export function publish(content: Publish): Uint8Array {
   return frame(flags, concat(...prefix, publishBody(content)));
 }
 
-/** Reads fields one after the other and refuses what is left over. */
+/** Reads a payload's fields in order, and rejects trailing bytes. */
 class Fields {
   #at = 0;
   constructor(readonly bytes: Uint8Array) {}
@@ -195,21 +193,19 @@ export function jsonText({ flags, payload }: RawFrame): string {
   return decoder.decode(payload);
 }
 
-/** Text of UTF-8 bytes. */
 export function textOf(bytes: Uint8Array): string {
   return decoder.decode(bytes);
 }
 
-/** Cuts whole frames out of bytes that come in pieces. */
+/** Splits a chunked byte stream into complete frames. */
 export class FrameCutter {
   #bytes = new Uint8Array(0);
 
-  /** Bytes of an unfinished frame. */
+  /** Number of buffered bytes of an incomplete frame. */
   get pending(): number {
     return this.#bytes.length;
   }
 
-  /** Takes more bytes. */
   push(bytes: Uint8Array): void {
     this.#bytes = concat(this.#bytes, bytes) as Uint8Array<ArrayBuffer>;
   }

@@ -21,7 +21,7 @@ function cut(hex: string): { flags: number; payload: Uint8Array } {
   return frame;
 }
 
-Deno.test("frames are built as the specification prints them", () => {
+Deno.test("built frames match the examples in the specification", () => {
   assertEquals(json({ type: "ok" }), bytes(`${head} 0000 0000000d 7b2274797065223a226f6b227d`));
   assertEquals(
     publish({ ...acme, payloads: ["hi", "yo!"] }),
@@ -51,7 +51,7 @@ Deno.test("frames are built as the specification prints them", () => {
   );
 });
 
-Deno.test("acks are read as the specification prints them", () => {
+Deno.test("the specification's example acks are parsed correctly", () => {
   const base = { requestId: 5, message: "" };
   const nope = { ok: false, requestId: 5, message: "nope" };
   const ok = `${head} 0010 0000000b 00 0000000000000005 0000`;
@@ -76,7 +76,7 @@ Deno.test("acks are read as the specification prints them", () => {
   assertThrows(() => readAck(cut(`${head} 0010 0000000c 00 0000000000000005 0000 00`)), RangeError);
 });
 
-Deno.test("events and JSON are read as the specification prints them", () => {
+Deno.test("the specification's example event and JSON frames are parsed correctly", () => {
   const plain = readEvents(cut(`${head} 0004 00000011 00000002 00000002 6869 00000003 796f21`));
   assertEquals(plain.payloads.map(textOf), ["hi", "yo!"]);
   const based = readEvents(

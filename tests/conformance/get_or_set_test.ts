@@ -8,7 +8,7 @@ import { DevBroker } from "../support/servers.ts";
 
 const text = async (value: Promise<Uint8Array>) => new TextDecoder().decode(await value);
 
-/** A loader that finishes when the test says so. */
+/** A loader that blocks until the test releases it. */
 function heldLoader() {
   const started = Promise.withResolvers<AbortSignal>();
   const { promise, resolve: finish, reject: fail } = Promise.withResolvers<string>();

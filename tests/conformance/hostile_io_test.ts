@@ -12,7 +12,7 @@ const FRAMES_PER_CONNECTION = 500;
 const STREAMS_AT_ONCE = 50;
 const MEBIBYTE = 1024 * 1024;
 
-/** Numbers in [0, 2^32) from a seed: a failure can be run again. */
+/** A seeded generator of numbers in [0, 2^32), so that failures are reproducible. */
 function numbersFrom(seed: number): () => number {
   let state = seed >>> 0;
   return () => {
@@ -43,7 +43,7 @@ function randomBytes(next: () => number, size: number): Uint8Array {
   return Uint8Array.from({ length: size }, () => next() & 0xff);
 }
 
-/** One hostile piece of input. */
+/** Returns one random, mutated or truncated frame. */
 function hostile(next: () => number): Uint8Array {
   const model = models[next() % models.length]!.slice();
   switch (next() % 6) {
@@ -102,7 +102,7 @@ async function assertServes(broker: DevBroker): Promise<void> {
   await stream.finish();
 }
 
-/** Memory returns to about where it was; the runtime may take its time. */
+/** Waits until memory is within `allowance` of `before`; the runtime may free it late. */
 async function assertMemory(broker: DevBroker, before: number, allowance: number): Promise<void> {
   await poll(async () => {
     const now = await broker.residentBytes();
@@ -112,7 +112,7 @@ async function assertMemory(broker: DevBroker, before: number, allowance: number
 }
 
 Deno.test({
-  name: "ten thousand hostile frames",
+  name: "the broker survives ten thousand malformed frames",
   fn: async () => {
     await using broker = await DevBroker.start();
     const next = numbersFrom(0x5eed);
@@ -171,7 +171,7 @@ Deno.test({
       () => strangeDatagrams(broker),
     );
     await test.step(
-      "declared lengths cost nothing until the bytes arrive",
+      "a declared frame length allocates no memory until the bytes arrive",
       () => declaredLengths(broker),
     );
   },

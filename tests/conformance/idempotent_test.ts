@@ -24,19 +24,19 @@ function connected(body: (world: World) => Promise<void>): SharedTest {
   };
 }
 
-/** One stream to a broker, and the batches of producers that go over it. */
+/** A protocol stream to a broker, with helpers that send idempotent producer batches on it. */
 class World {
   #requestId = 0;
   #stream: RawStream | null = null;
 
   constructor(readonly connection: RawConnection, readonly namespace = "default") {}
 
-  /** Where a JSON publish goes. */
+  /** The tenant, namespace and stream fields of a JSON publish. */
   get names() {
     return { tenant_id: "t1", namespace: this.namespace, stream: "events" };
   }
 
-  /** A binary publish to this world's namespace. */
+  /** Builds a binary publish frame for this test's namespace. */
   publish(content: Omit<Publish, "namespace">): Uint8Array {
     return publish({ ...content, namespace: this.namespace });
   }
@@ -45,7 +45,7 @@ class World {
     return this.#stream = await this.connection.stream(offer);
   }
 
-  /** A batch of a producer as a frame. */
+  /** Builds the frame for a batch of producer `id`. */
   frame(id: number, sequence: number, payloads: string[], form: "binary" | "json"): Uint8Array {
     const requestId = ++this.#requestId;
     if (form === "binary") {
@@ -62,7 +62,7 @@ class World {
     });
   }
 
-  /** Sends a batch; the answer without its request id, which has to be the batch's. */
+  /** Sends a batch, checks the response's request id, and returns the rest of the response. */
   async send(
     id: number,
     sequence: number,
@@ -244,7 +244,7 @@ testsOnOneBroker("idempotent producers in memory", {}, {
   "producer ids are random and below 2^53": randomIds,
 });
 
-Deno.test("a producer's ack follows the write, even where plain acks do not", async () => {
+Deno.test("an idempotent ack follows the write, even if plain acks are sent earlier", async () => {
   await using broker = await DevBroker.start({
     durable: true,
     env: { FELIX_ACK_ON_COMMIT: "false" },
@@ -280,7 +280,7 @@ Deno.test("producer state survives a restart and a kill [ID7 IP1]", async () => 
 });
 
 Deno.test("a producer writes each record once across restarts and kills", async () => {
-  // The same port again, so that the client finds the broker where it was.
+  // Use a fixed port, so that the client can reconnect after the restart.
   const port = await freeUdpPort();
   const env = { FELIX_DURABLE_SEGMENT_BYTES: "65536" };
   await using broker = await DevBroker.start({ durable: true, env, port });

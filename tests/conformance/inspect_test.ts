@@ -134,7 +134,7 @@ testWithPermissions("inspection: the client reads a broker's traffic and health"
   assert(certificate!.expiresAt > new Date());
 });
 
-testWithPermissions("inspection: of several workers, one serves a shard", async () => {
+testWithPermissions("inspection: exactly one of several workers serves a shard", async () => {
   await using broker = await DevBroker.start({ env: { FELIX_BROKER_WORKERS: "2" } });
   const said = await done(felixAt(broker), "shard inspect events/0");
   assertMatch(said, /worker-\d +leader .*serving/);

@@ -9,7 +9,7 @@ import { RawConnection } from "./raw_client.ts";
 const LATER = { delayMs: 3_600_000 };
 const WAIT = { timeoutMs: 60_000 };
 
-Deno.test("a refused add fails no other call of its request, and keeps their order", async () => {
+Deno.test("a refused add neither fails nor reorders the other adds of its request", async () => {
   const env = { FELIX_JOB_MEMORY_BYTES: "65536" };
   await using broker = await DevBroker.start({ durable: true, env });
   await using client = await connectTo(broker);
@@ -31,7 +31,7 @@ Deno.test("a refused add fails no other call of its request, and keeps their ord
   assertEquals((await queue.counts()).delayed, 1);
 });
 
-Deno.test("close waits for the adds that have no outcome yet", async () => {
+Deno.test("close waits for adds that are still in flight", async () => {
   await using broker = await DevBroker.start({ durable: true });
   await using client = await connectTo(broker);
   const queue = client.queue("events");
@@ -43,7 +43,7 @@ Deno.test("close waits for the adds that have no outcome yet", async () => {
   assertEquals((await other.queue("events").counts()).waiting, 4);
 });
 
-Deno.test("2,000 pending results delay no other result, and each gets its own", async () => {
+Deno.test("2,000 pending result() calls each resolve correctly and delay no others", async () => {
   await using broker = await DevBroker.start({ durable: true });
   await using client = await connectTo(broker);
   const queue = client.queue<number | string>("events");
@@ -52,7 +52,7 @@ Deno.test("2,000 pending results delay no other result, and each gets its own", 
   const results = Promise.all(jobs.map((job, n) => (n % 3 ? job : queue.job(job.id)).result(WAIT)));
   const group = client.group("events", "workers");
 
-  // Waits that took turns would need more than a second for each of these.
+  // If result waits were served in rotation, each round would take more than a second.
   const startMs = performance.now();
   for (let round = 0; round < 20; round++) {
     const job = await queue.add("cancelled");

@@ -9,7 +9,7 @@ import { DevBroker } from "../support/servers.ts";
 
 const HOUR_MS = 3_600_000;
 const SOON = { timeoutMs: 60_000 };
-/** Less than a parent's first check for lost wake-ups. */
+/** Shorter than the delay before a parent first checks for lost wake-ups. */
 const WOKEN = { timeoutMs: 14_000 };
 const AT_ONCE = { retry: { baseMs: 1 } };
 

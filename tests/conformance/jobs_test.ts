@@ -1,4 +1,4 @@
-// Job requests in frames that share no code with the broker, the commands, and retention
+// Tests job requests with independently built frames, the job CLI commands, and retention
 // (spec/jobs.md §4, §6).
 
 import { FelixError } from "@felix/client/errors";
@@ -32,7 +32,7 @@ Deno.test("group_configure makes claims survive a restart", async () => {
   assertEquals([await take("durable"), await take("default")], [0, 1]);
 });
 
-Deno.test("a repeated add writes nothing more, and an invalid one nothing at all", async () => {
+Deno.test("a duplicate add or an invalid add writes nothing to the log", async () => {
   await using broker = await DevBroker.start({ durable: true });
   await using raw = await BaselineClient.connect(broker);
   const payload = btoa("job");
@@ -59,7 +59,7 @@ Deno.test("a repeated add writes nothing more, and an invalid one nothing at all
   assertEquals((await raw.ask("deno.queue_describe", { group: "g" })).waiting, 2);
 });
 
-Deno.test("a worker's acks share requests, and one stale ack costs no other", async () => {
+Deno.test("a worker batches its acks, and a stale ack does not fail the others", async () => {
   await using broker = await DevBroker.start({ durable: true });
   await using client = await connectTo(broker);
   const queue = client.queue<number>("events");
@@ -104,7 +104,7 @@ Deno.test("retention waits for unfinished jobs, and a full queue refuses more", 
   assert(await broker.metric("felix_storage_retention_bytes_reclaimed_total") > 0);
 });
 
-testWithPermissions("felix job, queue and schedule", async () => {
+testWithPermissions("the felix job, queue and schedule commands work", async () => {
   await using broker = await DevBroker.start({ durable: true });
   await using folder = await temporaryFolder();
   await Deno.symlink(broker.state, `${folder.path}/.felix`);

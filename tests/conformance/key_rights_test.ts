@@ -32,7 +32,7 @@ async function values(broker: DevBroker, namespace: string): Promise<void> {
   await using connection = await RawConnection.connect(broker);
   const ask = await holder(connection, namespace);
   assertEquals(await ask("cache_shards", GET, "shards"), 1);
-  // A key that is not ASCII goes through the codec.
+  // Non-ASCII keys bypass the in-place parser and use the full JSON codec.
   for (const key of ["ann:1", "ann:ä", "in/1", "in/ä"]) {
     assertEquals(await ask("cache_put", { key, ...PUT }), "cache_ok");
     const told = key.startsWith("ann") ? PUT.value : null;

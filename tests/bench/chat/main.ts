@@ -1,6 +1,7 @@
-// Holds chat users, each with its own token, through one nginx against three `felix server`, set up
-// as docs/browser.md says. Fails unless every user receives its room's message and stays connected.
-// Run with `deno task bench-chat [USERS] [SECONDS]`; needs `nginx` on the PATH.
+// Keeps many chat users connected, each with its own token, through one nginx to three `felix
+// server` nodes, set up as in docs/browser.md. Fails unless every user receives its room's message
+// and stays connected. Run with `deno task bench-chat [USERS] [SECONDS]`; needs `nginx` on the
+// PATH.
 
 import { connect } from "@felix/client";
 import { assertEquals } from "@std/assert";
@@ -36,7 +37,7 @@ function startUsers(index: number, caFile: string): Child {
   return new Child({
     command: Deno.execPath(),
     args: ["run", ...flags, "tests/bench/chat/users.ts", `${index}`],
-    // Deno copies its CA store for each socket, so it holds only this CA.
+    // Deno copies its CA store for each socket, so limit the store to this one CA.
     env: { DENO_TLS_CA_STORE: "system", SSL_CERT_FILE: caFile, SSL_CERT_DIR: "" },
     cwd: REPOSITORY_ROOT.pathname,
   });

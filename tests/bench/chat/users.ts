@@ -16,7 +16,7 @@ export interface ChatSession {
 export interface ChatCounts {
   /** Users that received the message of their own room. */
   readonly received: number;
-  /** Messages of another room, and subscriptions that ended. */
+  /** Messages received from the wrong room, plus subscriptions that ended. */
   readonly failures: number;
   readonly disconnects: number;
 }
@@ -24,8 +24,8 @@ export interface ChatCounts {
 const JOINS_AT_ONCE = 4;
 
 /**
- * All users here have one address, but real ones have their own. Each socket names one in the
- * header that nginx appends to, so that the brokers' limit per address can keep its default.
+ * Gives each socket its own address in `x-forwarded-for`, as real users would have. All users here
+ * share one IP address and would otherwise exceed the brokers' default per-address limit.
  */
 function giveSocketsAddresses(processIndex: number): void {
   let count = 0;
@@ -37,7 +37,7 @@ function giveSocketsAddresses(processIndex: number): void {
   } as typeof WebSocket;
 }
 
-/** A real user's housekeeping timer runs on that user's CPU; here thousands would share one. */
+/** Slows the client's housekeeping timer, because thousands of clients share one CPU here. */
 function slowHousekeeping(): void {
   const original = setInterval;
   const slowed = (run: () => void, ms: number) => original(run, ms === 250 ? 5000 : ms);

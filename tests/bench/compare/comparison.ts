@@ -5,7 +5,7 @@ import { formatRate } from "../report.ts";
 /** A workload, and the system that Felix is compared with there. */
 export interface Pairing {
   readonly title: string;
-  /** A row of `deno task bench`, or with `ours` of `deno task bench-copies`. */
+  /** Name of a `deno task bench` row, or of a `deno task bench-copies` row if `ours` is set. */
   readonly row: string;
   readonly ours?: "felix" | "felix, one copy";
   readonly peer: string;
@@ -44,7 +44,7 @@ export interface Comparison extends Pairing {
   readonly tcp: number | null;
   readonly quic: number | null;
   readonly theirs: number | null;
-  /** Felix over TCP divided by the other system. */
+  /** Felix's rate over TCP divided by the other system's rate. */
   readonly ratio: number | null;
 }
 

@@ -1,11 +1,11 @@
-// The comparison names real rows, and shows a loss as plainly as a win.
+// Checks that the comparison refers to existing rows, and plots losses on the same scale as wins.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { parseCopiesOptions } from "../copies/rows.ts";
 import { rows, SMOKE } from "../rows.ts";
 import { markdownTable, PAIRINGS, plot } from "./comparison.ts";
 
-Deno.test("every pairing names a row of its benchmark", () => {
+Deno.test("every compared workload refers to an existing benchmark row", () => {
   const unknown = PAIRINGS.filter(({ row, ours }) =>
     !(ours === undefined ? rows(SMOKE) : parseCopiesOptions([]).rows).some(({ name }) =>
       name === row

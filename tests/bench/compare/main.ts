@@ -22,7 +22,7 @@ const { values: { smoke = false, plot: plotFile } } = parseArgs({
 });
 let isWhole = true;
 
-/** For the load processes that are started from now on. */
+/** Sets the transport for load processes that are started after this call. */
 function useTransport(transport: "quic" | "tcp"): void {
   Deno.env.set("TEST_TRANSPORT", transport);
 }

@@ -22,7 +22,7 @@ const stream = (name: string) => ({
   durable: false,
 });
 
-/** Creates streams one by one, `inFlight` at once. */
+/** Creates one stream per request, with `inFlight` requests at a time. Returns rate and latency. */
 async function changes(cluster: ReplicatedCluster, inFlight: number): Promise<string> {
   const samples = new Samples();
   const until = performance.now() + SECONDS * 1000;

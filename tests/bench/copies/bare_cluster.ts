@@ -5,7 +5,7 @@ import { temporaryFolder } from "../../support/temporary_folder.ts";
 import { Child } from "../child.ts";
 import type { Contender } from "./contender.ts";
 
-/** Starts a leader with two followers and one without; `resources` ends them. */
+/** Starts a leader with two followers and a standalone leader. Disposing `resources` stops them. */
 export async function startBare(resources: AsyncDisposableStack): Promise<Contender[]> {
   const { path } = resources.use(await temporaryFolder("felix-copies-"));
   const { caFile, certFile, keyFile } = await provideCertificates(path);

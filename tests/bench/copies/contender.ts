@@ -4,12 +4,11 @@
 import type { Target } from "../cell.ts";
 import type { ChildOptions } from "../child.ts";
 
-/** A stream of a running cluster. */
 export interface Contender {
   readonly name: string;
   /** Describes which data is on which disks when a publish is acknowledged. */
   readonly kept: string;
-  /** Its load process: a module, or another program that answers the same commands. */
+  /** The load generator: a module path, or another program that accepts the same commands. */
   readonly load: string | ChildOptions;
   /** Where the load connects: the stream's leader. */
   target(): Promise<Target>;

@@ -7,7 +7,7 @@ import type { Contender } from "./contender.ts";
 import { buildGoLoad, startJetStream } from "./jetstream_cluster.ts";
 import { startKafka } from "./kafka_cluster.ts";
 
-/** Starts the baseline and the systems that are installed; `resources` ends them. */
+/** Starts the baseline and the installed systems. Disposing `resources` stops them. */
 export async function startOthers(resources: AsyncDisposableStack): Promise<Contender[]> {
   const contenders = await startBare(resources);
   const nats = findProgram("nats-server");

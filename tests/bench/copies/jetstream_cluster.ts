@@ -15,7 +15,7 @@ import type { Contender } from "./contender.ts";
 
 const SERVERS = ["n0", "n1", "n2"];
 
-/** Builds the load with the Go client into a folder of `resources`; `null` without Go. */
+/** Builds the Go load generator in a temporary folder. Returns its path, or `null` without Go. */
 export async function buildGoLoad(resources: AsyncDisposableStack): Promise<string | null> {
   const go = findProgram("go");
   if (go === null) return null;
@@ -28,8 +28,8 @@ export async function buildGoLoad(resources: AsyncDisposableStack): Promise<stri
 }
 
 /**
- * Starts the servers from `program`, which `resources` ends; `always`: they sync every write. They
- * are measured with the JavaScript client, and with `goLoad` if there is one.
+ * Starts the servers from `program`; disposing `resources` stops them. With `always`, they fsync
+ * every write. They are measured with the JavaScript client, and also with `goLoad` if given.
  */
 export async function startJetStream(
   program: string,

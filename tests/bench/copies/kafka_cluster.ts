@@ -1,5 +1,5 @@
 // Kafka as a contender: three brokers that are also the controllers, and topics of one partition.
-// Clients and replicas use TLS, as with ours. Broker 0 is assigned as the leader of every topic.
+// Clients and replicas use TLS, as with Felix. Broker 0 is assigned as the leader of every topic.
 
 import { provideCertificates } from "../../support/certificates.ts";
 import { freePorts } from "../../support/free_ports.ts";
@@ -17,7 +17,7 @@ const TOPICS = [
   { name: "kafka, one copy", replicas: [0], fsync: true, kept: "synced by the one broker" },
 ];
 
-/** Starts the brokers, which `resources` ends; `null` where Kafka or Java is missing. */
+/** Starts the brokers, owned by `resources`. Returns `null` if Kafka or Java is missing. */
 export async function startKafkaBrokers(resources: AsyncDisposableStack) {
   const command = findProgram("java");
   if (command === null || await Deno.stat(LIBRARIES).catch(() => null) === null) return null;
@@ -58,7 +58,7 @@ export async function startKafkaBrokers(resources: AsyncDisposableStack) {
   return { command, java, caFile, ports, brokers };
 }
 
-/** Starts the brokers; no contenders where Kafka or Java is missing. */
+/** Starts the brokers. Returns no contenders if Kafka or Java is missing. */
 export async function startKafka(resources: AsyncDisposableStack): Promise<Contender[]> {
   const started = await startKafkaBrokers(resources);
   if (started === null) return [];

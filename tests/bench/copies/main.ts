@@ -13,7 +13,7 @@ async function run(stop: AbortSignal): Promise<boolean> {
   const options = parseCopiesOptions(Deno.args);
   const { rows, json, transport } = options;
   await using resources = new AsyncDisposableStack();
-  // For the load processes.
+  // The load processes inherit this variable.
   Deno.env.set("TEST_TRANSPORT", transport);
   const contenders = [...await startFelix(transport, resources), ...await startOthers(resources)];
   const loaded = await startLoads(contenders, resources);

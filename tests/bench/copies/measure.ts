@@ -9,18 +9,17 @@ import { median } from "../statistics.ts";
 import type { Contender } from "./contender.ts";
 import type { CopiesRow } from "./rows.ts";
 
-/** The result of one round. */
 export interface Round {
-  /** Records a second. */
+  /** Records per second. */
   readonly rate: number;
-  /** Core-microseconds of the leader for one record; `null` when the leader changed. */
+  /** The leader's CPU time per record, in microseconds; `null` if the leader changed. */
   readonly leaderMicros: number | null;
   readonly p50Ms: number | null;
   readonly p99Ms: number | null;
   readonly p999Ms: number | null;
 }
 
-/** A contender and the process that loads it. */
+/** A contender and its load generator process. */
 export interface Loaded {
   readonly contender: Contender;
   readonly load: Child;
@@ -31,11 +30,11 @@ export interface CopiesResult {
   readonly row: string;
   readonly contender: string;
   readonly rounds: readonly Round[];
-  /** Why there are no figures. */
+  /** Set if the run is invalid: the reason why it has no figures. */
   readonly void?: string;
 }
 
-/** Starts the load processes, which `resources` ends. */
+/** Starts the load processes. Disposing `resources` stops them. */
 export async function startLoads(
   contenders: readonly Contender[],
   resources: AsyncDisposableStack,

@@ -7,11 +7,10 @@ import { readCommandLine, type RunOptions } from "../runner.ts";
 export interface CopiesRow {
   readonly name: string;
   readonly cell: AckedCell;
-  /** Unmeasured rounds before it, in which JavaScript is compiled. */
+  /** Number of unmeasured rounds that run first, so that V8 optimizes the code. */
   readonly warmUps: number;
 }
 
-/** Shown with every usage error. */
 export const USAGE = `deno task bench-copies [row ...] [--smoke] [--json] [--rounds N]
                        [--transport quic|tcp]
 

@@ -41,7 +41,7 @@ function resultOf(...rates: number[]): CopiesResult {
   return { row: "", contender: "", rounds };
 }
 
-Deno.test("a ratio is the median of those within a round", () => {
+Deno.test("the reported ratio is the median of the per-round ratios", () => {
   const rate = ({ rate }: Round): number => rate;
   // The machine was busy in the second round.
   const [one, other] = [resultOf(10, 1, 12), resultOf(5, 0.5, 4)];

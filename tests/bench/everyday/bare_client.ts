@@ -7,13 +7,13 @@ import { temporaryFolder } from "../../support/temporary_folder.ts";
 import { Child } from "../child.ts";
 import { BareLink, Kind } from "./bare_protocol.ts";
 
-/** The calls of the baseline. */
+/** Operations that the bare baseline supports. */
 export interface BareClient {
   add(queue: number, data: unknown): Promise<unknown>;
   get(): Promise<unknown>;
 }
 
-/** Starts `count` servers that replicate to each other; `resources` ends them. */
+/** Starts `count` servers that replicate to each other. Disposing `resources` stops them. */
 export async function startBareServers(
   resources: AsyncDisposableStack,
   count: number,

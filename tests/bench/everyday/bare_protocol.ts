@@ -10,7 +10,7 @@ const NOTHING = new Uint8Array(0);
 
 type OnFrame = (kind: number, queue: number, body: Buffer, link: BareLink) => void;
 
-/** A socket that sends everything of one turn in one write. */
+/** A socket that coalesces all frames of one event loop turn into one write. */
 export class BareLink {
   readonly #socket: TLSSocket;
   readonly #out = Buffer.allocUnsafe(2 ** 20);
@@ -31,7 +31,7 @@ export class BareLink {
     });
   }
 
-  /** Adds a frame to this turn's write. */
+  /** Queues a frame for the write at the end of this event loop turn. */
   send(kind: number, queue: number, body: Uint8Array | string = NOTHING): void {
     const [out, at] = [this.#out, this.#length];
     if (at === 0) setImmediate(this.#flush);

@@ -1,7 +1,7 @@
-// The least that a server with one log for each queue must do: append, pass on to the other
-// servers, and answer once a majority has fsynced. It has no checksums, indexes or job states.
-// Arguments: certificate, key, CA file, and the start of its files' paths. It prints its port, and
-// then reads the other servers' ports.
+// A minimal server with one log per queue: it appends, forwards to the other servers, and responds
+// once a majority has fsynced. It has no checksums, indexes or job states. Arguments: certificate,
+// key, CA file, and the path prefix of its log files. It prints its port, and then reads the other
+// servers' ports from stdin.
 
 import { fdatasync, fdatasyncSync, openSync, readFileSync, writeSync } from "node:fs";
 import type { AddressInfo } from "node:net";
@@ -16,7 +16,7 @@ const followers: BareLink[] = [];
 /** Logs with jobs that are not durable yet. */
 let busyLogs = 0;
 
-/** Counts are in jobs. One client or leader writes to a log. */
+/** One queue's log, written by a single client or leader. Its counters count jobs. */
 class Log {
   readonly #file: number;
   #unwritten: Uint8Array[] = [];
@@ -55,7 +55,7 @@ class Log {
       this.#isBusy = false;
       busyLogs--;
     };
-    // A lone job is fastest without the thread pool.
+    // A single job is fsynced fastest synchronously, without the thread pool.
     if (jobs.length > 1 || busyLogs > 1 || followers.length > 0) return fdatasync(this.#file, done);
     fdatasyncSync(this.#file);
     done(null);

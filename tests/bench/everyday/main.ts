@@ -1,7 +1,7 @@
-// `deno task bench everyday [ROW...] [--smoke]`: ordinary code on default settings, whose callers
-// each await one call. Felix has TLS and fsync. Beside it are one Redis with an fsync for every
-// write and no TLS and, for three servers, JetStream with three replicas, TLS and fsync. "Bare"
-// does the same writes and fsyncs with `node:tls` alone, and shows what the runtime allows.
+// `deno task bench everyday [ROW...] [--smoke]`: ordinary code on default settings, where each
+// caller awaits one call at a time. Felix uses TLS and fsync. It is compared with one Redis (fsync
+// on every write, no TLS) and, for three servers, JetStream with three replicas, TLS and fsync.
+// "Bare" does the same writes and fsyncs with `node:tls` alone, to show the runtime's upper bound.
 
 import { connect, type FelixClient } from "@felix/client";
 import { jetstream, jetstreamManager } from "@nats-io/jetstream";
@@ -31,7 +31,7 @@ interface Row {
   readonly queues: number;
 }
 
-/** One system, ready for a row. */
+/** A system under test, prepared to run one row. */
 interface Load extends AsyncDisposable {
   call(caller: number): Promise<unknown>;
   /** Resolves when workers have handled everything that was added. */
@@ -63,11 +63,13 @@ const DATA = { text: "x".repeat(230) };
 const VALUE = "x".repeat(256);
 const CONCURRENCY = 64;
 const nothing = () => Promise.resolve();
-/** Workers get queues of their own, which hold no backlog of other rows. */
+/** Queue names include the row's kind, so that workers see no backlog from `add` rows. */
 const queueNames = ({ kind, queues }: Row) =>
   Array.from({ length: queues }, (_, at) => `${kind}${at}`);
 
-/** Counts the jobs of a load, which `work` starts to handle. */
+/**
+ * Builds a load that tracks unhandled jobs. `work` starts a worker and returns its stop function.
+ */
 function jobLoad(
   row: Row,
   add: (queue: number) => Promise<unknown>,
@@ -135,7 +137,7 @@ async function nats(resources: AsyncDisposableStack): Promise<System[]> {
   const payload = JSON.stringify(DATA);
   return [["JetStream", async (row) => {
     if (row.kind === "get") {
-      // Its default: any replica answers, so a value may be stale.
+      // By default any JetStream replica serves a get, so the value may be stale.
       const bucket = await new Kvm(client).create("sessions", { replicas: 3 });
       await bucket.put("key", VALUE);
       return { call: () => bucket.get("key"), [Symbol.asyncDispose]: nothing };
@@ -192,12 +194,12 @@ async function rateOf({ call, drained }: Load, callers: number, ms: number): Pro
   return calls * 1000 / (performance.now() - startMs);
 }
 
-/** The systems take turns, and a ratio is the median of those within a round. */
+/** Runs the systems in turn in each round, and prints the median of the per-round ratios. */
 async function measure(row: Row, systems: readonly System[], rounds: number, roundMs: number) {
   await using resources = new AsyncDisposableStack();
   const loads: Load[] = [];
   for (const [, prepare] of systems) loads.push(resources.use(await prepare(row)));
-  // Three brokers on few cores need this long to compile their JavaScript.
+  // Warm up. Three brokers on few cores need this long for JIT compilation.
   for (const [at, load] of loads.entries()) {
     await rateOf(load, row.callers, (at === 0 ? 3 * row.servers : 1) * roundMs);
   }

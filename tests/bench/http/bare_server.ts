@@ -1,6 +1,6 @@
 // The baseline of `deno task bench http`: a Hono handler with TLS that parses a job, appends it to
-// a file, and responds after one fsync for all that arrived meanwhile. It runs on `node:https`, as
-// a server that shares its port must, or on the faster `Deno.serve`.
+// a file, and responds after an fsync shared by concurrent requests. It runs on `node:https`, as a
+// server that shares its port must, or on the faster `Deno.serve`.
 
 import { Hono } from "@hono/hono";
 import { serve } from "@hono/node-server";

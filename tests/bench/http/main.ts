@@ -1,6 +1,6 @@
-// `deno task bench http [CONNECTIONS...]`: single adds over keep-alive HTTPS connections, beside a
-// bare Hono handler that appends with a group fsync. They take turns; the last figure is
-// Felix's rate divided by that line's.
+// `deno task bench http [CONNECTIONS...]`: single adds over keep-alive HTTPS connections, compared
+// with a bare Hono handler that appends with a group fsync. The servers are measured in turn. The
+// last figure of each output line is Felix's rate divided by the rate on that line.
 
 import { once } from "node:events";
 import { connect, type TLSSocket } from "node:tls";

@@ -1,7 +1,7 @@
 // `deno task bench kafka [RECORDS]`: Kafka's own producer and consumer performance tools, against
 // three `felix server` and against three Kafka brokers. Both use TLS, and fsync before they
 // acknowledge. The first round only warms the servers up. A consumer reads the records of all
-// rounds, because a shorter run would mostly measure its own compiler.
+// rounds, because a shorter run would mostly measure its own JIT warm-up.
 
 import { inWorld } from "../../kafka/clients/world.ts";
 import { print } from "../../support/print.ts";

@@ -46,7 +46,7 @@ export class LeastBroker {
     this.#value = encoder.encode(`,"value":"${value}"`);
   }
 
-  /** Answers every whole frame at the front of `input`; returns how many bytes they took. */
+  /** Responds to every complete frame in `input`; returns the number of bytes consumed. */
   answer(input: Uint8Array, out: Answers): number {
     let at = 0;
     while (input.length - at >= HEADER_BYTES) {
@@ -80,7 +80,10 @@ export class LeastBroker {
     else this.#answerSlowly(body, out);
   }
 
-  /** The request with another type and the value in front of `,"request_id":`. */
+  /**
+   * Builds the response from the request: replaces its type, and inserts the value before
+   * `,"request_id":`.
+   */
   #cacheValue(body: Uint8Array, out: Answers): void {
     const scopeAt = '{"type":"cache_get"'.length;
     const idAt = requestIdAt(body);
@@ -128,7 +131,7 @@ function u32(bytes: Uint8Array, at: number): number {
     (bytes[at + 3] ?? 0)) >>> 0;
 }
 
-/** Writes a frame header, makes room for its body and returns where the body starts. */
+/** Writes a frame header, reserves space for its body and returns where the body starts. */
 function begin(out: Answers, flags: number, bodyBytes: number): number {
   out.reserve(HEADER_BYTES + bodyBytes);
   const { bytes, length } = out;
@@ -148,7 +151,7 @@ function append(out: Answers, body: Uint8Array): void {
   out.bytes.set(body, at);
 }
 
-/** Where `,"request_id":` starts, looked for from the end. */
+/** Offset of `,"request_id":` in `body`, searching backwards. */
 function requestIdAt(body: Uint8Array): number {
   for (let at = body.length - 15; at > 0; at--) {
     if (

@@ -1,5 +1,4 @@
-// The least broker's answers: what the published client needs, byte for byte where the spec shows
-// it.
+// Checks the minimal broker's responses against what the published client needs and the spec shows.
 
 import { assertEquals } from "@std/assert";
 import { frameText, jsonFrame, wholeFrame } from "../frames.ts";
@@ -44,12 +43,12 @@ Deno.test("a cache get finds the fixed value under the key that was asked for", 
   );
 });
 
-Deno.test("a cache put is confirmed, whatever follows its request id", () => {
+Deno.test("a cache put is acknowledged even if fields follow its request id", () => {
   const put = { type: "cache_put", ...SCOPE, value: "dg==", request_id: 903, ttl_ms: null };
   assertEquals(answersTo(jsonFrame(put)).texts, ['{"type":"cache_ok","request_id":903}']);
 });
 
-Deno.test("auth, topology and stream_shards get an answer of their own", () => {
+Deno.test("auth, topology and stream_shards each get the matching response", () => {
   const types = ["auth", "topology", "stream_shards"].map((type) => {
     const { texts } = answersTo(jsonFrame({ type, request_id: 1 }));
     return (JSON.parse(texts[0] ?? "{}") as { type: string }).type;
@@ -57,7 +56,7 @@ Deno.test("auth, topology and stream_shards get an answer of their own", () => {
   assertEquals(types, ["auth_ok", "topology_view", "stream_shards_view"]);
 });
 
-Deno.test("a frame that has not arrived whole is left for the next read", () => {
+Deno.test("an incomplete frame is left for the next read", () => {
   const first = jsonFrame({ type: "cache_get", ...SCOPE, request_id: 1 });
   const both = new Uint8Array(first.length * 2 - 1);
   both.set(first);

@@ -7,11 +7,14 @@ import { NAMES } from "../frame_sizes.ts";
 import { Samples } from "../statistics.ts";
 import type { PreparedLoad } from "../worker.ts";
 
-/** Sets of payload buffers in rotation: a frame may wait in the client after its call resolved. */
+/**
+ * Number of payload buffer sets to rotate through, because the client may still hold a frame after
+ * its publish call resolves.
+ */
 const PAYLOAD_SETS = 16;
-/** Single publishes that are handed over before the loop waits for the last of them. */
+/** Number of single-record publishes sent before the loop awaits the last one. */
 const PUBLISHES_PER_WAIT = 64;
-/** Events that one read takes at most. */
+/** Maximum number of events per read. */
 const READ_EVENTS = 1024;
 /** A bulk run samples one in this many deliveries. */
 const SAMPLE_EVERY = 64;
@@ -59,7 +62,6 @@ class Reader {
   }
 }
 
-/** A running fan-out. */
 class FelixFanout {
   readonly #cell: FanoutCell;
   readonly #stream: StreamHandle;
@@ -165,7 +167,9 @@ class FelixFanout {
   }
 }
 
-/** Subscribes `cell.fanout` times with one client, publishes with the other, warms up. */
+/**
+ * Subscribes `cell.fanout` times with `subscriber`, and warms up by publishing with `publisher`.
+ */
 export async function prepareFelixFanout(
   publisher: FelixClient,
   subscriber: FelixClient,

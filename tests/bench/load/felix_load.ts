@@ -1,6 +1,6 @@
-// The Felix load: every cell through this repository's client, the way an application would write
-// it. Only the spread cache cells speak the protocol themselves, because our client would not
-// spread.
+// The Felix load generator: runs each measurement through this repository's client, as an
+// application would. Only the multi-stream cache measurements write frames directly, because the
+// client would not spread requests over streams.
 
 import { type CacheHandle, connect, type FelixClient, type StreamHandle } from "@felix/client";
 import type {
@@ -47,7 +47,7 @@ function ingest(
   );
 }
 
-/** Reads the stream from its first record until it has `records`. */
+/** Reads `records` records from the start of the stream. */
 async function replay(stream: StreamHandle, records: number): Promise<LoadResult> {
   const started = performance.now();
   const subscription = await stream.subscribe({ start: "earliest" });

@@ -1,6 +1,6 @@
-// Connections and subscriptions that do nothing, opened the way the published client opens them:
-// 40 authenticated streams and a topology question on one connection (spec/interop.md §2.1), or a
-// subscription each on a stream of its own (§3.3). The harness reads the server's memory.
+// Opens idle connections and subscriptions as the published client does: 40 authenticated streams
+// and a topology request per connection (spec/interop.md §2.1), or one stream per subscription
+// (§3.3). The harness reads the server's memory.
 
 import type { Cell, IdleCell, LoadResult, Target } from "../cell.ts";
 import { authFrame, jsonFrame, readMessage } from "../frames.ts";
@@ -9,9 +9,9 @@ import { encodePreamble, RawMode } from "../raw/preamble.ts";
 import { type PreparedLoad, serveLoad } from "../worker.ts";
 
 const POOL_STREAMS = 40;
-/** Connections that are being opened at once. */
+/** Number of connections opened concurrently. */
 const OPENERS = 4;
-/** Subscriptions of one connection; below the 1024 one-way streams that it may carry. */
+/** Stays below a connection's limit of 1024 unidirectional streams. */
 const SUBSCRIPTIONS_PER_CONNECTION = 250;
 const FEATURE_TOPOLOGY = 1;
 
@@ -82,7 +82,7 @@ async function openSubscriptions(
   }
 }
 
-/** Opens `count` of what the cell asks for. */
+/** Opens `count` connections or subscriptions, depending on `cell.what`. */
 async function open(cell: IdleCell, target: Target, count: number, held: Held): Promise<void> {
   const ca = Deno.readTextFileSync(target.caFile ?? "");
   if (cell.what === "subscription") {
@@ -101,7 +101,7 @@ async function open(cell: IdleCell, target: Target, count: number, held: Held): 
 async function prepare(cell: Cell, target: Target): Promise<PreparedLoad> {
   if (cell.kind !== "idle") throw new TypeError(`no idle load for ${cell.kind}`);
   const held: Held = [];
-  // A first few make the server compile and allocate what it needs once.
+  // Open a few first, so that the server's one-time compilation and allocation are not measured.
   await open(cell, target, Math.min(8, cell.count), held);
   return {
     run: async (): Promise<LoadResult> => {

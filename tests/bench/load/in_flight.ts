@@ -4,27 +4,26 @@
 import type { AckedCell, IngestCell, LoadResult, ReplayCell } from "../cell.ts";
 import { Samples } from "../statistics.ts";
 
-/** Bytes of records in flight, as our client bounds them. */
+/** Maximum payload bytes in flight; the same limit as in the Felix client. */
 const IN_FLIGHT_BYTES = 4 * 1024 * 1024;
-/** Batches in flight at most: the broker's publish window. */
+/** Maximum batches in flight: the broker's publish window. */
 const MAX_BATCHES = 256;
-/** Records in flight at most: as many batches of 64. */
+/** Maximum records in flight: `MAX_BATCHES` batches of 64. */
 const MAX_RECORDS = MAX_BATCHES * 64;
-/** Time limit for another system: one that syncs every record could need an hour. */
+/** Time limit for a third-party system, which could need an hour if it fsyncs every record. */
 const LONGEST_MS = 10_000;
 
-/** Batches in flight of an ingest or replay cell, with ours and over bare QUIC. */
+/** Number of batches to keep in flight for ingest or replay, both for Felix and for bare QUIC. */
 export function batchesInFlight({ payloadBytes, batch }: IngestCell | ReplayCell): number {
   return Math.min(MAX_BATCHES, Math.ceil(IN_FLIGHT_BYTES / ((payloadBytes + 1) * batch)));
 }
 
-/** Records in flight of a cell. */
 export function recordsInFlight(cell: IngestCell | AckedCell): number {
   if (cell.kind === "acked") return cell.inFlight;
   return Math.min(MAX_RECORDS, Math.ceil(IN_FLIGHT_BYTES / (cell.payloadBytes + 1)));
 }
 
-/** Runs a peer's cell: calls of `add` until its records or its time are reached. */
+/** Measures a third-party system: calls `add` until the record count or time limit is reached. */
 export function runPeer(
   cell: IngestCell | AckedCell,
   add: () => Promise<unknown>,
@@ -34,7 +33,9 @@ export function runPeer(
   return keepInFlight(recordsInFlight(cell), (now) => inTime(now) && left(), add);
 }
 
-/** Runs an acked cell for `durationMs`: calls of `publish`, each for the records of one batch. */
+/**
+ * Measures acknowledged publishes for `durationMs`. Each `publish` call counts as `batch` records.
+ */
 export async function runAcked(
   { inFlight, batch = 1, ratePerSecond }: AckedCell,
   durationMs: number,
@@ -86,7 +87,7 @@ export async function keepRate(
   while (calls.length < expected) {
     const due = started + calls.length * 1000 / perSecond;
     while (performance.now() < due) await new Promise((resolve) => setTimeout(resolve, 0));
-    // A failed call is missing from `completed`, which voids the run.
+    // A failed call is missing from `completed`, which invalidates the run.
     calls.push(
       call().then(() => {
         completed++;
@@ -98,13 +99,13 @@ export async function keepRate(
   return { completed, expected, elapsedMs: performance.now() - started, ...samples.summary() };
 }
 
-/** True for `durationMs` milliseconds from now. */
+/** Returns a predicate that is true for the next `durationMs` milliseconds. */
 export function forDuration(durationMs: number): (now: number) => boolean {
   const until = performance.now() + durationMs;
   return (now) => now < until;
 }
 
-/** True `total` times. */
+/** Returns a predicate that is true for its first `total` calls. */
 export function times(total: number): () => boolean {
   let left = total;
   return () => left-- > 0;

@@ -24,7 +24,7 @@ async function replay(client: JetStreamClient, cell: ReplayCell): Promise<LoadRe
   return { completed, expected: cell.records, elapsedMs, p50Ms: null, p99Ms: null };
 }
 
-/** Creates this load's stream; the load calls it if its target names none. */
+/** Creates the benchmark's stream and returns its name. Used when the target names no stream. */
 export async function makeStream(
   manager: JetStreamManager,
   settings: Partial<StreamConfig> = {},
@@ -33,7 +33,7 @@ export async function makeStream(
   return STREAM;
 }
 
-/** Publishes that are acknowledged as one, which the server stores together or not at all. */
+/** Publishes an atomic batch: the server stores all records or none, and sends one ack. */
 async function publishBatch(
   client: JetStreamClient,
   payload: Uint8Array,

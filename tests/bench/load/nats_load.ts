@@ -1,6 +1,6 @@
-// The NATS load: the counts and payloads of ingest and fan-out cells through its own JavaScript
-// client with TLS. NATS has no batches, so a batch is that many messages in a row, and no ack for a
-// plain publish, so its latency profile waits for a flush, which is its round trip.
+// The NATS load generator: runs the ingest and fan-out workloads through the NATS JavaScript client
+// with TLS. NATS has no batches, so a batch is sent as consecutive messages. A plain publish has no
+// ack, so the latency run waits for a flush (one round trip) instead.
 
 import { connect, type NatsConnection } from "@nats-io/transport-node";
 import {
@@ -15,7 +15,7 @@ import { Samples } from "../statistics.ts";
 import { type PreparedLoad, serveLoad } from "../worker.ts";
 
 const SUBJECT = "bench";
-/** Published and not yet delivered or flushed; NATS drops a reader that is 64 MiB behind. */
+/** Maximum bytes published but not yet delivered or flushed. NATS drops a reader 64 MiB behind. */
 const WINDOW_BYTES = 4 * 1024 * 1024;
 
 function connectTo(target: Target): Promise<NatsConnection> {

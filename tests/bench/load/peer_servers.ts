@@ -3,7 +3,7 @@
 
 import { Child } from "../child.ts";
 
-/** A running peer. */
+/** A running third-party server. */
 export interface PeerServer extends AsyncDisposable {
   readonly name: "nats" | "redis";
   readonly version: string;
@@ -38,8 +38,8 @@ export async function startNats(certFile: string, keyFile: string): Promise<Peer
 }
 
 /**
- * Starts NATS with JetStream in `directory`; `always`: it syncs before it acknowledges, otherwise
- * every two minutes, its default. `null` where it is not installed.
+ * Starts NATS with JetStream in `directory`, or returns `null` if it is not installed. With
+ * `always` it fsyncs before each ack; otherwise every two minutes, which is its default.
  */
 export async function startJetStream(
   certFile: string,
@@ -66,7 +66,7 @@ export interface RedisPersistence {
   readonly fsync: "always" | "everysec";
 }
 
-/** Starts Redis, in memory if `kept` is `null`; `null` where it is not installed. */
+/** Starts Redis, without persistence if `kept` is `null`. Returns `null` if it is not installed. */
 export async function startRedis(
   kept: RedisPersistence | null,
   tls?: { readonly certFile: string; readonly keyFile: string },

@@ -1,6 +1,6 @@
-// The Redis stream load: records of ingest and acknowledged cells as XADD through ioredis on one
-// connection with its automatic pipelining. A batch is that many commands; all of a run's bytes in
-// flight are bounded as our client bounds them.
+// The Redis stream load generator: sends each record as an XADD through ioredis, on one connection
+// with automatic pipelining. A batch is one command per record. Bytes in flight have the same limit
+// as in the Felix client.
 
 import type { AckedCell, Cell, IngestCell, LoadResult, Target } from "../cell.ts";
 import { runPeer } from "./in_flight.ts";

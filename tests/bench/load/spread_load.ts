@@ -86,7 +86,7 @@ class Lane {
   }
 }
 
-/** The requests of one lane, one for each of its share of the keys. */
+/** Encodes one request for each key that is assigned to stream number `lane`. */
 function requestsOf(
   cell: CacheCell,
   target: Target,

@@ -12,7 +12,7 @@ const MEBIBYTE = 1024 * 1024;
 const SECONDS = 5;
 const SHARD = { tenant: "t", namespace: "n", name: "orders", shard: 0, incarnation: 1 };
 
-/** A benchmark broker's identity, and the address of the other one. */
+/** A benchmark broker's identity, and the addresses of its peers. */
 interface Role {
   readonly node: string;
   readonly ca: string;

@@ -8,7 +8,7 @@ import { bulks, type Job, type Tally } from "./job.ts";
 import { Arrivals, type QueueLoad } from "./queue_load.ts";
 
 const NAME = "jobs";
-/** Finished jobs are removed, as ours are; retaining them would cost Redis memory and time. */
+/** Removes finished jobs, as Felix does; retaining them would cost Redis memory and time. */
 const DROP = { removeOnComplete: { count: 0 } };
 
 /** Connects to the Redis of `target`. */

@@ -9,22 +9,20 @@ import { findProgram, startRedis } from "../load/peer_servers.ts";
 import { findPostgres, startPostgres } from "./postgres_server.ts";
 import type { QueueMeasure, QueueUse } from "./task.ts";
 
-/** A running server. */
 export interface QueueServer extends AsyncDisposable {
   readonly target: Target;
 }
 
-/** A queue, used in one way. */
+/** A queue system with a specific configuration and client usage. */
 export interface Contender {
   readonly name: string;
   /** Whether data is fsynced before it is acknowledged, or shortly after. */
   readonly synced: "before" | "later";
   readonly use: QueueUse;
-  /** The measurements that it takes part in; the others would be redundant. */
+  /** The measurements that this contender runs; the rest would be redundant. */
   readonly kinds: readonly QueueMeasure["kind"][];
-  /** Jobs of a backlog: enough for seconds, few enough not to take a minute. */
+  /** Number of jobs in the backlog, chosen so that draining takes seconds but under a minute. */
   readonly backlog: number;
-  /** Starts its server. */
   start(): Promise<QueueServer>;
 }
 

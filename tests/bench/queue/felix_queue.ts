@@ -11,10 +11,10 @@ import { Arrivals, type QueueLoad } from "./queue_load.ts";
 import type { QueueUse } from "./task.ts";
 
 const GROUP = "workers";
-/** A consumer's poll wait, and so how long it may run after the last job. */
+/** Long-poll timeout, which also bounds how long a consumer runs after the last job. */
 const WAIT_MS = 250;
 
-/** Lets the client's worker wait for the jobs that `time` adds. */
+/** Runs the latency measurement `time` while a client worker consumes the jobs. */
 async function timeWorker(
   queue: QueueHandle<Job>,
   arrivals: Arrivals,
@@ -41,8 +41,8 @@ function consumerOf(group: GroupHandle, maxRecords: number, overlaps = false) {
 }
 
 /**
- * Connects to the broker of `target`; consumers ask for `batch` jobs at once, or with 0 are the
- * client's own worker with as many handlers.
+ * Connects to the broker of `target`. Consumers poll `batch` jobs at a time. If `batch` is 0, the
+ * client's built-in worker is used instead, with one handler per consumer.
  */
 export async function connectFelixQueue(
   target: Target,

@@ -1,6 +1,6 @@
-// Five million jobs through one queue with a short retention, one in a thousand of them dead:
-// the broker's disk, memory and restart time after each million.
-//   deno task bench five-million-jobs
+// Runs five million jobs through one queue with a short retention; one in a thousand fails
+// permanently. Reports the broker's disk use, memory and restart time after each million. Run with
+// `deno task bench five-million-jobs`.
 // deno-lint-ignore-file no-console -- a command that prints its figures
 
 import { connectTo } from "../../support/dev_client.ts";

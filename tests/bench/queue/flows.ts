@@ -1,5 +1,5 @@
-// A parent with 10,000 children beside BullMQ's flow, and what 100,000 parked jobs cost a broker.
-//   deno task bench flows [children] [parked]
+// Times a parent job with 10,000 children against a BullMQ flow, and measures what 100,000 parked
+// jobs cost a broker. Run with `deno task bench flows [children] [parked]`.
 // deno-lint-ignore-file no-console -- a command that prints its figures
 
 import type { Job } from "@felix/client";
@@ -83,7 +83,10 @@ async function usageOf(broker: DevBroker) {
   return { live: (heapUsed + external) / 2 ** 20, resident: rss / 2 ** 20, percent };
 }
 
-/** The baseline is the same broker after as many jobs with a step have run to their end. */
+/**
+ * Measures the memory and CPU cost of parked jobs, relative to the same broker after it has
+ * completed the same number of one-step jobs.
+ */
 async function parkedJobs(): Promise<void> {
   await using broker = await DevBroker.start({ durable: true, env: { TEST_MEMORY_PROBE: "1" } });
   const run = async (jobs: number, sleepMs: number, parked: number) => {

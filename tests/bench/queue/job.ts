@@ -3,7 +3,7 @@
 
 /** Bytes of a job as JSON text. */
 export const JOB_BYTES = 256;
-/** Jobs that are added with one call. */
+/** Number of jobs added per call. */
 export const BULK = 500;
 
 /** A job: its number, padded to `JOB_BYTES`. */
@@ -18,13 +18,12 @@ export class JobsLost extends Error {
   readonly code = "jobs_lost";
 }
 
-/** The job with this number. */
 export function makeJob(number: number): Job {
   const empty = JSON.stringify({ number, filling: "" }).length;
   return { number, filling: "x".repeat(JOB_BYTES - empty) };
 }
 
-/** `count` jobs from number `first`, in bulks. */
+/** Yields `count` jobs, numbered from `first`, in batches of `BULK`. */
 export function* bulks(first: number, count: number): Generator<Job[]> {
   for (let done = 0; done < count; done += BULK) {
     const length = Math.min(BULK, count - done);
@@ -32,7 +31,9 @@ export function* bulks(first: number, count: number): Generator<Job[]> {
   }
 }
 
-/** Which jobs of a backlog have been acknowledged, and when the first fetch and last ack were. */
+/**
+ * Tracks which jobs of a backlog are acknowledged, and the times of the first fetch and last ack.
+ */
 export class Tally {
   readonly #first: number;
   readonly #seen: Uint8Array;
@@ -44,19 +45,21 @@ export class Tally {
   #beganMs = 0;
   #endedMs = 0;
 
-  /** For `count` jobs from number `first`. */
+  /** Tracks `count` jobs, numbered from `first`. */
   constructor(first: number, count: number) {
     this.#first = first;
     this.#seen = new Uint8Array(count);
     this.#left = count;
   }
 
-  /** Right before the first fetch of each worker. */
+  /**
+   * Starts the clock. Each worker calls this before its first fetch; only the first call counts.
+   */
   begin(): void {
     this.#beganMs ||= performance.now();
   }
 
-  /** A handler has finished this job, whose ack is still to be answered. */
+  /** Records that a handler has finished this job, whose ack is not yet confirmed. */
   handled(number: number): void {
     if (this.#handled.add(number).size === this.#seen.length) this.#allHandled.resolve();
   }
@@ -91,7 +94,7 @@ export class Tally {
     return this.#left;
   }
 
-  /** Jobs that were worked on more than once. */
+  /** Number of duplicate acks, which are jobs that were processed again. */
   get repeated(): number {
     return this.#repeated;
   }

@@ -1,6 +1,5 @@
-// The load process of one measurement: a task as its argument, figures as one JSON line. Rule:
-// every job is counted, by the bench and by the server; a run that lost one answers an error
-// instead.
+// The load process of one measurement: takes a task as its argument and prints one JSON line. Both
+// the benchmark and the server count every job; a run that lost a job reports an error.
 
 import { sleep, within } from "../../support/poll.ts";
 import { Samples } from "../statistics.ts";
@@ -17,10 +16,12 @@ const WARM_UP = 0.1;
 /** Time limit for draining a backlog. */
 const DEADLINE_MS = 120_000;
 const HOUR_MS = 3_600_000;
-/** Consumers of delayed jobs, and the time between two timers whose lateness is measured. */
+/** Number of consumers of delayed jobs, and the gap between due times when measuring lateness. */
 const CONSUMERS = 64;
 const TIMER_GAP_MS = 2;
-/** The row `handlers`: workers with a connection each, and what their handlers wait for. */
+/**
+ * Settings of the `handlers` row. Each worker has its own connection; a handler sleeps `waitMs`.
+ */
 const HANDLERS = { workers: 4, concurrency: 8, waitMs: 5 };
 const NONE: QueueFigures = { rate: null, p50Ms: null, p99Ms: null, repeated: 0 };
 
@@ -80,7 +81,7 @@ async function fire(
   jobs: number,
   gapMs: number,
 ): Promise<QueueFigures> {
-  // Time enough to add them; otherwise the run fails.
+  // Leave enough time to add all jobs. The run fails if any is due before then.
   const startMs = Date.now() + 500 + Math.ceil(jobs / 4);
   const dueMs = (number: number): number => startMs + (number - first) * gapMs;
   await load.fill(first, jobs, dueMs);
@@ -95,7 +96,7 @@ async function fire(
 
 async function measure(load: QueueLoad, task: QueueTask): Promise<QueueFigures> {
   const { measure, measure: { kind, jobs } } = task;
-  // A burst is over within a second or two, which would otherwise go to compiling JavaScript.
+  // A burst lasts only a second or two, so it needs a full-size warm-up for JIT compilation.
   const warmUp = kind === "fire" ? jobs : Math.ceil(jobs * WARM_UP);
   if (kind === "latency") {
     await load.latency(warmUp);

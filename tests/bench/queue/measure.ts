@@ -14,15 +14,15 @@ export interface QueueResult {
   readonly queue: string;
   /** When acknowledged data is fsynced. */
   readonly synced: Contender["synced"];
-  /** Jobs of each run. */
+  /** Number of jobs per run. */
   readonly jobs: number;
-  /** Jobs a second. */
+  /** Jobs per second. */
   readonly rate: number | null;
   readonly p50_ms: number | null;
   readonly p99_ms: number | null;
-  /** Jobs that were worked on more than once, over all trials. */
+  /** Number of jobs that were processed more than once, over all trials. */
   readonly repeated: number;
-  /** Why there are no figures. */
+  /** Set if the run is invalid: the reason why it has no figures. */
   readonly void?: string;
 }
 

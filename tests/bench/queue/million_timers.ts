@@ -1,5 +1,5 @@
-// What a million waiting timers cost a broker: memory, and the time from its start to a result.
-//   deno task bench million-timers
+// Measures what a million pending timers cost a broker: memory, and the time from process start to
+// the first job result. Run with `deno task bench million-timers`.
 // deno-lint-ignore-file no-console -- a command that prints its figures
 
 import { connectTo } from "../../support/dev_client.ts";
@@ -9,7 +9,7 @@ import { bulks } from "./job.ts";
 
 const TIMERS = 1_000_000;
 const DAY_MS = 86_400_000;
-/** Long enough for the runtime to return what it no longer needs. */
+/** Long enough for the runtime to release unused memory. */
 const REST_MS = 30_000;
 
 await using broker = await DevBroker.start({ durable: true });

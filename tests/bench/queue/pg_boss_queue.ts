@@ -8,14 +8,13 @@ import { Arrivals, type QueueLoad } from "./queue_load.ts";
 
 const NAME = "jobs";
 const SCHEMA = "pgboss";
-/** The shortest polling interval that its workers accept. */
+/** The shortest polling interval that pg-boss accepts. */
 const POLLING_SECONDS = 0.5;
 
-/** How pg-boss is used. */
 export interface PgBossOptions {
   /** Jobs fetched at once. */
   readonly batch: number;
-  /** PostgreSQL tells the worker of new jobs. */
+  /** Whether PostgreSQL notifies the worker of new jobs. */
   readonly notify: boolean;
 }
 

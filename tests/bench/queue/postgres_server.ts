@@ -1,5 +1,5 @@
-// A PostgreSQL server for one measurement, with default settings. It refuses to run as root, so it
-// never does. Its temporary data folder is removed when it stops.
+// Starts a PostgreSQL server with default settings for one measurement. PostgreSQL refuses to run
+// as root, so under root it runs as `nobody`. Its temporary data folder is removed when it stops.
 
 import { poll } from "../../support/poll.ts";
 import { freePorts } from "../../support/free_ports.ts";
@@ -58,7 +58,7 @@ export async function startPostgres(programs: string): Promise<PostgresServer> {
     quiet: true,
     ...user,
   });
-  // Its fast shutdown, which does not wait for clients.
+  // SIGINT is PostgreSQL's fast shutdown, which does not wait for clients.
   resources.defer(() => server.terminate("SIGINT"));
   await poll(() => isReady(data), { what: "PostgreSQL" });
   const owned = resources.move();

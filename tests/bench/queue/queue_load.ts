@@ -8,32 +8,31 @@ import { type Job, makeJob, type Tally } from "./job.ts";
 /** A connected client of a queue. */
 export interface QueueLoad {
   /**
-   * Adds `count` jobs from number `first`, awaiting the ack of each bulk. `dueMs` gives the Unix
-   * time of each delayed job; not for pg-boss.
+   * Adds `count` jobs, numbered from `first`, awaiting the ack of each batch. `dueMs` returns the
+   * due time (Unix ms) of a delayed job; the pg-boss load ignores it.
    */
   fill(first: number, count: number, dueMs?: (number: number) => number): Promise<void>;
   /**
-   * Works through the jobs of `tally` with so many consumers at once, and stops them. A worker
-   * calls `see` as its handler, and waits for what that returns.
+   * Processes the jobs of `tally` with `consumers` concurrent consumers, then stops them. A worker
+   * calls `see` as its handler and awaits the result.
    */
   drain(consumers: number, tally: Tally, see?: (job: Job) => void | Promise<void>): Promise<void>;
-  /** Times `count` jobs, one at a time, from adding each to a waiting consumer's having it. */
+  /** Measures the time from add to delivery at a waiting consumer, for `count` jobs in sequence. */
   latency(count: number): Promise<Samples>;
   /** Number of unfinished jobs on the server. */
   left(): Promise<number>;
-  /** Disconnects. */
   close(): Promise<void>;
 }
 
 /** Pause after a job, so that the consumer is waiting again before the next. */
 const SETTLE_MS = 5;
 
-/** Jobs on their way to the one consumer of a latency run. */
+/** Times the delivery of jobs to the single consumer of a latency run. */
 export class Arrivals {
   #expected = -1;
   #arrived: (() => void) | null = null;
 
-  /** The consumer has this job. */
+  /** Records that the consumer has received this job. */
   arrived(number: number): void {
     if (number === this.#expected) this.#arrived?.();
   }

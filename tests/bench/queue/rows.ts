@@ -12,13 +12,11 @@ export interface QueueRow {
   readonly consumers: number;
 }
 
-/** How to run. */
 export interface QueueOptions extends RunOptions<QueueRow> {
-  /** Only queues whose name has one of these in it. */
+  /** Selects the queues whose name contains one of these strings. */
   readonly queues: readonly string[];
 }
 
-/** Shown with every usage error. */
 export const USAGE = `deno task bench-queue [row ...] [--smoke] [--json] [--trials N] [--queue TEXT]
                       [--transport tcp|quic]
 
@@ -65,7 +63,6 @@ export function parseQueueOptions(args: readonly string[]): QueueOptions {
   return { ...options, queues: String(values["queue"] ?? "").split(",") };
 }
 
-/** The measurement of `contender` in `row`. */
 export function measureOf(row: QueueRow, contender: Contender, smoke: boolean): QueueMeasure {
   const { kind, consumers } = row;
   if (kind === "work") return { kind, consumers, jobs: smoke ? SMOKE_JOBS : contender.backlog };

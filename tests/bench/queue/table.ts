@@ -1,11 +1,11 @@
-// The queue benchmark's table. Ratios compare like with like: one column for our worker and one for
-// our polls of 1 (with the ack, if measured), each at the durability level of the line.
+// The queue benchmark's table. It has two ratio columns: Felix's built-in worker, and Felix's
+// single-job polls (pipelined with the ack, if measured). Both use the Felix run that has the same
+// durability level as the line.
 
 import { formatMs, formatRate } from "../report.ts";
 import { table } from "../runner.ts";
 import type { QueueResult } from "./measure.ts";
 
-/** The columns. */
 export const QUEUE_TABLE = table([
   ["row", 9],
   ["", 46],
@@ -14,7 +14,7 @@ export const QUEUE_TABLE = table([
 ]);
 const { line } = QUEUE_TABLE;
 
-/** Ours divided by `result`: jobs a second, or the median where there is no rate. */
+/** Felix's figure divided by `result`'s: the rate, or the median latency if there is no rate. */
 function ratio(ours: QueueResult | undefined, result: QueueResult): string {
   if (ours === undefined || ours === result) return "";
   const [one, other] = result.rate === null
@@ -23,7 +23,7 @@ function ratio(ours: QueueResult | undefined, result: QueueResult): string {
   return one === null || other === null ? "-" : `${(one / other).toFixed(2)}x`;
 }
 
-/** The lines of one row; those of ours are named `felix, HOW (...)`. */
+/** Formats the lines of one row. Felix's results are named `felix, HOW (...)`. */
 export function queueTableRow(results: readonly QueueResult[]): string {
   const ours = (how: string, synced: QueueResult["synced"]): QueueResult | undefined =>
     results.find((each) => each.queue.startsWith(`felix, ${how} `) && each.synced === synced);

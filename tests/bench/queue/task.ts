@@ -5,7 +5,7 @@ import type { Target } from "../cell.ts";
 /** Which client, and how it is used. */
 export interface QueueUse {
   readonly queue: "felix" | "bullmq" | "pg-boss";
-  /** Jobs asked for at once; BullMQ's workers take one by one. */
+  /** Number of jobs per fetch; BullMQ's workers always fetch one. */
   readonly batch: number;
   /** The server notifies waiting consumers of new jobs; otherwise they poll. */
   readonly notify: boolean;
@@ -19,19 +19,17 @@ export type QueueMeasure =
   | { readonly kind: "work"; readonly jobs: number; readonly consumers: number }
   | { readonly kind: "latency"; readonly jobs: number };
 
-/** One measurement. */
 export interface QueueTask {
   readonly use: QueueUse;
   readonly measure: QueueMeasure;
   readonly target: Target;
 }
 
-/** The result of a measurement. */
 export interface QueueFigures {
-  /** Jobs a second. */
+  /** Jobs per second. */
   readonly rate: number | null;
   readonly p50Ms: number | null;
   readonly p99Ms: number | null;
-  /** Jobs that were worked on more than once. */
+  /** Number of jobs that were processed more than once. */
   readonly repeated: number;
 }

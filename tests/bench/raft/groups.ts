@@ -14,16 +14,16 @@ import type { StoreProcess } from "../../cluster/store_process.ts";
 import { freePorts } from "../../support/free_ports.ts";
 import { poll } from "../../support/poll.ts";
 
-/** A running group. */
+/** A running three-member Raft group. */
 export interface BenchGroup extends AsyncDisposable {
   readonly name: string;
   /** Writes through the leader; fails when there is none. */
   put(key: string, value: string): Promise<void>;
-  /** Kills the leader; from now on `put` goes to another member. */
+  /** Kills the leader; later `put` calls go to another member. */
   killLeader(): Promise<void>;
 }
 
-/** Our store, its members' folders below `directory`. */
+/** Starts three members of the example key-value store, with their data under `directory`. */
 export async function startStore(directory: string): Promise<BenchGroup> {
   const members = await threeMembers(directory);
   for (const member of members) member.start();
@@ -46,8 +46,8 @@ export async function startStore(directory: string): Promise<BenchGroup> {
 }
 
 /**
- * The same group with the leader in this process, which proposes without HTTP in between, as the
- * control plane does. It cannot be killed.
+ * Starts the example store with its leader in this process, so that writes are proposed without
+ * HTTP, as in the control plane. This leader cannot be killed.
  */
 export async function startMember(directory: string): Promise<BenchGroup> {
   const [first, ...others] = await threeMembers(directory);
@@ -85,7 +85,6 @@ export async function startMember(directory: string): Promise<BenchGroup> {
   };
 }
 
-/** etcd, from `executable`. */
 export async function startEtcd(executable: string, directory: string): Promise<BenchGroup> {
   const ports = await freePorts(6);
   const members = [0, 1, 2].map((at) => ({
@@ -133,7 +132,7 @@ export async function startEtcd(executable: string, directory: string): Promise<
         try {
           process.kill("SIGKILL");
         } catch {
-          // It has ended already.
+          // The process has already exited.
         }
         await process.status;
       }

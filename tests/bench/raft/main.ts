@@ -1,5 +1,5 @@
-// `deno task bench-raft`: writes of 256 B to three members on this machine, one in flight and many,
-// and how long no write succeeds after the leader was killed; beside etcd, where it is in `.peers`.
+// `deno task bench-raft`: measures 256 B writes to three local members, serial and concurrent, and
+// how long writes fail after the leader is killed. Compares with etcd if it is in `.peers`.
 // deno-lint-ignore-file no-console -- a command that prints its figures
 
 import { temporaryFolder } from "../../support/temporary_folder.ts";
@@ -13,7 +13,7 @@ const IN_FLIGHT = [1, 64, 512];
 const SECONDS = 5;
 const ELECTIONS = 5;
 
-/** Writes with `inFlight` at once for a while. */
+/** Keeps `inFlight` writes in flight for `SECONDS`; returns the formatted rate and latency. */
 async function writes(group: BenchGroup, inFlight: number): Promise<string> {
   const samples = new Samples();
   const until = performance.now() + SECONDS * 1000;
@@ -31,7 +31,7 @@ async function writes(group: BenchGroup, inFlight: number): Promise<string> {
   return `${rate}  p50 ${p50Ms!.toFixed(2)} ms  p99 ${p99Ms!.toFixed(2)} ms`;
 }
 
-/** Milliseconds without a write after the leader was killed; a new attempt every ten. */
+/** Milliseconds from killing the leader to the next successful write, attempted every 10 ms. */
 async function gap(started: BenchGroup): Promise<number> {
   await using group = started;
   await group.put("before", VALUE);

@@ -1,6 +1,5 @@
-// Requests of a fixed size kept in flight over raw streams: the next ones leave in one write as
-// soon as a read brought answers. Rule: answers come in order, so a ring of send times gives
-// latencies.
+// Keeps fixed-size requests in flight over raw streams: each read of responses triggers one write
+// of as many new requests. Responses arrive in order, so a ring of send times gives latencies.
 
 import type { LoadResult } from "../cell.ts";
 import { Samples } from "../statistics.ts";
@@ -17,9 +16,9 @@ export interface LoopPlan {
   readonly answerBytes: number;
   readonly inFlight: number;
   readonly streams: number;
-  /** Stop after this many answers ... */
+  /** Stop after this many responses. */
   readonly total?: number;
-  /** ... or stop sending after this long. */
+  /** Stop sending after this long. */
   readonly durationMs?: number;
 }
 
@@ -32,7 +31,7 @@ export class ClosedLoop {
     this.#plan = plan;
   }
 
-  /** Opens the streams; `mode` says what the server does with them. */
+  /** Opens the streams. `mode` is the `RawMode` in which the server handles them. */
   static async open(connection: Deno.QuicConn, plan: LoopPlan, mode: number): Promise<ClosedLoop> {
     const loop = new ClosedLoop(plan);
     const { requestBytes, answerBytes } = plan;

@@ -6,7 +6,7 @@ import type { Cell, LoadResult, Target } from "../cell.ts";
 import { Samples } from "../statistics.ts";
 import { type PreparedLoad, serveLoad } from "../worker.ts";
 
-/** Bytes per sync in a bulk run; more was not faster. */
+/** Bytes per fsync in a bulk run; larger values are no faster. */
 const BULK_SYNC_BYTES = 1024 * 1024;
 /** On-disk overhead of a record. */
 const RECORD_BYTES = 28;

@@ -9,11 +9,10 @@ import { readAll } from "./quic.ts";
 
 /** Read size of a subscriber. */
 const READ_BYTES = 16 * 1024;
-/** Bytes that one write of the bulk publisher carries, whole frames. */
+/** Maximum bytes per write of the bulk publisher, rounded down to whole frames. */
 const WRITE_BYTES = 64 * 1024;
-/** Writes of the bulk publisher that may be unfinished at once. */
 const WRITES_IN_FLIGHT = 4;
-/** Where the send time of a frame's first record is: frame header, count, record length. */
+/** Offset of the first record's send time: after the frame header, count and record length. */
 const STAMP_AT = 20;
 const STAMP_END = STAMP_AT + 8;
 
@@ -52,7 +51,6 @@ class Subscriber {
   }
 }
 
-/** A prepared fan-out. */
 export class FanoutLoad {
   readonly #cell: FanoutCell;
   readonly #frameBytes: number;
@@ -84,7 +82,7 @@ export class FanoutLoad {
     }).catch(() => {});
   }
 
-  /** Latency profile first, when the cell has one, then the bulk run. */
+  /** Measures latency first, if the cell asks for it, and then bulk throughput. */
   async run(): Promise<LoadResult> {
     const { records, batch, fanout, latencyRecords } = this.#cell;
     this.#samples.clear();
@@ -110,7 +108,7 @@ export class FanoutLoad {
     await this.#until(() => this.#acked >= owed);
   }
 
-  /** Sends `frames` frames as fast as they go and waits until every subscriber has them. */
+  /** Sends `frames` frames as fast as possible and waits until every subscriber has them. */
   async bulk(frames: number): Promise<void> {
     const perWrite = Math.max(1, Math.floor(WRITE_BYTES / this.#frameBytes));
     const buffers = Array.from(

@@ -1,5 +1,5 @@
-// The 16 bytes that open every raw stream and tell the raw server what to do with it. Sizes are
-// those of the Felix frames that the stream stands for, so the ceiling moves the same bytes.
+// The 16 bytes that start every raw stream and tell the raw server how to handle it. Request and
+// response sizes equal those of the simulated Felix frames, so the baseline moves the same bytes.
 
 /** What a raw stream is for. */
 export const RawMode = {
@@ -17,13 +17,12 @@ export const RawMode = {
 export interface Preamble {
   readonly mode: number;
   readonly requestBytes: number;
-  /** 0: no answers. */
+  /** Response size; 0 means that the server does not respond. */
   readonly answerBytes: number;
-  /** Streams of `subscribe`, frames of `send`. */
+  /** Number of streams in `subscribe` mode, or of frames in `send` mode. */
   readonly count: number;
 }
 
-/** Length of an encoded preamble. */
 export const PREAMBLE_BYTES = 16;
 
 /** The preamble as four big-endian u32. */
@@ -37,7 +36,6 @@ export function encodePreamble(preamble: Preamble): Uint8Array<ArrayBuffer> {
   return bytes;
 }
 
-/** Reads what `encodePreamble` wrote. */
 export function decodePreamble(bytes: Uint8Array): Preamble {
   const view = new DataView(bytes.buffer, bytes.byteOffset, PREAMBLE_BYTES);
   return {

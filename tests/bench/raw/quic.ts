@@ -73,7 +73,7 @@ export async function readAll(
   }
 }
 
-/** Every stream in both directions that the peer opens, until the connection ends. */
+/** Calls `serve` for each bidirectional stream that the peer opens, until the connection ends. */
 export async function eachBidirectional(
   connection: Deno.QuicConn,
   serve: (stream: Deno.QuicBidirectionalStream) => Promise<void>,

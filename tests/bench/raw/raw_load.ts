@@ -24,10 +24,10 @@ import { prepareFanout } from "./fanout_load.ts";
 import { encodePreamble, RawMode } from "./preamble.ts";
 import { connect, readAll } from "./quic.ts";
 
-/** Read size of the one-way cell. */
+/** Read buffer size for the replay measurement. */
 const READ_BYTES = 16 * 1024;
 
-/** The closed loop that stands for a request-and-answer cell. */
+/** The closed-loop settings that imitate a request/response workload. */
 function loopPlan(cell: IngestCell | AckedCell | CacheCell): LoopPlan {
   if (cell.kind === "ingest") {
     return {

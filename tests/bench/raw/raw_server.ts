@@ -11,15 +11,17 @@ import { eachBidirectional, listen, readAll } from "./quic.ts";
 
 type Writer = WritableStreamDefaultWriter<Uint8Array<ArrayBuffer>>;
 
-/** Read size where many requests come at once; one request uses what it needs of it. */
+/** Read buffer size, large enough for many pipelined requests. */
 const READ_BYTES = 16 * 1024;
-/** Read size of a bulk publisher, and how many such reads may be on their way out at once. */
+/** Read buffer size for a bulk publisher, and the number of buffers being relayed at once. */
 const RELAY_READ_BYTES = 64 * 1024;
 const RELAY_BUFFERS = 4;
-/** Reads in flight when each waits for a sync: enough for one sync to reach the full rate. */
+/**
+ * Number of buffers when each waits for an fsync: enough that group commit reaches the full rate.
+ */
 const KEEP_BUFFERS = 32;
 
-/** Size of a one-way write, and how many may be unfinished at once. */
+/** Bytes per write in `send` mode, and the maximum number of such writes in flight. */
 const SEND_BYTES = 64 * 1024;
 const SENDS_IN_FLIGHT = 4;
 
@@ -66,7 +68,7 @@ async function openSubscribers(connection: Deno.QuicConn, count: number): Promis
   return writers;
 }
 
-/** Answers all whole requests of a read in one write. */
+/** Responds to all complete requests of each read with one write. */
 async function echo(
   readable: ReadableStream<Uint8Array<ArrayBuffer>>,
   writer: Writer,
@@ -84,7 +86,7 @@ async function echo(
   });
 }
 
-/** Sends what is asked for, a few writes at a time. */
+/** Sends `count` times `requestBytes` bytes, a few writes at a time, and closes the stream. */
 async function send(writer: Writer, { requestBytes, count }: Preamble): Promise<void> {
   const writes: Promise<void>[] = [];
   let left = requestBytes * count;

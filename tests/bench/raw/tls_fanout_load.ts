@@ -1,5 +1,5 @@
-// The load of `tls_fanout_server.ts`. Like every client, it receives into memory that an
-// application could keep.
+// The load generator for `tls_fanout_server.ts`. Like a real client, it receives into buffers that
+// an application could retain.
 
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
@@ -7,7 +7,7 @@ import { connect, type TLSSocket } from "node:tls";
 import { type Cell, type LoadResult, STAMP_BYTES, type Target } from "../cell.ts";
 import { type PreparedLoad, serveLoad } from "../worker.ts";
 
-/** Published bytes that the subscribers have yet to receive. */
+/** Maximum bytes published but not yet received by the subscribers. */
 const IN_FLIGHT_BYTES = 1024 * 1024;
 const WARM_UP_RECORDS = 2048;
 

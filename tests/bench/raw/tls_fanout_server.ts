@@ -1,6 +1,6 @@
-// The least that a fan-out must do over TLS: write what a publisher sends to the subscribers'
-// connection, once for each of them. It has no framing, and leaves flow control to its load.
-// Arguments: certificate and key. A connection starts with a byte: 0, or its number of subscribers.
+// A minimal fan-out over TLS: writes the publisher's bytes to the subscribers' shared connection,
+// once per subscriber. It has no framing, and leaves flow control to the load generator. Arguments:
+// certificate and key. A connection's first byte is its subscriber count (0: publisher).
 
 import { readFileSync } from "node:fs";
 import type { AddressInfo } from "node:net";

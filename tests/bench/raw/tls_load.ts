@@ -1,5 +1,5 @@
-// The load of `tls_replica.ts`: a publish is its payloads' bytes, and is acknowledged once the
-// server has counted past them.
+// The load generator for `tls_replica.ts`. A publish is just its payload bytes, and counts as
+// acknowledged once the server's durable byte count covers them.
 
 import { readFileSync } from "node:fs";
 import { connect, type TLSSocket } from "node:tls";
@@ -14,7 +14,9 @@ export function sendCount(socket: TLSSocket, bytes: number): void {
   socket.write(new Uint8Array(Float64Array.of(bytes).buffer));
 }
 
-/** Connects to a replica, and calls `onCount` with the latest of what it reports. */
+/**
+ * Connects to a replica, and calls `onCount` with the latest durable byte count that it reports.
+ */
 export function connectCounting(
   port: number,
   caFile: string,

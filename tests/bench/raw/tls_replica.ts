@@ -1,7 +1,7 @@
-// The least that a replicated log must do over TLS: append what arrives to a file, pass it on to
-// the followers, and report how many bytes a majority has fsynced. It has no framing, checksums or
-// recovery, and serves one connection at a time.
-// Arguments: certificate, key, CA file, data file, and the ports of its followers.
+// A minimal replicated log over TLS: appends incoming bytes to a file, forwards them to the
+// followers, and reports how many bytes a majority has fsynced. It has no framing, checksums or
+// recovery, and serves one connection at a time. Arguments: certificate, key, CA file, data file,
+// and the ports of its followers.
 
 import { fdatasync, openSync, readFileSync, writeSync } from "node:fs";
 import type { AddressInfo } from "node:net";

@@ -1,5 +1,5 @@
-// The load of `main.ts`, as each runtime runs it: `load.mjs CLIENT DEV_FILE TRANSPORT`. For each
-// line of JSON that names a work, it prints one with the rate of a round.
+// The load generator that `main.ts` runs under each runtime: `load.mjs CLIENT DEV_FILE TRANSPORT`.
+// For each JSON line that names a workload, it runs one round and prints the rate as JSON.
 // deno-lint-ignore-file no-console -- what it prints is its answer
 
 import { readFileSync } from "node:fs";
@@ -26,7 +26,9 @@ const options = {
 const [publisher, reader] = [await connect(options), await connect(options)];
 const stream = publisher.stream("events");
 
-/** Repeats `step`, which returns a count, in `loops` loops; the count per second. */
+/**
+ * Runs `step`, which returns a count, in `loops` concurrent loops. Returns the count per second.
+ */
 async function rateOf(loops, step) {
   const startMs = performance.now();
   let count = 0;

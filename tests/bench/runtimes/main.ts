@@ -35,7 +35,7 @@ async function start(name: string, transport: string, [command = "", ...flags]: 
   const broker = resources.use(await DevBroker.start({ env: LOSSLESS }));
   const args = [...flags, LOAD, client, `${broker.state}/dev.json`, transport];
   const load = resources.use(new Child({ command, args, cwd: path }));
-  /** By work, the rate of each round. */
+  /** The rate of each round, indexed by workload. */
   const rates = WORKS.map((): number[] => []);
   return { name, load, rates };
 }

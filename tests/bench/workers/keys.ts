@@ -2,7 +2,7 @@
 
 import { shardForKey } from "@felix/wire";
 
-/** A key that falls on `shard` of `shards`. */
+/** Returns a routing key that hashes to `shard` out of `shards`. */
 export function keyFor(shard: number, shards: number): string {
   const encoder = new TextEncoder();
   for (let at = 0;; at++) {

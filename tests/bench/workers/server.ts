@@ -1,6 +1,6 @@
 // `deno task bench workers --server [--machines=N] [--smoke] [WORKERS...]`: the ingest rate of
-// `felix server` with 1, 2 and 4 workers, how its brokers share the CPU time, and what a record
-// costs them. Every run has the same shards and clients: one of each for the largest count.
+// `felix server` with 1, 2 and 4 workers, each broker's share of the CPU time, and the CPU time per
+// record. All runs use the same shards and clients: one of each per worker of the largest run.
 
 import { AdminClient } from "@felix/client/admin";
 import { freePortRange } from "../../support/free_ports.ts";
@@ -44,7 +44,7 @@ async function measure(size: number, workers: number, shards: number, cell: Inge
     await load.ask({ op: "prepare", cell, target });
   }));
   const run = () => Promise.all(loads.map((load) => load.ask<LoadResult>({ op: "run" })));
-  // Every process compiles its own hot code, which would count against more workers.
+  // Warm up: each process pays for its own JIT compilation, which would penalize more workers.
   await run();
   const pids = ids.map((id) =>
     [...machines.log(id).matchAll(/started the broker, pid (\d+)/g)].map(([, pid]) => Number(pid))

@@ -12,18 +12,16 @@ import { NEMESES, Nemesis, type NemesisName, type Strike } from "./nemesis.ts";
 import { MAX_ATTEMPTS } from "./queue_calls.ts";
 import { Workload } from "./workload.ts";
 
-/** Options of `runCampaign`. */
 export interface CampaignOptions {
   readonly nemesis: NemesisName;
   /** Reproduces the random choices, but not their timing. */
   readonly seed: number;
-  /** How long to inject faults; `null`: until each has happened once. */
+  /** How long to inject faults; `null` runs until each fault has been injected once. */
   readonly seconds: number | null;
   /** Called after each fault. */
   readonly onStrike?: (strike: Strike) => void;
 }
 
-/** The result of a campaign. */
 export interface Campaign {
   readonly options: CampaignOptions;
   readonly strikes: readonly Strike[];

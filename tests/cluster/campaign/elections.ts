@@ -1,6 +1,6 @@
-// Tracks leader changes of a campaign's queue. Claims and delivery counts reset with each new
-// leader, restart or disk failure. Each change gets a conservative interval: from the last poll
-// that did not show it to the new leader's first acknowledgement.
+// Records the leader changes of a campaign's queue, because claims and delivery counts reset with
+// each new leader, restart or disk failure. Each change gets a conservative time interval: from the
+// last poll that did not show it to the new leader's first acknowledgement.
 
 import type { Recorder } from "../../history/recorder.ts";
 import { sleep } from "../../support/poll.ts";
@@ -10,7 +10,7 @@ import { QUEUE } from "./ground.ts";
 const LOOK_MS = 100;
 /** Longer than a broker needs to respond unless a test has frozen it. */
 const ANSWER_MS = 300;
-/** Increases whenever a broker opens a shard as leader, even the same one again. */
+/** Metric that increases whenever a broker opens a shard as leader, including a reopen. */
 const OPENED = "felix_broker_promotions_opened_total";
 
 interface Change {
@@ -29,7 +29,7 @@ export class Elections {
   /** Changes not yet known to have completed. */
   #changes: Change[] = [];
   #seen: string | null = null;
-  /** The last value of the metric, by process. */
+  /** The last value of the `OPENED` metric, by process id. */
   readonly #opened = new Map<number, number>();
   #lastLookMs = performance.now();
 

@@ -28,12 +28,12 @@ export interface Fault {
 /** Added latency of a slow link. */
 const SLOW_MS = 250;
 const SLOW_SYNC_MS = 200;
-/** How long a broker that is cut off may stay a leader. */
+/** Deadline for a partitioned or drained broker to lose its leaderships. */
 const FAIL_OVER_MS = 20_000;
 /** A fault must be observable within this time. */
 const FELT_MS = 5000;
 
-/** A broker that is silent for this long is replaced. */
+/** The control plane replaces a broker that sends no heartbeat for this long. */
 const EXPIRY_MS = 2000;
 
 const PEER_CONNECTIONS = "felix_broker_peer_connections";
@@ -131,7 +131,7 @@ async function restartLoop({ target }: Scene): Promise<void> {
   }
 }
 
-/** Faults that can happen to two brokers at once: healing ends them all. */
+/** Faults that `overlap` applies to two brokers at once. None needs cleanup beyond healing. */
 const SINGLE: readonly Fault["begin"][] = [
   ({ target }) => target.kill(),
   ({ target }) => target.suspend(),
@@ -149,7 +149,7 @@ async function overlap(scene: Scene): Promise<void> {
   await SINGLE[second]!({ ...scene, target: other });
 }
 
-/** Makes each one-shot disk fault distinct from the previous one. */
+/** Counter that distinguishes each one-shot disk fault from the previous one. */
 let diskFaults = 0;
 
 /** A broker recovers from a disk error only by restarting. */
@@ -203,5 +203,4 @@ export const FAULTS = {
   },
 } as const satisfies Readonly<Record<string, Fault>>;
 
-/** The name of a fault. */
 export type FaultName = keyof typeof FAULTS;

@@ -1,5 +1,6 @@
 // Resource names (spec/cluster-tests.md §4.1) and call recording shared by a campaign's clients. A
-// failed call is recorded with an unknown outcome unless its caller can tell otherwise.
+// failed call is recorded with an unknown outcome unless the caller's `Judge` classifies it as
+// failed.
 
 import type { FelixClient } from "@felix/client";
 import { FelixError } from "@felix/client/errors";
@@ -28,7 +29,7 @@ export interface Caller {
   readonly client: FelixClient;
   readonly recorder: Recorder;
   readonly random: Random;
-  /** Polls that failed and that the client library retried automatically. */
+  /** Counts polls that failed and that the client library retried automatically. */
   readonly lostPolls: { count: number };
 }
 
@@ -45,7 +46,10 @@ const mayHaveHappened: Judge = (error) => {
   return "unknown";
 };
 
-/** Makes a call and records it with the fields from `seenIn`; returns `null` if it failed. */
+/**
+ * Runs a call and records it in the history, with the fields that `seenIn` extracts from the
+ * response. Returns `null` if the call failed.
+ */
 export async function recorded<Name extends Operation["kind"], Answer>(
   recorder: Recorder,
   call: Begun<Name>,

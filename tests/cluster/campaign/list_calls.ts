@@ -14,13 +14,13 @@ const PRODUCER_MS = 20_000;
 const RECORD_MS = 2000;
 /** Maximum records per read, so that the history grows no faster than the logs. */
 const MOST_READ = 256;
-/** Longer than any fault of a campaign with its healing. */
+/** Longer than any fault of a campaign, including recovery. */
 const PATIENCE_MS = 180_000;
 
 const offsetOf = ({ offset }: { readonly offset: bigint | null }) =>
   offset === null ? {} : { offset: Number(offset) };
 
-/** Publishes one record; returns where and when it was acknowledged, if it was. */
+/** Publishes one record. Returns its offset and the acknowledging broker, or `null` on failure. */
 export async function append(
   { name, client, recorder }: Caller,
   list: string,
@@ -34,7 +34,7 @@ export async function append(
   return { offset: Number(offset), broker: forwarded ? null : broker };
 }
 
-/** The idempotent producers of one client: one for each list, and a new one after a failure. */
+/** One client's idempotent producers, one per list. A producer is replaced after a failure. */
 export class Producers {
   readonly #caller: Caller;
   readonly #open = new Map<string, { producer: IdempotentProducer; name: string; sent: number }>();
@@ -44,7 +44,7 @@ export class Producers {
     this.#caller = caller;
   }
 
-  /** Publishes one record, once. */
+  /** Publishes one record through the list's idempotent producer. */
   async append(list: string): Promise<void> {
     const { recorder } = this.#caller;
     const line = this.#open.get(list) ?? await this.#begin(list);
@@ -93,7 +93,7 @@ async function readFrom(client: FelixClient, list: string, start: number): Promi
   return records;
 }
 
-/** The last offsets of a log may hold no record. */
+/** Treats a timeout as the end of the log, whose last offsets may hold no record. */
 function none(error: unknown): never[] {
   if (error instanceof TimeoutError) return [];
   throw error;

@@ -25,7 +25,6 @@ export interface Plan {
 const PROCESS: readonly FaultName[] = ["Kill", "Pause", "Partition"];
 const THREE = ["b0", "b1", "b2"];
 
-/** Every nemesis. */
 export const NEMESES = {
   process: {
     faults: PROCESS,
@@ -74,7 +73,6 @@ export const NEMESES = {
   },
 } as const satisfies Readonly<Record<string, Plan>>;
 
-/** The name of a nemesis. */
 export type NemesisName = keyof typeof NEMESES;
 
 /** An injected fault; times are relative to the start of the campaign. */
@@ -82,7 +80,7 @@ export interface Strike {
   readonly fault: FaultName;
   /** The affected broker, if any. */
   readonly target: string | null;
-  /** What the target led at that time. */
+  /** The streams and caches that the target led when the fault began. */
   readonly led: readonly string[];
   readonly beganMs: number;
   readonly healedMs: number;

@@ -1,12 +1,12 @@
 // Queue workload of a campaign (spec/cluster-tests.md §4.8). Consumers acknowledge most records,
-// release some and let some claims expire. At the end they acknowledge everything.
+// nack some and let some claims expire. At the end they acknowledge everything.
 
 import type { Claim } from "@felix/client";
 import { CALL_MS, type Caller, GROUP, QUEUE, recorded } from "./ground.ts";
 
 /** Visibility timeout of a claim. */
 export const VISIBILITY_MS = 1500;
-/** Deliveries after which a record is a dead letter. */
+/** Number of deliveries after which a record is dead-lettered. */
 export const MAX_ATTEMPTS = 4;
 
 const WAIT_MS = 300;

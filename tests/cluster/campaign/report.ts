@@ -1,4 +1,4 @@
-// Formats a campaign's report, and checks that enough happened for it to count
+// Formats a campaign's report, and checks that it had enough calls and faults to be conclusive
 // (spec/cluster-tests.md §4.9, §4.10).
 
 import type { Append, History, Operation } from "../../history/entry.ts";
@@ -14,7 +14,7 @@ const LEAST = { append: 50, put: 10, get: 10, settle: 10 } as const;
 /** Minimum number of acknowledgements that carry an offset. */
 const LEAST_OFFSETS = 5;
 
-/** The minimums that the campaign missed; empty if it counts. */
+/** Lists the minimum counts that the campaign missed; empty if it is conclusive. */
 export function lackingIn(
   history: History,
   strikes: readonly Strike[],
@@ -55,7 +55,7 @@ export function longestOutage(history: History): { readonly list: string; readon
   return longest;
 }
 
-/** One line of the time line. */
+/** Formats a fault as one line of the timeline. */
 export function describeStrike(strike: Strike): string {
   const { fault, target, led, beganMs, healedMs, recoveryMs, unfelt } = strike;
   const leads = led.length === 0 ? "leads nothing" : `leads ${led.join(", ")}`;

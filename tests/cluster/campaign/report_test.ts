@@ -29,7 +29,7 @@ const enough: Entry[] = Array.from({ length: 50 }, (_, at): Entry[] => [
   { kind: "settle", object: "q", shard: 0, group: "g", how: "ack", offset: at, ...call(at, "ok") },
 ]).flat();
 
-Deno.test("a campaign needs calls of every kind and a fault", () => {
+Deno.test("a campaign is conclusive only with calls of every kind and a fault", () => {
   assertEquals(lackingIn(enough, [strike]), []);
   assertEquals(lackingIn(enough, [{ ...strike, unfelt: "no" }]), ["no fault took effect"]);
   assertEquals(lackingIn(enough.slice(4), [strike]), ["49 of 50 acknowledged calls: append"]);

@@ -1,6 +1,6 @@
 // The clients of a campaign (spec/cluster-tests.md §4.1), each with its own connections: six for
-// lists and the cache, one subscriber per list, and those of the queue. An unexpected client error
-// ends the campaign.
+// lists and the cache, one subscriber per list, and the queue's publisher and consumers. An
+// unexpected client error ends the campaign.
 
 import type { Recorder } from "../../history/recorder.ts";
 import { Random } from "../../simulation/random.ts";
@@ -15,12 +15,11 @@ import * as queue from "./queue_calls.ts";
 
 const WRITERS = 3;
 const CONSUMERS = 2;
-/** Interval between checks of the group; every fifth lists its dead letters. */
+/** Interval between `describe` calls on the group. Every fifth call lists dead letters instead. */
 const LOOK_MS = 400;
 /** The specified time for a healed cluster to serve everything again. */
 const LIVENESS_MS = 60_000;
 
-/** Running clients. */
 export class Workload implements AsyncDisposable {
   readonly #cluster: ReplicatedCluster;
   readonly #recorder: Recorder;
@@ -154,7 +153,7 @@ export class Workload implements AsyncDisposable {
     return { name, client, recorder: this.#recorder, random, lostPolls };
   }
 
-  /** Stores the first failure; cancellation at shutdown is not one. */
+  /** Stores the first client failure, ignoring cancellation at shutdown. */
   async #noted(running: Promise<void>): Promise<void> {
     try {
       await running;
@@ -176,7 +175,7 @@ export class Workload implements AsyncDisposable {
     }
   }
 
-  /** Publishes one record; whether it was acknowledged. */
+  /** Publishes one record and returns whether it was acknowledged. */
   async #append(caller: Caller, stream: string, value = `${caller.name}-${this.#random.next()}`) {
     const invokedMs = performance.now();
     const ack = await append(caller, stream, value);

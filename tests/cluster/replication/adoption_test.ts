@@ -5,7 +5,7 @@ import { done, fails, felixIn } from "../../support/felix_command.ts";
 import { poll } from "../../support/poll.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
 
-Deno.test("a broker with another id adopts a data directory, and all that it holds", async () => {
+Deno.test("a broker with a new id adopts a data directory and all its shards", async () => {
   await using cluster = await ReplicatedCluster.start({
     ids: ["old", "other", "new"],
     settings: { controlPlane: { FELIX_SHARD_RESTORE_AFTER_MS: "600000" } },

@@ -1,10 +1,10 @@
-// A client of one cache that notes every failed call, wrong answer and missed change.
+// A cache client that records every failed call, wrong result and missed watch event.
 
 import { FelixError } from "@felix/client/errors";
 import { poll } from "../../support/poll.ts";
 import type { Connector } from "./load.ts";
 
-/** Sequentially writes, reads and counts on one cache. */
+/** Runs puts, gets and counter increments sequentially on one cache. */
 export class CacheLoad {
   readonly failed: string[] = [];
   calls = 0;

@@ -12,32 +12,30 @@ const SILENCE_MS = 400;
 
 /** A broker's addresses and settings. */
 export interface BrokerPlan {
-  /** Its node id, and the DNS name on its certificate. */
+  /** The broker's node id, which is also the DNS name on its certificate. */
   readonly id: string;
   /** Ports for clients, for other brokers, and for metrics. */
   readonly ports: readonly [clients: number, peers: number, metrics: number];
-  /** Its data directory. */
   readonly directory: string;
-  /** File listing the peers that it is partitioned from. */
+  /** File that lists the peers from which the broker is partitioned. */
   readonly partitionFile: string;
   /** Ports of the control plane's members. */
   readonly controlPlanePorts: readonly number[];
-  /** Variables that all brokers have. */
+  /** Environment variables shared by all brokers. */
   readonly env: Readonly<Record<string, string>>;
-  /** Variables for its peer certificate. */
+  /** Environment variables that configure the broker's peer certificate. */
   readonly certificate: Readonly<Record<string, string>>;
-  /** Whether the link from the others to it can be slow. */
+  /** Whether peers reach this broker through a proxy that can delay traffic. */
   readonly canBeSlow: boolean;
-  /** Source address of its peer connections, by which a slow link identifies it. */
+  /** Source address of the broker's peer connections, by which a delay proxy identifies it. */
   readonly dialsFrom: string;
 }
 
-/** How one start of a broker differs from its plan. */
+/** Overrides for a single start of a broker. */
 export interface StartOptions {
   readonly isCertified?: boolean;
-  /** Checkout of the release to run; default this one. */
+  /** Checkout of the release to run; defaults to the current checkout. */
   readonly root?: string | undefined;
-  /** Additional environment variables. */
   readonly env?: Readonly<Record<string, string>>;
 }
 
@@ -45,7 +43,7 @@ export class ClusterBroker implements AsyncDisposable {
   readonly #plan: BrokerPlan;
   /** Links to each member of the control plane. */
   readonly #links: readonly CuttableLink[];
-  /** `null`: the others reach it directly. */
+  /** The delay proxy in front of the peer port; `null` if peers connect directly. */
   readonly #slowLink: SlowLink | null;
   #process: ServerProcess | null = null;
   #isSuspended = false;
@@ -56,22 +54,19 @@ export class ClusterBroker implements AsyncDisposable {
     this.#slowLink = plan.canBeSlow ? new SlowLink(plan.ports[1]) : null;
   }
 
-  /** Its node id. */
   get id(): string {
     return this.#plan.id;
   }
 
-  /** Its data directory. */
   get directory(): string {
     return this.#plan.directory;
   }
 
-  /** Its client address. */
+  /** The address on which the broker serves clients. */
   get address(): string {
     return `127.0.0.1:${this.#plan.ports[0]}`;
   }
 
-  /** Id of its process. */
   get pid(): number {
     return this.#process!.pid;
   }
@@ -81,14 +76,14 @@ export class ClusterBroker implements AsyncDisposable {
     return this.#process !== null && this.#process.status === null;
   }
 
-  /** The end of its process's output. */
+  /** The last 4,000 characters of the process's output. */
   get output(): string {
     return `${this.#process?.stdout ?? ""}${this.#process?.stderr ?? ""}`.slice(-4000);
   }
 
   /**
-   * Starts or restarts it. Without a certificate it joins like a broker of a release that had no
-   * replication.
+   * Starts or restarts the broker. With `isCertified: false` it has no peer certificate, and joins
+   * like a broker of a release without replication.
    */
   start(
     { isCertified = true, root, env }: StartOptions = {},
@@ -117,19 +112,18 @@ export class ClusterBroker implements AsyncDisposable {
     });
   }
 
-  /** Kills it immediately. */
   async kill(): Promise<void> {
     await this.#process?.kill();
     this.#isSuspended = false;
   }
 
-  /** Stops it gracefully and returns its exit code. */
+  /** Stops the broker gracefully and returns its exit code. */
   async terminate(): Promise<number> {
     this.resume();
     return await this.#process!.stop();
   }
 
-  /** Stops it gracefully, runs `meanwhile`, and waits until it reports `readiness` again. */
+  /** Stops the broker gracefully, runs `meanwhile`, restarts it, and waits for `readiness`. */
   async restart(meanwhile?: () => Promise<void>, readiness = "ok"): Promise<void> {
     await this.terminate();
     await meanwhile?.();
@@ -138,33 +132,33 @@ export class ClusterBroker implements AsyncDisposable {
     await poll(isBack, { deadlineMs: 60_000, what: `${this.id} ${readiness}` });
   }
 
-  /** Freezes it, and waits until it stops responding. */
+  /** Freezes the broker with SIGSTOP, and waits until it stops responding. */
   async suspend(): Promise<void> {
     this.#isSuspended = true;
     this.#process!.signal("SIGSTOP");
     await poll(async () => !await this.isAnswering(), { what: `silence of ${this.id}` });
   }
 
-  /** Unfreezes it. */
+  /** Resumes a frozen broker. */
   resume(): void {
     if (this.#isSuspended) this.#process?.signal("SIGCONT");
     this.#isSuspended = false;
   }
 
-  /** Deletes its data; it must be stopped. */
+  /** Deletes the data directory. The broker must be stopped. */
   async wipe(): Promise<void> {
     if (this.isRunning) throw new TypeError(`${this.id} still uses its data directory`);
     await Deno.remove(this.#plan.directory, { recursive: true });
   }
 
-  /** Partitions it from these brokers, on its side; no ids heals the partition. */
+  /** Makes this broker block traffic with the brokers in `ids`. No ids heals the partition. */
   async cutOffFrom(...ids: string[]): Promise<void> {
     await Deno.writeTextFile(this.#plan.partitionFile, ids.join("\n"));
   }
 
   /**
-   * Delays traffic to it from all brokers, or from `sender`, by `delayMs`. `Infinity` drops the
-   * traffic; 0 without a sender removes all delays.
+   * Delays traffic to this broker from all brokers, or from `sender`, by `delayMs`. `Infinity`
+   * drops the traffic; 0 without a sender removes all delays.
    */
   slowDown(delayMs: number, sender: ClusterBroker | null = null): void {
     if (this.#slowLink === null) {
@@ -176,7 +170,7 @@ export class ClusterBroker implements AsyncDisposable {
     if (delayMs === 0) this.#slowLink.delaysMs.clear();
   }
 
-  /** Drops this fraction of the peer datagrams to and from it. */
+  /** Drops this fraction of the broker's peer datagrams, in both directions. */
   lose(share: number): void {
     this.#slowLink!.lostShare = share;
   }
@@ -186,42 +180,39 @@ export class ClusterBroker implements AsyncDisposable {
     return this.#slowLink?.disturbed ?? 0;
   }
 
-  /** Injects disk faults (spec/cluster-tests.md §2.2); no lines clears them. */
+  /** Injects the disk faults in `lines` (spec/cluster-tests.md §2.2). No arguments clears them. */
   async failOnDisk(...lines: string[]): Promise<void> {
     await Deno.writeTextFile(this.#storageFaultFile, lines.join("\n"));
   }
 
-  /** Partitions it from the control plane only, or drops just the responses. */
+  /** Drops this broker's control plane traffic: all of it, or only the responses. */
   cutOffFromControlPlane(what?: Cut): void {
     for (const link of this.#links) link.cut(what);
   }
 
-  /** Whether its links to the control plane have dropped data. */
+  /** Whether the broker's links to the control plane have dropped data. */
   get missesControlPlane(): boolean {
     return this.#links.some(({ hasLost }) => hasLost);
   }
 
-  /** Restores its links to the control plane. */
+  /** Restores the broker's links to the control plane. */
   reachControlPlane(): void {
     for (const link of this.#links) link.mend();
   }
 
-  /** Whether its probes answer within a moment. */
+  /** Whether the liveness probe responds within `SILENCE_MS`. */
   async isAnswering(): Promise<boolean> {
     return await this.#get("/live", SILENCE_MS).then(() => true, () => false);
   }
 
-  /** Whether its readiness probe succeeds. */
   async isReady(): Promise<boolean> {
     return await this.#get("/ready").then((answer) => answer === "ok", () => false);
   }
 
-  /** Reads one of its metrics, within `timeoutMs`. */
   async metric(name: string, label = "", timeoutMs?: number): Promise<number> {
     return metricIn(await this.metricsPage(timeoutMs), name, label);
   }
 
-  /** All of its metrics. */
   metricsPage(timeoutMs?: number): Promise<string> {
     return this.#get("/metrics", timeoutMs);
   }

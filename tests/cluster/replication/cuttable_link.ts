@@ -10,7 +10,7 @@ interface Pair {
   hasLost: boolean;
 }
 
-/** A link to `port` on loopback. */
+/** A proxy to the loopback port `target`. */
 export class CuttableLink implements AsyncDisposable {
   readonly #listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   readonly #target: number;
@@ -90,7 +90,7 @@ export class CuttableLink implements AsyncDisposable {
         }
       }
     } catch {
-      // The other end is gone, or the pair was ended.
+      // The peer disconnected, or this proxy closed the connection.
     }
     this.#end(pair);
   }

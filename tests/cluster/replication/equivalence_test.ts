@@ -35,7 +35,7 @@ async function connectBy({ cluster, broker }: Way, token?: string) {
   return await RawConnection.connect({ ...access, port, ca, token });
 }
 
-/** The route through a shard's leader, once it is serving. */
+/** Returns the route through a shard's leader, once that leader is serving. */
 function ownerIn(cluster: ReplicatedCluster, shard = 0): Promise<Way> {
   return poll(async () => {
     const way = { cluster, broker: await cluster.leaderOf("orders", shard) };
@@ -148,7 +148,7 @@ async function restart({ cluster, broker }: Way): Promise<void> {
   await cluster.settled();
 }
 
-Deno.test("a cluster of one broker", async (test) => {
+Deno.test("a cluster of one broker behaves as specified", async (test) => {
   await using cluster = await ReplicatedCluster.start({ ids: ["b0"], settings: SETTINGS });
   await cluster.createStream("orders", SHARDS);
   const owner = await ownerIn(cluster);
@@ -158,7 +158,7 @@ Deno.test("a cluster of one broker", async (test) => {
   });
 });
 
-Deno.test("a cluster of three brokers", async (test) => {
+Deno.test("a cluster of three brokers behaves like a single broker", async (test) => {
   await using cluster = await ReplicatedCluster.start({ settings: SETTINGS });
   // Pause automatic moves.
   await cluster.ask("POST", "/v1/placement/pause");
@@ -166,7 +166,7 @@ Deno.test("a cluster of three brokers", async (test) => {
   const other = (await cluster.followersOf("orders"))[0]!;
   await behavesAlike(test, "the owner", await ownerIn(cluster));
   await behavesAlike(test, "another", { cluster, broker: other });
-  await test.step("a batch that is sent again after a move is stored once [IP1]", async () => {
+  await test.step("a batch that is resent after a shard move is stored once [IP1]", async () => {
     const batch = { type: "publish_idempotent", payloads: ["eA=="], producer_id: 7, sequence: 0 };
     const answer = await ask(await ownerIn(cluster), batch);
     await cluster.move("orders", other.id);
@@ -185,7 +185,7 @@ Deno.test("a cluster of three brokers", async (test) => {
     await cluster.heal();
     await cluster.settled();
   });
-  await test.step("a handover that times out loses nothing [SD2]", async () => {
+  await test.step("a leadership handover that times out loses no record [SD2]", async () => {
     const owner = await ownerIn(cluster);
     await arrives(owner, NUMBERS.map(utf8), async () => {
       owner.broker.cutOffFromControlPlane();

@@ -12,7 +12,7 @@ import { ReplicatedCluster } from "./replicated_cluster.ts";
 
 const STREAMS = ["one", "two", "three"];
 
-/** Everything in a stream of one shard up to `last`, in order. */
+/** Reads a single-shard stream in order, up to the record `last`. */
 async function readAll(client: FelixClient, stream: string, last: string): Promise<string[]> {
   const texts: string[] = [];
   await using subscription = await client.stream(stream).subscribe({ start: "earliest" });
@@ -23,7 +23,7 @@ async function readAll(client: FelixClient, stream: string, last: string): Promi
   return texts;
 }
 
-/** Publishes one number after the other. */
+/** Publishes consecutive numbers, one at a time. */
 class Publisher {
   readonly acked: string[] = [];
   /** Records with an unknown outcome. */

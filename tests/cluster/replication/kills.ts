@@ -8,7 +8,7 @@ import { print } from "../../support/print.ts";
 import { ensurePython, VirtualEnvironmentError } from "../../interop/venv.ts";
 import { describeKills, killAtRandom } from "./random_kills.ts";
 
-/** The Python with the published client; otherwise prints a notice and returns `null`. */
+/** Returns the Python that has the published client, or prints a notice and returns `null`. */
 async function findPython(): Promise<string | null> {
   try {
     return await ensurePython();

@@ -59,7 +59,7 @@ const placeOf = ({ shard, offset }: PublishResult): Place | null =>
 /** Records already in the stream when the load starts. */
 export type Stored = readonly (Place & { readonly value: string })[];
 
-/** Running clients. */
+/** The running clients of one stream, and their recorded history. */
 export class Load implements AsyncDisposable {
   readonly acks: Ack[] = [];
   /** The history of all clients. */
@@ -124,7 +124,7 @@ export class Load implements AsyncDisposable {
     }
   }
 
-  /** Adds a client that publishes `count` records at a time; without a `key` to all shards. */
+  /** Adds a client that publishes `count` records per call, to all shards unless `key` is given. */
   add(name: string, count: number, publish: Publish, whatOf: Judge, key?: string): void {
     this.#publishing.push(this.#noted(this.#publishAll(name, count, publish, whatOf, key)));
   }
@@ -139,7 +139,7 @@ export class Load implements AsyncDisposable {
     if (this.#failure !== null) throw this.#failure;
   }
 
-  /** Records that were published from `sinceMs` on and acknowledged. */
+  /** Number of acknowledged records that were published at or after `sinceMs`. */
   ackedSince(sinceMs: number): number {
     return this.acks.filter(({ invokedMs }) => invokedMs >= sinceMs).length;
   }
@@ -155,7 +155,7 @@ export class Load implements AsyncDisposable {
     return ack?.atMs ?? null;
   }
 
-  /** Longest time in which a shard acknowledged nothing to these clients, in milliseconds. */
+  /** Longest gap in milliseconds between a shard's acks, among the acks that match `isMeant`. */
   longestPauseMs(isMeant: (ack: Ack) => boolean): number {
     const last = new Map<number | null, number>();
     let longest = 0;

@@ -1,4 +1,4 @@
-// A 0.8 client connected to one broker of a cluster.
+// Connects a client of protocol version 0.8 to one broker of a cluster.
 
 import { BaselineClient } from "../../conformance/baseline_client.ts";
 import { poll } from "../../support/poll.ts";

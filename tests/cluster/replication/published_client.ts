@@ -17,7 +17,7 @@ export class PublishedClient implements AsyncDisposable {
   #connections = 0;
   #failures = FAILURES;
 
-  /** Starts `python`, which has the client. */
+  /** `python` is an interpreter that has the published client installed. */
   constructor(python: string, cluster: ReplicatedCluster, stream: string) {
     this.#driver = new PythonDriver(python);
     this.#cluster = cluster;

@@ -14,21 +14,19 @@ const STREAM = "killed";
 const SHARDS = 3;
 const PUBLISHED = "published client";
 
-/** Options of `killAtRandom`. */
 export interface KillOptions {
   readonly kills: number;
   /** Reproduces the random choices, but not their timing. */
   readonly seed: number;
-  /** A Python that has the published client; `null`: without it. */
+  /** A Python interpreter that has the published client; `null` runs without that client. */
   readonly python: string | null;
   /** Called after each kill. */
   readonly onKill?: (line: string) => void;
 }
 
-/** The result of a run. */
 export interface KillReport {
   readonly kills: number;
-  /** Records acknowledged. */
+  /** Number of acknowledged records. */
   readonly acknowledged: number;
   /** Acknowledged records that the published client sent. */
   readonly toPublished: number;
@@ -36,14 +34,13 @@ export interface KillReport {
   readonly longestPauseMs: number;
   /** The longest pause of the published client, which has its own failure detection. */
   readonly publishedPauseMs: number;
-  /** From each kill to the next acknowledgement of every shard that was led there, ascending. */
+  /** Sorted times from a kill to the next ack, for each shard that the killed broker led. */
   readonly failoversMs: readonly number[];
   readonly violations: readonly Violation[];
-  /** The recorded history. */
   readonly recorder: Recorder;
 }
 
-/** Kills brokers of a cluster of its own. */
+/** Starts a cluster and kills its brokers at random. */
 export async function killAtRandom(options: KillOptions): Promise<KillReport> {
   const { kills, seed, python, onKill } = options;
   const random = new Random(seed);

@@ -9,7 +9,7 @@ import { PATIENT } from "./default_timing.ts";
 import { connectNewest, takesHeaders } from "./newest_client.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
 
-/** Kills the leader of a stream, and connects to the next one once it serves. */
+/** Kills a stream's leader, and connects to the new leader once it is serving. */
 async function failOver(cluster: ReplicatedCluster, stream: string) {
   const leader = await cluster.leaderOf(stream);
   await leader.kill();

@@ -17,7 +17,7 @@ import type { BrokerPlan } from "./cluster_broker.ts";
 
 const TENANT = "t1";
 const FRESH: ClusterOrigin = { namespace: "ns", ids: ["b0", "b1", "b2"] };
-/** Lag, in records, that a follower may have while clients publish. */
+/** Maximum follower lag, in records, at which the cluster still counts as settled. */
 const FEW_RECORDS = 50;
 
 const TIMING_OF_CONTROL_PLANE = {
@@ -46,7 +46,7 @@ const TIMING_OF_BROKERS = {
   FELIX_GROUP_MAX_ATTEMPTS: "1000",
 };
 
-/** A client that notices within seconds that a broker is gone. */
+/** Client options with which a dead broker is detected within seconds. */
 const TIMING_OF_CLIENTS = {
   transport: TEST_TRANSPORT,
   idleTimeoutMs: 3000,
@@ -55,7 +55,7 @@ const TIMING_OF_CLIENTS = {
   reconnect: { attempts: 1000, maxBackoffMs: 200 },
 };
 
-/** The production defaults; `LocalControlPlane` has another expiry. */
+/** The production defaults. The expiry is set because `LocalControlPlane` overrides it. */
 const NO_TIMING = { controlPlane: { FELIX_NODE_EXPIRY_TIMEOUT_MS: "15000" }, brokers: {} };
 
 /** Three control planes and two brokers on default settings, for faults of the control plane. */
@@ -78,11 +78,11 @@ export interface ClusterOrigin {
   readonly ids: readonly string[];
   /** Variables of the control plane and of brokers on top of the timing above. */
   readonly settings?: ClusterSettings;
-  /** Whether links between its brokers can be slow, which costs a proxy for each. */
+  /** Whether traffic between brokers can be delayed, which needs one proxy per broker. */
   readonly canBeSlow?: boolean;
   /** Whether the control plane has three members, so that one may be down. */
   readonly hasControlGroup?: boolean;
-  /** Servers and clients keep their default timing, and `ask` outlasts an election. */
+  /** If set, servers and clients use their default timing, and `ask` retries across an election. */
   readonly hasDefaults?: boolean;
   /** A checkout of the release to start with; restarted processes run this checkout. */
   readonly root?: string;
@@ -94,7 +94,7 @@ export interface ClusterOrigin {
    */
   readonly stored?: {
     readonly controlPlane: (directory: string) => Promise<void>;
-    /** A directory for each broker, named after it. */
+    /** Fills `directory` with one data directory per broker, named after its id. */
     readonly brokers: (directory: string) => Promise<void>;
   };
 }
@@ -125,7 +125,6 @@ export interface Copies {
   readonly halted?: readonly { readonly node_id: string; readonly reason: string }[];
 }
 
-/** A running cluster. */
 export class ReplicatedCluster implements AsyncDisposable {
   readonly #resources: AsyncDisposableStack;
   readonly #plane: LocalControlPlane;
@@ -150,7 +149,7 @@ export class ReplicatedCluster implements AsyncDisposable {
     this.brokers = brokers;
   }
 
-  /** Starts it and waits until all brokers are members. */
+  /** Starts the cluster and waits until all brokers have joined. */
   static async start(origin: Partial<ClusterOrigin> = {}): Promise<ReplicatedCluster> {
     const options = { ...FRESH, ...origin };
     const { namespace, ids, stored, settings = {} } = options;
@@ -199,7 +198,7 @@ export class ReplicatedCluster implements AsyncDisposable {
     }
   }
 
-  /** Connects; the caller closes. */
+  /** Connects a client, which the caller must close. */
   connect(options: Partial<ConnectOptions> = {}): Promise<FelixClient> {
     const { caFile, ...access } = this.access;
     return connect({
@@ -223,7 +222,7 @@ export class ReplicatedCluster implements AsyncDisposable {
     return this.#plane.directory;
   }
 
-  /** A token for clients that may do everything. */
+  /** Returns a client token with all permissions. */
   clientToken(): Promise<string> {
     return this.#plane.clientToken();
   }
@@ -280,7 +279,7 @@ export class ReplicatedCluster implements AsyncDisposable {
     const [assignment] = await this.assignments(name);
     const { tenant_id, namespace, stream, shard, kind } = assignment!;
     const key = { tenant_id, namespace, stream, shard, kind };
-    // It is refused until the leader has reported.
+    // The control plane refuses the move until the leader has reported its replica state.
     await poll(() => this.ask("POST", "/v1/shard-moves", { ...key, destination }));
   }
 
@@ -313,7 +312,6 @@ export class ReplicatedCluster implements AsyncDisposable {
     return items.map(({ node }: { readonly node: { readonly node_id: string } }) => node.node_id);
   }
 
-  /** The cluster's control plane. */
   get controlPlane(): LocalControlPlane {
     return this.#plane;
   }
@@ -375,7 +373,7 @@ export class ReplicatedCluster implements AsyncDisposable {
     return null;
   }
 
-  /** Asks the control plane. */
+  /** Sends an API request to the control plane and returns the parsed response. */
   // deno-lint-ignore no-explicit-any -- tests look into bodies of every shape
   async ask(method: string, path: string, body?: object): Promise<any> {
     const init = {

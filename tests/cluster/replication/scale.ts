@@ -8,7 +8,7 @@ import { poll, sleep } from "../../support/poll.ts";
 import { DEFAULT_TIMING } from "./default_timing.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
 
-/** Shards of one stream. */
+/** Number of shards per stream. */
 const WIDTH = 250;
 const RECORDS = 64_000;
 /** A scrape visits every shard, so polling more often would distort the measurement. */

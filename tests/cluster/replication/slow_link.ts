@@ -5,7 +5,7 @@
 /** Maximum datagram size. */
 const MAX_BYTES = 65_507;
 
-/** The link of one broker. */
+/** The UDP proxy in front of one broker. */
 export class SlowLink implements Disposable {
   /** Delay of inbound datagrams in milliseconds. */
   delayMs = 0;
@@ -13,7 +13,7 @@ export class SlowLink implements Disposable {
   readonly delaysMs = new Map<string, number>();
   /** Share of the datagrams that are lost, in both directions. */
   lostShare = 0;
-  /** Datagrams that were late or lost. */
+  /** Number of datagrams that were delayed or dropped. */
   disturbed = 0;
   readonly #target: Deno.NetAddr;
   readonly #front = listen();
@@ -22,13 +22,13 @@ export class SlowLink implements Disposable {
   /** Timers of delayed datagrams. */
   readonly #timers = new Set<ReturnType<typeof setTimeout>>();
 
-  /** `port`: where the broker listens. */
+  /** `port` is the broker's real peer port. */
   constructor(port: number) {
     this.#target = { transport: "udp", hostname: "127.0.0.1", port };
     void receive(this.#front, (bytes, sender) => this.#forward(bytes, sender));
   }
 
-  /** Where the others reach the broker. */
+  /** The proxy's port, which other brokers dial. */
   get port(): number {
     return portOf(this.#front);
   }

@@ -23,7 +23,7 @@ export type Fault = (scene: Scene) => Promise<void>;
 /** The fault's id in the specification. */
 const idOf = (name: string): string => name.split(" ")[0]!;
 
-/** Waits until another broker leads and acknowledges. */
+/** Waits until a broker other than `former` leads the stream and acknowledges records. */
 export async function isLedByAnother(
   { cluster, stream, load }: Scene,
   former: string,

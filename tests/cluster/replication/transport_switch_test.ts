@@ -10,7 +10,9 @@ import { ReplicatedCluster } from "./replicated_cluster.ts";
 import { isLedByAnother } from "./strike.ts";
 
 const stream = "orders";
-/** TCP's head start over QUIC follows from this, and must outlast a stall of a busy machine. */
+/**
+ * TCP's head start over QUIC derives from this timeout, and must outlast a busy machine's stalls.
+ */
 const LONG_HEAD_START = { FELIX_INTERNAL_HANDSHAKE_TIMEOUT_MS: "8000" };
 const tcpConnections = (broker: ClusterBroker) =>
   broker.metric("felix_broker_peer_tcp_connections");

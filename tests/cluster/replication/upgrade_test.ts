@@ -15,8 +15,8 @@ import { ReplicatedCluster } from "./replicated_cluster.ts";
 
 const FEATURE = "replicated_streams";
 /**
- * Streams and the consistency that they get. `broker-1` serves all of `hashed`: its newest records
- * are not lost with `broker-2`, which is killed.
+ * The consistency level of each stream. `hashed` can use `leader`, because `broker-1` leads all its
+ * shards and the test kills only `broker-2`.
  */
 const STREAMS = { hashed: "leader", orders: "quorum" };
 
