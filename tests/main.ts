@@ -1,6 +1,6 @@
 // `deno task test [--all | --slow] [--ignore=PATH,...] [PATH...] [--filter TEXT] [FLAG...]` runs
-// the quick tier, or with a path both tiers (`support/tiers.ts`). Other flags go to `deno test`.
-// Rule: a run that leaves a tier out ends by saying so.
+// the quick tier, or with a path both tiers (`support/tiers.ts`). Other flags go to `deno test`. A
+// run that skips a tier reports that at the end.
 
 import { relative, resolve } from "@std/path";
 import process from "node:process";
@@ -12,11 +12,11 @@ import { CONFORMANCE, hasSlowName, runsOf, SLOW_FOLDERS, type TestRun } from "./
 
 /** These files run one at a time in their own process: the quiche binding is not thread-safe. */
 const SERIAL = "transport/";
-/** Grant all: Playwright reads `/proc` when it loads, which Deno allows with no less. */
+/** Grant every permission: Playwright reads `/proc` on load, which Deno allows only with all. */
 const PERMISSIONS = ["net", "read", "write", "env", "run", "ffi", "sys", "import"]
   .map((name) => `--allow-${name}`);
 const IGNORE = "--ignore=";
-/** Many tests wait for something; one file more than there are cores keeps the cores busy. */
+/** Many tests mostly wait, so run one more file than there are cores. */
 const JOBS = Deno.env.get("DENO_JOBS") ?? String(navigator.hardwareConcurrency + 1);
 
 const isFlag = (arg: string, at: number) => arg.startsWith("-") || Deno.args[at - 1] === "--filter";
@@ -35,7 +35,7 @@ async function selectedFiles(): Promise<string[]> {
     .filter((file) => /_test\.tsx?$/.test(file));
   const selected = (paths.length === 0 ? [""] : paths).flatMap((path) => {
     const files = all.filter((file) => isUnder(file, path));
-    // Deno runs a path outside the repository, and reports one that has no tests.
+    // Pass an unmatched path to Deno, which runs it or reports that it has no tests.
     return files.length > 0 ? files : [path];
   }).filter((file) => !ignored.some((path) => isUnder(file, path)));
   const first = [...SLOW_FOLDERS, CONFORMANCE]
@@ -69,7 +69,7 @@ async function runTier(tier: TestRun["tier"], files: readonly string[]): Promise
       new Deno.Command(Deno.execPath(), {
         args: ["test", "--no-check", ...options, ...files, ...denoFlags],
         env: options.includes("--parallel") ? { DENO_JOBS: JOBS } : {},
-        // The largest part shows its progress, and the output of the others follows it.
+        // The largest process streams its output; the output of the others is printed afterwards.
         stdout: at === 0 ? "inherit" : "piped",
         stderr: "inherit",
       }).spawn().output()

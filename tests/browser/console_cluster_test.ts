@@ -43,7 +43,7 @@ testWith("chromium", "the console of a cluster", async (test) => {
     await tab.sees("node-1", tab.table("Connections"));
   });
 
-  await test.step("felix console relays for its own page, and only to brokers", async () => {
+  await test.step("felix console proxies only for its page, and only to brokers", async () => {
     const status = async (path: string, headers = {}): Promise<number> => {
       const response = await fetch(new URL(path, tab.page.url()), { headers });
       await response.body?.cancel();
@@ -54,7 +54,7 @@ testWith("chromium", "the console of a cluster", async (test) => {
     assertEquals(await status("brokers/localhost:1", { upgrade: "websocket" }), 404);
   });
 
-  await test.step("a credential is created, rotated, signed in with and revoked", async () => {
+  await test.step("a credential is created, rotated, used to sign in, and revoked", async () => {
     const { tenant, controlPlanes } = JSON.parse(await Deno.readTextFile(credentials));
     const permission = `stream.subscribe:stream:${tenant}/default/*`;
     const takeSecret = async (): Promise<string> => {

@@ -135,7 +135,7 @@ async function found(machines: Machines, ids: readonly number[]) {
   return { felix, brokers };
 }
 
-Deno.test("three servers join lag across brokers, and a backup restores it", async () => {
+Deno.test("Kafka group lag is computed across three servers and survives a restore", async () => {
   await using folder = await temporaryFolder();
   await installFelix(folder.path);
   await using machines = new Machines(folder.path, folder.path);

@@ -81,7 +81,7 @@ Deno.test("running, dead and never-started machines are removed under load", asy
   await machines.expectRecords(records);
 });
 
-Deno.test("one machine recovers the cluster, and old directories restore it", async () => {
+Deno.test("a cluster recovers from one machine, and restores from old directories", async () => {
   await using folder = await temporaryFolder();
   await using machines = new Machines(folder.path, folder.path);
   const { shell } = machines;

@@ -20,7 +20,7 @@ async function endOf(reader: AsyncIterable<unknown>): Promise<unknown> {
   return await items.then((all) => all.at(-1)?.error, (error) => error);
 }
 
-Deno.test("deleting a credential ends its clients and its users' clients", async () => {
+Deno.test("deleting a credential disconnects every client with a token from it", async () => {
   await using folder = await temporaryFolder();
   await using machines = await startThreeServers(folder.path);
   const create = async () => {

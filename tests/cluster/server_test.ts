@@ -7,7 +7,7 @@ import { poll } from "../support/poll.ts";
 import { installFelix } from "../support/clusters/shell_page.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 
-Deno.test("four commands make a cluster that loses a machine and no record", async () => {
+Deno.test("a cluster set up with four commands loses no record when a machine dies", async () => {
   await using folder = await temporaryFolder();
   await installFelix(folder.path);
   await using machines = new Machines(folder.path, folder.path);

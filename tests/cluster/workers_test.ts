@@ -20,7 +20,7 @@ import { temporaryFolder } from "../support/temporary_folder.ts";
 
 const SOLO_SHARDS = 6;
 
-Deno.test("workers are added, retired despite a crash, and leave with their machine", async () => {
+Deno.test("workers are added, retired across a crash, and removed with a machine", async () => {
   await using folder = await temporaryFolder();
   await using machines = new Machines(folder.path, folder.path);
   await installFelix(folder.path);

@@ -167,7 +167,7 @@ Deno.test("a restore that does not fit is refused before anything is sent", asyn
   assertEquals(await full.broker.metric("felix_storage_full_total"), 0);
 });
 
-Deno.test("backups of an emptied broker do not cause earlier backups to be pruned", async () => {
+Deno.test("a backup of an emptied broker is refused, so it cannot prune older ones", async () => {
   await using folder = await temporaryFolder();
   const [old, empty] = [await start(), await start()];
   await using _old = old.broker;

@@ -68,7 +68,7 @@ testWithPermissions(
       assertThrows(() => plain.stream("new", { create: {} as never }), Error, "true or false");
     });
 
-    await test.step("the admin API updates, deletes with the data, and refuses", async () => {
+    await test.step("the admin API updates and deletes, and rejects bad calls", async () => {
       const { retention } = await admin.streams.update("mail", {
         retention: { maxAgeSeconds: 60 },
       });

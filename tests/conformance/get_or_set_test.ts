@@ -80,7 +80,7 @@ Deno.test("getOrSet", async (test) => {
     }
   });
 
-  await test.step("a timeout ends one caller's wait, and the last one ends the load", async () => {
+  await test.step("a timeout ends one wait; the last timeout also aborts the load", async () => {
     const { load, started } = heldLoader();
     const abort = new AbortController();
     const patient = assertRejects(() => a.getOrSet("hung", load, { signal: abort.signal }));

@@ -22,7 +22,7 @@ function chance(seed: number): () => number {
   };
 }
 
-/** Publishes until the broker is gone; notes what was acknowledged at which offset. */
+/** Publishes until the broker dies, and records each acknowledged record by offset in `acked`. */
 async function load(felix: FelixClient, round: number, acked: Map<number, string>): Promise<void> {
   const stream = felix.stream("events");
   const writer = async (id: number) => {
@@ -55,7 +55,7 @@ async function readAll(felix: FelixClient, from: number, until: number): Promise
   return seen;
 }
 
-Deno.test("killed at random moments: nothing acknowledged is lost", async () => {
+Deno.test("a broker killed at random moments loses no acknowledged record", async () => {
   const random = chance(SEED);
   const known: string[] = [];
   let acknowledged = 0;

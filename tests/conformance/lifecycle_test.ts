@@ -113,8 +113,8 @@ Deno.test({
       answersBeforeTheEnd(connection));
     await test.step("a cache request without id", () => cacheRequestWithoutId(connection));
     await test.step("nothing is read after subscribe", () => nothingAfterSubscribe(connection));
-    await test.step("forty streams at once", () => fortyStreams(connection));
-    await test.step("the connection still serves", () => connection.assertServes());
+    await test.step("forty concurrent streams are served", () => fortyStreams(connection));
+    await test.step("the connection is still usable afterwards", () => connection.assertServes());
     await test.step(
       "at most 16 streams are read before they authenticate; further ones wait",
       () => sixteenSilentStreams(broker),

@@ -24,17 +24,17 @@ async function dial(broker: DevBroker, alpn: readonly string[]): Promise<void> {
 }
 
 Deno.test({
-  name: "by default clients need no ALPN, and one that does not read its answers loses none",
+  name: "by default ALPN is optional, and a client that stops reading loses no response",
   fn: async (test) => {
     await using broker = await DevBroker.start();
-    await test.step("a client without ALPN", () => dial(broker, []));
+    await test.step("a client without ALPN can connect", () => dial(broker, []));
     await test.step("the broker stops reading from a client that reads no responses", () =>
       unreadAnswers(broker));
   },
 });
 
 Deno.test({
-  name: "a listener that requires ALPN takes exactly felix/1",
+  name: "a listener that requires ALPN accepts only felix/1",
   fn: async () => {
     await using strict = await DevBroker.start({ env: { FELIX_TLS_REQUIRE_ALPN: "true" } });
     await dial(strict, ["felix/1"]);
@@ -43,7 +43,7 @@ Deno.test({
   },
 });
 
-Deno.test("clients with ALPN are sent to ports of their own", async () => {
+Deno.test("clients that use ALPN are directed to separate ports", async () => {
   const env = {
     FELIX_QUIC_ALPN_BIND: "127.0.0.1:0",
     FELIX_CLIENT_ADVERTISE_ADDR: "broker.example:20000",
@@ -121,7 +121,7 @@ async function unreadAnswers(broker: DevBroker): Promise<void> {
   await stream.finish();
 }
 
-Deno.test("the client's error names the limit of all connections", async () => {
+Deno.test("the client's error names the broker-wide connection limit", async () => {
   await using broker = await DevBroker.start({ env: { FELIX_MAX_CLIENT_CONNECTIONS: "1" } });
   await using _held = await RawConnection.connect(broker);
   for (const transport of ["quic", "tcp", "websocket"] as const) {
@@ -130,7 +130,7 @@ Deno.test("the client's error names the limit of all connections", async () => {
   }
 });
 
-Deno.test("a value that the caches' memory cannot hold is refused with the setting", async () => {
+Deno.test("a value larger than the cache memory is refused, naming the setting", async () => {
   await using broker = await DevBroker.start({ env: { FELIX_CACHE_MEMORY_BYTES: "1048576" } });
   await using client = await connectTo(broker);
   const put = () => client.cache("sessions").put("k", new Uint8Array(2 * 1024 * 1024));

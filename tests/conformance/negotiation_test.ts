@@ -128,7 +128,7 @@ async function noOffsetsInMemory(connection: RawConnection): Promise<void> {
 }
 
 Deno.test({
-  name: "responses follow the client's offer",
+  name: "responses use only the capabilities that the client offered",
   fn: async (test) => {
     await using broker = await DevBroker.start();
     await using connection = await RawConnection.connect(broker);

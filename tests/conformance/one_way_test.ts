@@ -12,7 +12,7 @@ const names = { tenant_id: "t1", namespace: "default" };
 
 interface Row {
   readonly name: string;
-  /** Sent after `auth`; before it with `unauthenticated`. */
+  /** Bytes sent after `auth`, or before it if `unauthenticated` is set. */
   readonly send: Uint8Array;
   readonly unauthenticated?: true;
   readonly then: "goes on" | "ends";
@@ -129,7 +129,7 @@ async function runRow(connection: RawConnection, row: Row, marker: string): Prom
 }
 
 Deno.test({
-  name: "one-way streams",
+  name: "unidirectional streams carry only unacknowledged publishes",
   fn: async (test) => {
     await using broker = await DevBroker.start();
     await using connection = await RawConnection.connect(broker);

@@ -74,7 +74,7 @@ async function partOfAScope(connection: RawConnection, token: string): Promise<v
 }
 
 Deno.test({
-  name: "a token's permissions",
+  name: "a token's permissions are enforced",
   fn: async (test) => {
     await using broker = await DevBroker.start();
     await using connection = await RawConnection.connect(broker);
@@ -89,6 +89,6 @@ Deno.test({
       tokensDoNotMix(connection, reader, writer));
     await test.step("a permission can be limited to one stream of a namespace", () =>
       partOfAScope(connection, writer));
-    await test.step("the connection still serves", () => connection.assertServes());
+    await test.step("the connection is still usable afterwards", () => connection.assertServes());
   },
 });

@@ -31,7 +31,7 @@ async function refusedTokens(broker: DevBroker): Promise<void> {
   assertEquals(await broker.metric(name, "refused_tokens"), 2);
   const lines = broker.stdout.split("\n").filter((line) => line.includes("auth refused"));
   assertEquals(lines.length, 1, lines.join("\n"));
-  // With one good token, bad ones end their own streams and nothing else.
+  // Once a connection has a valid token, an invalid token ends only its own stream.
   for (let index = 0; index < 10; index++) {
     const stream = await good.open();
     await stream.send(json(good.auth(FULL_OFFER, "wrong")));

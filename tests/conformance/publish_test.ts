@@ -1,5 +1,5 @@
-// spec/wire.md §8: one answer for every acked publish, in the order of the stream under a window,
-// and what was acknowledged arrives once and in order.
+// Tests spec/wire.md §8: every acked publish gets exactly one response, in request order if a
+// publish window was negotiated, and acknowledged records are delivered once and in order.
 
 import { assertEquals } from "@std/assert";
 import { DevBroker } from "../support/servers.ts";
@@ -125,7 +125,7 @@ async function largeRecords(connection: RawConnection): Promise<void> {
   await stream.finish();
 }
 
-/** Request ids pass 2^53 unharmed. */
+/** Request ids above 2^53 round-trip exactly. */
 async function largeRequestIds(connection: RawConnection): Promise<void> {
   const stream = await connection.stream();
   const id = 18_446_744_073_709_551_615n;
@@ -146,17 +146,17 @@ Deno.test({
       answersInOrder(connection));
     await test.step("without a window, each publish gets one answer", () =>
       oneAnswerEach(connection));
-    await test.step("delivered once and in order", () => deliveredInOrder(connection));
+    await test.step("acked records arrive once and in order", () => deliveredInOrder(connection));
     await test.step("unacked publishes get no response", () => unansweredForms(connection));
-    await test.step("an empty batch", () => emptyBatch(connection));
-    await test.step("records up to 8 MiB", () => largeRecords(connection));
-    await test.step("request ids past 2^53", () => largeRequestIds(connection));
-    await test.step("the connection still serves", () => connection.assertServes());
+    await test.step("an empty batch is acknowledged", () => emptyBatch(connection));
+    await test.step("records of up to 8 MiB are delivered", () => largeRecords(connection));
+    await test.step("request ids above 2^53 round-trip", () => largeRequestIds(connection));
+    await test.step("the connection is still usable afterwards", () => connection.assertServes());
   },
 });
 
 Deno.test({
-  name: "acks on enqueue: answered, delivered in order, and refused where they must be",
+  name: "with acks on enqueue, records stay in order and bad publishes are refused",
   fn: async () => {
     await using broker = await DevBroker.start({ env: { FELIX_ACK_ON_COMMIT: "false" } });
     await using connection = await RawConnection.connect(broker);

@@ -1,4 +1,4 @@
-// What an operator sees of queues: their list, their gauges and the commands (spec/jobs.md §6,
+// Tests the operator's view of queues: the queue list, gauges and CLI commands (spec/jobs.md §6,
 // spec/operations.md §9.3).
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
@@ -12,7 +12,7 @@ import { temporaryFolder } from "../support/temporary_folder.ts";
 const NONE = { delayed: 0, waiting: 0, active: 0, retrying: 0, dead: 0 };
 const HOUR_MS = 3_600_000;
 
-Deno.test("a queue is listed from its first job, to callers who may consume it", async () => {
+Deno.test("a queue is listed once it has a job, to callers who may consume it", async () => {
   await using broker = await DevBroker.start({ durable: true });
   const wide = { name: "wide", group: "mail", counts: { ...NONE, waiting: 20 } };
   const all = [{ name: "events", group: "workers", counts: { ...NONE, delayed: 1 } }, wide];
@@ -42,7 +42,7 @@ Deno.test("a queue is listed from its first job, to callers who may consume it",
   assertEquals(await limited.queues(), [wide]);
 });
 
-Deno.test("a group that has read one shard lags on the others too", async () => {
+Deno.test("a group that has read only one shard reports lag on the others too", async () => {
   await using broker = await DevBroker.start({ durable: true });
   await using client = await connectTo(broker);
   const wide = client.stream("wide");
@@ -51,7 +51,7 @@ Deno.test("a group that has read one shard lags on the others too", async () => 
   assertEquals((await wide.groups()).reduce((sum, { lag }) => sum + lag, 0n), 99n);
 });
 
-Deno.test("newestFirst merges the shards", async () => {
+Deno.test("newestFirst lists the jobs of all shards in one order", async () => {
   await using broker = await DevBroker.start({ durable: true });
   await using client = await connectTo(broker);
   const queue = client.queue<number>("wide");
@@ -89,7 +89,7 @@ Deno.test("the gauges of a queue sum over its shards", async () => {
   await poll(async () => await broker.metric("felix_queue_oldest_waiting_seconds", labels) === 0);
 });
 
-Deno.test("finished jobs count as unlimited only without any retention", async () => {
+Deno.test("finished jobs count in felix_queue_unlimited_bytes only without retention", async () => {
   for (const env of [{}, { FELIX_DURABLE_RETENTION_SECONDS: "3600" }]) {
     await using broker = await DevBroker.start({ durable: true, env });
     await using client = await connectTo(broker);

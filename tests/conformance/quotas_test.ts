@@ -1,4 +1,4 @@
-// Every quota through this repository's client (spec/semantics.md §10).
+// Tests every quota through this repository's client (spec/semantics.md §10).
 
 import type { ConnectOptions, FelixClient } from "@felix/client";
 import { OverloadedError } from "@felix/client/errors";
@@ -30,7 +30,10 @@ async function assertRefused(call: () => Promise<unknown>, setting: string): Pro
   return retryAfterMs;
 }
 
-/** A tenant's quota refuses another principal's call too; a principal's does not. */
+/**
+ * Asserts that a tenant quota also refuses another principal's call, but a principal quota does
+ * not.
+ */
 async function assertShared(call: () => Promise<unknown>, setting: string): Promise<void> {
   if (setting.startsWith("FELIX_TENANT")) await assertRefused(call, setting);
   else await call();
@@ -86,7 +89,7 @@ for (const scope of SCOPES) {
     });
   }
 
-  Deno.test(`quotas: connections of a ${scope.toLowerCase()}`, async () => {
+  Deno.test(`quotas: connections are limited per ${scope.toLowerCase()}`, async () => {
     const setting = `FELIX_${scope}_MAX_CONNECTIONS`;
     await using broker = await start({ [setting]: "1" });
     const visit = (subject: string) => async () => {
@@ -102,7 +105,7 @@ for (const scope of SCOPES) {
     await eventually(visit("user:ada"));
   });
 
-  Deno.test(`quotas: subscriptions and watches of a ${scope.toLowerCase()}`, async () => {
+  Deno.test(`quotas: subscriptions and watches per ${scope.toLowerCase()}`, async () => {
     const setting = `FELIX_${scope}_MAX_SUBSCRIPTIONS`;
     await using broker = await start({ [setting]: "2" });
     await using ada = await connectAs(broker, "user:ada");
@@ -119,7 +122,7 @@ for (const scope of SCOPES) {
     await eventually(() => again.stream("events").subscribe());
   });
 
-  Deno.test(`quotas: consumer groups of a ${scope.toLowerCase()}`, async () => {
+  Deno.test(`quotas: consumer groups are limited per ${scope.toLowerCase()}`, async () => {
     const setting = `FELIX_${scope}_MAX_GROUPS`;
     await using broker = await start({ [setting]: "1" });
     await using ada = await connectAs(broker, "user:ada");
@@ -165,7 +168,7 @@ Deno.test("quotas: a tenant's groups still count after a restart", async () => {
   await pollGroup("first");
 });
 
-Deno.test("quotas: every write is charged and refused, and an override exempts", async (test) => {
+Deno.test("quotas: every kind of write is limited, unless an override exempts it", async (test) => {
   const setting = "FELIX_PRINCIPAL_PUBLISH_BYTES_PER_SEC";
   const FELIX_QUOTA_OVERRIDES = "t1/p:dev:principal_publish_bytes_per_sec=0";
   await using broker = await start({ [setting]: "1", FELIX_QUOTA_OVERRIDES });
@@ -208,7 +211,7 @@ Deno.test("quotas: a wait longer than the call's timeout is reported at once", a
   for (const write of Object.values(writes)) await assertRefused(write, setting);
 });
 
-Deno.test("quotas: a client sends no publish during the retry time", async () => {
+Deno.test("quotas: a client sends no publish until the retry-after time has passed", async () => {
   const setting = "FELIX_TENANT_PUBLISH_MSGS_PER_SEC";
   await using broker = await start({ [setting]: "1" });
   await using client = await connectTo(broker, ONCE);
@@ -254,7 +257,7 @@ for (const action of ["dropped", "delayed"]) {
   });
 }
 
-Deno.test("quotas: over its stored bytes a tenant can read, acknowledge and free", async () => {
+Deno.test("quotas: a tenant over its storage quota can still read, ack and delete", async () => {
   const setting = "FELIX_TENANT_MAX_STORED_BYTES";
   await using broker = await start({ [setting]: "100000" });
   await using client = await connectTo(broker, ONCE);
@@ -283,7 +286,7 @@ Deno.test("quotas: over its stored bytes a tenant can read, acknowledge and free
   await eventually(() => events.publish("x"));
 });
 
-Deno.test("quotas: writes between two measurements count towards the stored bytes", async () => {
+Deno.test("quotas: writes since the last measurement count as stored bytes", async () => {
   await using broker = await start({ FELIX_TENANT_MAX_STORED_BYTES: "100000" });
   await using client = await connectTo(broker, ONCE);
   const events = client.stream("events");

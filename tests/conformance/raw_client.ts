@@ -31,7 +31,7 @@ export const FULL_OFFER: Offer = {
   client_features_hi: 0x0f,
 };
 
-/** A client from before negotiation. */
+/** The empty offer of a client that predates capability negotiation. */
 export const NO_OFFER: Offer = {};
 
 /** Deadline of one wait in milliseconds. */
@@ -79,7 +79,7 @@ export class FrameStream {
     return jsonText(await this.frame());
   }
 
-  /** The next frame, which must be there. */
+  /** The next frame; throws if the stream ends instead. */
   async frame(): Promise<RawFrame> {
     const frame = await this.next();
     if (frame === null) throw new RangeError("the stream ended instead of a frame");
@@ -95,7 +95,7 @@ export class FrameStream {
     return payloads;
   }
 
-  /** Every frame up to the clean end. */
+  /** Reads all remaining frames until the stream ends cleanly. */
   async rest(): Promise<RawFrame[]> {
     const frames: RawFrame[] = [];
     for (let frame = await this.next(); frame !== null; frame = await this.next()) {
@@ -111,7 +111,6 @@ export class FrameStream {
   }
 }
 
-/** A bidirectional stream. */
 export class RawStream extends FrameStream {
   readonly #send: SendStream;
 
@@ -125,7 +124,7 @@ export class RawStream extends FrameStream {
     return within(this.#send.write(bytes), "a write", WAIT_MS);
   }
 
-  /** Sends bytes; a peer that stopped reading is no failure. */
+  /** Sends bytes, ignoring the error if the peer has stopped reading. */
   async offer(bytes: Uint8Array): Promise<void> {
     await this.send(bytes).catch(() => {});
   }
@@ -136,7 +135,7 @@ export class RawStream extends FrameStream {
     return await this.message();
   }
 
-  /** Ends this side cleanly. */
+  /** Closes the sending side cleanly. */
   async finish(): Promise<void> {
     await this.#send.finish().catch(() => {});
   }
@@ -151,7 +150,6 @@ export type RawTarget =
 export class RawConnection<Broker extends RawTarget = DevBroker> implements AsyncDisposable {
   private constructor(readonly broker: Broker, readonly connection: Connection) {}
 
-  /** Connects to `broker`. */
   static async connect<Broker extends RawTarget>(
     broker: Broker,
     alpn: readonly string[] = [],
@@ -174,7 +172,7 @@ export class RawConnection<Broker extends RawTarget = DevBroker> implements Asyn
     return within(this.connection.closed, "the end of the connection", deadlineMs);
   }
 
-  /** The `auth` of the development tenant. */
+  /** Builds the `auth` message for the development tenant. */
   auth(offer: Offer = FULL_OFFER, token: string = this.broker.token): Record<string, unknown> {
     return { type: "auth", tenant_id: this.broker.tenant, token, ...offer };
   }
@@ -205,7 +203,7 @@ export class RawConnection<Broker extends RawTarget = DevBroker> implements Asyn
     return (await this.authenticated(offer, token)).stream;
   }
 
-  /** A new one-way stream of this side. */
+  /** Opens a unidirectional stream to the broker. */
   oneWay(): Promise<SendStream> {
     return within(this.connection.openUnidirectional(), "a one-way stream", WAIT_MS);
   }
@@ -243,7 +241,7 @@ export class RawConnection<Broker extends RawTarget = DevBroker> implements Asyn
     return { subscribed, events };
   }
 
-  /** Fails unless the connection still takes and answers a new stream. */
+  /** Asserts that the connection still accepts a new stream and serves a request on it. */
   async assertServes(): Promise<void> {
     const stream = await this.stream();
     const answer = await stream.ask({ type: "topology" });
@@ -251,7 +249,6 @@ export class RawConnection<Broker extends RawTarget = DevBroker> implements Asyn
     await stream.finish();
   }
 
-  /** Closes the connection. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.connection.close();
     await this.connection.closed;

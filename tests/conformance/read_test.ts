@@ -42,7 +42,7 @@ interface Page {
   readonly next_offset: number;
 }
 
-/** `offset:text` of a page's records and where the next begins. */
+/** Formats a page as the `offset:text` of each record, followed by the next page's offset. */
 function textsOf(answer: Record<string, unknown>): string {
   assertEquals([answer["type"], answer["request_id"]], ["stream_records", 7]);
   const { records, next_offset } = answer as unknown as Page;

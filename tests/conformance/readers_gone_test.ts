@@ -1,5 +1,5 @@
-// The broker detects departed readers of idle event streams without waiting for an event, and live
-// readers are unaffected (spec/wire.md §1.5).
+// The broker detects that the reader of an idle event stream has left, without waiting for an event
+// to send. Live readers are unaffected (spec/wire.md §1.5).
 
 import { assertEquals } from "@std/assert";
 import { poll } from "../support/poll.ts";
@@ -23,13 +23,13 @@ async function watch(connection: RawConnection): Promise<FrameStream> {
   return events;
 }
 
-/** Stops reading while a read waits, as clients do. */
+/** Cancels the stream while a read is pending, as clients do. */
 function stop(events: FrameStream): void {
   events.next().catch(() => {});
   events.cancel();
 }
 
-/** The next frame that holds an event, and how many held none. */
+/** Returns the next frame that holds an event, and the number of empty frames before it. */
 async function nextEvent(events: FrameStream): Promise<[frame: RawFrame, empty: number]> {
   for (let empty = 0;; empty++) {
     const frame = await events.frame();
@@ -74,7 +74,7 @@ Deno.test({
 });
 
 Deno.test({
-  name: "at the subscription limit, a connection drops abandoned ones",
+  name: "abandoned subscriptions are released when a connection hits its limit",
   fn: async () => {
     await using dev = await broker({ FELIX_MAX_SUBSCRIPTIONS_PER_CONN: "2" });
     await using connection = await RawConnection.connect(dev);

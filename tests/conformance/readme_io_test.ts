@@ -26,7 +26,7 @@ async function blocksOf(page: string, language: string): Promise<string[]> {
   return [...(await read(page)).matchAll(pattern)].map(([, block]) => block!);
 }
 
-/** Those blocks, joined, from the first one that contains `first`. */
+/** Joins a page's code blocks in `language`, starting with the first that contains `first`. */
 async function code(page: string, language: string, first = ""): Promise<string> {
   const blocks = await blocksOf(page, language);
   const start = blocks.findIndex((block) => block.includes(first));
@@ -87,7 +87,7 @@ Deno.test({
         "sent to ada 2 50\n",
       );
     });
-    await test.step("the job examples that run until they are stopped", async () => {
+    await test.step("the long-running job examples run until stopped", async () => {
       const [batches, events] = jobExamples.filter(isEndless);
       const queue = (name: string) => `client.queue("${name}", { create: true })`;
       const program = `import { connect } from "@felix/client";

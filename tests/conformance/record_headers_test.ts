@@ -15,7 +15,7 @@ const records = async (events: FrameStream, count: number) =>
   (await seen(events, count)).map(({ record }) => record);
 
 for (const durable of [false, true]) {
-  Deno.test(`headers reach readers that ask, ${durable ? "durable" : "in memory"}`, async () => {
+  Deno.test(`negotiated headers are delivered, ${durable ? "durable" : "in memory"}`, async () => {
     await using broker = await DevBroker.start({ durable });
     await using client = await BaselineClient.connect(broker);
     assertEquals([client.welcome["server_flags"], client.welcome["server_flags_ext"]], [65535, 1]);
@@ -78,7 +78,7 @@ Deno.test("a broker with headers disabled reports that", async () => {
   assertEquals([code, reason, (await client.publish(["a", ""])).ok], [18, "record_headers", true]);
 });
 
-Deno.test("publishers are stored on request and shown in events, pages, groups", async () => {
+Deno.test("publisher ids are stored on request, and shown in events, pages, claims", async () => {
   const env = { FELIX_RECORD_PUBLISHERS: "true" };
   await using broker = await DevBroker.start({ durable: true, env });
   await using client = await BaselineClient.connect(broker);

@@ -1,5 +1,5 @@
-// A client that outlives a stream which is recreated with another shard count: it behaves like a
-// new client, or it gets an error.
+// When a stream is recreated with a different shard count, an existing client either behaves like a
+// new client or gets an error.
 
 import { FelixError } from "@felix/client/errors";
 import { assert, assertEquals, assertRejects } from "@std/assert";
@@ -11,7 +11,7 @@ import { temporaryFolder } from "../support/temporary_folder.ts";
 const IDS = Array.from({ length: 20 }, (_, n) => `job-${n}`);
 
 for (const [before, after] of [[1, 4], [4, 2]] as const) {
-  Deno.test(`clients outlive a queue recreated with ${after} shards, not ${before}`, async () => {
+  Deno.test(`clients survive a queue recreated from ${before} to ${after} shards`, async () => {
     await using folder = await temporaryFolder();
     const file = `${folder.path}/catalog.json`;
     const write = (...counts: number[]) => {
@@ -48,7 +48,7 @@ for (const [before, after] of [[1, 4], [4, 2]] as const) {
     const seen = new Set<unknown>();
     await using _worker = consumer.queue("mail").work(({ data }) => void seen.add(data));
     await poll(() => seen.size === IDS.length);
-    // A poll of a shard that is gone may be refused before the worker has checked the count.
+    // A poll of a removed shard may be refused before the worker notices the new shard count.
     const code = await ended;
     assert(code === "stale_width" || (after < before && code === "invalid_request"), code);
   });

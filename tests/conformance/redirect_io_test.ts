@@ -1,5 +1,5 @@
-// Requests that only the leader of a shard serves, sent to another broker (spec/wire.md §4.10).
-// Here that is another worker of the same broker: to a client there is no difference.
+// Sends leader-only requests to a broker that does not lead the shard (spec/wire.md §4.10). The
+// test uses another worker of the same broker, which a client cannot distinguish from a broker.
 
 import { assert, assertEquals } from "@std/assert";
 import { DevBroker } from "../support/servers.ts";

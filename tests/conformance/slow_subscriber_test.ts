@@ -15,7 +15,7 @@ const RECORDS_PER_BATCH = 64;
 const MEBIBYTE = 1024 * 1024;
 /** A 16 MiB queue, a 10 MiB send buffer, an 8 MiB replay ring, and headroom for the GC. */
 const ALLOWANCE = 160 * MEBIBYTE;
-/** Bytes that must have been offered before a queue of 16 MiB behind a full window is full. */
+/** Minimum bytes to publish, enough to fill the flow control window and the 16 MiB queue. */
 const LEAST_BYTES = 64 * MEBIBYTE;
 
 /** Reads until a record of `sentinel` bytes; returns how many came before it. */
@@ -57,7 +57,7 @@ Deno.test({
     let peak = 0;
     let requestId = 0;
     const reading = countUntil(quickEvents, 1, (count) => read = count);
-    reading.catch(() => {}); // Rethrown when awaited; an earlier failure has its own message.
+    reading.catch(() => {}); // Rethrown when awaited; must not mask an earlier failure.
     const publishBatch = async (batch: readonly Uint8Array[]): Promise<void> => {
       await publisher.send(publish({ payloads: batch, requestId: ++requestId }));
       assertEquals(readAck(await publisher.frame()).ok, true);
@@ -95,7 +95,7 @@ Deno.test({
   },
 });
 
-/** A broker under `block` with a subscriber that reads nothing yet, and a stream to publish on. */
+/** Starts a broker with the `block` policy, a stalled subscriber, and a stream to publish on. */
 async function besideSlowReader(
   env: Readonly<Record<string, string>>,
   run: (broker: DevBroker, publisher: RawStream, events: FrameStream) => Promise<void>,
@@ -207,10 +207,10 @@ Deno.test({
 });
 
 Deno.test({
-  name: "under `block` a subscriber that pauses gets the unacked records of 16 MiB",
+  name: "under `block` unacked publishes wait for a paused subscriber, without loss",
   fn: () =>
     besideSlowReader({}, async (broker, publisher, events) => {
-      const total = 384; // 24 MiB: what the queue does not take waits for it
+      const total = 384; // 24 MiB; records beyond the queue's capacity wait
       for (let sent = 1; sent <= total; sent++) {
         await publisher.send(publish({ payloads: [numbered(sent)] }));
       }
@@ -228,7 +228,7 @@ Deno.test({
 });
 
 Deno.test({
-  name: "under `block` a publisher that sends one record at a time is answered in time, too",
+  name: "under `block` even a publisher with one record in flight gets a timely response",
   fn: () =>
     besideSlowReader({}, async (_broker, publisher) => {
       let answer: Ack | null = null;

@@ -1,5 +1,6 @@
-// spec/wire.md §1.5 and §4.5: hello, then the answer, then history, then live events, without a
-// gap or a duplicate; positions that cannot be served; how a subscription ends.
+// Tests spec/wire.md §1.5 and §4.5: a subscriber gets the hello, the response, history and then
+// live events, without gaps or duplicates. Also covers invalid start positions and how a
+// subscription ends.
 
 import { assert, assertEquals } from "@std/assert";
 import { poll } from "../support/poll.ts";
@@ -114,7 +115,9 @@ async function shardOutOfRange(connection: RawConnection): Promise<void> {
   assertEquals([answer["type"], answer["code"]], ["error", "invalid_request"]);
 }
 
-/** STOP_SENDING is noticed at a later write; then the subscriber and its queue are gone. */
+/**
+ * The broker notices STOP_SENDING on a later write, and then frees the subscriber and its queue.
+ */
 async function cancelledSubscriptions(connection: RawConnection): Promise<void> {
   const { events } = await connection.subscribe();
   events.cancel();
@@ -137,16 +140,16 @@ Deno.test({
       historyJoinsLive(connection));
     await test.step("a subscription starts at the requested position", () => positions(connection));
     await test.step("an unavailable start position is refused", () => cursorErrors(connection));
-    await test.step("subscription ids", () => identifiers(connection));
+    await test.step("a subscription id in use is refused", () => identifiers(connection));
     await test.step("queue capacity", () => queueCapacity(connection));
-    await test.step("a shard number beyond the shard count", () => shardOutOfRange(connection));
+    await test.step("a shard beyond the shard count is refused", () => shardOutOfRange(connection));
     await test.step("a subscription cancelled by the client is released", () =>
       cancelledSubscriptions(connection));
     await test.step(
-      "a key goes to the shard that the routing vectors name, and nowhere else",
+      "a keyed record goes only to the shard in the routing vectors",
       () => keysByVectors(connection),
     );
-    await test.step("the connection still serves", () => connection.assertServes());
+    await test.step("the connection is still usable afterwards", () => connection.assertServes());
   },
 });
 

@@ -42,12 +42,12 @@ Deno.test("every worker serves streams, caches and queues over TCP", async () =>
   );
 });
 
-Deno.test("a blocked event loop costs no TCP connection", async () => {
+Deno.test("a blocked event loop does not drop TCP connections", async () => {
   const env = { FELIX_MAX_IDLE_TIMEOUT_MS: "500", FELIX_KEEPALIVE_MS: "100" };
   await using broker = await DevBroker.start({ env });
   let disconnects = 0;
   const hooks = { onDisconnect: () => void disconnects++ };
-  // The client notices stalls longer than the difference.
+  // The client notices stalls longer than the idle timeout minus the keep-alive interval.
   const times = { idleTimeoutMs: 20_000, keepAliveMs: 19_000 };
   await using client = await connectTo(broker, { transport: "tcp", hooks, ...times });
   await tour(client);
@@ -69,7 +69,7 @@ Deno.test("a dial waits for a starting broker, and reports why it gave up", asyn
   await client.close();
 });
 
-Deno.test("a taken TCP port is a warning, unless the listener is required or off", async () => {
+Deno.test("a TCP port in use is only a warning, unless TCP is required or off", async () => {
   const port = await freeUdpPort();
   using _taken = Deno.listen({ hostname: "127.0.0.1", port });
   const start = (mode: string) => DevBroker.start({ port, env: { FELIX_TCP_LISTENER: mode } });
@@ -83,7 +83,7 @@ Deno.test("a taken TCP port is a warning, unless the listener is required or off
   }
 });
 
-Deno.test("FELIX_TLS_CLIENT_CA leaves no way in without a certificate", async () => {
+Deno.test("with FELIX_TLS_CLIENT_CA every listener requires a client certificate", async () => {
   const authority = await createCertificateAuthority("Clients");
   const env = { FELIX_TLS_CLIENT_CA: "" };
   await using broker = await DevBroker.start({

@@ -35,7 +35,7 @@ Deno.test("a trim hides records from every reader, at once and after a restart",
   }
 });
 
-Deno.test("a fully trimmed shard continues at the offset after its trims", async () => {
+Deno.test("a fully trimmed shard continues at the offset after its trim records", async () => {
   await using broker = await DevBroker.start({ durable: true });
   await using client = await BaselineClient.connect(broker);
   await client.publish(["a", ""]);
@@ -49,7 +49,7 @@ Deno.test("a fully trimmed shard continues at the offset after its trims", async
   assertEquals(offsetsOf(await poll()), [3]);
 });
 
-Deno.test("a trim that is refused, or hides nothing, writes nothing", async () => {
+Deno.test("a refused or no-op trim appends nothing to the log", async () => {
   await using broker = await DevBroker.start({ durable: true });
   await using client = await BaselineClient.connect(broker);
   await client.publish(["a", ""], ["b", ""]);

@@ -32,7 +32,7 @@ Deno.test({
     const streams = [];
     for (let index = 0; index < STREAMS; index++) streams.push(await greedy.stream());
     for (const stream of streams) await stream.send(requests);
-    // 64 times 20 answers of 5.6 MB would be 7 GiB.
+    // Without a limit, 20 responses of 5.6 MB on each of 64 streams would take 7 GiB.
     let peak = 0;
     for (let look = 0; look < 20; look++) {
       peak = Math.max(peak, await broker.residentBytes());

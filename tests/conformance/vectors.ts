@@ -1,4 +1,5 @@
-// The files of tests/vectors/ that conformance tests use. Imported, since that needs no permission.
+// The files of tests/vectors/ that conformance tests use. They are imported rather than read,
+// because imports need no read permission.
 
 import captured from "../vectors/captured_client_0_6_2.json" with { type: "json" };
 import routing from "../vectors/routing_v1.json" with { type: "json" };

@@ -18,7 +18,7 @@ Deno.test("a ws:// URL without a CA reaches every worker of a development broker
   assertEquals(new Set(client.connections().map(({ broker }) => broker)).size, 2);
 });
 
-Deno.test("without FELIX_WEB_PLAINTEXT only wss:// works, also for --transport", async () => {
+Deno.test("without FELIX_WEB_PLAINTEXT only wss:// works, even with --transport", async () => {
   await using broker = await DevBroker.start({ env: { FELIX_WEB_PLAINTEXT: "false" } });
   const plain = { addresses: `ws://${broker.broker}`, reconnect: { attempts: 1 } };
   await assertRejects(() => connectTo(broker, { ...plain, transport: "auto" }), ConnectionError);

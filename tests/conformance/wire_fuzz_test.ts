@@ -31,7 +31,7 @@ function seedOf(): number {
   return Number.isInteger(given) ? given >>> 0 : crypto.getRandomValues(new Uint32Array(1))[0]!;
 }
 
-/** Mulberry32: small, good enough, the same everywhere. */
+/** The Mulberry32 generator: small, and deterministic on every platform. */
 class Chance {
   #state: number;
 
@@ -52,7 +52,7 @@ class Chance {
   }
 }
 
-/** Every frame of the vectors, sound and malformed. */
+/** Every frame of the vectors, valid and malformed. */
 function corpus(): Uint8Array[] {
   const read = vectors<Record<string, string>>;
   const frames = [
@@ -198,7 +198,7 @@ function readWhole(bytes: Uint8Array): Frame {
 function checkAgain(frame: Frame, encode: (out: ByteWriter) => void): void {
   const first = new ByteWriter(256);
   encode(first);
-  // Members at their defaults are added; `1e20` in the body of an extension becomes 21 digits.
+  // Re-encoding may grow a frame: it adds default members, and expands `1e20` to 21 digits.
   assert(first.length <= 6 * frame.payload.length + 128, "more bytes than came in explain");
   const second = new ByteWriter(256);
   decode(readWhole(first.written()))(second);
@@ -243,12 +243,12 @@ Deno.test(`${ROUNDS} damaged frames are read or refused, FELIX_FUZZ_SEED=${seed}
       throw new AggregateError([error], `${message}: ${error}`);
     }
   }
-  // Enough of the damage has to pass, or only the refusals were tested; enough has to be refused.
+  // Both outcomes must occur, or only the accepting or the rejecting path was tested.
   assert(readable > ROUNDS / 50, `only ${readable} frames could be read`);
   assert(readable < ROUNDS, `${readable} frames could be read`);
 });
 
-Deno.test("the original frames pass the same check", () => {
+Deno.test("undamaged vector frames pass the round-trip check", () => {
   let read = 0;
   for (const bytes of corpus()) read += feed(bytes, new Chance(1));
   assert(read >= 260, `${read} frames could be read`);

@@ -342,14 +342,14 @@ Deno.test("keys route to the shards in the routing vectors", () => {
   }
 });
 
-/** Every byte that one side of an exchange sent, its end left out. */
+/** All bytes that one side of an exchange sent, without the end-of-stream marker. */
 function sent({ frames }: Exchange, direction: "c2b" | "b2c"): Uint8Array {
   return Uint8Array.fromHex(
     frames.filter(({ dir }) => dir === direction).map(({ hex }) => hex).join(""),
   );
 }
 
-/** Bytes of a JSON payload whatever the order of its members. */
+/** Normalizes a JSON payload, so that comparison ignores member order. */
 const sorted = (payload: Uint8Array): string =>
   new TextDecoder().decode(payload).split(/[{},]/).sort().join("\n");
 

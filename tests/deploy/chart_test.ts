@@ -1,4 +1,4 @@
-// The chart as Helm renders it: three of each server, configured only with settings that they know.
+// Checks the chart as Helm renders it: three replicas of each server, and only known settings.
 
 import { assertEquals, assertMatch, assertRejects, assertStringIncludes } from "@std/assert";
 import { parseAllDocuments } from "yaml";
@@ -34,7 +34,7 @@ async function render(...flags: readonly string[]): Promise<Resource[]> {
   });
 }
 
-/** The variables of the servers in a set. */
+/** The environment variables of the servers in a StatefulSet. */
 function variables(resources: readonly Resource[], name: string): Record<string, string> {
   const set = resources.find(({ kind, metadata }) =>
     kind === "StatefulSet" && metadata.name === name
@@ -102,7 +102,7 @@ testWith("helm", "an upgrade that would leave a Service without its TCP ports st
   await succeed("cp", ["-r", CHART, chart]);
   const file = `${chart}/templates/_ports.tpl`;
   const template = await Deno.readTextFile(file);
-  // Without an API server, a value stands for the Service that is running.
+  // There is no API server, so a chart value replaces the `lookup` of the running Service.
   await Deno.writeTextFile(file, template.replace(/\(lookup .*?\)/, "$$.root.Values.running"));
   const upgrade = (...protocols: string[]): Promise<string> => {
     const ports = [5000, 5001].flatMap((port) => protocols.map((protocol) => ({ port, protocol })));

@@ -13,7 +13,7 @@ interface Service {
   readonly volumes: readonly string[];
 }
 
-/** `docker compose` with one service, `broker`. */
+/** Returns a script that imitates `docker compose` for the single service `broker`. */
 function composeScript(
   image: Image,
   environment: Readonly<Record<string, string>>,

@@ -49,7 +49,7 @@ function groupedBy(expression: string): string[] {
   );
 }
 
-/** Why `expression` would not work on these pages; `shown`: labels that its legend names. */
+/** Lists why `expression` would not match `samples`. `shown` is the labels that its legend uses. */
 export function faultsOf(
   expression: string,
   samples: readonly Sample[],

@@ -1,4 +1,4 @@
-// Properties of the deployment files that can be read off their text.
+// Static checks on the text of the deployment files.
 
 import { assertEquals, assertMatch } from "@std/assert";
 import { parse } from "yaml";

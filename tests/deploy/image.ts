@@ -10,7 +10,7 @@ import { REPOSITORY_ROOT } from "../support/repository.ts";
 const ROOT = fileURLToPath(REPOSITORY_ROOT);
 const DOCKERFILE = `${ROOT}deploy/Dockerfile`;
 
-/** One stage of the file, and the image that it makes. */
+/** The image that one stage of the Dockerfile builds. */
 export interface Image {
   /** The folder that stands for `/`. */
   readonly root: string;
@@ -53,7 +53,7 @@ async function succeed(command: Deno.Command, what: string): Promise<void> {
   if (!success) throw new ServerFailed(`${what}: ${new TextDecoder().decode(stderr)}`);
 }
 
-/** What `COPY . .` copies: the repository without what `.dockerignore` names at its top. */
+/** Imitates `COPY . .`: copies the repository, except top-level entries in `.dockerignore`. */
 async function copyContext(to: string): Promise<void> {
   const ignored = (await Deno.readTextFile(`${ROOT}.dockerignore`)).split("\n");
   const entries = await Array.fromAsync(Deno.readDir(ROOT));
@@ -126,7 +126,7 @@ async function carryOut(line: string, image: Image, stages: Stages): Promise<Ima
   }
 }
 
-/** Builds every stage in `folder`; the images by the names of their stages. */
+/** Builds every stage in `folder`, and returns the images by stage name. */
 export async function buildImages(folder: string): Promise<ReadonlyMap<string, Image>> {
   const stages: Stages = new Map();
   const text = await Deno.readTextFile(DOCKERFILE);

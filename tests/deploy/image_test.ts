@@ -31,7 +31,7 @@ async function tryOut(image: Image, env: Readonly<Record<string, string>>): Prom
   assertEquals((await commandIn(image, image.health).output()).success, false);
 }
 
-/** The owner of what a server wrote. */
+/** The uid that owns `path` in the image. */
 async function owner(image: Image, path: string): Promise<number | null> {
   return (await Deno.stat(`${image.root}${path}`)).uid;
 }

@@ -7,7 +7,9 @@ import { REPOSITORY_ROOT } from "../support/repository.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 import { succeed, testWith } from "./program.ts";
 
-/** Drains for three of the launcher's checks of its parent; gives up if it is never stopped. */
+/**
+ * A fake server that drains for three of the launcher's parent checks. It exits if never stopped.
+ */
 const SERVER = `let requests = 0;
 Deno.addSignalListener("SIGTERM", () => {
   requests++;

@@ -38,7 +38,7 @@ interface Panel {
   readonly targets?: readonly { readonly expr: string; readonly legendFormat: string }[];
 }
 
-/** What is wrong with the expressions of the dashboard and their legends. */
+/** Lists the errors in the dashboard's expressions and legends. */
 async function faultsOfDashboard(samples: ReturnType<typeof samplesOf>): Promise<string[]> {
   const text = await Deno.readTextFile(new URL("deploy/dashboard.json", REPOSITORY_ROOT));
   const { panels } = JSON.parse(text) as { panels: Panel[] };
@@ -50,7 +50,7 @@ async function faultsOfDashboard(samples: ReturnType<typeof samplesOf>): Promise
   });
 }
 
-/** The metrics pages of the brokers and of the control plane that leads, as one. */
+/** The concatenated metrics pages of the brokers and the control plane leader. */
 async function pagesOfCluster(state: string, brokers: ClusterFile["brokers"]): Promise<string> {
   const read = async (base: string) => await (await fetch(`${base}/metrics`)).text();
   const file = await Deno.readTextFile(`${state}/controlplane/members.json`);
@@ -62,7 +62,7 @@ async function pagesOfCluster(state: string, brokers: ClusterFile["brokers"]): P
   return (await Promise.all(brokers.map(({ metrics }) => read(metrics)))).join("") + leader;
 }
 
-Deno.test("alerts are those that docs/operations.md explains", async () => {
+Deno.test("the alerts are exactly those that docs/operations.md explains", async () => {
   const page = await Deno.readTextFile(new URL("docs/operations.md", REPOSITORY_ROOT));
   const rows = [...page.matchAll(/^\| `(\w+)` +\| `([^`]+)` +\|/gm)];
   const explained = rows.map(([, name, rule]) => [name, rule]);
@@ -74,7 +74,7 @@ Deno.test("alerts are those that docs/operations.md explains", async () => {
   assertEquals(told.length > 8, true);
 });
 
-Deno.test("every alert has a summary and an action, and keeps clusters apart", () => {
+Deno.test("every alert has a summary and an action, and is evaluated per cluster", () => {
   for (const { alert, expr, annotations } of rules()) {
     assertEquals([!!annotations?.summary, !!annotations?.description], [!!alert, !!alert], alert);
     const joins = expr.match(/\b(sum|count|max|min|avg|on)\b[^)]*/g) ?? [];
@@ -91,7 +91,7 @@ Deno.test("alerts and dashboard query only metrics that a cluster reports", asyn
   );
   await using _launcher = launcher;
   {
-    // Only a shard that has had a job reports on jobs.
+    // A shard exports job metrics only after it has had a job.
     await using client = await connectToCluster(dev);
     await poll(() =>
       client.stream("events").publish("later", { delayMs: 600_000 }).then(() => true)

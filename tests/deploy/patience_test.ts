@@ -12,7 +12,7 @@ const WAITS: readonly (readonly [path: string, seconds: RegExp])[] = [
 
 Deno.test("stop timeouts exceed the servers' drain time by ten seconds", async () => {
   const read = (path: string) => Deno.readTextFile(new URL(path, REPOSITORY_ROOT));
-  // Its control plane takes the longest, because of the pre-drain delay.
+  // The control plane of `felix server` takes longest to stop, because of its pre-drain delay.
   const page = await read("controlplane/README.md");
   const budget = ["PREDRAIN_MS", "DRAIN_TIMEOUT_MS"].map((name) =>
     Number(new RegExp(`FELIX_SHUTDOWN_${name}\`[^\\d]+(\\d+)\``).exec(page)![1])
@@ -24,7 +24,7 @@ Deno.test("stop timeouts exceed the servers' drain time by ten seconds", async (
   }
 });
 
-Deno.test("`felix server` has time to drain both processes, and ten seconds more", async () => {
+Deno.test("the stop timeout of `felix server` covers both drains plus ten seconds", async () => {
   const read = (path: string) => Deno.readTextFile(new URL(path, REPOSITORY_ROOT));
   let seconds = 10;
   for (const page of ["docs/configuration.md", "controlplane/README.md"]) {

@@ -41,7 +41,7 @@ function imageVariables(volume: string): Variables {
   return { [name!]: value!.replace("/var/lib/felix", volume) };
 }
 
-/** Machines in `folder`, and the first three parts of their addresses, such as `127.4.9.`. */
+/** Prepares the machines in `folder`. Returns them and their address prefix, such as `127.4.9.`. */
 async function prepare(folder: string): Promise<{ machines: Machines; subnet: string }> {
   for (const name of ["bin", ...IDS.map((id) => `machines/${id}`)]) {
     await Deno.mkdir(`${folder}/${name}`, { recursive: true });

@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
 
-Deno.test("images, chart and changelog are of this version", async () => {
+Deno.test("the images, chart and changelog name the version in package.json", async () => {
   const read = (path: string) => Deno.readTextFile(new URL(path, REPOSITORY_ROOT));
   const { version, peerDependencies: { deno } } = JSON.parse(await read("package.json"));
   const found = async (path: string, pattern: RegExp) =>

@@ -18,7 +18,7 @@ export interface StoredRecord {
 /** The broker's expected contents, by stream, cache, counter and group name. */
 export interface SingleBroker {
   readonly streams: Readonly<Record<string, readonly StoredRecord[]>>;
-  /** First offset that retention left. */
+  /** The first retained offset, by stream. */
   readonly earliest: Readonly<Record<string, number>>;
   readonly producers: readonly {
     readonly id: string;
@@ -71,7 +71,7 @@ export async function expected<What>(name: string): Promise<What> {
   return JSON.parse(await textOf(`expected/${name}.json`)) as What;
 }
 
-/** Rewrites the control planes' ports in `directory` to ones that are free here. */
+/** Rewrites the control planes' ports in `directory` to ports that are free on this machine. */
 export async function moveMembers(directory: string): Promise<void> {
   const path = `${directory}/members.json`;
   const group = JSON.parse(await Deno.readTextFile(path));

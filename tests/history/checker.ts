@@ -43,7 +43,9 @@ const GROUP_RULES = [
 /** Maximum violations reported per rule. */
 const MOST_OF_A_RULE = 20;
 
-/** Longer evidence is not minimized: it consists of a counter's additions, which all matter. */
+/**
+ * Evidence with more entries is not minimized: it lists a counter's additions, which all matter.
+ */
 const MOST_TRIED = 20;
 
 /** The violations in `history`, up to 20 per check. */

@@ -11,7 +11,7 @@ interface Known {
   readonly atMs: number;
   readonly offset: number;
   readonly commit: Append;
-  /** The read that saw it, or its final record if the commit was acknowledged. */
+  /** The read that saw the event, or the event's final record if the commit was acknowledged. */
   readonly shown: Sight | FinalRecord;
 }
 
@@ -31,7 +31,7 @@ export function* partialCommits(streams: Streams): Generator<Violation> {
   }
 }
 
-/** The version that a state names has to be its commit. */
+/** Checks that the offset in a state's version holds the commit that wrote the state. */
 function* withoutEvent(
   { logs, object, isQuorum }: Stream,
   state: StateRead,
@@ -70,7 +70,7 @@ function* eventsKnown(
   }
 }
 
-/** A state read after an event was known is not older than the event. */
+/** Checks that a state read never returns a state older than an event that was already known. */
 function* olderThanEvents(states: StateRead[], known: Known[]): Generator<Violation> {
   known.sort((a, b) => a.atMs - b.atMs);
   states.sort((a, b) => a.invokedMs - b.invokedMs);

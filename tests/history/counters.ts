@@ -1,6 +1,6 @@
-// Counters (spec/cluster-tests.md §4.7): a sum holds every addition that was acknowledged before it
-// was asked for, and none that began after it was answered. Sums never fall, and no two additions
-// answer the same one.
+// Checks counters (spec/cluster-tests.md §4.7): a sum includes every addition acknowledged before
+// the read began, and none that began after the read ended. Sums never decrease, and no two
+// additions return the same sum.
 
 import type { Add, Count, History } from "./entry.ts";
 import { countBelow, countUpTo, groupBy, inversions } from "./real_time.ts";

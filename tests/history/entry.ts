@@ -21,7 +21,7 @@ export interface Call {
 export interface SeenRecord {
   readonly offset: number;
   readonly value: string;
-  /** Number of offsets just before it that the broker reported as empty. */
+  /** Number of offsets directly before this record that the broker reported as empty. */
   readonly skippedBefore?: number;
 }
 
@@ -32,13 +32,13 @@ export interface Append extends Call {
   /** The acknowledged position; absent if the client does not know it. */
   readonly shard?: number;
   readonly offset?: number;
-  /** Its sequence number from an idempotent producer on this shard. */
+  /** The sequence number on this shard, if an idempotent producer sent the record. */
   readonly sequence?: number;
-  /** The commit also made `value` the state of this key. */
+  /** Set for a commit, which also stored `value` as the state of this key. */
   readonly stateKey?: string;
 }
 
-/** A part of a log, read at once. */
+/** One read of a range of a log. */
 export interface Read extends Call {
   readonly kind: "read";
   readonly shard: number;
@@ -52,7 +52,7 @@ export interface Handed extends Call {
   readonly records: readonly SeenRecord[];
   /** Offset at which the session must continue; absent: after the previous record. */
   readonly from?: number;
-  /** The broker reported dropping records before these. */
+  /** Whether the broker reported that it dropped records before this delivery. */
   readonly lagged?: boolean;
 }
 
@@ -63,7 +63,7 @@ export interface StateRead extends Call {
   readonly key: string;
   /** `null`: never written. */
   readonly value: string | null;
-  /** Offset of the commit that wrote it. */
+  /** Offset of the commit that wrote the value. */
   readonly version: number | null;
 }
 
@@ -145,7 +145,7 @@ export interface DeadLetters extends GroupCall {
   readonly offsets: readonly number[];
 }
 
-/** A shard's log once all faults were over, complete from `base` to before `end`. */
+/** A shard's log after all faults have ended, complete from `base` up to but excluding `end`. */
 export interface FinalLog {
   readonly kind: "log";
   readonly object: string;
@@ -170,20 +170,20 @@ export interface Leadership {
   readonly generation: number;
   /** The broker did not serve before this time. */
   readonly assignedMs: number;
-  /** By this time it was serving, and its predecessor no longer was. */
+  /** By this time the broker was serving, and the previous leader had stopped. */
   readonly openedMs: number;
 }
 
-/** How a group is set up. */
+/** A consumer group's settings. */
 export interface GroupSettings {
   readonly kind: "group";
   readonly object: string;
   readonly shard: number;
   readonly group: string;
-  /** Offset of the first record that it delivers. */
+  /** Offset of the first record that the group delivers. */
   readonly start: number;
   readonly visibilityMs: number;
-  /** Deliveries after which a record is a dead letter; `null`: never. */
+  /** Number of deliveries after which a record is dead-lettered; `null` means never. */
   readonly maxAttempts: number | null;
   /** After the last fault, consumers polled until the queue was empty. */
   readonly drained: boolean;
@@ -195,7 +195,6 @@ export interface LeaderOnly {
   readonly object: string;
 }
 
-/** A call of a client. */
 export type Operation =
   | Append
   | Read

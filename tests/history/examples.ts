@@ -33,7 +33,7 @@ const call = (object: string, invokedMs: number): Call => ({
   outcome: "ok",
 });
 
-/** Acknowledged without an offset. */
+/** An append that is acknowledged without an offset. */
 export const append = (value: string, atMs: number, more: Partial<Append> = {}): Append => ({
   ...call("s", atMs),
   kind: "append",
@@ -119,7 +119,9 @@ export const count = (sum: number | null, atMs: number, more: Partial<Count> = {
 
 const ofGroup = { shard: 0, group: "g" };
 
-/** The group: claims lapse after 100 ms, a record is dead after three. */
+/**
+ * Group settings: claims expire after 100 ms, and a record is dead-lettered after three attempts.
+ */
 export const group = (more: Partial<GroupSettings> = {}): GroupSettings => ({
   kind: "group",
   object: "s",
@@ -152,7 +154,7 @@ export const settle = (
   more: Partial<Settle> = {},
 ): Settle => ({ ...call("s", atMs), ...ofGroup, kind: "settle", how, offset, ...more });
 
-/** A broker that took the shard over. */
+/** A leadership entry: `broker` became the shard's leader at `atMs`. */
 export const leader = (broker: string, generation: number, atMs: number): Leadership => ({
   kind: "leadership",
   object: "s",

@@ -136,7 +136,9 @@ function useCounter(calls: ModelCalls, sums: Map<string, number>): void {
   if (calls.lands(outcome)) sums.set(key, sum);
 }
 
-/** The final log; that of `short` begins where retention left it. */
+/**
+ * Records a final log. The log of the stream `short` starts at a random base, as after retention.
+ */
 function noteLog({ random, entries }: ModelCalls, log: ModelLog): void {
   const { object, shard, values } = log;
   const base = object === "short" ? random.below(values.length) : 0;

@@ -35,7 +35,7 @@ export class ModelCalls {
   }
 }
 
-/** A log; `null` is an offset without a record. */
+/** A model log. In `values`, `null` is an offset without a record. */
 export interface ModelLog {
   readonly object: string;
   readonly shard: number;

@@ -11,7 +11,7 @@ const BATCH = 4;
 /** The group's state for one record. */
 interface Progress {
   attempt: number;
-  /** When its claim lapses. */
+  /** When the record's claim expires. */
   heldUntilMs: number;
   end: "ack" | "dead" | null;
 }
@@ -127,7 +127,7 @@ export class ModelQueue {
     this.#calls.entries.push({ ...this.#call(), kind: "reposition" });
   }
 
-  /** Changes the leader. It writes its own record and has only the replicated state. */
+  /** Elects a new leader, which appends its marker record and loses all unreplicated state. */
   #lead(): void {
     const { random, nowMs, entries } = this.#calls;
     const { object, shard, values } = this.#log;

@@ -73,7 +73,7 @@ const isCalm = (history: readonly Entry[], invokedMs: number, completedMs: numbe
     return { invokedMs: entry.assignedMs, completedMs: entry.openedMs };
   })).of({ invokedMs, completedMs }) !== null;
 
-/** A poll right after `call` that redelivers a record. */
+/** Builds a poll that redelivers a record right after `call`. */
 function again(
   history: readonly Entry[],
   call: Poll | Settle,
@@ -96,7 +96,7 @@ const isNacked = (history: readonly Entry[], offset: number): boolean =>
 const lastMs = (history: readonly Entry[]): number =>
   history.reduce((last, entry) => Math.max(last, (entry as Operation).completedMs ?? 0), 0);
 
-/** A call after all others. */
+/** Moves `call` to after every other call in the history. */
 const after = <Call extends Operation>(history: readonly Entry[], call: Call): Call => ({
   ...call,
   outcome: "ok",

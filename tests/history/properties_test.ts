@@ -18,7 +18,7 @@ Deno.test("a correct broker's history has no violations", () => {
   }));
 });
 
-Deno.test("a history is the same after it was saved", () => {
+Deno.test("a history round-trips through its text format", () => {
   fc.assert(
     fc.property(seeds, sizes, (seed, size) => {
       const history = modelHistory(new Random(seed), size);
@@ -29,7 +29,7 @@ Deno.test("a history is the same after it was saved", () => {
 });
 
 for (const [name, { rule, plant }] of Object.entries(MUTATIONS)) {
-  Deno.test(`${rule} finds ${name}`, () => {
+  Deno.test(`${rule} detects ${name}`, () => {
     let planted = 0;
     fc.assert(
       fc.property(seeds, (seed) => {

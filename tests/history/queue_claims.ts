@@ -15,7 +15,7 @@ export function* sharedClaims(group: Group): Generator<Violation> {
     ({ offset }) => offset,
   );
   for (const [offset, deliveries] of group.deliveries) {
-    // Periods with no release of the claim, not even one with an unknown outcome.
+    // Periods in which the claim was not nacked or extended, even with an unknown outcome.
     const held = new Epochs((releases.get(offset) ?? []).map(whenInEffect));
     for (let at = 1; at < deliveries.length; at++) {
       const [first, second] = [deliveries[at - 1]!, deliveries[at]!];
@@ -89,7 +89,7 @@ export function* miscountedDeliveries(group: Group): Generator<Violation> {
 /** Q4: an acknowledged record is not redelivered. */
 export function* returnedRecords(group: Group): Generator<Violation> {
   const { name, settings, deliveries, epochs } = group;
-  /** The first acknowledgement of each record since the last change. */
+  /** The first acknowledgement of each record in each epoch. */
   const acks = new Map<string, Settle>();
   for (const settle of group.settles) {
     if (settle.how !== "ack" || settle.outcome !== "ok") continue;
@@ -109,7 +109,9 @@ export function* returnedRecords(group: Group): Generator<Violation> {
   }
 }
 
-/** Q8: delivery is in order. Applies only with one consumer and no release, change or loss. */
+/**
+ * Q8: delivery is in order. Applies only with one consumer and no nack, new leader or lost poll.
+ */
 export function* disorderedDeliveries(group: Group): Generator<Violation> {
   const { name, settings, polls, settles, epochs, deliveries } = group;
   const isCalm = new Set(polls.map(({ client }) => client)).size === 1 &&

@@ -1,6 +1,6 @@
 // Checks that records finish (spec/cluster-tests.md §4.8): delivered and acknowledged (Q5), or
 // dead-lettered after their last attempt (Q6). The cursor passes only finished records (Q7). A poll
-// whose response was lost may have been any delivery.
+// whose response was lost may have delivered any record.
 
 import type { DeadLetters, Describe, FinalRecord, Settle } from "./entry.ts";
 import { type Delivery, type Group, pollOf } from "./groups.ts";
@@ -64,7 +64,7 @@ export function* unfinishedRecords(group: Group): Generator<Violation> {
   }
 }
 
-/** The rest of Q6: each listed dead letter is justified, unique and stays listed. */
+/** Checks Q6 for listed dead letters: each must be justified, listed once and not redelivered. */
 export function* wrongDeadLetters(group: Group): Generator<Violation> {
   const { name, settings, deadLetters, deliveries, epochs, polls } = group;
   const isAllSeen = polls.every(({ outcome }) => outcome !== "unknown");

@@ -57,7 +57,7 @@ export class Epochs {
   readonly #begun: readonly number[];
   readonly #done: readonly number[];
 
-  /** Each change came into effect within its interval. */
+  /** `changes` holds the interval within which each change took effect. */
   constructor(changes: readonly Interval[]) {
     this.#begun = changes.map(({ invokedMs }) => invokedMs).sort((a, b) => a - b);
     this.#done = changes.map(({ completedMs }) => completedMs).sort((a, b) => a - b);
@@ -76,7 +76,7 @@ export class Epochs {
   }
 }
 
-/** Groups in the order of their first item. */
+/** Groups items by key; groups are ordered by their first item. */
 export function groupBy<Item, Key>(
   items: Iterable<Item>,
   keyOf: (item: Item) => Key,

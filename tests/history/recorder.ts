@@ -5,7 +5,7 @@ import { deflateRawSync, inflateRawSync } from "node:zlib";
 import type { Entry, Operation, Outcome } from "./entry.ts";
 import { lineOf, parseHistory } from "./text.ts";
 
-/** Small enough that compressing it delays no client by more than a few milliseconds. */
+/** Block size, small enough that compressing a block delays clients by only a few milliseconds. */
 const BLOCK_CHARACTERS = 256 * 1024;
 
 type Kind = Operation["kind"];
@@ -37,7 +37,7 @@ export class Recorder {
     this.#now = now;
   }
 
-  /** Call right before the request is sent. */
+  /** Starts recording a call. Invoke this right before sending the request. */
   begin<Name extends Kind>(call: Begun<Name>): RunningCall<Name> {
     const running: RunningCall<Name> = {
       end: (outcome, answer) => {
@@ -73,14 +73,14 @@ export class Recorder {
     yield [...this.#lines, ...running].join("");
   }
 
-  /** Everything so far, to be checked. */
+  /** Parses and returns all entries recorded so far. */
   history(): Entry[] {
     const entries: Entry[] = [];
     for (const part of this.text()) for (const entry of parseHistory(part)) entries.push(entry);
     return entries;
   }
 
-  /** Bytes that the finished blocks take. */
+  /** Total size of the compressed blocks. */
   get storedBytes(): number {
     return this.#blocks.reduce((sum, { length }) => sum + length, 0);
   }

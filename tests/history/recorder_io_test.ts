@@ -54,7 +54,7 @@ Deno.test("an invalid line is rejected with its line number", () => {
   }
 });
 
-Deno.test("a saved history is checked again by the command", async () => {
+Deno.test("the check command rechecks a saved history", async () => {
   await using folder = await temporaryFolder();
   const command = fileURLToPath(new URL("check.ts", import.meta.url));
   const check = async (text: string) => {

@@ -6,7 +6,7 @@ import type { Get, History, Put } from "./entry.ts";
 import { countBelow, groupBy } from "./real_time.ts";
 import { pieceOf, type Violation } from "./violation.ts";
 
-/** A write and all reads that saw it. Nothing else may have happened to the key in between. */
+/** A write and all reads that saw it. No other write of the key may take effect between them. */
 interface Cluster {
   readonly value: string | null;
   /** `null`: the key was absent from the start. */
@@ -19,7 +19,7 @@ interface Cluster {
   lastBegun: Put | Get | null;
 }
 
-/** R7, and for values read R5 and R6. */
+/** Checks R7 (linearizability), and R5 and R6 for the values that were read. */
 export function* brokenRegisters(history: History): Generator<Violation> {
   const weak = new Set<string>();
   const calls: (Put | Get)[] = [];
@@ -89,9 +89,9 @@ function* fill(
 }
 
 /**
- * Two clusters contradict each other when each of them ended a call before the other began one. At
- * least one of the two then spans time from its first end to its last begin, and such spans are
- * apart from each other in a good history; so each cluster is compared with one span alone.
+ * Two clusters conflict if each has a call that ended before a call of the other began. At least
+ * one of them then has `firstEndMs < lastBeginMs`, which makes it a span. In a valid history spans
+ * are disjoint, so each cluster needs to be compared with only one span.
  */
 function* overlaps(clusters: readonly Cluster[], { object, key }: Put | Get): Generator<Violation> {
   const report = (one: Cluster, other: Cluster): Violation => ({

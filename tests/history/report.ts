@@ -8,7 +8,7 @@ import { RULES, type Violation } from "./violation.ts";
 /** Maximum lines of evidence printed; only a counter's additions exceed it. */
 const MOST_LINES = 20;
 
-/** How many entries of each kind had each outcome, one line a kind. */
+/** Formats the number of entries by kind and outcome, one line per kind. */
 export function describeHistory(history: History): string {
   const counts = new Map<string, Map<string, number>>();
   for (const entry of history) {

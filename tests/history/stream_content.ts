@@ -112,11 +112,11 @@ function seenTwice(stream: Stream, before: Found | FinalRecord, here: Found): Vi
   return { rule: "R2", what, piece };
 }
 
-/** A value where it should not be. */
+/** A value that was found where it must not be. */
 interface Suspect {
   readonly value: string;
   readonly writer: Append | undefined;
-  /** Where it is. */
+  /** Describes where the value was found. */
   readonly place: string;
   readonly piece: readonly Entry[];
 }
@@ -124,7 +124,7 @@ interface Suspect {
 /** Whether a value is invalid at the place or time at which it was observed. */
 type IsWrong = (writer: Append | undefined, object: string, seenMs: number) => boolean;
 
-/** Every value in the final logs and in reads that `isWrong`. */
+/** Yields every value in the final logs and reads for which `isWrong` is true. */
 function* suspects({ all, writers }: Streams, isWrong: IsWrong): Generator<Suspect> {
   for (const { object, logs, sights } of all) {
     for (const log of logs.values()) {

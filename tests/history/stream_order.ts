@@ -118,7 +118,7 @@ export function* holes({ all }: Streams): Generator<Violation> {
   }
 }
 
-/** The log reduced to these records. */
+/** Narrows a log's bounds to the range from `first` to `last`. */
 function cut(
   facts: ShardLog["facts"],
   first: FinalRecord | null,

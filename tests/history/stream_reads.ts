@@ -36,7 +36,7 @@ function* misplacedAppends({ object, appends, places, logs }: Stream): Generator
     if (outcome !== "ok" || place === undefined) continue;
     const isThere = (shard ?? place.shard) === place.shard &&
       (offset ?? place.offset) === place.offset;
-    // A value that is there twice breaks R2.
+    // A duplicated value is reported under R2 instead.
     const isDoubled = () =>
       offset !== undefined && logs.get(shard ?? 0)?.at(offset)?.value === value;
     if (isThere || isDoubled()) continue;

@@ -19,7 +19,7 @@ export class ShardLog {
   /** Sorted by offset. */
   readonly records: readonly FinalRecord[];
   readonly #at: ReadonlyMap<number, FinalRecord>;
-  /** The periods between its leader changes. */
+  /** The periods between the shard's leader changes. */
   readonly epochs: Epochs;
 
   constructor(facts: FinalLog, records: FinalRecord[], leaderships: readonly Leadership[]) {
@@ -38,7 +38,7 @@ export class ShardLog {
 
 export interface Stream {
   readonly object: string;
-  /** False: acknowledged records may be lost with a leader. */
+  /** False for `Leader` consistency, where a failover may lose acknowledged records. */
   readonly isQuorum: boolean;
   readonly logs: ReadonlyMap<number, ShardLog>;
   readonly appends: readonly Append[];
@@ -48,7 +48,6 @@ export interface Stream {
   readonly places: ReadonlyMap<string, FinalRecord>;
 }
 
-/** All streams. */
 export interface Streams {
   readonly all: readonly Stream[];
   /** The append of each value, across all streams. */

@@ -1,4 +1,4 @@
-// Each stream rule detects its own violations, and allows what merely looks wrong.
+// Each stream rule detects its own violations, and accepts valid histories that resemble them.
 
 import { append, assertBreaks, assertGood, handed, leader, log, read, seen } from "./examples.ts";
 import type { Append, Entry, StateRead } from "./entry.ts";

@@ -27,15 +27,13 @@ export const RULES = {
   malformed: "a value is written once, and no call ends before it begins",
 } as const;
 
-/** The name of a rule. */
 export type Rule = keyof typeof RULES;
 
-/** A violated guarantee. */
 export interface Violation {
   readonly rule: Rule;
   /** What went wrong with which record, key or offset. */
   readonly what: string;
-  /** The smallest part of the history that shows it. */
+  /** The evidence: the smallest part of the history that reproduces the violation. */
   readonly piece: readonly Entry[];
 }
 
@@ -46,7 +44,7 @@ export type Sight = Read | Handed;
 export const placeOf = ({ shard, offset }: Pick<FinalRecord, "shard" | "offset">): string =>
   `${shard}/${offset}`;
 
-/** `sight` reduced to `records`. */
+/** A copy of a read or delivery that contains only `records`. */
 export const only = (sight: Sight, ...records: SeenRecord[]): Sight => ({ ...sight, records });
 
 /** The given entries, without nulls or duplicates. */

@@ -2,7 +2,7 @@
 
 import { DevBroker, type DevBrokerOptions } from "../support/servers.ts";
 
-/** A response that has been read. */
+/** An HTTP response with its body fully read. */
 export interface Answer {
   readonly status: number;
   readonly headers: Headers;
@@ -21,7 +21,9 @@ export function startBroker(options: DevBrokerOptions = {}): Promise<DevBroker> 
   return DevBroker.start({ durable: true, catalog, ...options, env });
 }
 
-/** A function that sends `"METHOD path"` with a token; a body that is no string goes as JSON. */
+/**
+ * Returns a function that sends `"METHOD path"` with a token. Non-string bodies are sent as JSON.
+ */
 export function apiOf({ broker, token: own }: DevBroker, token = own) {
   return async (line: string, body?: unknown, headers: object = {}): Promise<Answer> => {
     const [method, path] = line.split(" ");
@@ -49,7 +51,7 @@ export function headOf({ token }: DevBroker, line: string, ...fields: string[]):
   return [start, "Host: felix", `Authorization: Bearer ${token}`, ...fields, "", ""].join("\r\n");
 }
 
-/** A connection that is read only on request. */
+/** A raw HTTP connection that reads from its socket only when a test asks it to. */
 export class RawHttp implements Disposable {
   #text = "";
 
@@ -92,7 +94,7 @@ export class RawHttp implements Disposable {
     try {
       this.socket.close();
     } catch {
-      // A test may have closed it.
+      // The test may already have closed the socket.
     }
   }
 }

@@ -6,7 +6,7 @@ import { apiOf, codeOf, headOf, RawHttp, startBroker } from "./api.ts";
 
 const MIB = 1024 * 1024;
 
-Deno.test("callers of the HTTP API", async (test) => {
+Deno.test("the HTTP API authenticates and limits its callers", async (test) => {
   await using broker = await startBroker({ env: { FELIX_WEB_ORIGINS: "https://app.example" } });
   const api = apiOf(broker);
 
@@ -33,7 +33,7 @@ Deno.test("callers of the HTTP API", async (test) => {
     assert(!broker.stdout.includes(token));
   });
 
-  await test.step("mistakes are named", async () => {
+  await test.step("error responses name the caller's mistake", async () => {
     const mistakes: [string, unknown, RegExp][] = [
       ["POST queues/mail/jobs", { data: 1, delay: 5 }, /^400 .*"delay"/],
       ["POST queues/mail/jobs", [{ data: 1 }, { data: 1, priority: 9 }], /^400 body\.1\.priority/],
@@ -52,7 +52,7 @@ Deno.test("callers of the HTTP API", async (test) => {
     assertEquals((await api("GET queues/mail")).json.waiting, 0);
   });
 
-  await test.step("a client that has used many names is replaced", async () => {
+  await test.step("the internal client is replaced after it has used many names", async () => {
     const accepted = () => broker.metric("felix_quic_connections_accepted_total");
     const before = await accepted();
     for (let at = 0; at <= 1000; at++) await api(`POST queues/mail/jobs?group=g${at}`, "{}");
@@ -104,7 +104,7 @@ Deno.test("callers of the HTTP API", async (test) => {
     assertMatch(await raw.until(/\r\n\r\n/), /^HTTP\/1.1 101/);
   });
 
-  await test.step("an oversized or unauthenticated body is not kept", async () => {
+  await test.step("an oversized or unauthenticated body is not buffered", async () => {
     const before = await broker.residentBytes();
     const chunk = `100000\r\n${"x".repeat(MIB)}\r\n`;
     const head = headOf(broker, "PUT caches/sessions/entries/a", "Transfer-Encoding: chunked");
@@ -121,7 +121,7 @@ Deno.test("callers of the HTTP API", async (test) => {
     assert(grownMib < 250, `${grownMib} MiB`);
   });
 
-  await test.step("a caller that reads nothing harms only itself", async () => {
+  await test.step("a caller that reads no responses affects no other caller", async () => {
     await api("PUT caches/sessions/entries/large", "x".repeat(8 * MIB));
     using sockets = new DisposableStack();
     for (let count = 0; count < 12; count++) {

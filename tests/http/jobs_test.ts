@@ -82,7 +82,7 @@ Deno.test("jobs over HTTP", async (test) => {
     assertEquals(await settle("sms", job, "extend"), "409 stale_claim");
   });
 
-  await test.step("a caller that leaves during its wait takes no job", async () => {
+  await test.step("a caller that disconnects while waiting claims no job", async () => {
     using raw = await RawHttp.open(broker);
     await raw.send(headOf(broker, "POST queues/mail/claims", "Content-Length: 0"));
     await sleep(200);
@@ -94,7 +94,7 @@ Deno.test("jobs over HTTP", async (test) => {
     await settle("mail", job, "complete");
   });
 
-  await test.step("waiting jobs are cancelled, and running ones with force", async () => {
+  await test.step("waiting jobs can be cancelled, and running jobs with force", async () => {
     const jobs = [{ data: 1, delayMs: 60_000 }, { data: 2 }];
     const added = await api("POST queues/mail/jobs", jobs, { "idempotency-key": '"c"' });
     assertEquals(added.json.map(({ id }: { id: string }) => id), ["c:0", "c:1"]);
@@ -108,7 +108,7 @@ Deno.test("jobs over HTTP", async (test) => {
     assertEquals(await claim("mail", { waitMs: 0 }), []);
   });
 
-  await test.step("the child of a TypeScript job is done over HTTP, and wakes it", async () => {
+  await test.step("a child job completed over HTTP wakes its TypeScript parent", async () => {
     const [parents, parts] = [client.queue("sms"), client.queue<number, number>("parts")];
     await using _worker = parents.work((job) => job.children("parts", parts, [3]));
     const parent = await parents.add(null);
@@ -118,7 +118,7 @@ Deno.test("jobs over HTTP", async (test) => {
     assertEquals(await parent.result({ timeoutMs: 10_000 }), [6]);
   });
 
-  await test.step("a claim reaches every shard", async () => {
+  await test.step("claim requests return jobs from every shard", async () => {
     const keys = Array.from({ length: 64 }, (_, at) => `key-${at}`).sort();
     await api("POST queues/wide/jobs", keys.map((key) => ({ key, data: key })));
     const seen: string[] = [];

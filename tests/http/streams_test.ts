@@ -78,7 +78,7 @@ Deno.test("streams and caches over HTTP", async (test) => {
     assertEquals(codeOf(both), "400 invalid_argument");
   });
 
-  await test.step("cache entries have versions, and are never served as a page", async () => {
+  await test.step("cache entries have versions, and are never served as HTML", async () => {
     const path = "caches/sessions/entries/a%2Fb%20%C3%A9";
     assertEquals(codeOf(await api(`GET ${path}`)), "404 key_not_found");
     const html = { "content-type": "text/html", "if-none-match": "*" };
@@ -103,7 +103,7 @@ Deno.test("streams and caches over HTTP", async (test) => {
     await poll(async () => (await api(`GET ${path}`)).status === 404);
   });
 
-  await test.step("counters keep all their digits", async () => {
+  await test.step("large counter values keep full precision", async () => {
     const add = (delta?: number) => api("POST caches/sessions/counters/n", { delta });
     const keyed = await api("POST caches/sessions/counters/n", {}, { "idempotency-key": "1" });
     assertEquals([codeOf(keyed), (await add()).json], ["400 invalid_request", { value: 1 }]);

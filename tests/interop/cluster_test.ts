@@ -1,5 +1,5 @@
-// The published client where shards are spread, over the brokers of a cluster or the workers of one
-// broker: connected to one of them, it reaches what the others serve.
+// Tests the published client against shards spread over a cluster's brokers or one broker's
+// workers: connected to one broker or worker, it reaches the shards that the others serve.
 
 import { assert, assertEquals } from "@std/assert";
 import { PATIENT } from "../cluster/replication/default_timing.ts";
@@ -27,7 +27,7 @@ Deno.test("the published client finds the shards of every worker", async () => {
   await usesEveryShard({ address, tenant, token, ca_file: caFile }, namespace, 8);
 });
 
-Deno.test("the published client uses three brokers through the one that it reaches", async () => {
+Deno.test("the published client uses three brokers through the only reachable one", async () => {
   await using cluster = await ReplicatedCluster.start({ hasOneEntry: true, settings: PATIENT });
   const { tenant, namespace, addresses: [address], caFile: ca_file } = cluster.access;
   await cluster.createStream("wide", 3);
@@ -70,7 +70,7 @@ interface Connection {
   readonly ca_file: string;
 }
 
-/** Publishes, reads, caches and works on every shard of the stream and the cache `wide`. */
+/** Publishes, reads, caches and consumes on every shard of the stream and cache named `wide`. */
 async function usesEveryShard(
   connection: Connection,
   namespace: string,

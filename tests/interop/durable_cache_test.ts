@@ -1,5 +1,5 @@
-// The published client on caches that are kept on logs: values, counters and watches over a broker
-// that was killed and started again, and publishes that are sent at least once across a restart.
+// Tests the published client on durable caches: values, counters and watches across a broker kill
+// and restart, and at-least-once publishes across a restart.
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { freeUdpPort } from "../support/free_ports.ts";

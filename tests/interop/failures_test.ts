@@ -90,7 +90,7 @@ Deno.test({
 
     await world.broker.restart();
 
-    // A read is repeated inside the call; the in-memory value is gone with the old process.
+    // The client retries the read internally. The in-memory value was lost in the restart.
     assertEquals(await world.python.call("cache_get", cached), null);
     // Without offsets a subscription cannot resume: it fails, or ends (spec/interop.md §6).
     const lost = await world.python.call<unknown>("next_event", { reader, timeout: 20 })
@@ -99,7 +99,7 @@ Deno.test({
         return null;
       });
     assertEquals(lost, null);
-    // A publish may fail once for the connection that was lost, never twice.
+    // A publish may fail once because of the lost connection, but never twice.
     await world.publish(client, STREAM, "first").catch((error) => {
       assert(error instanceof PublishedClientError && error.type === "ConnectionError");
     });

@@ -1,10 +1,10 @@
-// The Deno side of driver.py: one Python process with the published client, commands out, answers
-// in, matched by id. Rule: a call that the client failed rejects with `PublishedClientError`, which
+// The Deno side of driver.py: sends commands to one Python process that runs the published client,
+// and matches responses by id. A failed client call rejects with `PublishedClientError`, which
 // carries the Python exception's class and attributes.
 
 import { linesOf } from "../bench/worker.ts";
 
-/** What a Python call raised. */
+/** The exception that a Python call raised. */
 export class PublishedClientError extends Error {
   override readonly name = "PublishedClientError";
   readonly code = "published_client";
@@ -41,7 +41,6 @@ interface Answer {
   };
 }
 
-/** A running driver. */
 export class PythonDriver implements AsyncDisposable {
   readonly #process: Deno.ChildProcess;
   readonly #input: WritableStreamDefaultWriter<Uint8Array>;
@@ -71,7 +70,7 @@ export class PythonDriver implements AsyncDisposable {
     return await waiting.promise as T;
   }
 
-  /** The failure of `op`; rejects when it succeeds. */
+  /** Runs `op`, which must fail, and returns its error. */
   async failure(
     op: string,
     args: Readonly<Record<string, unknown>> = {},

@@ -17,7 +17,7 @@ const CHECKS = [
   "ignored_auth",
 ];
 
-/** Names that exist and short waits, so that requests get past the first refusal. */
+/** Use existing names and short waits, so that generated requests get past validation. */
 const HOOKS = `
 import schemathesis
 
@@ -66,7 +66,7 @@ Deno.test("schemathesis finds no server error and no mismatch", async () => {
       Deno.env.get("FELIX_TEST_EXAMPLES") ?? "25",
       "--generation-deterministic",
     ],
-    // Its response never ends.
+    // The response of this operation never ends.
     ...["--exclude-operation-id", "followRecords"],
   );
   assertEquals(await broker.metric("felix_http_responses_total", "500"), 0);

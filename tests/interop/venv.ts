@@ -1,10 +1,10 @@
-// The Python environment with the published client that interoperation is tested against: made once
-// in `.venv` of the repository (or where FELIX_INTEROP_VENV says), used from then on. Rule: exactly
-// one version of `felix-client`, taken from the package index by name.
+// The Python virtual environment with the published client, for interoperability tests. It is
+// created once, in the repository's `.venv` or at FELIX_INTEROP_VENV, and then reused. It holds
+// exactly one version of `felix-client`, installed from the package index by name.
 //
-// `deno run -A tests/interop/venv.ts` makes it and prints the path of its Python.
+// `deno run -A tests/interop/venv.ts` creates it and prints the path of its Python.
 
-/** The published client that the specification was measured with. */
+/** The version of the published client that the specification was checked against. */
 const CLIENT_VERSION = "0.6.2";
 
 /** The environment could not be created; `message` has the tool's output. */
@@ -27,7 +27,7 @@ export async function findPython(): Promise<string | null> {
 }
 
 /**
- * The environment's Python; makes the environment first if need be.
+ * Returns the environment's Python, creating the environment first if necessary.
  * @throws {VirtualEnvironmentError} without Python 3, or when the package cannot be installed
  */
 export async function ensurePython(): Promise<string> {

@@ -39,7 +39,7 @@ export class World implements AsyncDisposable {
     return [this.broker.tenant, this.broker.namespace, name];
   }
 
-  /** A name that no other client or reader of this world has. */
+  /** Returns a unique name for a client or reader. */
   newName(): string {
     return `n${++this.#names}`;
   }
@@ -80,7 +80,7 @@ export class World implements AsyncDisposable {
     return reader;
   }
 
-  /** This repository's client on the same broker, closed with the world. */
+  /** Connects this repository's client to the same broker; it is closed with the fixture. */
   async connectOurs(): Promise<FelixClient> {
     return this.#resources.use(await connectTo(this.broker));
   }
@@ -90,10 +90,10 @@ export class World implements AsyncDisposable {
   }
 }
 
-/** A named part of a test that runs in a world. */
+/** A named test step that runs against a `World` fixture. */
 export type Step = readonly [name: string, run: (world: World) => Promise<void>];
 
-/** Registers one test whose steps share a world. */
+/** Registers one test whose steps share a `World` fixture. */
 export function testInWorld(name: string, options: DevBrokerOptions, steps: readonly Step[]): void {
   Deno.test({
     name,
@@ -102,7 +102,7 @@ export function testInWorld(name: string, options: DevBrokerOptions, steps: read
       for (const [stepName, run] of steps) {
         await context.step({
           name: stepName,
-          // Clients that a step opens live as long as the world; the outer test checks for leaks.
+          // Clients that a step opens outlive the step; the outer test checks for leaks.
           sanitizeOps: false,
           sanitizeResources: false,
           fn: () => run(world),

@@ -22,7 +22,7 @@ Deno.test("authentication and permissions of Kafka clients", async (test) => {
   const topicsOf = async (client: KafkaClient) =>
     (await client.ask("Metadata", { topics: null })).topics.map(({ name }) => name);
 
-  await test.step("a client without SASL gets nothing, and the log says why", async () => {
+  await test.step("a client without SASL is refused, and the log says why", async () => {
     await using client = await dial();
     assertEquals((await client.ask("ApiVersions", {})).errorCode, 0);
     await assertRejects(() => client.ask("Metadata", {}), KafkaClosed);
@@ -65,7 +65,7 @@ Deno.test("authentication and permissions of Kafka clients", async (test) => {
     }
   });
 
-  await test.step("a token allows only what it names, and hides the rest", async () => {
+  await test.step("a token grants only its permissions, and hides other topics", async () => {
     const permissions = [
       "stream.read:stream:t1/default/events",
       "group.consume:group:t1/default/events/mine",
@@ -115,7 +115,7 @@ Deno.test("authentication and permissions of Kafka clients", async (test) => {
     );
   });
 
-  await test.step("with a catalog file, CreateTopics is refused and names it", async () => {
+  await test.step("with a catalog file, CreateTopics is refused and names the file", async () => {
     await using client = await login(broker);
     const topics = [{ name: "new", numPartitions: 1, replicationFactor: 1 }];
     const [{ errorCode, errorMessage }] = (await client.ask("CreateTopics", { topics })).topics as [

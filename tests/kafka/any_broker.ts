@@ -4,7 +4,7 @@
 import { poll } from "../support/poll.ts";
 import { batchOf, KafkaClient } from "./client.ts";
 
-/** Plain-text addresses, or a function for each broker that connects to it. */
+/** Each broker is a plaintext address or a function that connects to it. */
 export type Brokers = readonly (string | (() => Promise<KafkaClient>))[];
 
 /** Resolves to the first response whose `errorCode` is 0. */
@@ -23,7 +23,7 @@ export function askAnywhere<Response extends { readonly errorCode: number }>(
   }, { what: "a broker that accepts the request", deadlineMs: 60_000 });
 }
 
-/** Commits an offset without being a member. */
+/** Commits an offset without joining the group. */
 export async function commitAnywhere(
   brokers: Brokers,
   group: string,

@@ -4,7 +4,7 @@ import { API_VERSIONS, decodeFetched, decodeResponse, encodeBatch } from "@felix
 import { encodeRequest, Frames } from "@felix/kafka";
 import type { ApiName, BatchContent, DecodedResponse, PartialRequest } from "@felix/kafka";
 
-/** The bytes of a connection. */
+/** The byte stream under a connection. */
 export interface Pipe {
   read(into: Uint8Array<ArrayBuffer>): Promise<Uint8Array | null>;
   write(bytes: Uint8Array): Promise<void>;
@@ -19,12 +19,10 @@ export class KafkaClosed extends Error {
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
-/** UTF-8 of a text. */
 export const bytes = (text: string): Uint8Array => encoder.encode(text);
-/** The text of a key or value. */
 export const text = (value: Uint8Array | null): string | null => value && decoder.decode(value);
 
-/** A batch with these values and nothing else. */
+/** Encodes a batch of records with these values, and no keys or headers. */
 export function batchOf(values: readonly string[], more: Partial<BatchContent> = {}): Uint8Array {
   const records = values.map((each) => ({
     timestampMs: 1,
@@ -35,7 +33,6 @@ export function batchOf(values: readonly string[], more: Partial<BatchContent> =
   return encodeBatch({ records, ...more });
 }
 
-/** One connection. */
 export class KafkaClient implements AsyncDisposable {
   /** Resolves when the connection has ended. */
   readonly closed: Promise<void>;
@@ -127,7 +124,7 @@ export class KafkaClient implements AsyncDisposable {
     return (await this.ask("ListOffsets", { topics })).topics[0]!.partitions[0]!;
   }
 
-  /** Commits one offset, by default without being a member, and resolves to the error code. */
+  /** Commits one offset, by default without joining the group, and resolves to the error code. */
   async commit(
     groupId: string,
     name: string,
@@ -156,7 +153,7 @@ export class KafkaClient implements AsyncDisposable {
     };
   }
 
-  /** Closes it, and fails the requests that wait. */
+  /** Closes the connection and rejects pending requests. */
   close(): void {
     if (this.isClosed) return;
     this.isClosed = true;

@@ -17,7 +17,7 @@ const JOIN = {
   protocols: [{ name: "range", metadata: bytes("subscription") }],
 };
 
-/** Joins alone, and assigns itself something. */
+/** Joins the group as its only member, and syncs an assignment for itself. */
 async function join(kafka: KafkaClient, more: object = {}) {
   const { memberId } = await kafka.ask("JoinGroup", { ...JOIN, ...more });
   const { generationId } = await kafka.ask("JoinGroup", { ...JOIN, ...more, memberId });
@@ -76,7 +76,7 @@ Deno.test("groups through the Kafka listener", async (test) => {
     await poll(async () => await stateOf() === "Empty");
   });
 
-  await test.step("an offset moves backwards, and its text is bounded", async () => {
+  await test.step("an offset can move backwards, and its metadata size is limited", async () => {
     assertEquals(await kafka.commit(groupId, "events", 3), 0);
     const metadata = "x".repeat(5000);
     assertEquals(
@@ -91,7 +91,7 @@ Deno.test("groups through the Kafka listener", async (test) => {
     ]]);
   });
 
-  await test.step("a topic that is created again has no offsets", async () => {
+  await test.step("a recreated topic has no committed offsets", async () => {
     const topics = [{ name: "again", numPartitions: 1, replicationFactor: 1 }];
     await kafka.ask("CreateTopics", { topics, timeoutMs: 30_000 });
     assertEquals(await kafka.commit(groupId, "again", 8), 0);

@@ -17,7 +17,7 @@ Deno.test("records and topics through the Kafka listener", async (test) => {
     return (await kafka.ask("CreateTopics", { topics, timeoutMs: 30_000 })).topics[0]!.errorCode;
   };
 
-  await test.step("both kinds of client see the same records at the same offsets", async () => {
+  await test.step("Kafka and Felix clients see the same records at the same offsets", async () => {
     await create("both");
     const headers = [{ name: bytes("trace"), value: bytes("1") }];
     const records = [{ timestampMs: 1234, key: bytes("k"), value: null, headers }];
@@ -56,7 +56,7 @@ Deno.test("records and topics through the Kafka listener", async (test) => {
     assertEquals(await create("synced", asking("1")), ErrorCode.NONE);
   });
 
-  await test.step("a produced record is worked as a job, and a job is fetched", async () => {
+  await test.step("a Kafka record can be run as a job, and a job can be fetched", async () => {
     await create("work");
     await kafka.produce("work", batchOf(['{"to":"ada"}']));
     const queue = felix.queue("work");
@@ -88,7 +88,7 @@ Deno.test("records and topics through the Kafka listener", async (test) => {
     assertEquals([await send(0, 1), await send(6)], [6, -ErrorCode.INVALID_PRODUCER_EPOCH]);
   });
 
-  await test.step("a fetch starts inside a batch, and always has a record", async () => {
+  await test.step("a fetch can start mid-batch, and always returns a record", async () => {
     await create("paged");
     const values = Array.from({ length: 5000 }, (_, at) => `${at}`.padEnd(300));
     await kafka.produce("paged", batchOf(values));
@@ -135,7 +135,7 @@ Deno.test("records and topics through the Kafka listener", async (test) => {
     assertEquals((await fetched).values, ["late"]);
   });
 
-  await test.step("a trim at the end is no offset to wait for, and none to reset at", async () => {
+  await test.step("a trailing trim record is not in the end offset, nor out of range", async () => {
     await create("trimmed");
     await kafka.produce("trimmed", batchOf(["a", "b", "c"]));
     await felix.stream("trimmed").trim(1n, { expectedOffset: 3n });
@@ -148,7 +148,7 @@ Deno.test("records and topics through the Kafka listener", async (test) => {
     assertEquals((await kafka.fetch("trimmed", 2)).records.map(({ offset }) => offset), [2, 4]);
   });
 
-  await test.step("what a client sent with acks=0 before it closed is stored", async () => {
+  await test.step("records sent with acks=0 just before a close are stored", async () => {
     await create("unacked");
     const topicData = [{
       name: "unacked",
@@ -181,7 +181,7 @@ Deno.test("records and topics through the Kafka listener", async (test) => {
     }
   });
 
-  await test.step("a newer ApiVersions gets the list; other unknown bytes close", async () => {
+  await test.step("a too-new ApiVersions gets the API list; bad requests disconnect", async () => {
     await using other = await KafkaClient.connect(broker.kafka);
     const newer = await other.exchange(Uint8Array.of(0, 0, 0, 8, 0, 18, 0, 99, 0, 0, 0, 1));
     const { errorCode, apiKeys } = decodeResponse("ApiVersions", 0, newer).body;
@@ -194,7 +194,7 @@ Deno.test("records and topics through the Kafka listener", async (test) => {
     }
   });
 
-  await test.step("a configuration that is asked for many times is described once", async () => {
+  await test.step("a config that is requested many times is described once", async () => {
     const names = [...Array(50_000).fill("1"), "", "7"];
     const resources = names.map((resourceName) => ({ resourceType: 4, resourceName }));
     const { results } = await kafka.ask("DescribeConfigs", { resources });

@@ -64,7 +64,7 @@ export async function everyCrash<Promised>(life: Life<Promised>): Promise<Visite
   return { operations: whole.operations, states: seen.size };
 }
 
-/** A compact fingerprint of the disk's directories and files. */
+/** A hash of the disk's directories and files. */
 function imageOf(disk: SimulatedDisk): string {
   const hash = createHash("md5");
   const visit = (folder: string) => {

@@ -7,7 +7,6 @@ interface Event {
   readonly run: () => void | Promise<void>;
 }
 
-/** Pending events. */
 export class EventQueue {
   /** Time of the latest event, in milliseconds. */
   now = 0;

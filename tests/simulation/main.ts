@@ -34,7 +34,7 @@ if (!Object.hasOwn(SUBJECTS, subject) || positionals.length > 1) {
 }
 if (values.crashes) {
   const here = (path: string) => `${import.meta.dirname}/${path}`;
-  // The variable changes nothing in these, and plain `deno test` runs them.
+  // FELIX_EVERY_CRASH does not affect these files, and plain `deno test` already runs them.
   const unaffected = ["storage/damage_test.ts", "storage/failing_disk_test.ts"].map(here);
   const { code } = await new Deno.Command(Deno.execPath(), {
     args: ["test", "--parallel", "--no-check", "--allow-read", "--allow-env", "--allow-sys"]

@@ -10,8 +10,8 @@ export interface Mutant {
   readonly from: string;
   readonly to: string;
   /**
-   * The profile that detects it soonest; `null` if a scenario does. For the cluster simulation, the
-   * argument of `--scenario`.
+   * The profile that detects the mutant soonest; `null` if a scenario test detects it. For the
+   * cluster simulation, the argument of `--scenario`.
    */
   readonly profile: string | null;
 }

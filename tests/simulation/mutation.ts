@@ -28,10 +28,12 @@ const TESTS = ["cluster", "conformance", "history", "kafka", "simulation", "supp
 );
 /** The simulation must fail within this many seeds. */
 const SEEDS = 2000;
-/** Seeds of a cluster scenario. With one, any change of timing could let a mutant survive. */
+/** Seeds per cluster scenario. With a single seed, any timing change could let a mutant survive. */
 const SCENARIO_SEEDS = 3;
 
-/** Whether the scenarios, or with a profile its seeds, fail on the sources of a folder. */
+/**
+ * Whether the sources in `folder` fail the scenario tests or, given a profile, one of its seeds.
+ */
 async function isNoticed(
   subject: Subject,
   profile: string | null,

@@ -1,5 +1,6 @@
-// Kafka Connect in distributed mode streams a PostgreSQL table through Debezium. Rule: every change
-// arrives in order, through a failover under a running worker and a start right after another.
+// Streams a PostgreSQL table through Debezium with Kafka Connect in distributed mode. Every change
+// must arrive in order, across a failover while a worker runs and a worker start right after a
+// second failover.
 
 import { assertEquals } from "@std/assert";
 import { freePorts } from "../../support/free_ports.ts";
@@ -16,7 +17,6 @@ export interface ConnectPrograms {
   readonly postgres: string;
 }
 
-/** Runs the scenario. */
 export async function checkConnect(world: World, programs: ConnectPrograms): Promise<void> {
   const [databasePort, restPort] = await freePorts(2) as [number, number];
   await using data = await temporaryFolder();
@@ -70,7 +70,7 @@ export async function checkConnect(world: World, programs: ConnectPrograms): Pro
   await expectChanges("3 c salt");
   await world.restart(leader);
 
-  // A worker starts by reading its topics to their ends, where a failover leaves a gap.
+  // A starting worker reads its topics to their end offsets, and a failover leaves a gap there.
   await worker.stop();
   await world.machines.kill(await world.leaderOf("connect-configs", 0));
   await sql("delete from orders where id = 2");

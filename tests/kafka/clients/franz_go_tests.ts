@@ -1,5 +1,5 @@
-// Runs those of franz-go's own tests that use a broker. Rule: each of them passes, or is excluded
-// here with its reason. Its other tests are unit tests, some of which dial made-up addresses.
+// Runs the franz-go tests that use a broker. Each must pass, or be excluded here with a reason. The
+// other franz-go tests are unit tests, some of which dial made-up addresses.
 
 import { assert, assertEquals } from "@std/assert";
 import { print } from "../../support/print.ts";

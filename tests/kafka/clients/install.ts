@@ -9,7 +9,7 @@ const KAFKAJS = "2.2.4";
 const FRANZ_GO = "v1.22.4";
 const KAFKA = "4.4.0";
 const DEBEZIUM = "3.6.3.Final";
-/** The newest that this Debezium runs on. */
+/** The newest Kafka Connect version that this Debezium version supports. */
 const CONNECT = "4.3.0";
 
 const FRANZ_GO_MODULE = "github.com/twmb/franz-go";
@@ -39,7 +39,7 @@ export async function postgres(): Promise<string> {
     `command -v initdb || ls -v /usr/lib/postgresql/*/bin/initdb ||
        { echo 'install the package postgresql' >&2; false; }`,
   );
-  // A link on the path may have no `psql` beside it.
+  // Resolve symlinks, because a link on PATH may have no `psql` next to it.
   return dirname(await Deno.realPath(found.trim().split("\n").at(-1)!));
 }
 
@@ -121,7 +121,7 @@ function coordinates(group: string, id: string, version: string): string {
   return `<groupId>${group}</groupId><artifactId>${id}</artifactId><version>${version}</version>`;
 }
 
-/** The folder `name` of the cache, after `script` has succeeded in it once. */
+/** Returns the cache folder `name`, running `script` in it first unless it is already installed. */
 async function installed(name: string, script: string): Promise<string> {
   const folder = `${CACHE}/${name}`;
   await Deno.mkdir(CACHE, { recursive: true });

@@ -22,7 +22,6 @@ function eventsOf({ lines }: Program, name: string): ToolEvent[] {
   return lines.filter((line) => line.includes(`"name":"${name}"`)).map((line) => JSON.parse(line));
 }
 
-/** Runs the scenario. */
 export async function checkKills(world: World, java: string): Promise<void> {
   const tool = (name: string, args: string) => toolCommand(java, name, args);
   await world.run(tool("TopicCommand", `--create --topic ledger --partitions ${PARTITIONS}`));

@@ -1,5 +1,5 @@
-// One scenario for every client library: it produces, and consumes in a group that a second member
-// joins and leaves. Rule: every record arrives unchanged, and once, since no member fails.
+// The scenario that every client library runs: produce, and consume in a group that a second member
+// joins and leaves. No member fails, so every record must arrive unchanged and once.
 //
 // A driver's `produce TOPIC FILE` sends each line `KEY,VALUE` with `HEADERS`; an empty value is
 // null. Its `consume TOPIC GROUP MEMBER` prints `KEY,VALUE,HEADERS` for each record, with `NULL`
@@ -17,7 +17,7 @@ export interface Driver {
   consume(topic: string, group: string, member: string): string;
 }
 
-/** A driver program that takes its arguments as described above. */
+/** Wraps a driver program that takes the arguments described in the file header. */
 export function driverOf(command: string): Driver {
   return {
     produce: (...args) => `${command} produce ${args.join(" ")}`,

@@ -3,7 +3,7 @@
 import { assertEquals, assertMatch, assertNotEquals } from "@std/assert";
 import type { World } from "./world.ts";
 
-/** Enough to start a client, and well below the time for which it would retry. */
+/** Long enough to start a client, but well below the time for which a client keeps retrying. */
 const REFUSAL_DEADLINE_MS = 30_000;
 
 /** The command of a class in `org.apache.kafka.tools`, connected to the cluster. */
@@ -19,7 +19,7 @@ export async function checkRefusal(world: World, command: string, error: RegExp)
   assertMatch(client.errors, error);
 }
 
-/** Takes a topic and a group through their lives. */
+/** Creates, inspects and deletes a topic and a group with Kafka's own tools. */
 export async function checkTools(world: World, java: string): Promise<void> {
   const tool = (name: string) => (args: string) => world.run(toolCommand(java, name, args));
   const topics = tool("TopicCommand");

@@ -1,5 +1,5 @@
-// What a check works with: three servers on default settings, an application's credential, and the
-// client programs that it starts. Rule: a failed check prints the end of every program's output.
+// The fixture of a Kafka client check: three servers on default settings, an application's
+// credential, and the client programs. A failed check prints the end of every program's output.
 
 import type { Credentials } from "@felix/client";
 import { assertEquals } from "@std/assert";
@@ -27,22 +27,22 @@ export class Program implements AsyncDisposable {
     this.#child.status.then(() => this.#hasEnded = true);
   }
 
-  /** The complete lines of its standard output so far. */
+  /** The complete lines of the program's standard output so far. */
   get lines(): string[] {
     return Deno.readTextFileSync(`${this.#path}.out`).split("\n").slice(0, -1);
   }
 
-  /** Its standard error so far. */
+  /** The program's standard error so far. */
   get errors(): string {
     return Deno.readTextFileSync(`${this.#path}.err`);
   }
 
-  /** Waits until it exits; resolves to the exit code. */
+  /** Waits until the program exits; resolves to the exit code. */
   async ended(deadlineMs = DEADLINE_MS): Promise<number> {
     return (await within(this.#child.status, `the end of ${this.name}`, deadlineMs)).code;
   }
 
-  /** Sends a signal and waits until it exits; resolves to the exit code. */
+  /** Sends a signal and waits until the program exits; resolves to the exit code. */
   stop(signal: Deno.Signal = "SIGTERM"): Promise<number> {
     if (!this.#hasEnded) this.#child.kill(signal);
     return this.ended();
@@ -98,7 +98,7 @@ export class World {
     });
   }
 
-  /** Starts a server that was killed, and waits until the cluster can lose another. */
+  /** Restarts a killed server, and waits until the cluster can tolerate another failure. */
   async restart(server: number): Promise<void> {
     this.machines.start(server);
     await this.machines.status();

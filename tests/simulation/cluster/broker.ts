@@ -16,7 +16,7 @@ import { SimulatedProcess } from "./scheduler.ts";
 import { traceLog } from "./trace_log.ts";
 import { DATA_DIRECTORY, Volume } from "./volume.ts";
 
-/** Only its expiry date is read. */
+/** The simulated brokers read only this certificate's expiry date. */
 const CERTIFICATE = await createCertificateAuthority("Simulation");
 const RESTART_MS = 2000;
 const SHUTDOWN_MS = 60_000;
@@ -25,7 +25,7 @@ const SHUTDOWN_MS = 60_000;
 export class SimulatedBroker {
   readonly id: string;
   readonly volume: Volume;
-  /** Its latest process. */
+  /** The broker's current or most recent process. */
   process: SimulatedProcess;
   readonly #plane: SimulatedControlPlane;
   readonly #profile: Profile;
@@ -50,12 +50,12 @@ export class SimulatedBroker {
     this.#env = env;
   }
 
-  /** Where clients connect. */
+  /** The address on which the broker serves clients. */
   get address(): string {
     return `${this.process.address}:5000`;
   }
 
-  /** Starts it unless it is running. */
+  /** Starts the broker unless it is already running. */
   start(): void {
     this.#shouldRun = true;
     const { scheduler, address, isDead } = this.process;
@@ -73,14 +73,14 @@ export class SimulatedBroker {
     });
   }
 
-  /** SIGKILL. */
+  /** Kills the broker, like SIGKILL. */
   kill(): void {
     this.#shouldRun = false;
     if (!this.process.isDead) this.process.scheduler.trace(this.id, "killed");
     this.process.kill();
   }
 
-  /** SIGTERM; resolves to its exit code, or `null` if it was killed. */
+  /** Stops the broker, like SIGTERM. Resolves to its exit code, or `null` if it was killed. */
   async stop(): Promise<number | null> {
     this.#shouldRun = false;
     this.process.after(0, () => this.#stopRequest.abort());
@@ -88,7 +88,7 @@ export class SimulatedBroker {
     return this.#exitCode;
   }
 
-  /** Whether its readiness probe succeeds. */
+  /** Whether the broker's readiness probe succeeds. */
   get isReady(): boolean {
     return !this.process.isDead && this.#probes?.["/ready"]().ok === true;
   }

@@ -22,14 +22,14 @@ export const SCRATCH = "scratch";
 /** The stream with several shards, retention and trims. */
 export const SHARDED = "sharded";
 export const SHARDS = 2;
-/** The queue with timers, ids and schedules, and the one with limits and retention. */
+/** `TIMED` is the queue with timers, ids and schedules; `LIMITED` has limits and retention. */
 export const TIMED = "timed";
 export const LIMITED = "limited";
 /** The queue whose workers crash, stop and stall. */
 export const WORKED = "worked";
 /** The queue of `FlowJobs`. */
 export const FLOWS = "flows";
-/** Two of the smallest segments: under a lower bound, retention may remove the newest records. */
+/** Two minimum-size segments. With a smaller limit, retention could remove the newest records. */
 export const RETAINED_BYTES = 128 * 1024;
 
 /** Maximum replication lag, in records, while clients publish. */
@@ -44,7 +44,7 @@ export class SimulatedCluster {
   readonly brokers: readonly SimulatedBroker[];
   /** Every process that has connected a client. */
   readonly clientProcesses = new Set<SimulatedProcess>();
-  /** How the source of the clients' tokens fails; `null`: it works. */
+  /** How the clients' token source currently fails; `null` if it works. */
   tokenOutage: "throws" | "hangs" | null = null;
 
   constructor(
@@ -64,7 +64,7 @@ export class SimulatedCluster {
   async start(): Promise<void> {
     await this.plane.start({
       FELIX_SHARD_RESTORE_AFTER_MS: `${this.profile.restoreAfterMs}`,
-      // The hidden cache of Kafka groups is placed without a request, by these settings.
+      // The internal cache for Kafka groups is created automatically, with these settings.
       ...this.profile.kafka === "on" && {
         FELIX_DEFAULT_REPLICATION_FACTOR: `${this.profile.replicas}`,
         FELIX_INITIAL_BROKERS: `${this.profile.brokers}`,
@@ -142,7 +142,9 @@ export class SimulatedCluster {
     return live.map(({ node }) => node.node_id);
   }
 
-  /** Asks for a move of shard 0 until it is accepted, which needs a report of its leader. */
+  /**
+   * Requests a move of shard 0, retrying until the leader has reported and the move is accepted.
+   */
   async beginMove(name: string, { id }: SimulatedBroker): Promise<void> {
     const { tenant_id, namespace, stream, shard, kind } = await this.assignment(name);
     const move = { tenant_id, namespace, stream, shard, kind, destination: id };

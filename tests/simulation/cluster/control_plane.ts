@@ -29,7 +29,7 @@ export class SimulatedControlPlane {
   /** Token for operators and brokers. */
   operatorToken = "";
   clientToken = "";
-  /** How much later than other responses those to heartbeats and registrations leave. */
+  /** Extra delay for responses to heartbeats and registrations. */
   heartbeatDelayMs = 0;
   #assembly: Assembly | null = null;
 
@@ -37,7 +37,9 @@ export class SimulatedControlPlane {
     this.process = new SimulatedProcess(scheduler, "controlplane", "192.0.2.100");
   }
 
-  /** Starts it with the variables of `env`, and creates the tenant and its tokens. */
+  /**
+   * Starts the control plane with the variables in `env`, and creates the tenant and its tokens.
+   */
   async start(env: Readonly<Record<string, string>> = {}): Promise<void> {
     this.process.after(0, () => {
       const log = traceLog(this.process);

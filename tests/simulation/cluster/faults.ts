@@ -8,7 +8,6 @@ import { SCRATCH, type SimulatedCluster } from "./cluster.ts";
 import { LIVENESS_MS } from "./workload/liveness.ts";
 import { eventually, ignoreFailedCall } from "./workload/liveness.ts";
 
-/** The context that a fault acts on. */
 export interface Scene {
   readonly cluster: SimulatedCluster;
   readonly target: SimulatedBroker;
@@ -21,7 +20,6 @@ export interface Scene {
 
 type Heal = () => unknown;
 
-/** One kind of fault. */
 export interface Fault {
   begin(scene: Scene): Heal | Promise<Heal>;
   /** With three replicas or more, every shard stays available during the fault. */
@@ -30,9 +28,9 @@ export interface Fault {
   readonly isGraceful?: true;
   /** The fault loses data that was not fsynced. */
   readonly cutsPower?: true;
-  /** It needs three replicas or more, all in sync, and no other fault at the same time. */
+  /** The fault needs at least three in-sync replicas, and no concurrent fault. */
   readonly destroysData?: true;
-  /** It chooses its own targets, so no other fault runs at the same time. */
+  /** The fault chooses its own targets, so no other fault runs concurrently. */
   readonly isExclusive?: true;
 }
 
@@ -127,7 +125,7 @@ const TABLE = {
     isGraceful: true,
     async begin({ cluster, random, note }) {
       cluster.tokenOutage = random.pick(["throws", "hangs"] as const);
-      // Long enough for brokers to end the streams of every token, after their leeway of 60 s.
+      // Long enough for every token to expire, including the brokers' 60 s leeway.
       const isLong = cluster.profile.tokenSeconds < 60 && random.chance(0.5);
       note(`the token source ${cluster.tokenOutage}${isLong ? " until all have expired" : ""}`);
       if (isLong) await sleep((cluster.profile.tokenSeconds + 65) * 1000);
@@ -220,17 +218,15 @@ const TABLE = {
   recreate: { isTolerated: true, isGraceful: true, begin: recreate },
 } satisfies Record<string, Fault>;
 
-/** Name of a fault. */
 export type FaultName = keyof typeof TABLE;
 
-/** All faults. */
 export const FAULTS: Readonly<Record<FaultName, Fault>> = TABLE;
 
 function isClient(name: string): boolean {
   return name === "clients" || name.startsWith("worker");
 }
 
-/** Kills the target between two disk operations, or after a moment if it makes too few. */
+/** Kills the target between two disk operations, or after a short delay if it does too few. */
 async function crash({ target, random }: Scene): Promise<void> {
   let operations = random.below(12);
   target.volume.beforeChange = () => operations-- === 0 && target.kill();
@@ -239,7 +235,7 @@ async function crash({ target, random }: Scene): Promise<void> {
   target.kill();
 }
 
-/** Asks for the move of any shard; returns its source and destination. */
+/** Requests a move of a random shard; returns its source and destination. */
 async function beginMove({ cluster, random, note }: Scene): Promise<string[]> {
   const assignments = await cluster.assignments();
   const { tenant_id, namespace, stream, shard, kind, leader } = random.pick(assignments);
@@ -251,8 +247,8 @@ async function beginMove({ cluster, random, note }: Scene): Promise<string[]> {
 }
 
 /**
- * One follower lags, the target loses the records that it acknowledged meanwhile, and their leader
- * dies. The two may be a majority, but must wait for a replica that has the records.
+ * One follower lags, the target loses the records that it acknowledged meanwhile, and the leader
+ * dies. The two followers may form a majority, but must wait for a replica that has the records.
  */
 async function lagLossCrash(scene: Scene): Promise<Heal> {
   const { cluster, target, random, backup, note } = scene;
@@ -314,7 +310,7 @@ function whileDown(damage: (scene: Scene) => void): Fault {
   };
 }
 
-/** A byte of any file; half of the time a segment, since most files are small metadata. */
+/** Picks a random byte of a file. Half the picks are segments, since most files are metadata. */
 function pickByte({ cluster, target: { volume: { disk } }, random, note }: Scene) {
   // Replicas of the scratch stream are not compared, so damage to it could accumulate unnoticed.
   const files = disk.paths().filter((path) => disk.fileSize(path)! > 0 && !path.includes(SCRATCH))
@@ -327,7 +323,9 @@ function pickByte({ cluster, target: { volume: { disk } }, random, note }: Scene
   return { disk, path, bytes, position };
 }
 
-/** By default the control plane waits for a missing volume longer than a recovery may take here. */
+/**
+ * Whether the profile replaces a lost volume within the recovery deadline; the default does not.
+ */
 function mayLoseVolume({ profile }: Scene["cluster"]): boolean {
   return profile.restoreAfterMs < LIVENESS_MS;
 }
@@ -338,7 +336,7 @@ function flipBit(scene: Scene): void {
   disk.open(path, "write").write(bytes, position, position + 1, position);
 }
 
-/** A stream that is created again under its old name has none of its old records. */
+/** Deletes and recreates a stream, and checks on healing that it has none of its old records. */
 async function recreate({ cluster, random }: Scene): Promise<Heal> {
   const marker = `before ${performance.now()}`;
   const old = await cluster.connect().catch(ignoreFailedCall);

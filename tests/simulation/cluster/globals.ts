@@ -4,7 +4,7 @@
 
 import { currentProcess } from "./scheduler.ts";
 
-/** Every seed has keys of its own, and a worker may run seeds for hours. */
+/** Bounds the key cache, because every seed has its own keys and a worker may run for hours. */
 const MAX_REMEMBERED_KEYS = 100;
 
 /** Virtualizes time and randomness, and disables the real `fetch`. */
@@ -80,7 +80,7 @@ function virtualizeCrypto(): void {
     return `${hex(4)}-${hex(2)}-${hex(2)}-${hex(2)}-${hex(6)}`;
   };
   rememberSignatures();
-  // These finish on another thread. Virtual time stands still until they have.
+  // These calls complete on another thread, so virtual time is paused until they settle.
   for (const name of ["importKey", "sign", "verify", "digest"] as const) {
     const real = crypto.subtle[name];
     const ordered = (...args: unknown[]) => {
@@ -98,7 +98,7 @@ function virtualizeCrypto(): void {
   }
 }
 
-/** Checks each signature once: the same few tokens come with every request of a run. */
+/** Caches signature checks, because every request of a run carries one of a few tokens. */
 function rememberSignatures(): void {
   const { subtle } = crypto;
   const [importKey, verify] = [subtle.importKey, subtle.verify];

@@ -77,7 +77,7 @@ export const MUTANTS: readonly Mutant[] = [
     to: "Math.max(-1, ",
     profile: "a restarted leader",
   },
-  // Every log follows its shard.
+  // Replication of a shard's group logs.
   {
     name: "a new leader does not fetch the furthest journal",
     file: "replication/election.ts",

@@ -10,14 +10,14 @@ import { eventually, LIVENESS_MS } from "./workload/liveness.ts";
 import { replicaDifference } from "./replicas.ts";
 import type { Workload } from "./workload/workload.ts";
 
-/** From the first fault of a round to the recovery. */
+/** One round of faults, from the first injection until recovery. */
 export interface Round {
   readonly faults: readonly FaultName[];
   readonly startMs: number;
   endMs: number;
 }
 
-/** The source of faults in one run. */
+/** Injects the faults of one run. */
 export class Nemesis {
   readonly rounds: Round[] = [];
   readonly timeline: string[] = [];
@@ -31,7 +31,7 @@ export class Nemesis {
     this.#random = random;
   }
 
-  /** Begins rounds for `seconds`, with those of `faults` that apply to the profile. */
+  /** Runs rounds for `seconds`, choosing from the `faults` that apply to the profile. */
   async run(faults: readonly FaultName[], seconds: number): Promise<void> {
     const { replicas } = this.#cluster.profile;
     const usable = faults.filter((name) => replicas >= 3 || !FAULTS[name].destroysData);

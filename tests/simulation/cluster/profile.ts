@@ -9,7 +9,7 @@ export interface Profile {
   readonly replicas: number;
   readonly consistency: "Leader" | "Quorum";
   readonly fsync: FsyncMode;
-  /** Small segments put sealed files on the disks. */
+  /** Segment size. Small values make a short run produce sealed segments. */
   readonly segmentBytes: number;
   /** Typical one-way network latency. */
   readonly latencyMs: number;
@@ -19,7 +19,7 @@ export interface Profile {
   readonly compactBytes: number;
   /** How long a broker or its volume may be missing before its replicas are replaced. */
   readonly restoreAfterMs: number;
-  /** The brokers' default length of a claim. */
+  /** The brokers' default visibility timeout. */
   readonly claimMs: number;
   /** Lifetime of the clients' tokens. */
   readonly tokenSeconds: number;
@@ -53,7 +53,7 @@ export function formatProfile(profile: Profile): string {
   return Object.entries(profile).map((pair) => pair.join("=")).join(",");
 }
 
-/** Parses some or all of what `formatProfile` writes. */
+/** Parses the format of `formatProfile`; members may be omitted. */
 export function parseProfile(text: string): Partial<Profile> {
   return Object.fromEntries(
     text.split(",").filter(Boolean).map((pair) => {

@@ -32,8 +32,8 @@ interface Contents {
 const keyOf = (name: string, shard = 0) => ({ tenant: TENANT, namespace: NAMESPACE, name, shard });
 
 /**
- * The first difference between a leader's logs and its followers' a moment later; `null` if there
- * is none. Unless the cluster `isIdle`, followers may have further records by then.
+ * Compares each leader's logs with its followers' logs a moment later. Returns the first
+ * difference, or `null`. Unless `isIdle`, followers may have additional records by then.
  */
 export async function replicaDifference(
   cluster: SimulatedCluster,
@@ -64,7 +64,7 @@ export async function replicaDifference(
   return null;
 }
 
-/** Names a file of `stream` on any broker; `null` if there is none. */
+/** Describes a file of `stream` that remains on any broker; `null` if there is none. */
 export function anyFileOf({ brokers }: SimulatedCluster, stream: string): string | null {
   const directory = shardDirectoryName(keyOf(stream));
   for (const { id, volume } of brokers) {

@@ -9,7 +9,7 @@ import type { Profile } from "./profile.ts";
 export interface Setup {
   readonly profile?: Partial<Profile>;
   readonly settings?: ClusterSettings;
-  /** Unix time at which it starts. */
+  /** Unix time at which the scenario starts. */
   readonly startMs?: number;
 }
 
@@ -18,12 +18,11 @@ export interface Scenario extends Setup {
   run(cluster: SimulatedCluster): Promise<void>;
 }
 
-/** Scenarios by name. */
 export type Scenarios = Readonly<Record<string, Scenario>>;
 
 /** A scenario to run. */
 export interface ScenarioTask {
-  /** URL of its file. */
+  /** URL of the file that exports the scenario. */
   readonly module: string;
   readonly name: string;
   readonly seed: number;

@@ -15,7 +15,6 @@ const context = new AsyncLocalStorage<SimulatedProcess>();
 /** The process that the calling code runs in; `undefined` outside a simulation. */
 export const currentProcess = (): SimulatedProcess | undefined => context.getStore();
 
-/** A period of virtual time. */
 export interface Period {
   readonly startMs: number;
   readonly endMs: number;
@@ -26,13 +25,13 @@ export class Scheduler {
   readonly events = new EventQueue();
   readonly network = new MemoryNetwork();
   readonly random: Random;
-  /** Each returns whether packets from one named process to another are dropped. */
+  /** Predicates that return whether packets from one named process to another are dropped. */
   readonly partitions = new Set<(from: string, to: string) => boolean>();
   /** The process that ran last, and so the source of an unhandled rejection. */
   lastProcess: SimulatedProcess | null = null;
   /** Unix time of virtual time 0. */
   startMs = Date.UTC(2025, 0, 1);
-  /** Whether a wall clock has been wrong, so that expiries and delays may be too. */
+  /** Whether any wall clock has been wrong, in which case expiries and delays may be wrong too. */
   hasClockJumped = false;
   /** Wall clock readings just before and after each clock step. */
   readonly clockSteps: { readonly fromMs: number; readonly toMs: number }[] = [];
@@ -61,7 +60,7 @@ export class Scheduler {
     return line;
   }
 
-  /** Fails the run. */
+  /** Records a violation, which fails the run. */
   violated(what: string): void {
     this.trace("VIOLATION", what);
     this.violations.push(what);
@@ -73,7 +72,7 @@ export class Scheduler {
     return this.#digest.update(`${this.events.count}`).digest("hex").slice(0, 16);
   }
 
-  /** Latency of one packet, now and then a long one; `null` if it is lost. */
+  /** Random latency of one packet, occasionally a long one; `null` if a partition drops it. */
   latencyMs(from: string, to: string): number | null {
     for (const drops of this.partitions) if (drops(from, to)) return null;
     return this.#latencyMs * this.random.between(0.5, this.random.chance(0.01) ? 20 : 1.5);
@@ -82,9 +81,9 @@ export class Scheduler {
 
 /** A process that can be paused and killed. */
 export class SimulatedProcess implements MemoryHost {
-  /** How far its wall clock is ahead. */
+  /** How far this process's wall clock is ahead of true time. */
   wallOffsetMs = 0;
-  /** Added to the latency of its packets, by the name of their receiver. */
+  /** Extra latency of this process's packets, by receiver name. */
   readonly delaysMs = new Map<string, number>();
   #clock = { rate: 1, offsetMs: 0 };
   #state: "running" | "paused" | "dead" = "running";
@@ -100,12 +99,12 @@ export class SimulatedProcess implements MemoryHost {
     return this.scheduler.events.now;
   }
 
-  /** What `performance.now()` returns in it. */
+  /** The value of `performance.now()` in this process. */
   monotonicMs(): number {
     return this.nowMs() * this.#clock.rate + this.#clock.offsetMs;
   }
 
-  /** Changes the speed of its monotonic clock, but not of its timers. */
+  /** Changes the speed of the process's monotonic clock, but not of its timers. */
   setClockRate(rate: number): void {
     this.#clock = { rate, offsetMs: this.monotonicMs() - this.nowMs() * rate };
   }
@@ -139,7 +138,7 @@ export class SimulatedProcess implements MemoryHost {
     this.scheduler.violated(`uncaught error in ${this.name}: ${text}`);
   }
 
-  /** Holds back its timers and packets, as SIGSTOP does. */
+  /** Suspends the process's timers and packets, as SIGSTOP does. */
   pause(): void {
     if (this.#state === "running") this.#state = "paused";
   }
@@ -150,7 +149,7 @@ export class SimulatedProcess implements MemoryHost {
     for (const schedule of this.#backlog.splice(0)) schedule();
   }
 
-  /** From now on it runs no event and sends no packet. */
+  /** Kills the process: it runs no further event and sends no further packet. */
   kill(): void {
     this.#state = "dead";
     this.scheduler.network.release(this);

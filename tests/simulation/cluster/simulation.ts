@@ -16,7 +16,6 @@ import { type Period, Scheduler, SimulatedProcess } from "./scheduler.ts";
 import { judgeHistory, lossPeriods } from "./verdict.ts";
 import { Workload } from "./workload/workload.ts";
 
-/** What to simulate. */
 export interface Task {
   readonly seed: number;
   /** Virtual seconds during which new faults begin. */
@@ -28,7 +27,6 @@ export interface Task {
   readonly output: "none" | "logs" | "history";
 }
 
-/** The result of a run. */
 export interface Outcome {
   readonly timeline: readonly string[];
   /** Empty if the seed passed. */
@@ -43,7 +41,7 @@ export interface Outcome {
 const ASSIGNMENT_POLL_MS = 500;
 /** Outside a round, a new leader serves within this time of its assignment. */
 const HAND_OVER_MS = 3000;
-/** A run that lasts this long after its faults has a call that never returns. */
+/** If a run continues this long after its faults, some call is assumed to hang. */
 const OVERTIME_MS = 600_000;
 
 /** Runs one seed. */
@@ -73,7 +71,7 @@ export async function simulate(task: Task, print: (line: string) => void): Promi
   const losses = lossPeriods(profile, nemesis.rounds);
   violations.push(...judgeHistory(history, [...changes, ...nemesis.rounds], losses, isDrained));
   if (losses.length === 0) violations.push(...workload.signsOfLoss);
-  // Kafka clients see only what a majority has, whatever the consistency.
+  // Kafka clients see only majority-replicated records, at any consistency level.
   if (lossPeriods({ ...profile, consistency: "Quorum" }, nemesis.rounds).length === 0) {
     violations.push(...workload.kafka?.problems.slice(0, 3) ?? []);
   }
@@ -134,7 +132,7 @@ async function drive(cluster: SimulatedCluster, limitMs: number, script: () => P
   removeEventListener("unhandledrejection", onRejection);
 }
 
-/** Traces every changed assignment, and adds the time around it to `changes`. */
+/** Traces every assignment change, and appends the period around it to `changes`. */
 async function watchAssignments(cluster: SimulatedCluster, changes: Period[]): Promise<never> {
   const known = new Map<string, string>();
   for (let startMs = 0;; await sleep(ASSIGNMENT_POLL_MS)) {

@@ -14,7 +14,7 @@ function task(seed: number): Task {
   return { seed, seconds: 10, faults, profile: {}, output: "none" };
 }
 
-Deno.test("a cluster keeps its promises under faults, and a seed replays exactly", async () => {
+Deno.test("a cluster meets its guarantees under faults, and a seed replays exactly", async () => {
   using simulator = new Simulator();
   const outcomes: Outcome[] = [];
   for (const seed of [8, 9, 11]) {
@@ -36,7 +36,7 @@ Deno.test("a process that spins fails its seed, with the stack of the loop", asy
   assertMatch(violations.join(), /spins without yielding:\n.*spin .*spin_fixture\.ts/);
 });
 
-Deno.test("a lost write is excused only near a fault that its configuration does not cover", () => {
+Deno.test("a lost write is allowed only near a fault that the config cannot tolerate", () => {
   const verdict = (fixed: Partial<Profile>, fault: FaultName, atMs: number): string => {
     const shard = { object: "history-0", shard: 0 };
     const call = { client: "writer", invokedMs: atMs, completedMs: atMs, outcome: "ok" } as const;

@@ -6,14 +6,14 @@ import type { ScenarioTask } from "./scenario.ts";
 import type { Outcome, Task } from "./simulation.ts";
 import type { SpinWatch } from "./spin_watch.ts";
 
-/** An event that lasts this long is replayed. On a busy machine it may only be slow. */
+/** An event that runs this long is replayed to check for a spin; it may just be a busy machine. */
 const SUSPECT_MS = 2000;
 
-/** One worker. */
+/** Runs tasks in one worker thread. */
 export class Simulator implements Disposable {
   #worker: Worker | null = null;
 
-  /** Runs one task; call it again only when it has resolved. */
+  /** Runs one task. Calls must not overlap. */
   async run(task: Task | ScenarioTask): Promise<Outcome> {
     const progress = newProgress();
     const failure = Promise.withResolvers<never>();

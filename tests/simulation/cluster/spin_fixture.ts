@@ -6,5 +6,5 @@ async function spin(): Promise<void> {
   for (;;) await Promise.resolve();
 }
 
-/** Found by the simulation's worker. */
+/** The simulation's worker looks scenarios up in this export. */
 export const SCENARIOS: Scenarios = { spin: { run: spin } };

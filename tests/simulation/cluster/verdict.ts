@@ -31,8 +31,8 @@ export function lossPeriods(profile: Profile, rounds: readonly Round[]): Period[
 }
 
 /**
- * The first violation of each rule. `changes`: when leaders may have changed. `losses`: from
- * `lossPeriods`. `isDrained`: the consumers emptied the queue.
+ * Returns the first violation of each rule. `changes` lists when leaders may have changed, `losses`
+ * comes from `lossPeriods`, and `isDrained` says whether the consumers emptied the queue.
  */
 export function judgeHistory(
   history: History,
@@ -64,8 +64,8 @@ export function judgeHistory(
       ...only(DURABLE_GROUP_RULES, [...ofQueue, group]),
     ]);
   }
-  // Offsets may have been reused, so the rules that identify a record by its offset do not apply.
-  // What was acknowledged outside those periods must still be in the log, and be delivered.
+  // Offsets may have been reused, so skip the rules that identify a record by its offset. Records
+  // acknowledged outside the loss periods must still be in the log and be delivered.
   const weak = OBJECTS.map((object): Entry => ({ kind: "leader only", object }));
   const unsubscribed = history.filter(({ kind }) => kind !== "handed");
   const promised = history.filter((entry) =>

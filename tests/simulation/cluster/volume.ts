@@ -10,17 +10,16 @@ import { currentProcess } from "./scheduler.ts";
 /** The data directory of every broker. */
 export const DATA_DIRECTORY = "/data";
 
-/** One broker's disk. */
 export class Volume {
   /** Replace it only while the broker is down. */
   disk = new SimulatedDisk();
-  /** The size that the broker measures; `null`: it cannot measure free space. */
+  /** The volume size reported to the broker; `null` if it cannot measure free space. */
   sizeBytes: number | null = null;
   /** Bytes of the volume used by other programs. */
   otherBytes = 0;
   /** Added to every sync and asynchronous read. */
   slowMs = 0;
-  /** Syncs and asynchronous reads do not return. */
+  /** While true, fsyncs and asynchronous reads hang. */
   isHung = false;
   /** Probability that a write, sync or directory change fails with EIO. */
   failureRate = 0;
@@ -46,10 +45,10 @@ export class Volume {
     this.disk = this.snapshot();
   }
 
-  /** Keeps only what survives a power loss. */
+  /** Simulates a power loss, discarding unsynced changes according to `shape`. */
   losePower(shape: CrashShape): void {
     const disk = this.disk.afterCrash(shape);
-    // An unsynced unlink is undone even if its directory is gone, which no file system does.
+    // The simulated disk may restore a file whose directory is gone; no real file system does.
     for (const path of disk.paths()) if (disk.list(dirname(path)) === null) disk.unlink(path);
     this.disk = disk.afterCrash({ names: "kept", data: "kept" });
   }
@@ -63,7 +62,7 @@ export class Volume {
       await new Promise<void>((resolve) => process.after(delayMs, resolve));
       while (this.isHung) await sleep(100);
     };
-    // In order, so that a late sync never replaces durable contents with older ones.
+    // Syncs complete in order, so that a late one never replaces durable contents with older data.
     let lastSync: Promise<unknown> = Promise.resolve();
     disk.beforeSync = async () => {
       await (lastSync = Promise.all([lastSync, wait(this.#syncMs)]).then(() => {}));

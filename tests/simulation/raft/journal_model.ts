@@ -1,11 +1,11 @@
 // A reference model of the journal, and a generator of random member histories to fill it: entries,
-// conflicts, votes, snapshots taken and received, purges. Deterministic for a seed.
+// conflicts, votes, local and received snapshots, and purges. Deterministic for a seed.
 
 import { encodeSnapshot, snapshotBody } from "@felix/raft";
 import type { Entry, JournalRecord, Position, Restored } from "@felix/raft";
 import { Random } from "../random.ts";
 
-/** A journal's content with data as text, so that two of them compare as JSON. */
+/** A journal's content with entry data as text, so that models can be compared as JSON. */
 export interface Model {
   readonly term: number;
   readonly vote: number;
@@ -176,7 +176,7 @@ export class Member {
     return [this.#snapshot({ index, term: termAt(this.model, index)! })];
   }
 
-  /** The snapshot's last entry is in the log, conflicts with it, or is beyond it. */
+  /** Receives a snapshot whose last entry is in the log, conflicts with it, or is beyond it. */
   #receiveSnapshot(): JournalRecord[] {
     const index = this.#commit + 1 + this.chance(6);
     this.#commit = index;

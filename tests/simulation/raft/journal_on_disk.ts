@@ -12,7 +12,7 @@ import { Breach } from "./witness.ts";
 /** A power loss during a write happens within this many disk operations. */
 const MAX_OPERATIONS = 8;
 
-/** A member's journal with the disk under it. */
+/** A member's journal and its simulated disk. */
 export class JournalOnDisk {
   #disk = new SimulatedDisk();
   #journal: Journal | null = null;
@@ -30,7 +30,7 @@ export class JournalOnDisk {
     await this.#journal!.write(records);
   }
 
-  /** Writes the file of a snapshot ahead of its record. */
+  /** Writes a snapshot's file, before its journal record is written. */
   async store(snapshot: Snapshot): Promise<void> {
     await this.#journal!.store(snapshot);
   }

@@ -1,4 +1,4 @@
-// Kafka producers and a consumer group that live through the faults, and the rules that they check.
+// Kafka producers and a consumer group that keep running through faults, and their checks.
 
 import { ErrorCode } from "@felix/kafka";
 import { batchOf, bytes, type KafkaClient, text } from "../../../kafka/client.ts";
@@ -10,7 +10,7 @@ import { check, GROUP, PARTITIONS, Route, TOPIC } from "./routes.ts";
 const MEMBERS = 2;
 const MAX_IN_FLIGHT = 4;
 const SESSION_MS = 6000;
-/** After these a member joins again. */
+/** Error codes after which a member rejoins the group. */
 const REJOIN: readonly number[] = [
   ErrorCode.ILLEGAL_GENERATION,
   ErrorCode.MEMBER_ID_REQUIRED,
@@ -18,27 +18,26 @@ const REJOIN: readonly number[] = [
   ErrorCode.UNKNOWN_MEMBER_ID,
 ];
 
-/** What the clients know of one partition. */
+/** The clients' observations of one partition. */
 class Known {
   /** Values in the order of their first send. */
   readonly sent: string[] = [];
   /** The value that was acknowledged or fetched at each offset. */
   readonly values = new Map<number, string>();
-  /** The highest commit that was acknowledged. */
+  /** The highest committed offset that the coordinator acknowledged. */
   committed = 0;
 }
 
-/** A member's place in one generation. */
+/** A member's assignment in one generation. */
 interface Membership {
   readonly memberId: string;
   readonly generation: number;
-  /** The next offset of each partition that it owns. */
+  /** The next offset to fetch, by assigned partition. */
   readonly positions: Map<number, number>;
 }
 
-/** Running Kafka clients. */
 export class KafkaWorkload {
-  /** Violations, unless the run may lose what a majority has acknowledged. */
+  /** Violations found; ignored if the run's faults may lose majority-acknowledged writes. */
   readonly problems: string[] = [];
   readonly #cluster: SimulatedCluster;
   readonly #known = Array.from({ length: PARTITIONS }, () => new Known());
@@ -156,7 +155,7 @@ export class KafkaWorkload {
     const { errorCode, offset: end } = await client.offsetAt(TOPIC, -1, partition);
     check(errorCode, "ListOffsets");
     const values: string[] = [];
-    // This never ends if the reported end lies after the last record.
+    // This loop never ends if the broker reports an end offset beyond the last record.
     for (let next = 0; next < end;) {
       const { errorCode, records } = await client.fetch(TOPIC, next, { partition, maxWaitMs: 500 });
       check(errorCode, "Fetch");
@@ -183,7 +182,7 @@ export class KafkaWorkload {
         isMember = await coordinator.attempt((client) => this.#commit(client, membership!)) ?? true;
         await sleep(400 * Math.random());
         if (this.#phase !== "running" || !random.chance(0.02)) continue;
-        // It leaves, or crashes without leaving.
+        // The member either leaves the group or crashes without leaving.
         const members = [{ ...own }];
         if (random.chance(0.7)) {
           await coordinator.attempt((client) =>
@@ -200,7 +199,7 @@ export class KafkaWorkload {
     return this.#phase === "over";
   }
 
-  /** Resolves to `null` if it must join again. */
+  /** Joins the group and syncs; resolves to `null` if the member must rejoin. */
   async #join(client: KafkaClient, own: { memberId: string }): Promise<Membership | null> {
     const joined = await client.ask("JoinGroup", {
       groupId: GROUP,
@@ -267,7 +266,9 @@ export class KafkaWorkload {
     });
   }
 
-  /** Commits its positions and sends a heartbeat; resolves to whether it is still a member. */
+  /**
+   * Commits the member's positions and sends a heartbeat; resolves to whether it is still a member.
+   */
   async #commit(
     client: KafkaClient,
     { memberId, generation, positions }: Membership,

@@ -1,4 +1,5 @@
-// What a client with default settings sees of failures and routine operations. All time is virtual.
+// Tests how a client with default settings experiences failures and routine operations. All time is
+// virtual.
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import type { FelixClient } from "@felix/client";
@@ -118,7 +119,7 @@ const SCRIPTS: Record<string, (cluster: Cluster) => Promise<void>> = {
     await counters.add("short", 1, { ttlMs: 2000 });
     await counters.add("gone", 5);
     assertEquals(await counters.delete("gone"), 5n);
-    // One wrong clock expires nothing early.
+    // A leader's wrong clock alone must not expire a counter early.
     leader.process.wallOffsetMs = 3_600_000;
     await sleep(10_000);
     assertEquals(await counters.add("hits", 1, window), 2n);
@@ -281,7 +282,7 @@ const SCRIPTS: Record<string, (cluster: Cluster) => Promise<void>> = {
       async trim() {
         const stream = client.stream(SCRATCH);
         const next = (await stream.publish("x")).offset! + 1n;
-        // A new leader's start record takes an offset, which is a mismatch and no failure.
+        // A new leader's start record takes an offset, so an offset mismatch is acceptable.
         await stream.publish("y", { expectedOffset: next })
           .then(() => stream.trim(next, { expectedOffset: next + 1n }))
           .catch((error) => assert(error instanceof OffsetMismatchError, error));

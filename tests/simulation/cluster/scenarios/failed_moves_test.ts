@@ -41,7 +41,7 @@ async function stopInVain(scene: Scene, stall: (broker: SimulatedBroker) => unkn
   await poll(isStopped, { everyMs: 5, what: "a leader that has stopped" });
 }
 
-/** Begins a move to the broker without a replica, which cannot store one. */
+/** Starts a move to the spare broker, whose hung disk stalls the move. */
 async function beginStalledMove(scene: Scene): Promise<SimulatedBroker> {
   const { cluster, stream, leader, followers, load } = scene;
   const spare = cluster.brokers.find((broker) => broker !== leader && !followers.includes(broker))!;

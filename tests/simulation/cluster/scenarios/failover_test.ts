@@ -1,5 +1,5 @@
-// Failover with production settings: how long it takes, what survives it, and what a deposed leader
-// may still answer.
+// Failover with production settings: how long it takes, which data survives, and which requests a
+// deposed leader may still answer.
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { poll, sleep } from "../../../support/poll.ts";
@@ -94,12 +94,12 @@ async function addWithoutRounds(cluster: SimulatedCluster): Promise<void> {
     return await fences() - before;
   };
   const sequences = Array.from({ length: 50 }, (_, at) => at + 1);
-  // Probes of the followers are fences too.
+  // Allow a few fences, because the leader's probes of followers also count.
   assert(await fencesOf(sequences) < 10);
   assert(await fencesOf(sequences.fill(50)) > 40);
 }
 
-/** Each request appends nothing at the old leader, whose state alone would decide the answer. */
+/** Sends a deposed leader requests that append nothing, which it could answer from stale state. */
 async function askDeposedLeader(cluster: SimulatedCluster): Promise<void> {
   const [leader, ...followers] = await createBoth(cluster);
   const client = await cluster.connect({ addresses: [followers[0].address] });
@@ -114,7 +114,7 @@ async function askDeposedLeader(cluster: SimulatedCluster): Promise<void> {
       cache_put_if: { cache: "cache", key: "lock", value: btoa("mine"), condition: "absent" },
       publish_if: { ...batch, expected_offset: 100 },
       publish_idempotent: { ...batch, producer_id: 7, sequence: 5 },
-      // Repeated, it is answered with the job that the first request added.
+      // A repeat of this request returns the job that the first request added.
       "deno.job_add": { ...JOB, sequence: 1 },
     }).map(async ([type, fields]) => {
       const ask = await connectRaw(cluster, leader);
@@ -128,7 +128,7 @@ async function askDeposedLeader(cluster: SimulatedCluster): Promise<void> {
   assertEquals((await answers()).filter((answer) => answer.includes("error")), []);
   // A journal write that is still pending would hold back the repeated add.
   await sleep(6000);
-  // Paused, it cannot notice that it is replaced.
+  // While paused, the leader cannot notice that it has been replaced.
   cluster.cut(leader, cluster.plane, ...followers);
   leader.process.pause();
   for (const name of ["stream", "cache"]) await nextLeader(cluster, name, leader);
@@ -144,7 +144,7 @@ async function askDeposedLeader(cluster: SimulatedCluster): Promise<void> {
   assertEquals([await cache.getText("session"), await cache.getText("lock")], ["valid", null]);
 }
 
-/** The follower at `index` misses a group's progress; one of the two is the next leader. */
+/** The follower at `index` misses a group's progress, and then a follower becomes leader. */
 async function electStaleJournal(cluster: SimulatedCluster, index: number): Promise<void> {
   await cluster.plane.ask("POST", "/v1/placement/pause");
   const [leader, ...followers] = await create(cluster, "stream", "jobs");
@@ -184,7 +184,7 @@ async function keepGroupChanges(cluster: SimulatedCluster): Promise<void> {
   for (const name of ["redriven", "discarded"]) await (await claim(name)).deadLetter();
   const job = await claim("delayed");
   await sleep(2000);
-  // An answer that did not wait for the followers would come long before they have the change.
+  // Slow down the followers, so that a response that skips replication arrives visibly early.
   for (const { volume } of followers) volume.slowMs = 200;
   await group("discarded").discard(job);
   const dueMs = performance.now() + 20_000;

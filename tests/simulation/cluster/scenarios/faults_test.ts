@@ -190,7 +190,7 @@ export const SCENARIOS = underLoad({
     await create(cluster, "stream", "other", { shards: 3 });
     const { shard, leader: otherLeader } = (await cluster.assignments())
       .find((each) => each.stream === "other" && each.leader !== leader.id)!;
-    // Every broker has heard of both, and that leader has seen a token.
+    // Ensure that every broker knows both resources, and the other leader has seen a token.
     const early = await cluster.connect();
     await poll(async () => {
       await early.stream("other").publish("first", { shard });

@@ -65,7 +65,7 @@ function acrossChange(day: string, expected: Record<string, string[]>): Scenario
   };
 }
 
-/** Runs `script` with workers on a queue of one shard, then judges its jobs. */
+/** Runs `script` with workers on a single-shard queue, then checks the jobs' lifecycles. */
 function withWorkers(
   script: (cluster: SimulatedCluster, jobs: WorkedJobs) => Promise<void>,
 ): Scenario {
@@ -117,7 +117,7 @@ export const SCENARIOS: Scenarios = {
           moveTo(cluster, WORKED, cluster.brokers.find((other) => other !== leader)!),
       ];
       for (const change of changes) {
-        // The first has reported its start when the leader changes, and the second has not.
+        // When the leader changes, the first job has reported its start and the second has not.
         added.push(await jobs.add("stuck", 0));
         await sleep(1500);
         added.push(await jobs.add("stuck", 0));

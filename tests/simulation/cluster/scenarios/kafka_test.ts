@@ -1,4 +1,5 @@
-// Kafka clients (spec/kafka.md): what they see survives a failover, whatever the consistency.
+// Kafka clients (spec/kafka.md): anything they have seen survives a failover, at any consistency
+// level.
 
 import { ErrorCode } from "@felix/kafka";
 import { SimulatedDisk } from "@felix/storage";
@@ -116,4 +117,4 @@ export const SCENARIOS: Scenarios = {
   },
 };
 
-Deno.test("Kafka clients", asSteps(import.meta.url, SCENARIOS));
+Deno.test("what Kafka clients have seen survives a failover", asSteps(import.meta.url, SCENARIOS));

@@ -1,5 +1,5 @@
-// One full disk, wrong clock or early start does not stop the cluster, and is reported as what it
-// is (spec/storage.md §16, spec/controlplane.md §7.8, §11.3).
+// A full disk, a wrong clock or an early start on one machine does not stop the cluster, and is
+// reported accurately (spec/storage.md §16, spec/controlplane.md §7.8, §11.3).
 
 import { FelixError } from "@felix/client/errors";
 import { SimulatedDisk } from "@felix/storage";
@@ -144,7 +144,7 @@ async function stayWell(cluster: SimulatedCluster): Promise<void> {
   assertEquals((await load.finish()).slice(0, 10), []);
 }
 
-/** The clock of each leader jumps in turn, with the control plane's if `isShared`. */
+/** Steps each leader's clock in turn, together with the control plane's clock if `isShared`. */
 function jump(offsetMs: number, isShared = false) {
   return async (cluster: SimulatedCluster): Promise<void> => {
     const retention = { max_age_seconds: 600, max_size_bytes: null };
@@ -227,7 +227,7 @@ async function startFirst(cluster: SimulatedCluster): Promise<void> {
   reconnect();
   await poll(async () => await publish("missing") === "publish_error not_found");
 
-  // This one has no cached keys, and cannot tell a good token from a bad one.
+  // Remove this broker's cached signing keys, so that it cannot verify any token.
   await stranger.stop();
   const { disk } = stranger.volume;
   const memory = JSON.parse(new TextDecoder().decode(disk.bytes("/data/cluster.json")));

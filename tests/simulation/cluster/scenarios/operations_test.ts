@@ -1,5 +1,5 @@
-// What operators do to a cluster in use: moves, drains and restarts fail no call and lose or repeat
-// nothing, and the last replica of a shard can continue alone.
+// Operator actions on a live cluster: moves, drains and restarts fail no call and lose or duplicate
+// no record, and the last replica of a shard can continue alone.
 
 import { StaleClaimError } from "@felix/client/errors";
 import { SimulatedDisk } from "@felix/storage";
@@ -58,7 +58,7 @@ async function moveQueue(cluster: SimulatedCluster): Promise<void> {
   assertEquals((await group.deadLetters()).map(({ offset }) => offset), dead);
 }
 
-/** The claim was granted by the previous leader. */
+/** Ignores a stale claim error, which means that the previous leader granted the claim. */
 function unlessStale(error: unknown): void {
   if (!(error instanceof StaleClaimError)) throw error;
 }
@@ -76,7 +76,7 @@ async function moveCache(cluster: SimulatedCluster): Promise<void> {
 async function createOnFullDisks(cluster: SimulatedCluster): Promise<void> {
   for (const broker of cluster.brokers) {
     broker.volume.disk.capacityBytes = 0;
-    // So that it learns of the definitions and their assignments in one round.
+    // Pause the broker, so that it learns of the resources and their assignments in one sync.
     broker.process.pause();
   }
   await cluster.createStream("late");

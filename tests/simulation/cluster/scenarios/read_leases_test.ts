@@ -1,5 +1,5 @@
-// Read leases of caches (spec/replication.md §9.6): reads need no round, a replaced leader answers
-// none, and a planned hand-over does not wait for the lease.
+// Read leases of caches (spec/replication.md §9.6): reads need no quorum round trip, a replaced
+// leader serves no read, and a planned handover does not wait for the lease.
 
 import { assert, assertEquals } from "@std/assert";
 import { poll, sleep } from "../../../support/poll.ts";
@@ -13,7 +13,7 @@ const READS = "felix_broker_cache_quorum_reads_total";
 const KEY = { cache: "cache", key: "key" };
 const PUT = { ...KEY, value: btoa("new"), ttl_ms: null };
 
-/** Elections take a fraction of a lease, so that only the grants delay them. */
+/** Elections take a fraction of a lease, so that only lease grants delay them. */
 const QUICK = {
   profile: { latencyMs: 0.2, syncMs: 0.5 },
   settings: {
@@ -26,7 +26,7 @@ async function createCache(cluster: SimulatedCluster) {
   return await create(cluster, "cache", "cache");
 }
 
-/** Reads from one broker until `stop`, which returns when the last successful read was sent. */
+/** Reads from one broker in a loop. Stopping returns the send time of the last successful read. */
 async function startReading(cluster: SimulatedCluster, broker: SimulatedBroker) {
   const ask = await connectRaw(cluster, broker);
   let [lastMs, isStopped] = [-Infinity, false];
@@ -43,7 +43,7 @@ async function startReading(cluster: SimulatedCluster, broker: SimulatedBroker) 
   };
 }
 
-/** Writes to the successor of `former`; returns when it was named, and when it acknowledged. */
+/** Writes to the successor of `former`; returns when it was assigned and when it acknowledged. */
 async function writeToSuccessor(cluster: SimulatedCluster, former: SimulatedBroker) {
   const successor = await poll(async () => {
     const leader = await cluster.leaderOf("cache");
@@ -57,12 +57,12 @@ async function writeToSuccessor(cluster: SimulatedCluster, former: SimulatedBrok
   return { namedMs, ackedMs: performance.now() };
 }
 
-/** What else happens when the leader is cut off. */
+/** An additional fault of the granting follower while the leader is partitioned. */
 type Twist = "nothing else" | "it restarts" | "its grant is delayed";
 
 /**
- * Only the follower at `index` grants a lease; then the leader is cut off, and keeps its readers.
- * In one of the two cases that follower is the successor, in the other it votes for it.
+ * Only the follower at `index` grants a lease. The leader is then partitioned but still reachable
+ * by readers. Depending on `index`, that follower becomes the successor or votes for it.
  */
 function cutOffLeader(index: number, twist: Twist): Scenario {
   return {
@@ -70,7 +70,7 @@ function cutOffLeader(index: number, twist: Twist): Scenario {
     async run(cluster) {
       const [leader, ...followers] = await createCache(cluster);
       const [granter, other] = [followers[index]!, followers[1 - index]!];
-      // Its wall clock does not help, and the monotonic ones drift as far as is allowed.
+      // Let the monotonic clocks drift as far as allowed; the leader's wall clock is no help.
       leader.process.setClockRate(0.9);
       for (const { process } of followers) process.setClockRate(1.1);
       cluster.cut(leader, other);

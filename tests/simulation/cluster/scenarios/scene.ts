@@ -1,4 +1,4 @@
-// Building blocks of scenarios: a fault under the load of one stream, and what scripts wait for.
+// Building blocks of scenarios: running a fault under load on one stream, and wait helpers.
 
 import { assertEquals } from "@std/assert";
 import { Load } from "../../../cluster/replication/load.ts";
@@ -99,7 +99,7 @@ export async function moveTo(
   await poll(isLed, { deadlineMs: 60_000, what: `${name} on ${destination.id}` });
 }
 
-/** Waits until another broker leads and acknowledges. */
+/** Waits until a broker other than `former` leads the stream and acknowledges records. */
 export async function isLedByAnother(scene: Scene, former = scene.leader): Promise<void> {
   await nextLeader(scene.cluster, scene.stream, former);
   await scene.load.flows();

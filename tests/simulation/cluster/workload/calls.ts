@@ -23,7 +23,7 @@ export async function readPage(caller: Caller, list: string, end: number): Promi
   return done?.answer.next ?? null;
 }
 
-/** Publishes at the offset after a page, if the log still ends there. */
+/** Reads a page, then publishes conditionally on the log ending after that page. */
 export async function appendIf(caller: Caller, list: string, value: string, end: number) {
   const expectedOffset = await readPage(caller, list, end);
   if (expectedOffset === null) return;
@@ -72,7 +72,7 @@ export async function readState({ name, client, recorder }: Caller, list: string
   );
 }
 
-/** Replaces a cache entry if it is unchanged; returns the version replaced, if it was. */
+/** Compare-and-sets a cache entry. Returns the replaced version, or `null` if the put failed. */
 export async function compareAndSet({ name, client, recorder }: Caller, value: string) {
   const cache = client.cache(CACHE);
   const call = { client: name, object: CACHE, key: "conditional" };

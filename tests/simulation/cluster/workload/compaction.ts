@@ -1,5 +1,5 @@
-// Makes the short logs of a simulation compact. No broker setting lowers the size below which a
-// cache, counter log or group journal is left alone, so the floor is added where they are opened.
+// Makes a simulation's short logs trigger compaction. No broker setting lowers the minimum size for
+// compacting a cache, counter log or group journal, so this patches the functions that open them.
 
 import { CacheLog, CounterLog } from "@felix/storage";
 

@@ -10,26 +10,26 @@ import { eventually, ignoreFailedCall } from "./liveness.ts";
 
 const CALL = { timeoutMs: CALL_MS };
 const DAY_MS = 86_400_000;
-/** Crashes use attempts, and must kill no job here. */
+/** High, because worker crashes consume attempts and must not dead-letter a job here. */
 const ATTEMPTS = 100;
 
-/** `endless` children sleep until they are cancelled; a `fragile` child dies once. */
+/** `endless` children sleep until they are cancelled; a `fragile` child is dead-lettered once. */
 type Kind = "plain" | "endless" | "fragile";
 
 interface FlowData {
   readonly name: string;
   readonly kind: Kind;
-  /** Absent in a child. */
+  /** Number of children; absent if this job is itself a child. */
   readonly children?: number;
 }
 
 /** The producer and the handler of one queue, which holds both parents and children. */
 export class FlowJobs {
-  /** What is wrong, unless acknowledged writes may have been lost. */
+  /** Violations found; ignored if the run's faults may lose acknowledged writes. */
   readonly problems: string[] = [];
   readonly #cluster: SimulatedCluster;
   readonly #queue: QueueHandle<FlowData>;
-  /** Whether outcomes expire before most parents read them. A repeated cancel would need them. */
+  /** Whether child results expire before most parents read them. A repeated cancel needs them. */
   readonly #hasShortTtl: boolean;
   /** The value of each step that a handler has seen stored. */
   readonly #stored = new Map<string, number>();
@@ -44,7 +44,6 @@ export class FlowJobs {
     this.#hasShortTtl = cluster.scheduler.random.chance(0.5);
   }
 
-  /** Configures the queue. */
   async start(): Promise<void> {
     const settings = { attempts: ATTEMPTS, resultTtlMs: this.#hasShortTtl ? 500 : DAY_MS };
     await eventually("no settings", () => this.#queue.configure(settings).then(() => null));
@@ -99,7 +98,7 @@ export class FlowJobs {
       const parents = [...this.#added].filter((name) => !this.#finished.has(name));
       emptyRounds = Object.values(open).every((count) => count === 0) ? emptyRounds + 1 : 0;
       const isDone = parents.length === 0 && emptyRounds > 0;
-      // A parent that is in no state cannot finish later.
+      // If the queue stays empty, an unfinished parent has been lost.
       this.#check(isDone || emptyRounds < 5, `acknowledged parents are missing: ${parents}`);
       if (isDone || isLate || this.problems.length > 0) return null;
       await sleep(1000);

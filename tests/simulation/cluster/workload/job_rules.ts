@@ -5,7 +5,7 @@ import type { JobInfo } from "@felix/client";
 import type { JobData, Run, WorkerProcess } from "./job_workers.ts";
 import type { Period } from "../scheduler.ts";
 
-/** A worker reports the start of a handler, or the return of a job, within this time. */
+/** A worker reports a handler's start, or releases a job, within this time. */
 const REPORT_MS = 2000;
 
 /** A job's state as the brokers report it. */
@@ -17,7 +17,7 @@ export interface JobLife {
   readonly maxAttempts: number;
   /** When `add` was called. */
   readonly addedMs: number;
-  /** When a `cancel` was first called, and when one first returned true. */
+  /** `cancelSentMs`: when `cancel` was first called. `cancelledMs`: when it first returned true. */
   readonly cancelSentMs: number;
   readonly cancelledMs: number;
   readonly runs: readonly Run[];
@@ -39,12 +39,12 @@ export function overlaps(periods: readonly Period[], fromMs: number, toMs: numbe
   return periods.some(({ startMs, endMs }) => startMs <= toMs && endMs >= fromMs);
 }
 
-/** Whether a failure is a claim that lapsed. */
+/** Whether a failure message reports an expired claim. */
 export function isLapse(message: string | undefined): boolean {
   return message?.startsWith("the claim expired") ?? false;
 }
 
-/** The rules that `jobs` have broken. */
+/** Describes every rule that `jobs` have violated. */
 export function judgeJobs(jobs: readonly JobLife[], world: Circumstances): string[] {
   const byShard = Map.groupBy(jobs, ({ info }) => info.ref?.split("@")[0]);
   return [...byShard.values()].flatMap((ofShard) => {
@@ -99,8 +99,8 @@ function* judgeRecord({ runs, info, addedMs }: JobLife, { epochMs }: Circumstanc
 function* judgeAttempts({ runs, info, addedMs }: JobLife, world: Circumstances) {
   const { claimMs, epochMs, hosts, outages } = world;
   const hasRun = (attempt: number) => runs.some(({ job }) => job.attempts === attempt);
-  // Only a job whose worker was lost reports its start before the handler runs, so only there can a
-  // fault separate the two.
+  // A start is reported before the handler runs only for a job whose previous worker was lost. Only
+  // such a job can use an attempt without a handler call.
   for (const { job: { attempts }, startMs } of runs) {
     if (attempts === 1 || hasRun(attempts - 1) || startMs - addedMs >= 2 * claimMs) continue;
     yield `used attempt ${attempts - 1} without a handler`;
@@ -127,7 +127,7 @@ function* judgeAttempts({ runs, info, addedMs }: JobLife, world: Circumstances) 
   }
 }
 
-/** A worker keeps a job unless it went without deliveries from the shard for half a claim. */
+/** Checks that a worker loses a job only after half a claim without deliveries from the shard. */
 function* judgeHolders({ runs }: JobLife, ofShard: readonly Run[], { claimMs }: Circumstances) {
   for (const [at, { host, startMs, abortedMs, outcome, label }] of runs.entries()) {
     const nextMs = outcome === "threw" ? Infinity : runs[at + 1]?.startMs ?? Infinity;

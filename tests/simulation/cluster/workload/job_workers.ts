@@ -9,7 +9,7 @@ import { type Period, SimulatedProcess } from "../scheduler.ts";
 
 const WORKERS = 3;
 const RESTART_MS = 500;
-/** After a stall, a worker fires its signals with its next tick. */
+/** After a stall, a worker fires its abort signals on its next tick. */
 const TICK_MS = 101;
 
 /**
@@ -29,25 +29,25 @@ export interface JobData {
 /** One process of a worker. */
 export interface WorkerProcess {
   readonly process: SimulatedProcess;
-  /** When it was stalled, cut off, without a token or dead. */
+  /** Periods in which the process was stalled, partitioned, without a token or dead. */
   readonly faults: Period[];
   worker: GroupWorker | null;
   /** The worker of `JobWorkers.alsoWork`. */
   other?: GroupWorker | undefined;
-  /** When its current or latest stall ends. */
+  /** End of the process's current or most recent stall. */
   stalledUntilMs: number;
   stoppedMs: number;
 }
 
-/** One call of a handler. Times that have not come are `Infinity`. */
+/** One call of a handler. Times of events that have not happened are `Infinity`. */
 export interface Run {
-  /** Its result, or the message of its error. */
+  /** The handler's result, or the message of the error that it throws. */
   readonly label: string;
   readonly job: Job<JobData>;
   readonly host: WorkerProcess;
   readonly startMs: number;
   outcome: "running" | "returned" | "threw";
-  /** When its signal fired, if the handler listens to it. */
+  /** When the job's abort signal fired, if the handler listens to it. */
   abortedMs: number;
   /** Whether `stop()` fired the signal. */
   wasStopped: boolean;
@@ -55,7 +55,7 @@ export interface Run {
 
 /** The workers of one queue. */
 export class JobWorkers {
-  /** By the job's name, in the order of their starts. */
+  /** Handler calls by job name, in start order. */
   readonly runs = new Map<string, Run[]>();
   readonly hosts: WorkerProcess[] = [];
   /** Whether stuck handlers return. */
@@ -68,7 +68,6 @@ export class JobWorkers {
   readonly #report: (problem: string) => void;
   readonly #current: WorkerProcess[] = [];
 
-  /** Starts the workers. */
   constructor(cluster: SimulatedCluster, report: (problem: string) => void) {
     this.#cluster = cluster;
     this.#report = report;
@@ -148,7 +147,7 @@ export class JobWorkers {
       host.worker = client.queue<JobData, string>(WORKED).work((job) => this.#handle(host, job));
       host.other = this.alsoWork?.(client, host);
       await Promise.all([host.worker.done, host.other?.done]).catch((error) => {
-        // To a worker, a journal that was lost with the power looks like a deleted group.
+        // To a worker, a journal lost in a power failure looks like a deleted group.
         if (error.code !== "group_removed") throw error;
         this.#report(error.message);
         this.#crash(host);

@@ -1,6 +1,6 @@
-// Per-key order, limits and retention under faults, checked against what consumers saw. A claim is
-// known to be valid from its poll's response until it is settled or its duration, counted from the
-// poll, ends.
+// Checks per-key order, limits and retention under faults against what consumers observed. A claim
+// is known to be valid from its poll's response until it is settled or until its visibility
+// timeout, counted from the poll request, ends.
 
 import type { Claim, FelixClient } from "@felix/client";
 import { CALL_MS } from "../../../cluster/campaign/ground.ts";
@@ -31,13 +31,13 @@ interface Job {
 
 /** The producer and consumers of one queue. */
 export class LimitedJobs {
-  /** Violations, unless acknowledged writes may have been lost. */
+  /** Violations found; ignored if the run's faults may lose acknowledged writes. */
   readonly problems: string[] = [];
   readonly #cluster: SimulatedCluster;
   readonly #client: FelixClient;
   readonly #added: Job[] = [];
   readonly #deliveries: Delivery[] = [];
-  /** By offset, when its first ack was sent and when one was first answered. */
+  /** By offset, when the job's first ack was sent, and when an ack was first confirmed. */
   readonly #ackSentMs = new Map<number, number>();
   readonly #ackedMs = new Map<number, number>();
 
@@ -46,7 +46,6 @@ export class LimitedJobs {
     this.#client = client;
   }
 
-  /** Sets the limits. */
   async start(): Promise<void> {
     const queue = this.#client.queue(LIMITED);
     await eventually(
@@ -55,7 +54,6 @@ export class LimitedJobs {
     );
   }
 
-  /** Adds a job. */
   async add(): Promise<void> {
     const { random } = this.#cluster.scheduler;
     const [key, priority] = [random.pick(KEYS), random.pick([0, 0, 3])];
@@ -64,7 +62,7 @@ export class LimitedJobs {
     if (job !== null) this.#added.push({ offset: Number(job.id.split("@")[1]), key });
   }
 
-  /** Claims some jobs, and finishes, returns or abandons each. */
+  /** Claims some jobs, and acks, nacks or abandons each. */
   async work(client: FelixClient, isDraining = false): Promise<void> {
     const askedMs = performance.now();
     const claims = await client.group(LIMITED, "workers")
@@ -73,7 +71,7 @@ export class LimitedJobs {
     await Promise.all((claims ?? []).map((claim) => this.#settle(claim, askedMs, isDraining)));
   }
 
-  /** Drains the queue, and judges all deliveries. */
+  /** Drains the queue, and checks all deliveries. */
   async finish(): Promise<void> {
     for (let left = Infinity; left > 0;) {
       await eventually("limited jobs are stuck", async () => {

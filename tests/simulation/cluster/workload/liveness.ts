@@ -6,7 +6,7 @@ import { sleep } from "../../../support/poll.ts";
 /** Time allowed for recovery (spec/cluster-tests.md §1.2). */
 export const LIVENESS_MS = 60_000;
 
-/** Something did not happen in time; it ends the run. */
+/** The cluster missed a liveness deadline. This error ends the run. */
 export class Stalled extends Error {
   override readonly name = "Stalled";
 }

@@ -11,17 +11,16 @@ import { RETAINED_BYTES, SHARDED, SHARDS } from "../cluster.ts";
 import { ignoreFailedCall } from "./liveness.ts";
 import type { Scheduler } from "../scheduler.ts";
 
-/** The context of a routine's run. */
 export interface Context {
   readonly scheduler: Scheduler;
 }
 
-/** Throws an `AssertionError` at a wrong answer. `id` is unique to the call. */
+/** Throws an `AssertionError` on a wrong result. `id` is unique to the call. */
 export type Routine = (client: FelixClient, id: string, context: Context) => Promise<void>;
 
 const CALL = { timeoutMs: CALL_MS };
 
-/** Reads after a random pause, until it is answered. */
+/** Runs `read` after a random pause, and retries until it succeeds. */
 async function readLater<Answer>(read: () => Promise<Answer>): Promise<Answer> {
   for (;;) {
     await sleep(2000 * Math.random() ** 2);
@@ -58,7 +57,7 @@ const expireKey: Routine = async (client, key, { scheduler }) => {
   }
 };
 
-/** Takes the first job through a delay, the dead letters and a seek, in a new group. */
+/** In a new group, delays or dead-letters the first job, then seeks and deletes the group. */
 const manageGroup: Routine = async (client, name, { scheduler }) => {
   const { random } = scheduler;
   const group = client.stream(QUEUE).group(name);
@@ -97,7 +96,7 @@ const manageGroup: Routine = async (client, name, { scheduler }) => {
   assertEquals((await state()).committed, null, "the cursor of a deleted group");
 };
 
-/** Retention spares the newest records of a shard; a trim removes exactly what it names. */
+/** Checks that retention keeps a shard's newest records, and a trim removes exactly its range. */
 const trimShard: Routine = async (client, id, { scheduler: { random } }) => {
   const stream = client.stream(SHARDED);
   const call = { ...CALL, shard: random.below(SHARDS) };
@@ -115,5 +114,4 @@ const trimShard: Routine = async (client, id, { scheduler: { random } }) => {
   assertEquals(await readLater(() => read(first + 1n)), values.slice(1), "the record after a trim");
 };
 
-/** All routines. */
 export const ROUTINES: readonly Routine[] = [deleteKey, expireKey, manageGroup, trimShard];

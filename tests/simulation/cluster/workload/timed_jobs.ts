@@ -10,7 +10,7 @@ import { eventually, ignoreFailedCall } from "./liveness.ts";
 
 const CALL = { timeoutMs: CALL_MS };
 const EVERY_MS = 5000;
-/** From finding a timer due to appending its record, which may wait for a new segment. */
+/** Maximum time from a timer firing to its record being appended, which may need a new segment. */
 const APPEND_MS = 1000;
 /** Longer than a run and any jump of a clock. */
 const DEDUPE_MS = 86_400_000;
@@ -18,9 +18,9 @@ const DEDUPE_MS = 86_400_000;
 /** One call of `add`. */
 interface Add {
   readonly id: string | undefined;
-  /** Unix time before which it must not enter the stream. */
+  /** Unix time before which the job must not be appended to the stream. */
   readonly dueMs: number;
-  /** How often its data may be in the stream. */
+  /** Allowed numbers of occurrences of the job in the stream. */
   expected: readonly number[];
 }
 
@@ -33,24 +33,24 @@ interface Entered {
 
 /** The producers and workers of one queue. */
 export class TimedJobs {
-  /** Violations, unless acknowledged writes may have been lost. */
+  /** Violations found; ignored if the run's faults may lose acknowledged writes. */
   readonly problems: string[] = [];
   readonly #cluster: SimulatedCluster;
   readonly #client: FelixClient;
   readonly #queue: QueueHandle<string, string>;
-  /** By the job's data, which no two calls share. */
+  /** The `add` calls, keyed by the job's data, which is unique. */
   readonly #adds = new Map<string, Add>();
   readonly #handled = new Set<string>();
   #sharedId = 0;
 
-  /** `client` asks for the times of records. */
+  /** `client` must be connected with record timestamps enabled. */
   constructor(cluster: SimulatedCluster, client: FelixClient) {
     this.#cluster = cluster;
     this.#client = client;
     this.#queue = client.queue(TIMED);
   }
 
-  /** Puts the schedules, and starts a worker on `client`. */
+  /** Creates the schedules, and starts a worker on `client`. */
   async start(client: FelixClient): Promise<void> {
     await eventually("no schedule", () => this.#putSchedules().then(() => null));
     this.#work(client);
@@ -66,12 +66,12 @@ export class TimedJobs {
       () => this.#add(`shared-${Math.floor(this.#sharedId++ / 3)}`, random.pick([0, delayMs])),
       () => this.#cancel(delayMs),
       () => this.#awaitResult(),
-      // As an application does at every start.
+      // Applications set their schedules again at every start.
       () => this.#putSchedules(),
     ])().catch(ignoreFailedCall);
   }
 
-  /** Waits until every job has fired and finished, and judges the stream. */
+  /** Waits until every job has fired and finished, and checks the stream. */
   async finish(): Promise<void> {
     const endMs = this.#cluster.scheduler.wallMs();
     const ticks = await this.#stopSchedules(endMs);
@@ -110,7 +110,7 @@ export class TimedJobs {
       this.#handled.add(data);
       return `result of ${data}`;
     }, { visibilityMs: 5000, retry: { maxAttempts: 1000 } }).done.catch((error) => {
-      // To a worker, a journal that was lost with the power looks like a deleted group.
+      // To a worker, a journal lost in a power failure looks like a deleted group.
       if (error.code !== "group_removed") throw error;
       this.#check(false, error.message);
       this.#work(client);
@@ -194,7 +194,7 @@ export class TimedJobs {
     return [...records].sort(([one], [other]) => Number(one - other)).map(([, record]) => record);
   }
 
-  /** With `lastMs`, no tick up to that time may be missing. */
+  /** Checks a schedule's ticks. If `lastMs` is set, no tick up to that time may be missing. */
   #judgeTicks(ticks: readonly Entered[], lastMs: number | null): void {
     const isComplete = lastMs !== null && !this.#cluster.scheduler.hasClockJumped;
     ticks.forEach(({ data, tickMs, timeMs }, at) => {
@@ -206,7 +206,9 @@ export class TimedJobs {
     this.#check(!isComplete || ticks.at(-1)!.tickMs >= lastMs, "the last ticks are missing");
   }
 
-  /** A record gets its time when it is appended; by then the clock may have been set back. */
+  /**
+   * Whether a record was not appended early, allowing for a clock set back just before the append.
+   */
   #wasDue(dueMs: number, timeMs: number): boolean {
     return timeMs >= dueMs ||
       this.#cluster.scheduler.clockSteps.some(({ fromMs, toMs }) =>

@@ -1,5 +1,5 @@
-// The life of jobs under faults of brokers and workers: a producer that adds, cancels, promotes,
-// pauses and inspects, on a queue whose retention passes its dead and stuck jobs within a run.
+// Tests job lifecycles under broker and worker faults. A producer adds, cancels, promotes, pauses
+// and inspects jobs, on a queue whose retention period ends for dead and stuck jobs within a run.
 
 import type { FelixClient, JobHandle, JobOptions, QueueHandle } from "@felix/client";
 import { JobError } from "@felix/client/errors";
@@ -17,9 +17,9 @@ const CALL = { timeoutMs: CALL_MS };
 const DAY_MS = 86_400_000;
 const SETTINGS = { retentionMs: 2000, resultTtlMs: DAY_MS, attempts: 2 };
 const PADDING = " ".repeat(300);
-/** A call that takes this long has met an outage. */
+/** A call that takes this long counts as an outage. */
 const SLOW_MS = 1000;
-/** A poison job takes up to three claims to die, so later ones would prolong the run. */
+/** No poison job is added after this time, because each takes up to three claims to die. */
 const POISON_UNTIL_MS = 20_000;
 
 /** A job whose `add` succeeded. */
@@ -30,15 +30,15 @@ export interface Added {
   readonly addedMs: number;
   cancelSentMs: number;
   cancelledMs: number;
-  /** It is delayed beyond the run, and no `promote` has succeeded. */
+  /** Whether the job is delayed beyond the end of the run and has not been promoted. */
   isParked: boolean;
-  /** The latest `info` that showed it as ended. */
+  /** The latest `info` that showed the job as ended. */
   ended: Info | null;
 }
 
 /** The producer and workers of one queue. */
 export class WorkedJobs {
-  /** Violations, unless acknowledged writes may have been lost. */
+  /** Violations found; ignored if the run's faults may lose acknowledged writes. */
   readonly problems: string[] = [];
   readonly workers: JobWorkers;
   readonly #cluster: SimulatedCluster;
@@ -47,19 +47,17 @@ export class WorkedJobs {
   /** The names of jobs that were refused because their id was taken. */
   readonly #duplicates: string[] = [];
   readonly #outages: Period[] = [];
-  /** From the answer to `pause` until the call of `resume`. */
+  /** Periods from the response to `pause` until `resume` is called. */
   readonly #pauses: (Period & { readonly sentMs: number })[] = [];
   readonly #startMs = performance.now();
   #names = 0;
 
-  /** Starts the workers. */
   constructor(cluster: SimulatedCluster, client: FelixClient) {
     this.#cluster = cluster;
     this.#queue = client.queue(WORKED);
     this.workers = new JobWorkers(cluster, (problem) => this.#check(false, problem));
   }
 
-  /** Sets the retention. */
   async start(): Promise<void> {
     await eventually("no retention", () => this.#queue.configure(SETTINGS).then(() => null));
   }
@@ -131,7 +129,7 @@ export class WorkedJobs {
     );
     if (ended !== null) {
       const [before, now] = [outcomeOf(ended), outcomeOf(info)];
-      // A dead job can be cancelled, and is completed if the worker that seemed lost reports.
+      // A dead job can still be cancelled, or completed by a worker that was presumed lost.
       const mayChange = ended.state === "dead" &&
         (info.state === "cancelled" || (info.state === "completed" && isLapse(ended.error)));
       this.#check(before === now || mayChange, `${name} changed from ${before} to ${now}`);
@@ -140,10 +138,10 @@ export class WorkedJobs {
     return info;
   }
 
-  /** Waits until every job has ended, judges them, and retries the dead ones. */
+  /** Waits until every job has ended, checks them, and retries the dead ones. */
   async finish(): Promise<void> {
     this.workers.isDraining = true;
-    // A power loss without fsync may have taken the attempt limit, which the deadlines assume.
+    // Reapply the attempt limit, which the deadlines assume and a power loss may have erased.
     await this.start();
     for (const job of this.#added.filter(({ isParked }) => isParked)) {
       await eventually("no promotion", () => this.#promote(job).then(() => null));
@@ -220,7 +218,9 @@ export class WorkedJobs {
     }, 4 * claimMs);
   }
 
-  /** Counts omit a job as soon as it is settled, but it is `active` until that is committed. */
+  /**
+   * Inspects jobs, retrying while one is `active`: counts omit a settled job before that commits.
+   */
   async #inspectEnded(jobs: readonly Added[]): Promise<Map<Added, Info | null>> {
     const infos = new Map<Added, Info | null>();
     await forEach(jobs, async (job) => {
@@ -276,7 +276,7 @@ export class WorkedJobs {
   }
 }
 
-/** Repeats `problem` for each job until it returns `null`, for some jobs at a time. */
+/** Repeats `problem` for each job until it returns `null`, 32 jobs at a time. */
 async function forEach(jobs: readonly Added[], problem: (job: Added) => Promise<string | null>) {
   for (let at = 0; at < jobs.length; at += 32) {
     const some = jobs.slice(at, at + 32);

@@ -1,5 +1,5 @@
-// The clients of a simulated cluster. They live through all faults, record what they see, and must
-// each make progress once the cluster has healed.
+// The clients of a simulated cluster. They keep running through all faults, record what they see,
+// and must each make progress once the cluster has healed.
 
 import { CursorError, SubscriptionLostError } from "@felix/client/errors";
 import { AssertionError } from "node:assert";
@@ -25,7 +25,6 @@ import { WorkedJobs } from "./worked_jobs.ts";
 const WRITERS = 3;
 const timeoutMs = CALL_MS;
 
-/** Running clients. */
 export class Workload {
   readonly recorder = new Recorder(() => this.#cluster.scheduler.events.now);
   /** Observations that are violations unless acknowledged writes may have been lost. */
@@ -152,7 +151,7 @@ export class Workload {
       return this.#watched === null || seen === value ? null : `it saw ${seen}, not ${value}`;
     });
     for (const [key, seen] of this.#watched ?? []) {
-      // An expiry is not a change that a watch must have seen by now.
+      // Skip expiring keys, because the watch need not have seen their expiry yet.
       if (key.startsWith("expireKey")) continue;
       const value = await handle.getText(key);
       if (value !== seen) this.signsOfLoss.push(`the watch has ${key} as ${seen}, not ${value}`);
