@@ -157,7 +157,7 @@ KINDS.forEach(({ name, durable }) =>
       await test.step("request ids past 2^53 round-trip", () => requestIdsPast53Bits(connection));
       await test.step("values expire", () => expiry(connection));
       await test.step("values up to 8 MiB round-trip", () => tooLarge(connection));
-      await test.step("one response can cover several shards", () => widerThanOneShard(connection));
+      await test.step("a sharded cache serves every key", () => widerThanOneShard(connection));
       await test.step("the connection is still usable afterwards", () => connection.assertServes());
     },
   })

@@ -141,7 +141,7 @@ Deno.test({
     await test.step("a subscription starts at the requested position", () => positions(connection));
     await test.step("an unavailable start position is refused", () => cursorErrors(connection));
     await test.step("a subscription id in use is refused", () => identifiers(connection));
-    await test.step("queue capacity", () => queueCapacity(connection));
+    await test.step("the queue capacity is reported back", () => queueCapacity(connection));
     await test.step("a shard beyond the shard count is refused", () => shardOutOfRange(connection));
     await test.step("a subscription cancelled by the client is released", () =>
       cancelledSubscriptions(connection));

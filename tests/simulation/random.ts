@@ -1,6 +1,5 @@
 // A seeded random generator that gives the same numbers on every machine (splitmix32).
 
-/** A sequence of random numbers. */
 export class Random {
   #counter: number;
 
@@ -8,7 +7,7 @@ export class Random {
     this.#counter = seed | 0;
   }
 
-  /** In [0, 1). */
+  /** A random number in [0, 1). */
   next(): number {
     this.#counter = (this.#counter + 0x9E37_79B9) | 0;
     let mixed = this.#counter ^ (this.#counter >>> 16);
@@ -18,7 +17,7 @@ export class Random {
     return ((mixed ^ (mixed >>> 15)) >>> 0) / 2 ** 32;
   }
 
-  /** In [low, high). */
+  /** A random number in [low, high). */
   between(low: number, high: number): number {
     return low + this.next() * (high - low);
   }
@@ -28,7 +27,7 @@ export class Random {
     return Math.floor(this.next() * limit);
   }
 
-  /** True once in `1 / probability` times. */
+  /** Returns true with the given probability. */
   chance(probability: number): boolean {
     return this.next() < probability;
   }

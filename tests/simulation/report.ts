@@ -1,6 +1,5 @@
 // The result type common to all simulations.
 
-/** The result of a run. */
 export interface Report {
   readonly seed: number;
   readonly profile: string;

@@ -12,5 +12,4 @@ export const SUBJECTS = {
     (await import("./replication/simulate.ts")).simulateProfile,
 } as const;
 
-/** Name of a simulation. */
 export type Subject = keyof typeof SUBJECTS;

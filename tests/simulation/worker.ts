@@ -15,7 +15,6 @@ export interface Task {
   readonly profile?: string | undefined;
 }
 
-/** The result of a task. */
 export type TaskResult =
   | { readonly seed: number; readonly report: Report }
   | { readonly seed: number; readonly failure: string };

@@ -76,7 +76,7 @@ const TEST_PACKAGES = ["@std/assert", "@std/path", "node:", "fast-check", "@moq/
 /** Internals that test support may import, to run commands in its own process. */
 const ENTRY_PARTS = ["broker/dev/", "client/cli/", "raft/command/"];
 
-/** These assemble servers in one process, as their entry points do. */
+/** Files that may import package internals, because they assemble servers in one process. */
 const SIMULATED_SERVERS =
   /^tests\/(simulation\/cluster\/(broker|control_plane)|support\/memory_broker)\.ts$/;
 

@@ -1,5 +1,5 @@
-// The names of @std/assert over node:assert/strict, for places where JSR cannot be reached.
-// Only what the tests use is here; `deno.json` maps `@std/assert` to this file.
+// Implements the @std/assert functions that the tests use on top of node:assert/strict, for
+// environments that cannot reach JSR. `deno.json` maps `@std/assert` to this file.
 
 import assertStrict from "node:assert/strict";
 

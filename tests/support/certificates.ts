@@ -44,7 +44,9 @@ async function make(): Promise<TestCertificates> {
   return { ca, cert, key };
 }
 
-/** Writes the shared certificates to a folder, under the names that development files have. */
+/**
+ * Writes the shared certificates to `folder`, with the file names that a development broker uses.
+ */
 export async function provideCertificates(folder: string) {
   const { ca, cert, key } = await testCertificates();
   const files = {
@@ -58,7 +60,7 @@ export async function provideCertificates(folder: string) {
   return files;
 }
 
-/** Writes a new CA and a certificate for each broker; returns the variables of each, by id. */
+/** Writes a new CA and a certificate per broker. Returns a function from broker id to variables. */
 export async function provideBrokerCertificates(folder: string, ids: readonly string[]) {
   const authority = await createCertificateAuthority("Brokers of a test");
   await Deno.writeTextFile(`${folder}/brokers.pem`, authority.cert);

@@ -4,7 +4,7 @@ import { connect, type ConnectOptions, type FelixClient } from "@felix/client";
 import type { DevBroker } from "./servers.ts";
 import { TEST_TRANSPORT } from "./test_transport.ts";
 
-/** Connects; the caller closes. */
+/** Connects a client, which the caller must close. */
 export function connectTo(
   broker: DevBroker,
   options: Partial<ConnectOptions> = {},
@@ -22,7 +22,7 @@ export function connectTo(
   });
 }
 
-/** The options that reach a broker: its CA, or its engine if it is in memory. */
+/** The connect options for a broker: its CA, or its transport if it runs in memory. */
 export function routeTo({ caFile, transport }: DevBroker): Partial<ConnectOptions> {
   return transport === undefined ? { tls: { caFile } } : { transport };
 }

@@ -8,17 +8,16 @@ import type { CommandHost } from "../../client/cli/host.ts";
 import { runCommand } from "../../client/cli/run_command.ts";
 import { REPOSITORY_ROOT } from "./repository.ts";
 
-/** The result of a command. */
 export interface Outcome {
   readonly code: number;
   readonly out: string;
   readonly err: string;
 }
 
-/** Calls the command with a line, and an input. */
+/** Runs `felix` with a command line and optional standard input. */
 export type Felix = (line: string, input?: string) => Promise<Outcome>;
 
-/** The manifest that has the task. */
+/** Path of the `deno.json` that defines the `felix` task. */
 export const MANIFEST = new URL("deno.json", REPOSITORY_ROOT).pathname;
 
 /** A shell's environment, without the directory that this test's task was run from. */

@@ -8,10 +8,10 @@ import { join } from "@std/path";
 import { BLOCKED_PORTS } from "../../client/cli/cluster/blocked_ports.ts";
 import { IN_MEMORY } from "./permissions.ts";
 
-/** Local control planes choose among the next ten thousand. */
+/** Local control planes use the 10,000 ports above this range. */
 const FIRST_PORT = 10_000;
 const PORTS = 10_000;
-/** Longer than a test runs. */
+/** How long a port stays reserved; longer than any test runs. */
 const RESERVED_MS = 20 * 60_000;
 
 /** `count` different ports that are free for TCP and UDP. */
@@ -24,7 +24,7 @@ export async function freePorts(count: number): Promise<number[]> {
   return ports;
 }
 
-/** The first of `count` such ports in a row. */
+/** Returns the first of `count` consecutive free ports. */
 export async function freePortRange(count: number): Promise<number> {
   for (;;) {
     const first = randomPort();

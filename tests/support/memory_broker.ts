@@ -17,7 +17,7 @@ import { within } from "./poll.ts";
 
 const KEYS_URL = "http://keys.invalid/jwks.json";
 const KEY_ID = "test";
-/** Only its expiry date is read. */
+/** The in-memory broker reads only this certificate's expiry date. */
 const CERTIFICATE = await createCertificateAuthority("In memory");
 const KEYS = await crypto.subtle.generateKey("Ed25519", true, ["sign", "verify"]) as CryptoKeyPair;
 const { x } = await crypto.subtle.exportKey("jwk", KEYS.publicKey);
@@ -60,7 +60,7 @@ export class MemoryMachine {
   disk = new SimulatedDisk();
   readonly ca: string = CERTIFICATE.cert;
   readonly #clients = new Host();
-  /** The engine that clients reach the broker with. */
+  /** The transport with which clients reach the broker. */
   readonly transport: Transport = this.network.transport(this.#clients);
 
   /** A token that the broker accepts. */
@@ -74,7 +74,7 @@ export class MemoryMachine {
   }
 }
 
-/** One run of a broker, with the members of a `ServerProcess`. */
+/** One in-process run of a broker, with the same interface as `ServerProcess`. */
 export class MemoryBroker {
   stdout = "";
   stderr = "";
@@ -85,7 +85,7 @@ export class MemoryBroker {
   readonly #running: Promise<void>;
   #probes: ProbeRoutes | null = null;
 
-  /** Starts it. `env`: its settings. @throws {ConfigError} */
+  /** Starts the broker with the settings in `env`. @throws {ConfigError} */
   constructor(machine: MemoryMachine, env: Readonly<Record<string, string>>, catalog: CatalogFile) {
     this.#machine = machine;
     const input = { args: [], env: { FELIX_JWKS_URL: KEYS_URL, ...env }, readFile: () => null };
@@ -96,25 +96,25 @@ export class MemoryBroker {
     const write = (line: string): void => void (this.stdout += line);
     const log = createLog({ component: "broker", filter: settings.log, format: "json", write });
     this.#running = runBroker(settings, prepared, log, this.#brokerHost()).then(async (code) => {
-      // Let its last packets arrive.
+      // Let the broker's last packets arrive.
       await new Promise((resolve) => setTimeout(resolve, 5));
       this.#disconnect();
       this.status = { code, success: code === 0, signal: null };
     });
   }
 
-  /** Resolves when it serves or has ended. */
+  /** Resolves when the broker is serving or has exited. */
   async started(): Promise<void> {
     await Promise.race([this.#serving.promise, this.#running]);
   }
 
-  /** The answer of its probe listener. */
+  /** Requests `path` from the broker's probe routes. */
   async probe(path: string): Promise<Response> {
     const answer = await this.#probes![path as keyof ProbeRoutes]();
     return typeof answer === "string" ? new Response(answer) : answer;
   }
 
-  /** SIGKILL cuts it off from network and disk at once; any other signal makes it drain. */
+  /** SIGKILL disconnects the broker from network and disk at once; other signals make it drain. */
   signal(signal: Deno.Signal): void {
     if (this.status !== null) return;
     const stop = () => void this.#serving.promise.then((actions) => actions.stop(signal));
@@ -122,7 +122,7 @@ export class MemoryBroker {
     if (signal !== "SIGKILL" || this.#host.isDead) return;
     this.#disconnect();
     this.#machine.disk = this.#machine.disk.afterCrash({ names: "kept", data: "kept" });
-    // The second request skips the drain.
+    // A second stop request skips the drain.
     stop();
   }
 

@@ -2,7 +2,7 @@
 
 import { poll } from "./poll.ts";
 
-/** The usage of process `pid`, whose standard error so far `output` returns. */
+/** Returns the memory usage of process `pid`. `output` must return its standard error so far. */
 export function probeMemory(pid: number, output: () => string): Promise<Deno.MemoryUsage> {
   const latest = (): string | undefined => output().match(/(?<=^memory: ).*(?=\n)/gm)?.at(-1);
   const before = latest();

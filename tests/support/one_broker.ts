@@ -7,7 +7,7 @@ import { IN_MEMORY } from "./permissions.ts";
 import { DevBroker } from "./servers.ts";
 import type { DevBrokerOptions } from "./servers.ts";
 
-/** A test on a shared broker; `namespace` is its own. */
+/** A test on a shared broker; `namespace` is reserved for this test. */
 export type SharedTest = (broker: DevBroker, namespace: string) => Promise<void>;
 
 /** Marks a test that needs sockets, files or a process. */
@@ -15,7 +15,7 @@ export function needingPermissions(run: SharedTest): SharedTest {
   return Object.assign(run, { needsPermissions: true });
 }
 
-/** Registers one test whose steps, by name, run on one broker, one after the other. */
+/** Registers one test that runs each entry of `tests` as a step, in order, on one broker. */
 export function testsOnOneBroker(
   name: string,
   options: Omit<DevBrokerOptions, "catalog">,

@@ -59,7 +59,7 @@ const loaders: [string, string[]][] = [
 ];
 
 for (const [file, packages] of loaders) {
-  Deno.test(`${file} asks for the packages of deno.json`, async () => {
+  Deno.test(`${file} lists the same packages as deno.json`, async () => {
     const text = await Deno.readTextFile(new URL(file, REPOSITORY_ROOT));
     assertEquals([...text.matchAll(/"(npm:[^"]+)"/g)].map(([, name]) => name!).sort(), packages);
   });

@@ -10,11 +10,11 @@ export function testWithPermissions(
   name: string,
   fn: (context: Deno.TestContext) => void | Promise<void>,
 ): void {
-  // The slow tier runs it.
+  // The slow tier runs the test with permissions.
   Deno.test({ name, ignore: IN_MEMORY, fn });
 }
 
-/** A variable of the environment; `undefined` also if this run may not read it. */
+/** Reads an environment variable; `undefined` if it is unset or this run may not read it. */
 export function testVariable(variable: string): string | undefined {
   const { state } = Deno.permissions.querySync({ name: "env", variable });
   return state === "granted" ? Deno.env.get(variable) : undefined;

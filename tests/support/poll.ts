@@ -1,7 +1,7 @@
 // Polling for tests, with a generous deadline and the last observation in the failure message.
 // Deadlines do not measure speed; they only turn a hang into a failure.
 
-/** What `poll` throws when the deadline passes. */
+/** Thrown by `poll` when the deadline passes. */
 export class PollTimeout extends Error {
   override readonly name = "PollTimeout";
   readonly code = "poll_timeout";
@@ -9,7 +9,7 @@ export class PollTimeout extends Error {
 
 /** Deadline and interval of `poll`. */
 export interface PollOptions {
-  /** Milliseconds until it fails; default 30 000. */
+  /** Milliseconds until `poll` fails; default 30 000. */
   readonly deadlineMs?: number;
   /** Milliseconds between attempts; default 20. */
   readonly everyMs?: number;
@@ -17,7 +17,6 @@ export interface PollOptions {
   readonly what?: string;
 }
 
-/** Waits `ms` milliseconds. */
 export function sleep(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));
 }

@@ -1,13 +1,13 @@
-// Which scenarios (spec/semantics.md §12, spec/cluster-tests.md §5) are tested, or are not built.
-// Rule: a scenario is tested when the name of a test carries its number, alone or in a range as
-// `CA1-CA3` or `ID1 to ID6`; every other one is in the list of those not built, with a reason.
+// Tracks which scenarios (spec/semantics.md §12, spec/cluster-tests.md §5) are tested. A scenario
+// counts as tested if a test name contains its id, alone or in a range such as `CA1-CA3` or `ID1 to
+// ID6`. Every other scenario must be listed as not built, with a reason.
 
 import type { RepositoryFile } from "./repository.ts";
 import { stringLiterals } from "./source/source_text.ts";
 
 /**
- * Scenarios of a kind: `ST` streams, `ID` producers and commits, `CA` caches and counters, `QU`
- * queues; the others are of clusters.
+ * Number of scenarios by id prefix: `ST` streams, `ID` producers and commits, `CA` caches and
+ * counters, `QU` queues. The other prefixes are cluster scenarios.
  */
 const SCENARIO_COUNTS: Readonly<Record<string, number>> = {
   ST: 36,
@@ -28,14 +28,14 @@ const SCENARIO_COUNTS: Readonly<Record<string, number>> = {
   EQ: 5,
 };
 
-/** Number of every scenario, as `ST1`. */
+/** The id of every scenario, such as `ST1`. */
 export function allScenarios(): string[] {
   return Object.entries(SCENARIO_COUNTS).flatMap(([kind, count]) =>
     Array.from({ length: count }, (_, at) => `${kind}${at + 1}`)
   );
 }
 
-/** Scenarios that a test's name carries. */
+/** The scenario ids in a test name. */
 export function scenariosIn(name: string): string[] {
   const pattern = /\b([A-Z]{2})(\d+)(?:(?:-| to )\1(\d+))?\b/g;
   const found = [...name.matchAll(pattern)].filter(([, kind]) => kind! in SCENARIO_COUNTS);

@@ -1,5 +1,5 @@
-// Every scenario of the specification is a test that carries its number, or is listed as not built
-// with the reason in `scenarios_not_built.json`.
+// Every scenario of the specification has a test whose name contains its id, or is listed with a
+// reason in `scenarios_not_built.json`.
 
 import { assertEquals } from "@std/assert";
 import { repositoryFiles } from "./repository.ts";
@@ -15,7 +15,7 @@ Deno.test("scenario numbers are parsed from test names, including ranges", () =>
   assertEquals(scenariosIn("FAST1, CAX, ST"), []);
 });
 
-Deno.test("a number counts in a test's name, not in a comment or elsewhere", () => {
+Deno.test("a scenario id counts in a test name, but not in a comment or elsewhere", () => {
   const text = '// ST1\nDeno.test("ST2: x", () => {});\n';
   assertEquals([...testedScenarios([{ path: "a_test.ts", text }, { path: "b.ts", text }])], [
     "ST2",

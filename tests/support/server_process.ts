@@ -1,5 +1,5 @@
-// A server process of a test: started under the running Deno, its output collected with a bound,
-// ended by its own process id. A process that is still there when the test ends is killed.
+// A server process for a test. It runs under the current Deno, its output is collected up to a
+// limit, and it is stopped by its process id. A process that outlives its test is killed.
 
 import manifest from "../../deno.json" with { type: "json" };
 import { REPOSITORY_ROOT } from "./repository.ts";
@@ -11,13 +11,11 @@ export class ServerFailed extends Error {
   readonly code = "server_failed";
 }
 
-/** Options of `ServerProcess`. */
 export interface ServerProcessOptions {
   /** Module to run, a path from the root of the repository. */
   readonly module: string;
-  /** A checkout of another release to run it from. */
+  /** Checkout of another release to run the module from. */
   readonly root?: string | undefined;
-  /** Arguments of the module. */
   readonly args?: readonly string[];
   /** Extra variables; the caller's `FELIX_*` variables are not inherited. */
   readonly env?: Readonly<Record<string, string>>;
@@ -27,11 +25,11 @@ export interface ServerProcessOptions {
 export interface ServerPlan {
   /** Arguments of the `deno` executable. */
   readonly args: readonly string[];
-  /** All variables it gets. */
+  /** The process's complete environment. */
   readonly env: Readonly<Record<string, string>>;
 }
 
-/** How `deno task broker` tunes V8. */
+/** The V8 flags that `deno task broker` uses. */
 export const BROKER_V8_FLAGS: readonly string[] = manifest.tasks.broker.command.split(" ")
   .filter((word) => word.startsWith("--v8-flags"));
 
@@ -53,7 +51,7 @@ const SERVER_PERMISSIONS: readonly string[] = [
 /** Flags that make a server report its memory. */
 const MEMORY_PROBE: readonly string[] = ["--preload", import.meta.resolve("./memory_probe.ts")];
 
-/** The environment of the caller without its `FELIX_*`, and `env` on top. */
+/** The caller's environment without its `FELIX_*` variables, plus `env`. */
 export function cleanEnvironment(env: Readonly<Record<string, string>>): Record<string, string> {
   const inherited = Object.entries(Deno.env.toObject()).filter(([name]) =>
     !name.startsWith("FELIX_") && name !== "RUST_LOG"
@@ -61,18 +59,17 @@ export function cleanEnvironment(env: Readonly<Record<string, string>>): Record<
   return { ...Object.fromEntries(inherited), ...env };
 }
 
-/** A running server process. */
 export class ServerProcess implements AsyncDisposable {
   readonly #child: Deno.ChildProcess;
   readonly #name: string;
   readonly #pipes: Promise<void>;
   #status: Deno.CommandStatus | null = null;
-  /** What it wrote to standard output so far (the last 256 Ki characters). */
+  /** The last 256 Ki characters of the process's standard output. */
   stdout = "";
-  /** What it wrote to standard error so far (the last 256 Ki characters). */
+  /** The last 256 Ki characters of the process's standard error. */
   stderr = "";
 
-  /** Starts it; `plan`, if given, overrides the options. */
+  /** Starts the process; `plan`, if given, overrides the options. */
   constructor({ module, root, args = [], env = {} }: ServerProcessOptions, plan?: ServerPlan) {
     this.#name = module;
     const flags = ["--quiet", ...SERVER_PERMISSIONS];
@@ -92,12 +89,11 @@ export class ServerProcess implements AsyncDisposable {
     this.#pipes = this.#collect();
   }
 
-  /** Process id. */
   get pid(): number {
     return this.#child.pid;
   }
 
-  /** How it ended; `null` while it runs. */
+  /** The exit status; `null` while the process is running. */
   get status(): Deno.CommandStatus | null {
     return this.#status;
   }
@@ -127,30 +123,29 @@ export class ServerProcess implements AsyncDisposable {
     }
   }
 
-  /** Waits until it has ended and all its output is here. @throws {PollTimeout} */
+  /** Waits until the process has exited and its output is collected. @throws {PollTimeout} */
   async ended(deadlineMs = 60_000): Promise<Deno.CommandStatus> {
     await within(this.#pipes, `the end of ${this.#name}`, deadlineMs);
     return this.#status!;
   }
 
-  /** Sends SIGTERM, waits for it to exit and returns its exit code. */
+  /** Sends SIGTERM, waits for the process to exit and returns its exit code. */
   async stop(deadlineMs = 60_000): Promise<number> {
     this.signal("SIGTERM");
     return (await this.ended(deadlineMs)).code;
   }
 
-  /** Closes its standard input, as its parent's exit would. */
+  /** Closes the process's standard input, as its parent's exit would. */
   async endInput(): Promise<void> {
     await this.#child.stdin.close();
   }
 
-  /** Ends it at once (SIGKILL). */
+  /** Sends SIGKILL and waits for the process to exit. */
   async kill(): Promise<void> {
     this.signal("SIGKILL");
     await this.ended();
   }
 
-  /** Kills it if it still runs. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.kill();
   }

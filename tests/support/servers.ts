@@ -22,27 +22,26 @@ import { type TemporaryFolder, temporaryFolder } from "./temporary_folder.ts";
 
 export { ServerFailed };
 
-/** How to start a development broker. */
 export interface DevBrokerOptions {
-  /** Whether its built-in streams are durable; default: in memory. */
+  /** Whether the built-in streams are durable; by default they are in memory. */
   readonly durable?: boolean;
-  /** Settings on top of the development ones, as environment variables. */
+  /** Environment variables that override the development settings. */
   readonly env?: Readonly<Record<string, string>>;
-  /** Fills its state directory before it starts. */
+  /** Fills the state directory before the broker starts. */
   readonly prepare?: (directory: string) => Promise<void>;
-  /** Further streams and caches: a file, or its content. */
+  /** Additional streams and caches: the path of a catalog file, or its content. */
   readonly catalog?: string | object;
-  /** UDP port; default: any free one, another one after each restart. */
+  /** UDP port. By default a free port is chosen at each start. */
   readonly port?: number;
-  /** Start it through the `dev` launcher process, for tests of the launcher. */
+  /** Whether to start the broker through the `dev` launcher process, for tests of the launcher. */
   readonly launcher?: boolean;
-  /** With `launcher`: start it as `dev --kafka`, on a free port. */
+  /** With `launcher`: whether to start as `dev --kafka`, on a free port. */
   readonly kafka?: boolean;
-  /** Milliseconds until it has to serve; default 60 000. */
+  /** Milliseconds to wait for the broker to start serving; default 60 000. */
   readonly deadlineMs?: number;
 }
 
-/** What a development broker writes to `dev.json` once it serves. */
+/** The contents of `dev.json`, which a development broker writes once it is serving. */
 interface DevFile {
   readonly broker: string;
   readonly kafka?: string;
@@ -58,7 +57,7 @@ const LAUNCHER = "broker/dev/dev.ts";
 const BROKER = "broker/main.ts";
 const FREE_PORTS = { FELIX_QUIC_BIND: "127.0.0.1:0", FELIX_BROKER_METRICS_BIND: "127.0.0.1:0" };
 
-/** A running development broker: as `deno task dev` starts it, but by the test itself. */
+/** A development broker, configured as by `deno task dev` but started directly by the test. */
 export class DevBroker implements AsyncDisposable {
   readonly #options: DevBrokerOptions;
   readonly #folder: TemporaryFolder | null;
@@ -74,7 +73,7 @@ export class DevBroker implements AsyncDisposable {
     this.#folder = folder;
   }
 
-  /** Starts one and waits until it serves. @throws {ServerFailed} when it ends instead */
+  /** Starts a broker and waits until it is serving. @throws {ServerFailed} if it exits first */
   static async start(options: DevBrokerOptions = {}): Promise<DevBroker> {
     const broker = new DevBroker(options, IN_MEMORY ? null : await temporaryFolder("felix-dev-"));
     try {
@@ -110,7 +109,7 @@ export class DevBroker implements AsyncDisposable {
     this.#ca = machine.ca;
   }
 
-  /** The file with further streams and caches, written first if the options have its content. */
+  /** Path of the extra catalog file, which is written first if the options hold its content. */
   #catalogFile(): string | null {
     const { catalog = null } = this.#options;
     if (catalog === null || typeof catalog === "string") return catalog;
@@ -172,7 +171,7 @@ export class DevBroker implements AsyncDisposable {
     return this.#dev.broker;
   }
 
-  /** The only engine that reaches it, if it is in memory. */
+  /** The in-memory transport that reaches the broker; `undefined` for a real process. */
   get transport(): Transport | undefined {
     return this.#machine?.transport;
   }
@@ -182,7 +181,7 @@ export class DevBroker implements AsyncDisposable {
     return Number(this.broker.slice(this.broker.lastIndexOf(":") + 1));
   }
 
-  /** Address of its Kafka listener as `host:port`. */
+  /** Address of the Kafka listener as `host:port`. */
   get kafka(): string {
     return this.#dev.kafka!;
   }
@@ -202,7 +201,7 @@ export class DevBroker implements AsyncDisposable {
     return this.#ca;
   }
 
-  /** A token that may do everything in the development tenant. */
+  /** A token with all permissions in the development tenant. */
   get token(): string {
     return this.#token;
   }
@@ -216,56 +215,52 @@ export class DevBroker implements AsyncDisposable {
     return this.#dev.namespace;
   }
 
-  /** Folder with its state. */
+  /** The broker's state directory. */
   get state(): string {
     if (this.#folder === null) throw new ServerFailed("a broker in memory has no folder");
     return this.#folder.path;
   }
 
-  /** Process id of the broker. */
   get pid(): number {
     return this.#dev.pid;
   }
 
-  /** What it wrote to standard output. */
   get stdout(): string {
     return this.#process.stdout;
   }
 
-  /** What it wrote to standard error. */
   get stderr(): string {
     return this.#process.stderr;
   }
 
-  /** Whether the process has not ended. */
+  /** Whether the process is still running. */
   get alive(): boolean {
     return this.#process.status === null;
   }
 
-  /** Sends a signal to the process. */
   signal(signal: Deno.Signal): void {
     this.#process.signal(signal);
   }
 
-  /** Waits for its end. @throws {PollTimeout} */
+  /** Waits until the broker exits. @throws {PollTimeout} */
   ended(deadlineMs?: number): Promise<Deno.CommandStatus> {
     return this.#process.ended(deadlineMs);
   }
 
-  /** Stops it gracefully and returns its exit code. */
+  /** Stops the broker gracefully and returns its exit code. */
   stop(deadlineMs?: number): Promise<number> {
     return this.#process.stop(deadlineMs);
   }
 
-  /** Makes it reload its catalog, with the current contents of the extra catalog file. */
+  /** Makes the broker reload its catalog, with the current contents of the extra catalog file. */
   async reloadCatalog(): Promise<void> {
-    // The launcher writes the catalog by itself before it passes the signal on.
+    // The launcher rewrites the catalog itself before it forwards the signal.
     const { launcher, durable } = this.#options;
     if (!launcher) await writeCatalog(this.state, this.#catalogFile(), !durable);
     this.signal("SIGHUP");
   }
 
-  /** Ends it at once, as a crash would. */
+  /** Kills the broker immediately, as a crash would. */
   async kill(): Promise<void> {
     // Kill the launcher first, so that it does not react to the broker's exit.
     this.#process.signal("SIGKILL");
@@ -274,7 +269,7 @@ export class DevBroker implements AsyncDisposable {
     if (!IN_MEMORY) await Deno.remove(`${this.state}/dev.json`).catch(() => {});
   }
 
-  /** Stops it and starts it again on the same state; ports may change. */
+  /** Restarts the broker on the same state; its ports may change. */
   async restart(): Promise<void> {
     await this.stop();
     if (!IN_MEMORY) await Deno.remove(`${this.state}/dev.json`).catch(() => {});
@@ -282,7 +277,7 @@ export class DevBroker implements AsyncDisposable {
     await this.#start();
   }
 
-  /** A token with just these permissions, as `stream.publish:stream:t1/default/events`. */
+  /** A token with only these permissions, such as `stream.publish:stream:t1/default/events`. */
   mintToken(
     permissions: readonly string[],
     principal = "p:test",
@@ -299,14 +294,14 @@ export class DevBroker implements AsyncDisposable {
     return mintDevelopmentToken(this.state, { ...request, audience: "felix-controlplane" });
   }
 
-  /** A token that may do everything in a tenant, by default the development one. */
+  /** A token with all permissions in `tenant`, by default the development tenant. */
   mintFullToken(principal: string, tenant = this.tenant): Promise<string> {
     const permissions = developmentPermissions(tenant);
     const request = { tenant, principal, permissions, ttlSeconds: 3600 };
     return this.#machine?.sign(request) ?? mintDevelopmentToken(this.state, request);
   }
 
-  /** Text of a page of the metrics listener. */
+  /** Fetches `path` from the metrics listener. */
   async page(path: string): Promise<{ status: number; text: string }> {
     const running = this.#process;
     const response = await ("probe" in running ? running.probe(path) : fetch(this.metrics + path));
@@ -318,7 +313,7 @@ export class DevBroker implements AsyncDisposable {
     return metricIn((await this.page("/metrics")).text, name, label);
   }
 
-  /** Resident memory of the broker in bytes, as it reports it. */
+  /** The resident memory in bytes that the broker reports. */
   async residentBytes(): Promise<number> {
     if (IN_MEMORY) throw new ServerFailed("a broker in memory has no process of its own");
     const bytes = await this.metric("process_resident_memory_bytes");

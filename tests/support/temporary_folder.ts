@@ -1,8 +1,8 @@
-// A folder of its own for one test, removed with everything in it when the test is done.
-// Use it with `await using`, so that a failing test cleans up as well.
+// A temporary folder for one test, removed recursively on disposal. Use it with `await using`, so
+// that a failing test cleans up as well.
 
 export interface TemporaryFolder extends AsyncDisposable {
-  /** Its absolute path, without a slash at the end. */
+  /** Absolute path, without a trailing slash. */
   readonly path: string;
 }
 

@@ -72,5 +72,4 @@ export function checkMachineText(file: RepositoryFile): string[] {
   ];
 }
 
-/** Every rule of this file. */
 export const TIDY_RULES: readonly TidyRule[] = [checkColumns, checkOpening, checkMachineText];

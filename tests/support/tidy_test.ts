@@ -20,7 +20,7 @@ const lint: TidyRule = ({ path, text }) =>
   Deno.lint.runPlugin(plugin, fileURLToPath(new URL(path, REPOSITORY_ROOT)), text)
     .map(({ range, message }) => `${path}:${lineOf(text, range[0])}: ${message}`);
 
-Deno.test("lines of 100 columns pass, one more does not", () => {
+Deno.test("a line may have 100 columns, but not 101", () => {
   assertEquals(check(checkColumns, "wire/a.ts", `${"é".repeat(100)}\n`), []);
   assertEquals(check(checkColumns, "wire/a.ts", `\n${"x".repeat(101)}\n`), [
     "wire/a.ts:2: 101 columns; at most 100",
@@ -90,7 +90,7 @@ Deno.test("packages have no default exports and no bare errors", () => {
   assertEquals(check(lint, "wire/a_test.ts", 'throw new Error("no");\n'), []);
 });
 
-Deno.test("a public symbol has docs, wherever the entry point finds it", () => {
+Deno.test("a public symbol needs docs, even if it is re-exported indirectly", () => {
   const files = [
     { path: "wire/mod.ts", text: 'export * from "./a.ts";\nexport { d } from "./b.ts";\n' },
     { path: "wire/a.ts", text: "/** Yes. */\nexport const a = 1;\n\nexport const b = 2;\n" },

@@ -1,4 +1,4 @@
-// When a test file runs, and with which permissions. Rule: its path alone decides.
+// Decides in which tier a test file runs, and with which permissions, from its path alone.
 
 /** One way to run a test file. */
 export interface TestRun {
@@ -6,7 +6,7 @@ export interface TestRun {
   readonly permissions: "none" | "all";
 }
 
-/** Folders of the slow tier, slowest first: a run that ended with those would leave cores idle. */
+/** Folders of the slow tier, slowest first, because starting those last would leave cores idle. */
 export const SLOW_FOLDERS: readonly string[] = [
   "tests/cluster/",
   "tests/deploy/",
@@ -16,7 +16,7 @@ export const SLOW_FOLDERS: readonly string[] = [
   "tests/formats/",
   "tests/support/",
 ];
-/** Its brokers are in memory without permissions, and real processes with them. */
+/** These tests use in-memory brokers without permissions, and real processes with permissions. */
 export const CONFORMANCE = "tests/conformance/";
 
 /** Whether a file is slow by its own name, whatever its folder. */

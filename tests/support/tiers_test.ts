@@ -26,7 +26,7 @@ Deno.test("every test file runs once, and a conformance test also against real b
 });
 
 Deno.test("only the conformance suite skips tests for lack of permissions", async () => {
-  // Any other file runs once, so such a test might never run.
+  // Other files run only once, so a test that they skip without permissions might never run.
   const skipping = (await repositoryFiles())
     .filter(({ path }) => isForTests(path) && !path.startsWith(CONFORMANCE))
     .filter(({ text }) => /\btestWithPermissions\(|\bignore: IN_MEMORY\b/.test(text));

@@ -6,7 +6,6 @@ import type { EventQueue } from "../event_queue.ts";
 import type { Profile } from "./profile.ts";
 import type { Random } from "../random.ts";
 
-/** An unreliable network. */
 export class Network {
   readonly #cut = new Set<string>();
   /** Once set, no more faults are injected. */
@@ -26,7 +25,7 @@ export class Network {
     const { from, to } = message;
     const lost = !healed && random.chance(profile.lost);
     if (lost || this.#cut.has(`${from}>${to}`)) {
-      // The sender of a lost request sometimes gets a failure.
+      // The sender of a lost request is sometimes notified of the failure.
       if (random.chance(0.5)) this.queue.after(300, () => this.failed(from, to));
       return;
     }

@@ -3,7 +3,6 @@
 import { DEFAULT_TIMING } from "@felix/raft";
 import type { Timing } from "@felix/raft";
 
-/** A kind of fault. */
 export type Trouble =
   | "partition"
   | "crash"
@@ -30,12 +29,12 @@ export interface Profile {
   /** Maximum downtime of a crashed process. */
   readonly restartMs: number;
   readonly timing: Timing;
-  /** Entries in one message. */
+  /** Maximum entries per message. */
   readonly batch: number;
-  /** Maximum entries between snapshots, and retained before one. */
+  /** Maximum entries between snapshots, and the number of entries retained before a snapshot. */
   readonly snapshotEvery: number;
   readonly snapshotKept: number;
-  /** Runs the real journal on a simulated disk, which takes longer. */
+  /** Whether to run the real journal on a simulated disk, which is slower. */
   readonly journals: boolean;
 }
 
@@ -58,7 +57,7 @@ const CALM: Profile = {
 
 const ROUGH: Profile = { ...CALM, lost: 0.02, doubled: 0.02, late: 0.01 };
 
-/** Elections that nearly everyone enters at once, and crashes in the middle of them. */
+/** Nearly all members start elections at once, and crash in the middle of them. */
 const RIVALS: Profile = {
   ...ROUGH,
   late: 0.2,

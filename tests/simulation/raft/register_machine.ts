@@ -1,9 +1,9 @@
-// The state machine of the simulation: a few registers, each holding the last write to it. Every
-// write has a number of its own, so that one that is applied twice is noticed.
+// The simulation's state machine: a few registers, each holding its last write. Every write has a
+// unique id, so that applying one twice is detected.
 
 import type { CommandContext, StateMachine } from "@felix/raft";
 
-/** Registers that clients write to. */
+/** Number of registers that clients write to. */
 export const REGISTERS = 4;
 
 const COMMAND_BYTES = 5;
@@ -19,7 +19,7 @@ export function writeCommand(register: number, id: number): Uint8Array {
 /** A write as the log ordered it. */
 export interface AppliedWrite {
   readonly id: number;
-  /** Index of its log entry. */
+  /** Index of the write's log entry. */
   readonly index: number;
 }
 

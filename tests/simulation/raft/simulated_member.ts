@@ -30,29 +30,28 @@ export interface Surroundings {
   resolve(member: SimulatedMember, outcome: Outcome): void;
 }
 
-/** One member of the simulated group. */
 export class SimulatedMember {
   replica: Replica | null = null;
   volume: Volume;
   machine: RegisterMachine;
-  /** Milliseconds that a sync may take at most. */
+  /** Maximum duration of an fsync in milliseconds. */
   slowestSyncMs = 5;
   #writing: Write | null = null;
   /** Events queued while the process is frozen; `null` when it is not. */
   #backlog: (() => void)[] | null = null;
-  /** Speed of its clock relative to true time. */
+  /** Speed of the member's clock relative to true time. */
   readonly #clockRate: number;
-  /** Its wall clock is wrong by this much. */
+  /** Offset of the member's wall clock from true time. */
   readonly #wallSkewMs: number;
   #replaced = 0;
   /** The real journal, in profiles that run it. */
   readonly #journal: JournalOnDisk | null;
-  /** Initial records of a new journal; `null` once it has been created. */
+  /** Initial records of a new journal; `null` once the journal has been created. */
   #founding: readonly JournalRecord[] | null;
 
   constructor(
     readonly id: MemberId,
-    /** Initial contents of its volume. */
+    /** Initial contents of the member's volume. */
     records: readonly JournalRecord[],
     readonly world: Surroundings,
   ) {
@@ -64,7 +63,7 @@ export class SimulatedMember {
     this.machine = this.#newMachine();
   }
 
-  /** Its wall clock time, including skew. */
+  /** The member's wall clock time, including skew. */
   get wallMs(): number {
     return Math.floor(this.world.queue.now + this.#wallSkewMs);
   }
@@ -77,7 +76,7 @@ export class SimulatedMember {
     return this.world.queue.now * this.#clockRate;
   }
 
-  /** Starts the process from what is on its volume. */
+  /** Starts the process from the state on its volume. */
   async start(): Promise<void> {
     if (this.#founding !== null) {
       await this.#journal?.begin(this.volume.journalId, this.#founding);
@@ -113,7 +112,7 @@ export class SimulatedMember {
     else await this.#journal.crash(records, (record) => this.#persist([record]), this.volume);
   }
 
-  /** The member comes back with an empty volume. */
+  /** Crashes the member and replaces its volume with an empty one. */
   async wipe(): Promise<void> {
     await this.crash();
     this.#replaced++;

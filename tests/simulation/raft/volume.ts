@@ -3,7 +3,7 @@
 
 import type { Entry, JournalRecord, Position, Restored, Snapshot } from "@felix/raft";
 
-/** The durable state of one member, from when it got its volume until it loses it. */
+/** The durable state of one member. A wiped member gets a new `Volume`. */
 export class Volume {
   term = 0;
   vote = 0;

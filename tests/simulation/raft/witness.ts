@@ -14,7 +14,7 @@ export class Breach extends Error {
   override readonly name = "Breach";
 }
 
-/** A member as the witness sees it. */
+/** The parts of a member that the safety checker reads. */
 export interface Watched {
   readonly id: MemberId;
   readonly volume: Volume;
@@ -23,9 +23,9 @@ export interface Watched {
 
 /** Checks the safety properties of a whole group. */
 export class Witness {
-  /** Highest index that is committed anywhere. */
+  /** Highest index that any member has committed. */
   committed = 0;
-  /** Acknowledged writes and answered reads. */
+  /** Number of acknowledged writes and answered reads. */
   acknowledged = 0;
   elections = 0;
   snapshots = 0;
@@ -41,7 +41,7 @@ export class Witness {
   readonly #votes = new Map<string, MemberId>();
   readonly #snapshots = new Map<number, Uint8Array>();
   readonly #applied = new Map<number, number>();
-  /** Commit index of each run of each member. */
+  /** The last observed commit index of each member process; a restart adds a new key. */
   readonly #commits = new Map<Replica, number>();
   #voters: readonly MemberId[] | null = null;
   /** By register: the index of the newest write that a finished operation observed. */
@@ -74,7 +74,7 @@ export class Witness {
     }
   }
 
-  /** `record` is about to become durable on `volume`. */
+  /** Checks `record` just before it becomes durable on `volume`. */
   persisting(id: MemberId, volume: Volume, record: JournalRecord): void {
     if (record.kind === "entry") this.#checkMatching(volume, record.entry);
     else if (record.kind === "truncate" && record.from <= volume.commitHint) {
@@ -125,7 +125,7 @@ export class Witness {
     this.acknowledged++;
   }
 
-  /** Election safety, and leader completeness: the new leader has everything that is committed. */
+  /** Checks election safety, and that the new leader has every committed entry (completeness). */
   #elected({ id, replica }: Watched): void {
     const { term, log } = replica!.core.state;
     const other = this.#leaders.get(term);
@@ -143,7 +143,7 @@ export class Witness {
     }
   }
 
-  /** An entry is committed for the first time: a majority must hold it durably. */
+  /** Checks that a majority durably holds an entry that is committed for the first time. */
   #commit({ id, replica }: Watched, entry: Entry): void {
     const { index, term } = entry;
     const { configuration } = replica!.core.state.log;

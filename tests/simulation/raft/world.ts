@@ -14,13 +14,12 @@ import { SimulatedMember } from "./simulated_member.ts";
 import type { Surroundings } from "./simulated_member.ts";
 import { Breach, Witness } from "./witness.ts";
 
-/** Clients that write and read. */
+/** Number of clients that write and read. */
 const CLIENTS = 6;
 
 /** Length of the fault-free period at the end of a run, in which the group must recover. */
 export const CALM_END_MS = 15_000;
 
-/** The simulated world. */
 export class World implements Surroundings {
   readonly queue = new EventQueue();
   readonly random: Random;
@@ -107,7 +106,7 @@ export class World implements Surroundings {
     this.#clients.some((client) => client.answered(member, outcome));
   }
 
-  /** Every forming member begins with the same first entry. */
+  /** Creates a founding member. All founding members start with the same first entry. */
   #found(id: MemberId, data: Uint8Array): void {
     const entry = { index: 1, term: 1, kind: EntryKind.configuration, data };
     const records: JournalRecord[] = [

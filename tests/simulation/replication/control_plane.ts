@@ -16,7 +16,7 @@ import {
   trackJoins,
 } from "@felix/controlplane/metadata";
 
-/** The only shard. */
+/** The key of the simulation's only shard. */
 export const SHARD: ShardKey = {
   tenant_id: "t1",
   namespace: "ns",
@@ -98,7 +98,7 @@ export class ControlPlane {
   }
 
   /**
-   * Records a heartbeat. False if the broker must register, as it must with a new data directory.
+   * Records a heartbeat. Returns false if the broker must register, as with a new data directory.
    */
   heartbeat(node_id: string, store_id: string): boolean {
     const status = this.#machine.state.nodes.get(node_id)?.status;

@@ -7,7 +7,6 @@ import type { Surroundings } from "./surroundings.ts";
 /** Network name of the control plane. */
 export const CONTROL_PLANE = "control plane";
 
-/** An unreliable network. */
 export class Network {
   readonly #cut = new Set<string>();
   /** Once set, no more faults are injected. */

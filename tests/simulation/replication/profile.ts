@@ -1,7 +1,6 @@
 // Named fault profiles. A profile sets the kinds and frequency of faults; the seed picks times and
 // targets.
 
-/** A kind of fault. */
 export type Trouble =
   | "kill"
   | "power"
@@ -34,7 +33,7 @@ export interface Profile {
   readonly firstCopies?: number;
   /** Size limit for retention; 0 disables it. */
   readonly keptBytes: number;
-  /** Clients write commits, trims and records with headers too. */
+  /** If set, clients also write commits, trims and records with headers. */
   readonly hasAllForms?: true;
 }
 

@@ -12,7 +12,9 @@ export function plainRecord(text: string): NewRecord {
   return { payload: encoder.encode(text) };
 }
 
-/** A record of any form for a log that ends at `tail`. Some differ in their extension alone. */
+/**
+ * A random record of any kind, for a log that ends at `tail`. Some differ only in their extension.
+ */
 export function anyRecord(text: string, tail: number, random: Random): NewRecord {
   const bytes = encoder.encode(text);
   if (random.chance(0.03)) {

@@ -34,15 +34,15 @@ import type { ShardRequest, Surroundings } from "./surroundings.ts";
 /** The shard, as brokers name it. */
 const KEY = { kind: "stream", tenant: "t1", namespace: "ns", name: "ledger", shard: 0 } as const;
 
-/** One run of a broker. */
+/** One process of a broker, from start until crash. */
 class Process {
   isOver = false;
-  /** Events queued while it is frozen; `null` when it is not. */
+  /** Events queued while the process is frozen; `null` if it is not frozen. */
   backlog: (() => void)[] | null = null;
   driver: ReplicationDriver | null = null;
   assigned: AssignedShard | null = null;
 
-  /** Runs `work` in this process, now or when it is unfrozen. */
+  /** Runs `work` in this process, immediately or once the process is unfrozen. */
   run(work: () => void): void {
     if (this.isOver) return;
     if (this.backlog === null) work();
@@ -57,12 +57,11 @@ class Process {
   }
 }
 
-/** A broker with its disk. */
 export class SimulatedBroker {
   disk = new SimulatedDisk();
-  /** Id of its data directory. */
+  /** Id of the broker's data directory. */
   store: string;
-  /** Milliseconds that a sync takes at most. */
+  /** Maximum duration of an fsync in milliseconds. */
   slowestSyncMs = 3;
   #process: Process | null = null;
   #wipes = 0;
@@ -71,32 +70,32 @@ export class SimulatedBroker {
     this.store = `${id}/0`;
   }
 
-  /** Whether its process runs, frozen or not. */
+  /** Whether the broker has a process, frozen or not. */
   get isRunning(): boolean {
     return this.#process !== null;
   }
 
-  /** Its leadership of the shard; `null` while it has none. */
+  /** The broker's leader state for the shard; `null` if it is not the leader. */
   get leader(): Leader | null {
     return this.#process?.driver?.replicaOf(KEY)?.leader ?? null;
   }
 
-  /** The generation at which it accepts writes; `null` if it accepts none. */
+  /** The generation at which the broker accepts writes; `null` if it accepts none. */
   get serves(): number | null {
     return this.leader?.isServing ? this.leader.set.generation : null;
   }
 
-  /** The log of its replica. */
+  /** The log of the broker's replica. */
   get log(): SegmentLog | null {
     return this.#process?.driver?.logOf(KEY) ?? null;
   }
 
-  /** Its report as the shard's leader; `null` if it has none. */
+  /** The broker's replica report as the shard's leader; `null` if it has none. */
   get report(): ShardReport | null {
     return this.#process?.driver?.reports()[0]?.report ?? null;
   }
 
-  /** Starts a process on what the disk holds. */
+  /** Starts a process from the state on the disk. */
   async start(): Promise<void> {
     const process = new Process();
     this.#process = process;
@@ -146,7 +145,7 @@ export class SimulatedBroker {
     this.disk = this.disk.afterCrash(shape);
   }
 
-  /** The process ends and its disk is replaced by an empty one. */
+  /** Kills the process and replaces the disk with an empty one. */
   wipe(): void {
     this.crash({ names: "kept", data: "kept" });
     this.disk = new SimulatedDisk();
@@ -183,7 +182,7 @@ export class SimulatedBroker {
     return await writeTo(this.leader, records);
   }
 
-  /** Confirms its leadership with the other replicas. */
+  /** Confirms the broker's leadership with the other replicas. */
   async confirm(): Promise<void> {
     if (this.leader === null) throw new NotLeadingError(false);
     await this.leader.confirm();

@@ -5,14 +5,13 @@ import type { SegmentLog } from "@felix/storage";
 import { readAll } from "../storage/history.ts";
 import { textOf } from "./records.ts";
 
-/** A violated guarantee. */
 export class Breach extends Error {
   override readonly name = "Breach";
 }
 
 /** Tracks acknowledged records and the leader of each generation. */
 export class Witness {
-  /** Text by offset. */
+  /** The text of each acknowledged record, by offset. */
   readonly acknowledged = new Map<number, string>();
   readonly #openedBy = new Map<number, string>();
   /** Newest generation that has accepted writes. */
@@ -39,7 +38,10 @@ export class Witness {
     await this.holdsAll(broker, log, new Map(this.acknowledged));
   }
 
-  /** Checks a leadership confirmation at `generation`, requested when `newest` was the latest. */
+  /**
+   * Checks a leadership confirmation at `generation`; `newest` is the latest generation that had
+   * accepted writes when it was requested.
+   */
   confirmed(broker: string, generation: number, newest: number): void {
     if (newest <= generation) return;
     throw new Breach(`I17: ${broker} spoke for generation ${generation} while ${newest} was open`);

@@ -19,7 +19,6 @@ const CLIENTS = 3;
 /** Length of the fault-free period at the end of a run. */
 export const CALM_END_MS = 8000;
 
-/** The simulated cluster. */
 export class World implements Surroundings {
   readonly queue = new EventQueue();
   readonly random: Random;
@@ -283,7 +282,9 @@ export class World implements Surroundings {
     if (this.profile.hasAllForms) this.#checkLandmarks([leader, ...replicas]);
   }
 
-  /** Any replica, if elected, would hide the same records and have all the others. */
+  /**
+   * Checks that every replica has the leader's latest trim and commit, and all untrimmed records.
+   */
   #checkLandmarks(ids: readonly string[]): void {
     const { trim, commit } = this.brokers.get(ids[0]!)!.log!.landmarks;
     const floor = trim?.before ?? 0;

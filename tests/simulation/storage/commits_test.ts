@@ -124,7 +124,7 @@ Deno.test("the landmarks file avoids a scan, and is rebuilt when damaged", async
   }
 });
 
-Deno.test("a trim frees its segments when it is committed, and not before", async () => {
+Deno.test("a trim frees its segments only once it is committed", async () => {
   const log = await openLog(new SimulatedDisk());
   await log.generations.hold(true);
   for (const step of [plain, plain, roll, plain, trim, plain, roll, plain, trim]) await step(log);

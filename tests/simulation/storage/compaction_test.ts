@@ -79,7 +79,7 @@ class World {
     sum.acked = at;
   }
 
-  /** The key has expired: its value is gone, whether or not its delete was written. */
+  /** Records that the key has expired: its value is gone, whether or not the delete was written. */
   expire(key: string): void {
     const history = this.#history(key);
     history.acked = history.sent.push(null) - 1;
@@ -151,7 +151,7 @@ async function run(disk: SimulatedDisk): Promise<World> {
   return world;
 }
 
-/** Recoveries that started from an index snapshot. */
+/** Number of recoveries that started from an index snapshot. */
 let restores = 0;
 
 /** Recovers, checks the contents against what was sent and acknowledged, and writes again. */
@@ -188,7 +188,7 @@ Deno.test("CA11, crash points: compaction of a cache and its counters", async ()
   assert(compactions >= 4, `${compactions} compactions`);
   const { operations, states } = await everyCrash({
     live: run,
-    // The recovery, and the compaction that begins with it.
+    // Recovery includes the compaction that starts on opening.
     recover: checkRecovered,
     check: checkRecovered,
   });

@@ -47,7 +47,7 @@ interface Outcome {
   readonly refusal: CorruptionError | null;
 }
 
-/** Opens and reads everything; corruption may show at either. */
+/** Opens the log and reads all of it; either step may detect corruption. */
 async function openAndRead(disk: SimulatedDisk, segmentBytes: number): Promise<Outcome> {
   const records: LogRecord[] = [];
   try {
@@ -91,7 +91,7 @@ for (const [name, segmentBytes] of [["one segment", 10_000], ["several segments"
         const where = `${path} bit ${bit}`;
         assertEquals(records, written.records.slice(0, records.length), where);
         if (path.endsWith(".log")) {
-          // Every byte of a segment is covered by a checksum but the header's four reserved ones.
+          // Checksums cover every byte of a segment except the header's four reserved bytes.
           const reserved = bit >> 3 >= 28 && bit >> 3 < HEADER_BYTES;
           assertEquals(refusal === null, reserved, where);
           if (refusal === null) continue;
@@ -155,12 +155,12 @@ Deno.test("garbage after the last record is truncated at the durable mark", asyn
       damaged(withoutMark(written), written.newest, bytes),
       10_000,
     );
-    // Without a durable mark it could be a synced record that was corrupted.
+    // Without a durable mark, the garbage could be a corrupted record that had been fsynced.
     assertEquals(refusal === null, tail.length < 28);
   }
 });
 
-Deno.test("a segment missing in the middle is refused, a missing head is a trim", async () => {
+Deno.test("a missing middle segment is refused; a missing first one counts as a trim", async () => {
   const written = await write(300);
   const segments = written.disk.paths().filter((path) => path.endsWith(".log"));
   assert(segments.length >= 4);

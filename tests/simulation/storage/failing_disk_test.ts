@@ -54,7 +54,7 @@ Deno.test("a full disk rejects appends until space is freed; reads work [CD2]", 
   assertEquals(await texts(restarted.log), ["kept", "room"]);
 });
 
-Deno.test("a roll that finds the disk full refuses the append and is tried again", async () => {
+Deno.test("a segment roll on a full disk refuses the append and is retried later", async () => {
   for (const operation of ["create", "syncDirectory", "write"] as const) {
     const disk = new SimulatedDisk();
     const { log } = await open(disk, { segmentBytes: 100 });
@@ -104,7 +104,7 @@ Deno.test("short writes are continued", async () => {
   assertEquals(await texts(log), ["a record longer than a write"]);
 });
 
-Deno.test("appends during a slow flush share the next; flushes never overlap", async () => {
+Deno.test("appends during a slow flush share the next flush; flushes never overlap", async () => {
   const disk = new SimulatedDisk();
   const { store, log } = await open(disk);
   const { syncs } = store.counters;
@@ -147,7 +147,7 @@ Deno.test("`periodic` and `none` acknowledge at once; a clean log is not synced"
   }
 });
 
-Deno.test("one process locks a root at a time, and the error names the holder", async () => {
+Deno.test("only one process can lock a data directory; the error names the holder", async () => {
   const disk = new SimulatedDisk();
   const { store } = await open(disk);
   const error = await assertRejects(() => open(disk), StorageError, "test");
@@ -156,7 +156,7 @@ Deno.test("one process locks a root at a time, and the error names the holder", 
   await (await open(disk)).store.close();
 });
 
-Deno.test("a second store in a process shares the root, and closes first", async () => {
+Deno.test("a second store in one process shares the directory and closes first", async () => {
   const disk = new SimulatedDisk();
   const { store, log } = await open(disk);
   await log.append([record("a")]);

@@ -27,7 +27,7 @@ interface Promised {
   commit: number;
   /** The part of `commit` that must survive a crash. */
   saved: number;
-  /** Whether retention waits for the commit. */
+  /** Whether retention is limited to committed records. */
   holds: boolean;
 }
 
@@ -261,7 +261,7 @@ Deno.test("a log that lacks committed records fails to open", async () => {
   assert(error.code === "corruption" && error.message.includes("committed"), error.message);
 });
 
-Deno.test("a known generation does not wait while the commit offset is saved", async () => {
+Deno.test("labelling a known generation does not wait for a commit offset save", async () => {
   const disk = new SimulatedDisk();
   const log = await openLog(disk);
   await log.generations.label(0, [{ generation: 1, start: 0 }]);
@@ -272,7 +272,7 @@ Deno.test("a known generation does not wait while the commit offset is saved", a
   await log.generations.label(2, [{ generation: 1, start: 0 }]);
 
   const next = log.generations.label(2, [{ generation: 2, start: 2 }]);
-  // This one replaces the queued generation, so it has to wait its turn.
+  // This call replaces the queued generation, so it must wait for the pending save.
   const replacing = log.generations.label(2, [{ generation: 1, start: 0 }]);
   resolve();
   await Promise.all([saving, next, replacing]);

@@ -4,7 +4,7 @@
 import { assert, assertEquals } from "@std/assert";
 import type { LogRecord, SegmentLog } from "@felix/storage";
 
-/** Records by offset; a truncation or a reset begins another history. */
+/** The expected records by offset. Each truncation or reset starts an alternative history. */
 export class History {
   /** Payloads from offset `start` on. */
   #histories: { start: number; payloads: string[] }[] = [{ start: 0, payloads: [] }];
@@ -22,17 +22,17 @@ export class History {
     return [this.#histories, this.acknowledged, this.trimmed];
   }
 
-  /** Records are about to be appended. */
+  /** Records payloads that are about to be appended. */
   attempt(payloads: readonly string[]): void {
     this.#newest.payloads.push(...payloads);
   }
 
-  /** Everything below `next` was acknowledged. */
+  /** Records that all offsets below `next` were acknowledged. */
   acknowledge(next: number): void {
     this.acknowledged = Math.max(this.acknowledged, next);
   }
 
-  /** The log is about to be truncated at `offset`, and to begin at `start` if that is given. */
+  /** Records an upcoming truncation at `offset`; with `start`, the log will then begin there. */
   cut(offset: number, start = this.#newest.start): void {
     const { start: was, payloads } = this.#newest;
     const kept = start === was ? payloads.slice(0, Math.max(0, offset - was)) : [];
@@ -40,12 +40,12 @@ export class History {
     this.acknowledged = Math.min(this.acknowledged, offset);
   }
 
-  /** The truncation is durable, so earlier histories are no longer valid. */
+  /** Records that the truncation is durable, which invalidates all earlier histories. */
   cutDone(): void {
     this.#histories = [this.#newest];
   }
 
-  /** The head is about to be removed up to `offset`. */
+  /** Records that the log's head is about to be removed up to `offset`. */
   trim(offset: number): void {
     this.trimmed = Math.max(this.trimmed, offset);
   }

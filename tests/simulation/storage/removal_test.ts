@@ -62,7 +62,7 @@ Deno.test("incarnations of one name are separate logs, removed independently", a
   await store.removeLog("streams", { ...KEY, name: "never there" });
 });
 
-Deno.test("renaming a directory hands its records to the next incarnation", async () => {
+Deno.test("renaming a directory moves its records to the next incarnation", async () => {
   const disk = new SimulatedDisk();
   const [before, after] = [{ ...KEY, incarnation: 7 }, { ...KEY, incarnation: 8 }];
   let store = await openStore(disk);

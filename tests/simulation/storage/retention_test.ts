@@ -1,5 +1,5 @@
-// Size retention on a log whose first segment is larger than its limit (spec/storage.md §12): the
-// newest records survive a power loss after every operation, and what is needed is never removed.
+// Size retention on a log whose first segment exceeds the limit (spec/storage.md §12): the newest
+// records survive a power loss after every operation, and records still in use are never removed.
 
 import { assert, assertEquals } from "@std/assert";
 import { type SegmentLog, SimulatedCrash, SimulatedDisk, StorageError } from "@felix/storage";
@@ -78,7 +78,7 @@ Deno.test("a segment is not shortened until the disk has space for the copy", as
   }
 });
 
-Deno.test("a truncation at any moment of a shortening leaves the records before it", async () => {
+Deno.test("a truncation during a segment shortening keeps all earlier records", async () => {
   for (let turns = 0; turns < 120; turns++) {
     const disk = new SimulatedDisk();
     const log = await openLog(disk);

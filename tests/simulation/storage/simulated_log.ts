@@ -6,9 +6,9 @@ import { type LogSettings, LogStore, type SegmentLog, type SimulatedDisk } from 
 /** Key of the log in every storage simulation. */
 export const KEY = { tenant: "t", namespace: "n", name: "s", shard: 0 };
 
-/** How a simulation opens its store, and the log in it. */
+/** Options for opening a simulation's store. */
 export interface Opening {
-  /** Settings of this opening. */
+  /** Overrides of the default log settings. */
   readonly settings?: Partial<LogSettings>;
   /** Receives the warnings meant for an operator. */
   readonly warn?: (what: string) => void;

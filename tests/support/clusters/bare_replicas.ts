@@ -1,10 +1,10 @@
-// Stands in for the catalog in tests of replication alone.
+// Replaces the catalog in tests that cover only replication.
 
 import { NotLeadingError } from "@felix/broker/replication";
 import type { Leader, ShardLogName, ShardServer } from "@felix/broker/replication";
 import type { NewRecord, StagedAppend } from "@felix/storage";
 
-/** Serves no client. */
+/** A no-op `ShardServer` that serves no clients. */
 export const NO_CLIENTS: ShardServer = {
   serve: () => {},
   leave: () => Promise.resolve(),

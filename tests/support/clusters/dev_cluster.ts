@@ -1,12 +1,11 @@
-// A development cluster or broker as `deno task dev` starts it, on the state that a directory
-// holds.
+// Starts a development cluster or broker as `deno task dev` does, on a given state directory.
 
 import { connect, type FelixClient } from "@felix/client";
 import { freePortRange } from "../free_ports.ts";
 import { poll } from "../poll.ts";
 import { ServerFailed, ServerProcess } from "../server_process.ts";
 
-/** What the launcher writes to `dev.json` once everything serves. */
+/** The contents of `dev.json`, which the launcher writes once all servers are serving. */
 export interface ClusterFile {
   readonly broker: string;
   readonly webSocket: string;
@@ -28,13 +27,13 @@ export interface ClusterFile {
   readonly streams: readonly string[];
 }
 
-/** A launcher that serves, and its `dev.json`; the caller ends it. */
+/** A running launcher and its `dev.json`. The caller must stop the launcher. */
 export interface Launched<File> {
   readonly launcher: ServerProcess;
   readonly dev: File;
 }
 
-/** Starts a cluster. `flags`: further ones. */
+/** Starts a development cluster; `flags` are extra launcher arguments. */
 export function startDevCluster(
   state: string,
   ...flags: readonly string[]
@@ -74,7 +73,7 @@ async function launch<File extends object>(
   }
 }
 
-/** A client of the whole cluster. */
+/** Connects a client to all brokers of the cluster. */
 export function connectToCluster(
   dev: ClusterFile,
   namespace: string = dev.namespace,

@@ -4,7 +4,6 @@
 import { exportJWK, generateKeyPair, SignJWT } from "jose";
 import { testCertificates } from "../certificates.ts";
 
-/** A running identity provider. */
 export class IdentityProvider implements AsyncDisposable {
   readonly #server: Deno.HttpServer<Deno.NetAddr>;
   readonly #key: CryptoKey;
@@ -14,7 +13,7 @@ export class IdentityProvider implements AsyncDisposable {
     this.#key = key;
   }
 
-  /** Starts one on a free port. */
+  /** Starts a provider on a free port. */
   static async start(): Promise<IdentityProvider> {
     const { cert, key } = await testCertificates();
     const { privateKey, publicKey } = await generateKeyPair("ES256");
@@ -32,7 +31,7 @@ export class IdentityProvider implements AsyncDisposable {
     return new IdentityProvider(server, privateKey);
   }
 
-  /** `iss` of its tokens. */
+  /** The `iss` claim of the provider's tokens. */
   get issuer(): string {
     return `https://localhost:${this.#server.addr.port}`;
   }
@@ -44,7 +43,6 @@ export class IdentityProvider implements AsyncDisposable {
       .setIssuedAt().setExpirationTime("1h").sign(this.#key);
   }
 
-  /** Stops it. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#server.shutdown();
   }

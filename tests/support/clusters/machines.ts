@@ -1,5 +1,5 @@
-// Clusters of `felix server` on loopback addresses, run with whichever command `felix` is given:
-// that of the repository, or an installed one.
+// Clusters of `felix server` on loopback addresses. They run either the repository's `felix`
+// command or an installed one.
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { connect } from "@felix/client";
@@ -9,7 +9,7 @@ import { REPOSITORY_ROOT } from "../repository.ts";
 import { Shell, shellBlocks } from "./shell_page.ts";
 
 const DEADLINE_MS = 120_000;
-/** A lost machine is noticed and replaced sooner than by default. */
+/** Short timeouts, so that a lost machine is detected and replaced quickly. */
 const QUICK = {
   FELIX_NODE_HEARTBEAT_INTERVAL_MS: "500",
   FELIX_NODE_EXPIRY_TIMEOUT_MS: "4000",
@@ -18,23 +18,23 @@ const QUICK = {
   FELIX_SHARD_RESTORE_AFTER_MS: "1000",
 };
 
-/** The first of six ports in a row that are free. */
+/** Returns the first of six consecutive free ports. */
 export function freeBasePort(): Promise<number> {
   return freePortRange(6);
 }
 
-/** The flags of `felix cluster init` for a Kafka listener with one worker, and its port. */
+/** Returns `felix cluster init` flags for one worker with a Kafka listener, and the Kafka port. */
 export async function freeKafkaPorts(): Promise<{ flags: string; kafkaPort: number }> {
   const base = await freePortRange(7);
   return { flags: `--base-port ${base} --kafka`, kafkaPort: base + 6 };
 }
 
-/** The operator's `prod/` in `folder`, and a copy of each machine's directory in `machines/`. */
+/** A test cluster: the operator's `prod/` in `folder`, and each machine's copy in `machines/`. */
 export class Machines implements AsyncDisposable {
   readonly shell: Shell;
   readonly #running = new Map<number, Deno.ChildProcess>();
 
-  /** `commands`: the folder that holds `felix`. `timing`: settings of every server. */
+  /** `commands` is the folder that holds `felix`; `timing` is the settings for every server. */
   constructor(readonly folder: string, commands: string, timing: Record<string, string> = QUICK) {
     this.shell = new Shell(folder, commands, timing);
   }
@@ -54,7 +54,7 @@ export class Machines implements AsyncDisposable {
     );
   }
 
-  /** What a machine's server has printed since it was started. */
+  /** The output of a machine's server since its last start. */
   log(id: number): string {
     return Deno.readTextFileSync(this.#logFile(id));
   }
@@ -121,8 +121,9 @@ export class Machines implements AsyncDisposable {
 }
 
 /**
- * Types the four commands of docs/cluster.md, kills the leader's machine, replaces it with an empty
- * one, and reads every record from that. Leaves `shop.credentials.json`, and two servers running.
+ * Runs the four commands of docs/cluster.md, kills the leader's machine, replaces it with an empty
+ * machine, and reads every record from the replacement. Leaves `shop.credentials.json` and two
+ * running servers.
  */
 export async function foundAndReplace(machines: Machines): Promise<void> {
   const { shell, folder } = machines;

@@ -9,7 +9,7 @@ import { poll } from "../poll.ts";
 import { REPOSITORY_ROOT } from "../repository.ts";
 import { installFelix, shellBlocks } from "./shell_page.ts";
 
-/** How long a procedure may take. */
+/** Polling options with the deadline for one procedure. */
 export const PATIENT = { everyMs: 300, deadlineMs: 120_000 };
 
 /** The shell blocks of one section of the page, with loopback addresses. */
@@ -44,12 +44,14 @@ export function felix({ shell }: Machines, line: string): Promise<string> {
   return shell.type(`felix --context prod/admin ${line}`);
 }
 
-/** Connects a client as the administrator. */
+/** Returns the connect options for the administrator's credentials. */
 export function credentialsOf({ folder }: Machines): { credentials: string } {
   return { credentials: `${folder}/prod/admin/credentials.json` };
 }
 
-/** Publishes to `orders` before, during and after `work`; appends the acknowledged records. */
+/**
+ * Publishes to `orders` before, during and after `work`, adding acknowledged records to `records`.
+ */
 export async function underLoad(
   machines: Machines,
   records: string[],
@@ -77,7 +79,7 @@ export async function underLoad(
   await publish();
 }
 
-/** Waits until exactly these machines vote and hold `orders`, in sync up to `records`. */
+/** Waits until exactly the machines `ids` are voters and hold `orders`, durable up to `end`. */
 export async function expectMembers(
   machines: Machines,
   ids: readonly number[],

@@ -7,10 +7,9 @@ import { cleanEnvironment, ServerFailed } from "../server_process.ts";
 /** Timeout of one command, generous enough for a busy machine. */
 const PATIENCE_MS = 180_000;
 
-/** A shell block of a page. */
 export interface Block {
   readonly code: string;
-  /** The last words before it, as `On each machine:`. */
+  /** The line of text before the block, such as `On each machine:`. */
   readonly lead: string;
 }
 
@@ -22,7 +21,7 @@ export function shellBlocks(text: string): Block[] {
   }));
 }
 
-/** The modules behind the commands that have processes of their own. */
+/** The entry module of each `felix` subcommand that runs as a server process. */
 const SERVERS = {
   broker: "broker/main.ts",
   controlplane: "controlplane/main.ts",
@@ -30,8 +29,7 @@ const SERVERS = {
 };
 
 /**
- * Puts the command `felix` into `folder`, as an installation has it. Servers write their process id
- * to `folder/pids`.
+ * Installs a `felix` script in `folder`. Servers that it starts write their pid to `folder/pids`.
  */
 export async function installFelix(folder: string): Promise<void> {
   const path = (module: string) => new URL(module, REPOSITORY_ROOT).pathname;
@@ -44,7 +42,7 @@ export async function installFelix(folder: string): Promise<void> {
   await Deno.writeTextFile(`${folder}/felix`, script, { mode: 0o755 });
 }
 
-/** Stops the servers of the `felix` in `folder` by their ids, and waits for `started`. */
+/** Kills the servers listed in `folder/pids`, and waits for the processes in `started`. */
 export async function stopServers(
   folder: string,
   started: readonly Deno.ChildProcess[],
@@ -66,7 +64,7 @@ export class Shell {
   readonly #env: Readonly<Record<string, string>>;
   #exported = "";
 
-  /** `commands`: a folder that is searched first; `env`: variables beside the usual ones. */
+  /** `commands` is a folder that is prepended to PATH; `env` holds extra environment variables. */
   constructor(folder: string, commands: string, env: Readonly<Record<string, string>> = {}) {
     this.#folder = folder;
     const { INIT_CWD: _, ...clean } = cleanEnvironment({ ...env, NO_COLOR: "1" });

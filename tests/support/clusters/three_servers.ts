@@ -1,12 +1,12 @@
-// A new cluster of three `felix server` on loopback addresses, for tests that only use one.
+// Starts three `felix server` nodes on loopback addresses, for tests that just need a cluster.
 
 import { freeBasePort, Machines } from "./machines.ts";
 import { installFelix } from "./shell_page.ts";
 
 /**
- * Starts the servers in `folder`, and waits until all is well. `env` holds `NAME=VALUE` pairs;
- * `timing` replaces the short timeouts of `Machines`, and `ports` the flags that choose ports, such
- * as those of `freeKafkaPorts`.
+ * Starts the servers in `folder`, and waits until the cluster is healthy. `env` holds `NAME=VALUE`
+ * pairs. `timing` replaces the short timeouts of `Machines`. `ports` replaces the port flags, for
+ * example with those of `freeKafkaPorts`.
  */
 export async function startThreeServers(
   folder: string,

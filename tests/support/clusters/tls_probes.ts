@@ -9,8 +9,8 @@ const MIB = 2 ** 20;
 type ClientTls = Readonly<Record<"cert" | "key" | "ca", string>>;
 
 /**
- * Whether each port answers a request, in order, each on a new connection. The client resumes the
- * TLS session of the connection before, whichever port that was to.
+ * Whether each port answers a request, tried in order on a new connection each. The client resumes
+ * the TLS session of the previous connection, even if that went to another port.
  */
 export async function answeredInTurn(
   ports: readonly number[],
@@ -58,7 +58,7 @@ export async function memoryGrowthMib(
     await writer.write(new TextEncoder().encode(head));
     for (let sent = 0; sent < 256; sent++) await writer.write(chunk);
   } catch {
-    // Closing the connection is one way to stay bounded.
+    // The server may close the connection, which also bounds its memory.
   }
   await child.stdin.close();
   const growth = await nextNumber();

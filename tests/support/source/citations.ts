@@ -1,35 +1,34 @@
-// Citations of the specification, as `spec/wire.md §4.1, §4.2` or `spec/storage.md §20 I7-I9`: each
-// one names a page, a section and a rule that exist. A pure function of texts. In the pages of
-// `spec/` themselves a section without a page is one of the same page. Elsewhere it belongs to the
-// page that was named last in the same comment or paragraph.
+// Checks that citations such as `spec/wire.md §4.1, §4.2` or `spec/storage.md §20 I7-I9` name a
+// page, section and rule that exist. Pure. Within `spec/`, a section without a page refers to the
+// same page. Elsewhere it refers to the page named last in the same comment or paragraph.
 
 import type { RepositoryFile } from "../repository.ts";
 import { lineOf } from "./source_text.ts";
 
 /** A numbered heading and its text, up to the next heading. */
 interface Section {
-  /** As `4.1`. */
+  /** The section number, such as `4.1`. */
   readonly number: string;
   /** The heading and its text. */
   readonly text: string;
 }
 
-/** The specification: sections by page, as `wire.md`. */
+/** The specification's sections by page name, such as `wire.md`. */
 export type Specification = ReadonlyMap<string, readonly Section[]>;
 
-/** What one citation names. */
+/** The target of one citation. */
 export interface Citation {
-  /** As `wire.md`. */
+  /** The page name, such as `wire.md`. */
   readonly page: string;
-  /** As `4.1`; undefined when the whole page is meant. */
+  /** The section number, such as `4.1`; undefined if the whole page is cited. */
   readonly section: string | undefined;
-  /** Number of a rule or scenario in it, as `I19`. */
+  /** The id of a rule or scenario in that section, such as `I19`. */
   readonly rule: string | undefined;
   /** Line number of the citation. */
   readonly line: number;
 }
 
-/** The pages among `files`. */
+/** Parses the `spec/` pages among `files`. */
 export function specificationOf(files: readonly RepositoryFile[]): Specification {
   const pages = files.filter(({ path }) => path.startsWith("spec/"));
   return new Map(pages.map(({ path, text }) => [
@@ -47,7 +46,7 @@ const END = {
   markdown: /\n(?=[ \t]*(?:\n|\||#|[-*] |\d+\. ))/.source,
 };
 const PAGE = { outside: /\bspec\/([\w-]+\.md)/.source, inside: /(?<![\w/])([\w-]+\.md)/.source };
-/** Also the second number of `§5.1–5.6`. */
+/** Matches a section number, including the second number of a range such as `§5.1–5.6`. */
 const SECTION = /(?:§+|(?<=§[\d.]+[–-]))(\d+(?:\.\d+)*)/.source;
 const RULE = /\b([A-Z]{1,2}\d+)\b/.source;
 

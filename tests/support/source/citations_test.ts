@@ -33,7 +33,7 @@ Deno.test("a missing page is refused", () => {
   ]);
 });
 
-Deno.test("a missing section is refused, wherever it stands in a list", () => {
+Deno.test("a missing section is refused at any position in a list", () => {
   assertEquals(check("// spec/log.md §3"), ["wire/a.ts:1: spec/log.md has no §3"]);
   assertEquals(check('Deno.test("marks (spec/log.md §1.1, §1.2)", run);'), [
     "wire/a.ts:1: spec/log.md has no §1.2",

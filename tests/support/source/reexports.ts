@@ -6,7 +6,7 @@ import { resolveRelative } from "./import_circles.ts";
 export interface PublicNames {
   /** Path of the file that declares them. */
   readonly path: string;
-  /** The names, or every exported one. */
+  /** The public names, or `"all"` if every export of the file is public. */
   readonly names: ReadonlySet<string> | "all";
 }
 

@@ -35,7 +35,7 @@ export function exportedDeclarations(text: string): Declaration[] {
   return found.map((entry) => ({ ...entry, documented: names.has(entry.name) }));
 }
 
-/** Public symbols of every package without docs, one sentence each. */
+/** Returns one message for each public symbol that lacks docs. */
 export function checkPublicDocs(files: readonly RepositoryFile[]): string[] {
   const byPath = new Map(files.map((file) => [file.path, file.text]));
   const entryPoints = files.filter(({ path }) => /^[a-z]+\/mod\.ts$/.test(path));

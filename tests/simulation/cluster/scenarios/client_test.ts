@@ -359,4 +359,4 @@ export const SCENARIOS: Scenarios = Object.fromEntries(
   }]),
 );
 
-Deno.test("the client in a cluster", asSteps(import.meta.url, SCENARIOS));
+Deno.test("a default client survives cluster failures", asSteps(import.meta.url, SCENARIOS));

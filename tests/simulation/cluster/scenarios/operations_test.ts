@@ -211,4 +211,4 @@ export const SCENARIOS: Scenarios = {
   "two of three brokers are lost permanently, and the last continues": { run: keepLastReplica },
 };
 
-Deno.test("operators change a cluster that is in use", asSteps(import.meta.url, SCENARIOS));
+Deno.test("operator actions do not disturb clients", asSteps(import.meta.url, SCENARIOS));
