@@ -106,7 +106,7 @@ for (const [name, segmentBytes] of [["one segment", 10_000], ["several segments"
   });
 }
 
-Deno.test("the newest segment cut at every byte is read up to the last whole record", async () => {
+Deno.test("a last segment truncated at any byte is read up to its last whole record", async () => {
   for (const base of [await write(300), await write(10_000)]) {
     for (const written of [base, withoutMark(base)]) {
       const good = written.disk.bytes(written.newest);

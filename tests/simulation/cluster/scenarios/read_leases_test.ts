@@ -70,7 +70,7 @@ function cutOffLeader(index: number, twist: Twist): Scenario {
     async run(cluster) {
       const [leader, ...followers] = await createCache(cluster);
       const [granter, other] = [followers[index]!, followers[1 - index]!];
-      // Let the monotonic clocks drift as far as allowed; the leader's wall clock is no help.
+      // Drift the monotonic clocks as far as allowed; the leader's wall clock is set back below.
       leader.process.setClockRate(0.9);
       for (const { process } of followers) process.setClockRate(1.1);
       cluster.cut(leader, other);
