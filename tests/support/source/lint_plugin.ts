@@ -10,7 +10,7 @@ type Report = (at: { readonly range: Deno.lint.Range }, message: string) => void
 
 const MAY_PRINT = /^(?:client\/cli|broker\/dev|tests\/bench|examples)\/|\/main\.ts$/;
 const PACKAGE =
-  /^(?:wire|transport|storage|raft|service|broker|controlplane|client|console|kafka)\//;
+  /^(?:wire|transport|storage|raft|service|broker|controlplane|client|console|kafka|gateway)\//;
 /** Code that simulations drive, which must use no clock, randomness or I/O directly. */
 const PURE = [
   "wire/",
