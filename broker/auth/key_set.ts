@@ -63,7 +63,7 @@ async function importKey(entry: unknown): Promise<VerificationKey | null> {
     if (!(key instanceof CryptoKey)) return null;
     return { kid: typeof kid === "string" ? kid : null, key };
   } catch {
-    // The key is not a valid point on the curve.
+    // The runtime rejects the key, for example for non-canonical base64url.
     return null;
   }
 }

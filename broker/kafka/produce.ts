@@ -22,7 +22,7 @@ type PartitionResponse = Item<TopicResponse["partitionResponses"]>;
 /** The offset of a batch's first record, or why there is none. */
 type Result = number | Failure;
 
-/** One request's limits. */
+/** What the batches of one Produce request share: acks mode, deadline and size budget. */
 interface Produce {
   readonly call: Call;
   readonly needsMajority: boolean;

@@ -64,7 +64,7 @@ async function ensureAuthority(
 
 /**
  * Whether `pair`'s key matches its certificate, which is signed by `issuer`, is not about to
- * expire, and lists exactly `names`.
+ * expire, and lists exactly `names` (unless that is `null`).
  */
 async function isGood(
   x509: X509,

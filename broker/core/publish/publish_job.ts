@@ -82,7 +82,7 @@ export class ConnectionBudget {
 
 /** Bounds and waits of the publish pipeline (spec/operations.md §3.3). */
 export interface PipelineSettings {
-  /** Lanes that may be held at once; with `queueDepth` the capacity of the queue. */
+  /** Multiplied by `queueDepth`, gives the capacity of the publish queue. */
   readonly executors: number;
   /** Queue slots guaranteed to each tenant. */
   readonly queueDepth: number;

@@ -275,8 +275,8 @@ export class GroupRequests {
 }
 
 /**
- * For a request that adds jobs without delay, returns a check for whether its reply includes a
- * newly appended record. Committing such a record confirms leadership.
+ * Lets an add on a replicated shard skip the leadership round: returns a check that the reply names
+ * a newly committed record, which already proves leadership. `undefined` for other requests.
  */
 function proofOf(
   request: GroupRequest,

@@ -70,7 +70,7 @@ export class EventStream implements Deliverer, Feed {
   #dropLog: LogGate | null = null;
   /** The offset after the last event written, or the start offset. */
   #next: number;
-  /** Whether the last write left a backlog, so the next one may wait for a fuller batch. */
+  /** Whether deliveries had queued up at the last write; the next may wait for a fuller batch. */
   #behind = false;
   #delay: ReturnType<typeof setTimeout> | undefined;
   #ending = false;

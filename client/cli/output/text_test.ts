@@ -2,7 +2,7 @@
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { InvalidArgumentError } from "../../errors/classes.ts";
-import { lineBatches, replicasOf } from "../streams/input.ts";
+import { lineBatches, repeated } from "../streams/input.ts";
 import { bytesMember, duration, jsonLine, printable, table } from "./text.ts";
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
@@ -50,8 +50,8 @@ Deno.test("lines that arrive together are one batch", async () => {
 });
 
 Deno.test("repeated records are split into bounded batches", () => {
-  assertEquals([...replicasOf(bytes("a"), 2500)].map(({ length }) => length), [1000, 1000, 500]);
-  assertEquals([...replicasOf(new Uint8Array(2 ** 21), 2)].map(({ length }) => length), [1, 1]);
+  assertEquals([...repeated(bytes("a"), 2500)].map(({ length }) => length), [1000, 1000, 500]);
+  assertEquals([...repeated(new Uint8Array(2 ** 21), 2)].map(({ length }) => length), [1, 1]);
 });
 
 Deno.test("JSON output escapes terminal controls and keeps its value", () => {

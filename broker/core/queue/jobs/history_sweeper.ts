@@ -24,7 +24,7 @@ interface Page {
 
 export class HistorySweeper {
   readonly #on: GroupShard;
-  /** Journals the checkpoint. */
+  /** Writes the job ledger's checkpoint, which stores the offset below which outcomes expired. */
   readonly #checkpoint: () => Promise<void>;
   #pass: Iterator<Page> | null = null;
 
