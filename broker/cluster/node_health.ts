@@ -39,8 +39,8 @@ export function healthReport(sources: HealthSources, wallMs: number): object {
 }
 
 /**
- * Watches the clock and the disk until `signal` is aborted, and calls `abortWaits` whenever a heartbeat
- * should be sent immediately.
+ * Watches the clock and the disk until `signal` is aborted, and calls `abortWaits` whenever a
+ * heartbeat should be sent immediately.
  */
 export async function watchHealth(
   { clock, disk }: HealthSources,

@@ -102,8 +102,8 @@ export async function exchange(
 
 /**
  * An `exchange` on a new stream. With `finish`, the sending side closes right after the request (as
- * for `subscribe`), else after the response. `more`: additional features to offer. `stopWaiting` closes
- * the sending side early, so that a long poll returns immediately.
+ * for `subscribe`), else after the response. `more`: additional features to offer. `stopWaiting`
+ * closes the sending side early, so that a long poll returns immediately.
  */
 export async function oneShot(
   link: Link,

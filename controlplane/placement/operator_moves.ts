@@ -165,9 +165,9 @@ export function cancelMove(input: PlacementInput, key: ShardKey): RequestedStep 
 }
 
 /**
- * Makes the replica on `survivor` the only one of a shard that has lost its quorum. Records that only
- * the others had are lost, and those brokers rejoin as new replicas. Throws {@linkcode
- * PlacementRefusal}.
+ * Makes the replica on `survivor` the only one of a shard that has lost its quorum. Records that
+ * only the others had are lost, and those brokers rejoin as new replicas. Throws
+ * {@linkcode PlacementRefusal}.
  */
 export function keepReplica(input: PlacementInput, key: ShardKey, survivor: string): RequestedStep {
   const [pass, shard, current] = findPlaced(input, key);

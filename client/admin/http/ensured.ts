@@ -13,8 +13,8 @@ interface Guarantees {
 
 /**
  * Calls `create`, or `get` if the resource exists.
- * @throws {AdminError} `conflict` when a requested setting in `immutable` differs, or there are fewer
- * replicas than requested
+ * @throws {AdminError} `conflict` when a requested setting in `immutable` differs, or there are
+ * fewer replicas than requested
  */
 export async function ensured<
   Spec extends Guarantees & { readonly name: string },
