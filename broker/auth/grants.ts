@@ -44,7 +44,7 @@ export const AUTH_REFUSALS: readonly AuthRefusal[] = [
 /** A token was rejected. */
 export class AuthRefused extends Error {
   override readonly name = "AuthRefused";
-  /** Stable code of this class. */
+  /** The machine-readable code of this error class. */
   readonly code = "auth_refused";
 
   /** `reason` says why; `message` never quotes the token. */

@@ -9,7 +9,7 @@ export function objectPath(tenant: string, namespace: string, name: string): str
   return `${escaped(tenant)}/${escaped(namespace)}/${name}`;
 }
 
-/** The common prefix of the objects of all groups of the stream at `path`. */
+/** The prefix `group:tenant/namespace/stream/` under which permissions name a stream's groups. */
 export function groupsOf(path: string): string {
   const namespace = path.indexOf("/") + 1;
   const name = path.indexOf("/", namespace) + 1;

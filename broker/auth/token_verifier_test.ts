@@ -246,7 +246,7 @@ Deno.test("forty verifications of one token cost one signature check", async () 
   assertEquals(metrics.verdictsRemembered, 20);
 });
 
-Deno.test("a cached verdict expires with its token", async () => {
+Deno.test("a cached verification result expires with its token", async () => {
   const { verifier, server, clock } = createLab();
   server.serve(labKeySet(key));
   const token = await labToken(key);
@@ -257,7 +257,7 @@ Deno.test("a cached verdict expires with its token", async () => {
   assertEquals(await refusal(verifier.verify("t1", token)), "expired");
 });
 
-Deno.test("a cached verdict is dropped when the keys change", async () => {
+Deno.test("a cached verification result is dropped when the keys change", async () => {
   const { verifier, server, clock } = createLab();
   server.serve(labKeySet(key));
   const token = await labToken(key, { exp: NOW + 100_000 });
@@ -269,7 +269,7 @@ Deno.test("a cached verdict is dropped when the keys change", async () => {
   assertEquals(await refusal(verifier.verify("t1", token)), "bad_signature");
 });
 
-Deno.test("refetching unchanged keys keeps cached verdicts", async () => {
+Deno.test("refetching unchanged keys keeps cached verification results", async () => {
   const { verifier, server, clock, metrics } = createLab();
   server.serve(labKeySet(key));
   const token = await labToken(key, { exp: NOW + 100_000 });

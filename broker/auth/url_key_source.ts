@@ -124,7 +124,7 @@ export class UrlKeySource implements KeySource {
     try {
       const keys = await this.#request(tenant);
       const now = clock.monotonicMs();
-      // Reuse the object for an unchanged document, so cached verdicts stay valid.
+      // Reuse the key set of an unchanged document, so that tokens verified with it stay cached.
       const current = cached?.keys.fingerprint === keys.fingerprint ? cached.keys : keys;
       if (current === keys) metrics.malformedKeys += keys.malformed;
       metrics.keySetLoads++;

@@ -22,10 +22,10 @@ export class CacheShardLogs implements CacheOnLogs {
   #values: CacheLog | null = null;
   #sums: CounterLog | null = null;
   #counters: Promise<ServedCounters> | null = null;
-  /** Whether `#sums` has been replayed and accepts writes. */
+  /** Whether the counter log (`#sums`) has been replayed and accepts writes. */
   #areSumsOpen = false;
   #turn: Promise<void> = Promise.resolve();
-  /** Resolves when all pauses that began while the shard was not served have ended. */
+  /** Resolves when all write pauses that began before the shard was served have ended. */
   #pauseEnd: Promise<void> | null = null;
 
   /** Does not open the logs yet. */

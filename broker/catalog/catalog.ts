@@ -64,7 +64,7 @@ export interface CatalogOptions {
   readonly groupEnvironment?: Omit<GroupEnvironment, "wallMs" | "jobs">;
   /** Memory for delayed jobs, job ids and schedules, in bytes; default 512 MiB. */
   readonly jobMemoryBytes?: number;
-  /** Whether group journals may be converted to the unified format. Default: true. */
+  /** Whether group journals may merge cursors and dead letters into one log. Default: true. */
   readonly mayConvertJournals?: () => boolean;
   /** Whether journals may be upgraded to the format with a record per job. Default: true. */
   readonly mayRecordJobs?: () => boolean;

@@ -30,7 +30,7 @@ export interface DurableGroupsOptions {
   readonly groups: GroupEnvironment;
   /** Whether replication, rather than this class, closes a shard's logs. */
   readonly isCopied: (shard: ShardKey) => boolean;
-  /** Whether journals may be converted to the unified format. */
+  /** Whether group journals may merge cursors and dead letters into one log (unified format). */
   readonly mayConvert: () => boolean;
   /** Whether journals may be upgraded to the format with a record per job. */
   readonly mayRecord: () => boolean;
@@ -90,7 +90,7 @@ export class DurableGroups {
     }
   }
 
-  /** Bytes of finished jobs that nothing will remove, by stream, on the shards led here. */
+  /** By stream, the bytes of finished jobs that no retention limit covers, on shards led here. */
   unlimitedBytes(): Map<StreamDefinition, number> {
     const sums = new Map<StreamDefinition, number>();
     for (const [shard, groups] of this.open()) {
@@ -166,12 +166,12 @@ export class DurableGroups {
     this.#holds.set(shard, { waited, end });
   }
 
-  /** Resolves when the hold ends or times out; `null` if the shard is not held. */
+  /** Resolves when a handover stops blocking group requests; `null` if they are not blocked. */
   holdOf(shard: StreamShard): Promise<void> | null {
     return this.#holds.get(shard)?.waited ?? null;
   }
 
-  /** Ends a hold: the handover completed or was cancelled. */
+  /** Unblocks group requests, because the handover completed or was cancelled. */
   release(shard: StreamShard): void {
     this.#holds.get(shard)?.end();
     this.#holds.delete(shard);

@@ -59,7 +59,7 @@ export function guardJobs({ store, after, isReplicated, groupsOf }: JobRetention
     const floor = journal && await floorIn(journal);
     // A follower may have received job records before the journal entries that track them.
     if (floor === null) return hasHeaders && isReplicated(key) ? firstJobIn(log, until) : until;
-    // The retention floor may depend on job copies and acks that are not fsynced yet.
+    // The floor (the oldest offset to retain) may rely on journal writes not yet fsynced.
     await journal!.flush();
     return floor;
   };

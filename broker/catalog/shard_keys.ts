@@ -4,7 +4,10 @@
 import type { LogKind, ShardKey } from "@felix/storage";
 import type { CacheDefinition, StreamDefinition } from "../core/mod.ts";
 
-/** The kinds of log that a shard may have. The main log is listed, removed and installed last. */
+/**
+ * The kinds of log that a shard may have, in the order in which they are removed or installed: the
+ * main log comes last.
+ */
 export const LOGS_ON_DISK: Readonly<Record<"stream" | "cache", readonly LogKind[]>> = {
   stream: ["groups", "dead-letters", "streams"],
   cache: ["counters", "caches"],

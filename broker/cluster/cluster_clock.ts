@@ -14,7 +14,7 @@ const TOLERANCE_MS = 5000;
 const CONFIRM_MS = 2000;
 /** Heartbeats slower than this are ignored: they would measure latency rather than clock offset. */
 const MAX_ROUND_TRIP_MS = 1500;
-/** How long a starting broker waits for its first comparison. */
+/** How long a starting broker waits for its clock to be compared with those of the others. */
 const FIRST_CHECK_MS = 5000;
 
 /** A broker's source of wall-clock time. */
@@ -44,12 +44,12 @@ export class ClusterClock implements BrokerClock {
   #baseMs: number;
   /** The wall-clock time of the last check if the clock was correct then; otherwise `NaN`. */
   #checkedMs: number;
-  /** Monotonic time since which every comparison has found an offset. */
+  /** Monotonic time since which every heartbeat has found the clock to differ from the majority. */
   #differsSinceMs = Infinity;
-  /** Monotonic time until which the first comparison is awaited. */
+  /** Monotonic time at which to stop waiting for the first comparison with the other brokers. */
   #uncheckedUntilMs = Infinity;
 
-  /** Call `start` when heartbeats begin. */
+  /** Creates a clock. Call `start` when heartbeats begin. */
   constructor(wallMs: () => number, monotonicMs: () => number, log: Logger) {
     this.#wallMs = wallMs;
     this.#monotonicMs = monotonicMs;
@@ -69,11 +69,11 @@ export class ClusterClock implements BrokerClock {
     return usesWallClock ? this.#wallMs() : Math.floor(this.#baseMs + this.#monotonicMs());
   };
 
-  /** False while the clock is wrong, and until the first comparison. */
+  /** Whether timers may fire: false while the clock is wrong or not yet compared with others. */
   readonly isTrusted = (): boolean =>
     this.state !== "wrong" && this.#monotonicMs() >= this.#uncheckedUntilMs;
 
-  /** Starts the wait for the first comparison. If none arrives in time, the clock is trusted. */
+  /** Starts waiting for the first comparison with other brokers; on a timeout, trusts the clock. */
   start(): void {
     this.#uncheckedUntilMs = this.#monotonicMs() + FIRST_CHECK_MS;
   }

@@ -169,13 +169,14 @@ export class LogCollector {
   async #isContinued(shard: CatalogShard, listed: Assignment & ShardAssignment): Promise<boolean> {
     const { store, map } = this.#options;
     const kind = `${shard.kind}s` as const;
-    // Earlier releases kept no replica registry and did not record abandoned shards, so assume not.
+    // Logs of earlier releases are not in the replica registry, and those releases did not record
+    // abandoned shards, so the new replicas may lack records.
     if (!store.replicas.has(store.directoryOf(kind, shard))) return false;
     if (map.replicas?.inspect(shard)?.failure) return false;
     try {
       const { history, accepted, commit } = (await store.openLog(kind, shard)).generations;
       const written = history.at(-1)?.generation ?? 0;
-      // Metadata that was restored from a backup names an older generation, or shorter logs.
+      // The generation and offset checks catch metadata that was restored from an older backup.
       return written > (listed.abandoned_generation ?? -1) && accepted < listed.generation &&
         listed.copies!.some(({ durable_offset = 0 }) => durable_offset >= commit);
     } catch (error) {

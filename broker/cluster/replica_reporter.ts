@@ -121,7 +121,8 @@ export class ReplicaReporter {
     this.#sent = new Map([...this.#sent].filter(([name]) => all.has(name)));
     const due = [...all].filter(([name, status]) => {
       const sent = this.#sent.get(name);
-      // Always repeat "cannot lead": a registration clears that report, and may arrive after it.
+      // A status without `leader_offset` means "cannot lead". Always resend it, because a
+      // registration clears it at the control plane and may arrive after it.
       if (status.leader_offset === undefined) return true;
       return sent?.text !== JSON.stringify(status) || nowMs() - sent.atMs >= this.#repeatMs;
     });

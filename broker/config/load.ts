@@ -105,7 +105,7 @@ function ignoredByEngine(resolved: ResolvedSettings): string[] {
   return [pubConnRecvWindow.name, pubStreamRecvWindow.name].filter((name) => resolved.isSet(name));
 }
 
-/** `ofTests` reads the test-only variables. */
+/** Builds the typed settings object. `ofTests` reads a test-only environment variable. */
 function toBrokerSettings(
   resolved: ResolvedSettings,
   ofTests: (variable: string) => string | null,

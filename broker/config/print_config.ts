@@ -36,7 +36,7 @@ function pushLine(sections: Map<string, string[]>, name: string, line: string): 
   sections.set(name, lines);
 }
 
-/** Sections with their lines; a section inside another follows the lines of its parent. */
+/** Renders nested YAML sections, given their lines by dotted section name. */
 function sectionLines(sections: ReadonlyMap<string, readonly string[]>): string[] {
   const lines: string[] = [];
   const opened = new Set<string>();

@@ -44,7 +44,7 @@ export interface QuorumCommitter extends Committer {
    * timeout also covers `work`, which waits for the same followers. @throws {CommitUnknownError}
    */
   confirm(work?: Promise<unknown>): Promise<void>;
-  /** Whether a cache read that has just been made may be answered without waiting for `confirm`. */
+  /** Whether a value that was just read from the cache may be returned without `confirm`. */
   tryConfirm?(): boolean;
 }
 

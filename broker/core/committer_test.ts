@@ -130,7 +130,7 @@ Deno.test("a lost leadership gives an unknown outcome and delivers nothing", asy
   assertEquals([drain(subscriber), shard.tail], [[], 0]);
 });
 
-Deno.test("a write that fails with an earlier one ignores its own timeout", async () => {
+Deno.test("a write that fails along with an earlier one ignores its later timeout", async () => {
   const { committer, outcomes, publish } = await open();
   publish("a");
   publish("b");

@@ -97,7 +97,7 @@ Deno.test("ST5: a blocked `block` subscriber holds up its shard and no other", (
   assertEquals([drain(blocker), blocker.dropped], [["1:x", "2:x"], 0]);
 });
 
-Deno.test("ST6: drop_old discards the new envelope and counts it as emulated", () => {
+Deno.test("ST6: drop_old discards the new batch and counts it as emulated", () => {
   const counters = noDeliveries();
   const shard = streamIn(new StreamRegistry({ deliveryCounters: counters })).shards[0]!;
   const slow = subscribed(shard, "latest", { policy: "drop_old", capacityEnvelopes: 1 });
@@ -117,7 +117,7 @@ Deno.test("ST13: a subscribe at the tail is live only, one after it is in the fu
   assertEquals(result, { kind: "in_future", requested: 12, available: 11 });
 });
 
-Deno.test("ST14: of 2000 records the ring holds 1024: earliest is 976, 975 is too old", () => {
+Deno.test("ST14: of 2000 records, memory holds 1024: earliest is 976, 975 is too old", () => {
   const shard = newShard();
   for (let at = 0; at < 2000; at += 50) {
     shard.append([batchOf(...Array.from({ length: 50 }, (_, record) => `${at + record}`))]);
@@ -277,7 +277,7 @@ Deno.test("ST25: tenants with 1 MB and 1 KB jobs are served nearly equal bytes",
   assert(highest - lowest <= 65_536 + 2 * largest, `apart by ${highest - lowest}`);
 });
 
-Deno.test("ST26: 8 publishes queued on one lane are one append, one envelope, own offsets", () => {
+Deno.test("ST26: 8 publishes queued for a shard share one append but get own offsets", () => {
   const { pipeline, counters, budget } = newPipeline();
   const shard = newShard();
   const subscriber = subscribed(shard);

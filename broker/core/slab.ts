@@ -1,5 +1,6 @@
-// A bump allocator for the envelopes of one shard. A full buffer is garbage collected with its last
-// view. The first buffer is small, so an idle shard is cheap; each next one doubles.
+// A bump allocator for the appended batches (envelopes) of one shard. A full buffer is garbage
+// collected with its last view. The first buffer is small, so an idle shard is cheap; each next one
+// doubles.
 
 const FIRST_SLAB_BYTES = 4 * 1024;
 const LARGEST_SLAB_BYTES = 256 * 1024;

@@ -29,7 +29,7 @@ export async function claimLocalMember(): Promise<LocalMember | null> {
   const options = { state, port: null, metricsPort: null, memory: false };
   const { caFile, plans } = await planBrokers(options, planes);
   const info = { caFile, tokenFile: planes.clientTokenFile, tenant: TENANT, namespace: NAMESPACE };
-  // The first broker tells the command line where the cluster is.
+  // With these variables, the first broker writes `dev.json`, where the CLI finds the cluster.
   const described = {
     FELIX_DEV_FILE: join(state, "dev.json"),
     FELIX_DEV_INFO: JSON.stringify(info),

@@ -16,7 +16,7 @@ export interface Placement {
 /** A snapshot of the cluster, with addresses that one particular client can reach. */
 export interface BrokerList {
   readonly live: readonly KafkaBroker[];
-  /** This broker's id, or another's until the control plane has given it one; -1: there is none. */
+  /** This broker's Kafka id, or another broker's until it has been assigned one; -1: none. */
   readonly ownId: number;
   placementOf(shard: NamedShard): Placement;
 }

@@ -1,4 +1,4 @@
-// What a handler gets with a request: the listener's shared parts, the connection and its caller.
+// The context that a request handler receives: listener state, connection state and the caller.
 
 import type { ApiName, Request, Response } from "@felix/kafka";
 import { objectPath } from "../auth/object_path.ts";

@@ -78,7 +78,7 @@ export class KafkaConnection implements SocketReceiver, Link {
     this.#activeMs = kafka.broker.nowMs();
   }
 
-  /** Resolves when it has closed. */
+  /** Resolves when the connection has closed. */
   get closed(): Promise<void> {
     return this.#closed.promise;
   }

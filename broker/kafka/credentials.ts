@@ -11,7 +11,7 @@ const MAX_REMEMBERED = 1024;
 
 export class Credentials {
   readonly #controlPlane: GatewayOptions["controlPlane"];
-  /** Oldest first. */
+  /** Token exchanges, finished or in flight, by credential; oldest first. */
   readonly #known = new Map<string, { tokens: Promise<CredentialTokens>; sinceMs: number }>();
 
   constructor(controlPlane: GatewayOptions["controlPlane"]) {

@@ -21,7 +21,9 @@ interface Found {
 
 const NOTHING: Found = { offset: -1, timestamp: -1 };
 
-/** The start, the end, or the first offset that was appended at or after a time. */
+/**
+ * Handles ListOffsets: a partition's earliest or latest offset, or its first at or after a time.
+ */
 export async function listOffsets(
   request: Request<"ListOffsets">,
   call: Call,

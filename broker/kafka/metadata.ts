@@ -12,7 +12,7 @@ import { ANY_ACTION, findTopic, topicId, topicNames, topicRefusal, topicsOf } fr
 
 type TopicResponse = Item<Response<"Metadata">["topics"]>;
 
-/** The brokers, and the topics that the request names, or else all that the caller may see. */
+/** Handles Metadata: the brokers, and the requested topics or all that the caller may see. */
 export async function metadata(
   request: Request<"Metadata">,
   call: Call,
@@ -51,7 +51,7 @@ export async function metadata(
   };
 }
 
-/** The live brokers. */
+/** Handles DescribeCluster: lists the live brokers. */
 export function describeCluster(
   _: Request<"DescribeCluster">,
   { kafka: { brokers }, link }: Call,
@@ -64,7 +64,10 @@ export function describeCluster(
   };
 }
 
-/** Only a leader knows which replicas are in sync, so all live ones are reported as such. */
+/**
+ * Describes a topic's partitions. Only a leader knows which replicas are in sync, so all live
+ * replicas are reported as in sync.
+ */
 function describeTopic(stream: Stream, list: BrokerList): TopicResponse {
   const partitions = stream.shards.map((shard) => {
     const { leader, replicas } = list.placementOf(namesOf(shard));

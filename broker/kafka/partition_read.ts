@@ -68,7 +68,7 @@ export class PartitionRead {
     return this.#isFull || this.#errorCode !== ErrorCode.NONE;
   }
 
-  /** Whether `fill` has something to do. */
+  /** Whether `fill` has new records to read or an error to report. */
   get isDue(): boolean {
     if (this.isFinal) return false;
     const { shard, log, end } = this.partition!;
@@ -118,7 +118,7 @@ export class PartitionRead {
   async #addPage(budget: ResponseBudget, end: number): Promise<void> {
     const { shard, log } = this.partition!;
     const leftBytes = Math.min(budget.bytes, this.#maxBytes - this.sizeBytes);
-    // A small remainder is not worth another read of the log.
+    // Skip another log read if less than half of the partition's size limit remains.
     const isWorthIt = leftBytes > (this.count > 0 ? this.#maxBytes / 2 : 0);
     if (this.#next >= shard.oldest && (leftBytes > 0 || budget.isEmpty)) {
       const deliveries = shard.recentFrom(this.#next, end);

@@ -19,7 +19,7 @@ import { findPartition, findTopic, NOT_LEADER } from "./topics.ts";
 type TopicResponse = Item<Response<"Produce">["responses"]>;
 type PartitionResponse = Item<TopicResponse["partitionResponses"]>;
 
-/** The offset of a batch's first record, or why there is none. */
+/** The outcome of producing a batch: the offset of its first record, or the failure. */
 type Result = number | Failure;
 
 /** What the batches of one Produce request share: acks mode, deadline and size budget. */
@@ -42,7 +42,7 @@ interface Append {
 const ALL_REPLICAS = -1;
 /** The first version with record batches of magic 2. */
 const MIN_VERSION = 3;
-/** The pause before a batch is offered to a full pipeline again. */
+/** Delay before resubmitting a batch that the publish pipeline had no capacity for. */
 const RETRY_MS = 5;
 
 const NO_TRANSACTIONS = failure(
@@ -51,14 +51,14 @@ const NO_TRANSACTIONS = failure(
 );
 const TIMED_OUT = failure(ErrorCode.REQUEST_TIMED_OUT, "the batch was not committed in time");
 
-/** A random id of 53 bits. It needs no state, so it is valid on every broker. */
+/** Handles InitProducerId with a random 53-bit id, which needs no state and works on any broker. */
 export function initProducerId(request: Request<"InitProducerId">): Response<"InitProducerId"> {
   if (request.transactionalId !== null) return { errorCode: NO_TRANSACTIONS.errorCode };
   const [random] = crypto.getRandomValues(new BigUint64Array(1));
   return { producerId: Number(random! >> 11n), producerEpoch: 0 };
 }
 
-/** Resolves when every batch is in the pipeline or refused. */
+/** Handles Produce; resolves when every batch is in the publish pipeline or refused. */
 export async function produce(
   request: Request<"Produce">,
   call: Call,
@@ -93,7 +93,7 @@ export async function produce(
       else pending.push((await submit(limits, append)).result.then(finish));
     }
   }
-  // Without a response, closing the connection is what makes the client refresh its metadata.
+  // With `acks=0` there is no response, so close on failure to make the client refresh metadata.
   const respond = () => request.acks !== 0 ? { responses } : hasFailed ? "close" : "none";
   return new Deferred(Promise.all(pending).then(respond));
 }

@@ -1,7 +1,6 @@
 // Prepares the next fetch of a consumer that is behind, while it handles the previous response
 // (spec/kafka.md §5). Consumers have one fetch per broker in flight, so broker and consumer would
-// otherwise wait for each other. Rule: it is only a shortcut, and a fetch returns nothing that it
-// would not have read itself.
+// otherwise wait for each other. Rule: read-ahead never changes what a fetch returns.
 
 import type { BrokerContext } from "../server/context.ts";
 import type { Partition } from "./partition.ts";
@@ -66,7 +65,7 @@ export class ReadAhead {
     this.#dueMs = listener.broker.nowMs() + KEEP_MS;
   }
 
-  /** Hands over the reads once they are complete. */
+  /** Waits for the prefetched reads, then gives the next fetch a function to look them up. */
   async take(): Promise<Prepared> {
     const reads = this.#reads;
     this.#planned = [];
@@ -86,12 +85,12 @@ export class ReadAhead {
     };
   }
 
-  /** Discards what the consumer has not asked for in time. */
+  /** Discards prefetched reads that the consumer has not fetched in time. */
   sweep(nowMs: number): void {
     if (nowMs > this.#dueMs) this.discard();
   }
 
-  /** Frees everything. */
+  /** Discards all prefetched reads and releases their bytes. */
   discard(): void {
     this.#planned = [];
     this.#dueMs = Infinity;

@@ -15,7 +15,7 @@ export interface SaslClaim {
 const USER = /^([^/]+)(?:\/([^/]+))?$/;
 const CREDENTIAL = /^([^/]+):(felix_[0-9a-f]{64})$/;
 
-/** The claim in a message, or what is wrong with it. */
+/** Parses the identity that a client claims; returns an error text if the message is invalid. */
 export function parseSasl(mechanism: string, message: Uint8Array): SaslClaim | string {
   const text = new TextDecoder().decode(message);
   return mechanism === "PLAIN" ? parsePlain(text) : parseBearer(text);

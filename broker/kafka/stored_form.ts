@@ -1,6 +1,6 @@
-// Converts between Kafka records and stored records (spec/kafka.md §4). The value is the payload,
-// and key and headers are the record's block (spec/wire.md §5.7). What a block cannot express is in
-// a first header, `felix.kafka`: a flags byte, the timestamp, and a bitmap of null header values.
+// Converts between Kafka records and stored records (spec/kafka.md §4). The value becomes the
+// payload; key and headers become the record's metadata block (spec/wire.md §5.7). What a block
+// cannot express goes into a first header, `felix.kafka`: flags, timestamp, null header values.
 
 import { ErrorCode, KafkaError, NO_HEADERS } from "@felix/kafka";
 import type { BatchWriter, KafkaHeader, KafkaRecord } from "@felix/kafka";
@@ -8,10 +8,10 @@ import { isUtf8 } from "node:buffer";
 import { RECORD_PREFIX_BYTES, type RecordBatch } from "../core/mod.ts";
 
 const NAME = new TextEncoder().encode("felix.kafka");
-/** The length of `felix.`. */
+/** The length of `felix.`, the prefix of reserved header names. */
 const RESERVED_BYTES = 6;
 const NULL_VALUE = 1;
-/** The flags and the timestamp. */
+/** Size of the flags and the timestamp in the `felix.kafka` header's value. */
 const VALUE_BYTES = 9;
 /** Size of a block with no key or user headers: length, flags, header count and `felix.kafka`. */
 const BLOCK_BYTES = RECORD_PREFIX_BYTES + 1 + 4 + 2 + NAME.length + 4 + VALUE_BYTES;
@@ -75,7 +75,7 @@ function putName(bytes: Uint8Array, view: DataView, at: number, name: Uint8Array
   return at + 2 + name.length;
 }
 
-/** Writes into zeroed memory, and returns the end. */
+/** Writes a record's key and headers into zeroed memory at `start`; returns the end position. */
 function putBlock(bytes: Uint8Array, view: DataView, start: number, record: KafkaRecord): number {
   const { key, value, headers, timestampMs } = record;
   let at = start + RECORD_PREFIX_BYTES + 1;
@@ -102,8 +102,8 @@ function putBlock(bytes: Uint8Array, view: DataView, start: number, record: Kafk
 }
 
 /**
- * Adds a stored record, whose block is `blocks[start, end)`, to a response. Reserved headers are
- * left out. A record that Kafka did not produce gets its append time.
+ * Adds a stored record, whose key and headers are `blocks[start, end)`, to a fetch response.
+ * Reserved headers are left out. A record not produced through Kafka gets its append time.
  */
 export function addStored(
   out: BatchWriter,

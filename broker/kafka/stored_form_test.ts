@@ -48,7 +48,7 @@ Deno.test("a native record gets its append time, and loses reserved headers", ()
   ]);
 });
 
-Deno.test("a header name that a block cannot hold, or that is reserved, is refused", () => {
+Deno.test("a header name that cannot be stored, or that is reserved, is refused", () => {
   const names = [utf8(""), utf8("felix.deno.job"), Uint8Array.of(0xFF), new Uint8Array(65_536)];
   for (const name of names) {
     const headers = [{ name, value: null }];

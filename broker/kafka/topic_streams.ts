@@ -21,7 +21,10 @@ export function incarnationOf({ cluster }: BrokerContext, { definition }: Stream
   return `${cluster?.offsetIncarnationOf?.({ tenant, namespace, name }) ?? incarnation}`;
 }
 
-/** Whether the offset is a position in this stream, as far as that can be known. */
+/**
+ * Whether an offset was committed for this stream rather than a deleted one of the same name. True
+ * if the stream has no incarnation to compare.
+ */
 export function belongsTo(
   broker: BrokerContext,
   committed: CommittedOffset,

@@ -11,10 +11,10 @@ import { type Call, type Failure, failure, pathOf } from "./call.ts";
 import { Partition } from "./partition.ts";
 import { streamOf } from "./topic_streams.ts";
 
-/** Any action on a stream or one of its groups. */
+/** Stands for any permission on a stream or one of its groups. */
 export const ANY_ACTION = "any action";
 
-/** What a request needs of a topic. */
+/** The permission that a request needs on a topic. */
 export type TopicAction = "stream.append" | "stream.read" | "stream.manage" | typeof ANY_ACTION;
 
 /** This broker does not lead the partition. */

@@ -10,7 +10,7 @@ export interface Watchable {
 /** Cap on one wait, because a request's timeout may overflow `setTimeout`. */
 const MAX_WAIT_MS = 600_000;
 
-/** Waits that end together. */
+/** A connection's timed waits, which can all be ended at once. */
 export class Waits {
   /** Set when the connection closes or the broker shuts down: loops that wait must end. */
   isEnding = false;

@@ -142,7 +142,7 @@ export function memberVariables(machine: Machine, env: Readonly<Variables>): Var
     FELIX_DEFAULT_REPLICATION_FACTOR: "3",
     FELIX_CONTROLPLANE_METRICS_BIND: at(bind, ports.controlPlaneMetrics),
     ...env,
-    // No predrain: the local broker has already drained, and clients try the other members.
+    // No delay before draining: the local broker has drained, and clients try the other members.
     FELIX_SHUTDOWN_PREDRAIN_MS: "0",
     FELIX_CONTROLPLANE_BIND: at(bind, ports.api),
     ...tls("FELIX_CONTROLPLANE_TLS", directory),

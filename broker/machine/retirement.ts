@@ -114,7 +114,7 @@ async function retire(retirement: Retirement, worker: number): Promise<void> {
   }
 }
 
-/** Drains a worker if it is live; resolves to whether it has no shards and takes none. */
+/** Drains a worker if it is live; resolves to whether it has no shards and will get no more. */
 async function drain({ ask }: Retirement, id: string): Promise<boolean> {
   const view = await ask<{ node: { status: { lifecycle: string } } }>("GET", `/v1/nodes/${id}`)
     .catch(unlessMissing);

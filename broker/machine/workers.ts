@@ -7,7 +7,7 @@ import { join } from "@std/path";
 import { kafkaPortOf, machineName, portOf } from "./plan.ts";
 import type { ClusterFile, Machine } from "./plan.ts";
 
-/** `auto` stops here, so that the ports to open are known in advance. */
+/** The limit for `--workers auto`, so that the ports to open are known in advance. */
 const MAX_AUTO_WORKERS = 4;
 const CORES_PER_WORKER = 2;
 const BYTES_PER_WORKER = 2 ** 31;

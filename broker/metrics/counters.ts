@@ -120,14 +120,14 @@ export interface CacheMetrics {
   watchLagged: number;
 }
 
-/** How a consumer may settle a record. */
+/** What a consumer may do with a record that it has claimed. */
 export type Settlement = "ack" | "nack" | "extend" | "dead_letter";
 
 /** Consumer groups (spec/operations.md §9.3, plus additions). */
 export interface GroupMetrics {
   /** Polls by outcome. */
   readonly polls: { records: number; empty: number; error: number };
-  /** Records that consumers settled. */
+  /** Records that consumers acked, nacked, extended or dead-lettered, by action. */
   readonly settled: Record<Settlement, number>;
   /** Per-record counters, maintained by the groups. */
   readonly records: GroupCounters;

@@ -31,7 +31,7 @@ export interface PeerReadings {
   readonly replication: ReplicationReadings | null;
 }
 
-/** Zero counters, for a broker without peer connections. */
+/** All-zero counters, for a broker without peer connections. */
 const NOTHING = new PeerCounters();
 const NO_REPLICAS: ReplicationReadings = {
   ...new ReplicationCounters(),

@@ -54,7 +54,7 @@ export function queueFamilies(groups: DurableGroups | null): Family[] {
   ];
 }
 
-/** Combines the parts that have the same labels, for at most `maxQueues` queues and the rest. */
+/** Merges per-shard values with equal labels. Queues beyond `maxQueues` share one series. */
 export function combineParts(
   parts: readonly Part[],
   combine: (one: number, other: number) => number,

@@ -1,5 +1,6 @@
 // Detects leaders that this broker cannot reach (spec/replication.md §20). No I/O. A leader is
-// suspected only if its process is gone or it was silent for a full window while being watched.
+// suspected only if its process is gone, or if it was watched and silent for a timeout (the
+// window).
 
 /** Tracks when each watched leader was last heard from. */
 export class LeaderWatch {
@@ -12,7 +13,7 @@ export class LeaderWatch {
     this.#windowMs = windowMs;
   }
 
-  /** Replaces the watched set; a newly watched leader gets a full window. */
+  /** Replaces the watched leaders; a new one's silence is measured from now. */
   watch(leaders: Iterable<string>, nowMs: number): void {
     // If this broker was itself paused, the silence proves nothing, so restart all windows.
     const isAwake = nowMs - this.#lookedMs <= this.#windowMs;
@@ -31,7 +32,7 @@ export class LeaderWatch {
     this.heard(node, -Infinity);
   }
 
-  /** The leaders that have been silent for a full window, sorted by id. */
+  /** The leaders that have been silent for the whole timeout, sorted by id. */
   suspects(nowMs: number): string[] {
     return [...this.#heardMs].filter(([, heardMs]) => nowMs - heardMs >= this.#windowMs)
       .map(([node]) => node).sort();

@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { LeaderWatch } from "./leader_watch.ts";
 
-Deno.test("leader watch: a leader silent for a full window is suspected", () => {
+Deno.test("leader watch: a leader silent for the whole timeout is suspected", () => {
   const watch = new LeaderWatch(2000);
   for (let now = 0; now < 4000; now += 500) {
     watch.watch(["b", "a"], now);

@@ -28,7 +28,9 @@ interface Waiter {
 
 /** A connection that this broker dialled. */
 export class Link {
-  /** Resolves to whether the peer's certificate was verified, so that challenges may be sent. */
+  /**
+   * Resolves to whether the peer's certificate was verified, so that auth challenges may be sent.
+   */
   readonly reached: Promise<boolean>;
   /** Resolves to whether both ends authenticated, so that any request may be sent. */
   readonly ready: Promise<boolean>;

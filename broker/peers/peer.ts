@@ -33,7 +33,7 @@ export class Peer {
   #isGone = false;
   readonly #closing = new AbortController();
 
-  /** Does not connect until the first request. */
+  /** Creates the client, which does not connect until the first request. */
   constructor(setup: PeerSetup, tickets: Tickets, node: string) {
     this.#setup = setup;
     this.#tickets = tickets;
@@ -63,7 +63,10 @@ export class Peer {
     return outcome;
   }
 
-  /** Sends a challenge to the peer's registered address; returns whether it issued the ticket. */
+  /**
+   * Authenticates a peer that connected: sends its ticket back to its registered address with a
+   * challenge, and returns whether it had issued that ticket.
+   */
   async challenge(ticket: Uint8Array, challenge: Uint8Array): Promise<boolean> {
     const { handshakeTimeoutMs } = this.#setup.settings;
     const message = { kind: Kind.challenge, ticket, challenge };

@@ -19,11 +19,13 @@ export function newChallenge(): Uint8Array {
   return crypto.getRandomValues(new Uint8Array(CHALLENGE_BYTES));
 }
 
-/** Tickets that were issued but not yet redeemed. */
+/** The tickets that this broker issued when dialling, and that no peer has sent back yet. */
 export class Tickets {
   readonly #issued = new Map<string, (challenge: Uint8Array) => void>();
 
-  /** A new ticket; `challenged` is called once at most. */
+  /**
+   * Issues a ticket. `challenged` is called at most once, when a peer returns it with a challenge.
+   */
   issue(challenged: (challenge: Uint8Array) => void): Uint8Array {
     const ticket = crypto.getRandomValues(new Uint8Array(TICKET_BYTES));
     this.#issued.set(ticket.toHex(), challenged);

@@ -119,7 +119,7 @@ export class ClusterMap implements ClusterView {
   #brokers = new Map<string, KnownBroker>();
   readonly #storeId: string | null;
   /**
-   * The data directory that this node id was registered with before; `undefined`: not known yet.
+   * The id of this node's data directory at its previous registration; `undefined`: not known yet.
    */
   #storeBefore: string | null | undefined;
 
@@ -170,7 +170,7 @@ export class ClusterMap implements ClusterView {
       this.#isReady(shard, assignment);
   }
 
-  /** A replicated shard is served once a majority follows this broker. */
+  /** Whether a shard can be served: if it is replicated, once a majority follows this broker. */
   #isReady(shard: NamedShard, { replicas }: Assignment): boolean {
     if (this.replicasOf(shard) === null) return true;
     const isReplicated = replicas.length > 0 || this.replicas?.has(shard) === true;

@@ -64,7 +64,9 @@ export class MetadataSync {
   #isUnsaved = false;
   #savedMs = -Infinity;
   #isUnreachable = false;
-  /** The number of refused shards that was last logged. */
+  /**
+   * The last logged number of shards that are not served because another data directory has them.
+   */
   #refused = 0;
   /** Keys of shards that could not be opened. */
   readonly #unopened = new Set<string>();

@@ -32,7 +32,7 @@ export interface LedLog {
 export interface LedCache {
   readonly cache: LedLog;
   readonly counters: LedLog;
-  /** Whether this broker still leads both. */
+  /** Whether this broker still leads both the value log and the counter log. */
   readonly isLed: () => boolean;
 }
 
@@ -40,11 +40,11 @@ export interface LedCache {
 export interface CacheOnLogs {
   /** Handles requests for the shard; `null` if another broker serves it. */
   readonly served: ServedCache | null;
-  /** Bytes of its current values and open counters while it is served; absent: unknown. */
+  /** Bytes of the shard's current values and open counters while it is served; absent: unknown. */
   readonly storedBytes?: number;
-  /** Its counters, opened on first use. @throws {StorageError} */
+  /** The shard's counters, opened on first use. @throws {StorageError} */
   counters(): Promise<ServedCounters>;
-  /** Removes up to `max` expired counters, if it is served and its counters are open. */
+  /** Removes up to `max` expired counters, if the shard is served and its counter log is open. */
   sweepCounters?(nowMs: number, max: number): void;
   /** Starts serving the shard without replication. @throws {StorageError} */
   take(): Promise<void>;
@@ -60,14 +60,14 @@ export interface CacheOnLogs {
 
 /** A registered cache. */
 export class Cache {
-  /** Its in-memory shards by index; empty if it is durable. */
+  /** The cache's in-memory shards by index; empty if the cache is durable. */
   readonly shards: CacheStore[] = [];
-  /** `false` once removed. */
+  /** `false` once the cache has been removed from the registry. */
   active = true;
   /** Shards that other brokers serve. */
   readonly elsewhere: Set<number> = new Set();
 
-  /** Made by `CacheRegistry.register`. `logs`: its shards on logs; `null`: it is in memory. */
+  /** Use `CacheRegistry.register`. `logs` are the shards of a durable cache; `null`: in memory. */
   constructor(
     readonly definition: CacheDefinition,
     readonly logs: readonly CacheOnLogs[] | null,

@@ -52,7 +52,7 @@ export class CacheStore {
   readonly #table: KeyTable;
   /** The row at which the next sweep continues. */
   #sweepRow = 0;
-  /** Entries that expire; without any a sweep has nothing to do. */
+  /** Number of entries with a TTL; if there is none, a sweep has nothing to do. */
   #expiring = 0;
   #bytes = 0;
   /** The newest version: no less than the time in microseconds, so that a restart repeats none. */
@@ -78,7 +78,7 @@ export class CacheStore {
     }
   }
 
-  /** Bytes charged for its entries. */
+  /** Bytes charged to the memory budget for this shard's entries. */
   get bytes(): number {
     return this.#bytes;
   }

@@ -117,7 +117,7 @@ class Model {
     );
   }
 
-  /** Removes and answers the entry, `undefined` if missing or expired. */
+  /** Removes and returns the entry; `undefined` if it is missing or expired. */
   pull(store: number, key: string, nowMs: number): Model["entries"][number] | undefined {
     const at = this.entries.findIndex((each) => each.store === store && each.key === key);
     const entry = at < 0 ? undefined : this.entries.splice(at, 1)[0];

@@ -16,7 +16,10 @@ import type { QuorumCommitter } from "../committer.ts";
 
 type Quorum = Pick<QuorumCommitter, "isStalled" | "within" | "confirm" | "tryConfirm">;
 
-/** A write that appended nothing was decided by local state, so it is confirmed like a read. */
+/**
+ * Runs a cache write under the quorum timeout. If it appended nothing, as when its condition
+ * failed, its result rests on local state alone, so leadership is confirmed as for a read.
+ */
 async function write<Result>(
   quorum: Quorum,
   run: () => Promise<Result>,
@@ -102,7 +105,7 @@ export class ReplicatedCache {
 /** The values of a served shard, replicated or not. */
 export type ServedCache = CacheLog | ReplicatedCache;
 
-/** Its counters; see `CounterLog`. */
+/** The counters of a replicated cache shard; for its methods see `CounterLog`. */
 export class ReplicatedCounters {
   constructor(readonly log: CounterLog, readonly quorum: Quorum) {}
 

@@ -1,6 +1,7 @@
-// Admission control: a publish needs bytes of its connection, bytes of the process and a slot of
-// its tenant, in this order (spec/semantics.md §3, stages 6 and 7). Waiting publishes are admitted
-// in FIFO order, and none overtakes another that waits for the same budget.
+// Admission control: a publish needs capacity in its connection's byte budget, in the process's
+// byte budget and in its tenant's share of the queue, in this order (spec/semantics.md §3, stages 6
+// and 7). Waiting publishes are admitted in FIFO order, and none overtakes another that waits for
+// the same budget.
 
 import { invariant } from "../core_error.ts";
 import type { FairQueue } from "./fair_queue.ts";
@@ -8,7 +9,7 @@ import type { ConnectionBudget } from "./publish_job.ts";
 import { WAITING } from "./queued_publish.ts";
 import type { QueuedPublish } from "./queued_publish.ts";
 
-/** `admission` if a publish is admitted, otherwise the budget that is exhausted. */
+/** `room` if a publish is admitted, otherwise the budget that is exhausted. */
 export type AdmissionResult = "room" | "connection_bytes" | "process_bytes" | "queue";
 
 /** The budgets of one pipeline and the publishes that wait for them. */
@@ -21,7 +22,7 @@ export class Admission {
   freed = false;
   readonly #queue: FairQueue<QueuedPublish>;
   readonly #limitBytes: number;
-  /** In order of arrival. Those no longer `WAITING` are dropped by the next `admitWaiting`. */
+  /** Waiting publishes, oldest first. The next `admitWaiting` drops those that stopped waiting. */
   #waiters: QueuedPublish[] = [];
   #waitingForProcessBytes = 0;
 

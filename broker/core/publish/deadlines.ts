@@ -4,16 +4,16 @@
 import { DONE } from "./queued_publish.ts";
 import type { QueuedPublish } from "./queued_publish.ts";
 
-/** Entries of settled publishes are swept once the list has doubled, plus this many. */
+/** Entries of finished publishes are removed once the list has doubled, plus this many. */
 const SLACK = 64;
 
-/** Deadlines of acked publishes that were not settled in the event-loop turn of their arrival. */
+/** Deadlines of acked publishes that got no outcome in the event-loop turn of their arrival. */
 export class Deadlines {
   #timed: QueuedPublish[] = [];
   #sweepAt = SLACK;
   #earliestMs = Infinity;
 
-  /** Watches a publish until it is settled. */
+  /** Tracks the deadline of a publish until it has an outcome. */
   add(publish: QueuedPublish): void {
     this.#timed.push(publish);
     this.#earliestMs = Math.min(this.#earliestMs, publish.deadlineMs);

@@ -1,16 +1,16 @@
-// Deficit round robin over tenants, with ordered lanes inside a tenant (spec/semantics.md §3.2).
-// It decides whose job runs next and whether a tenant may queue one more; it runs nothing itself.
-// A lane has at most one holder at a time, and its jobs leave in the order they came (B8).
+// Schedules publishes (jobs) by deficit round robin over tenants (spec/semantics.md §3.2). A lane
+// is the FIFO queue of one shard. This file decides which job runs next and whether a tenant may
+// queue another; it runs nothing itself. At most one executor works on a lane at a time (B8).
 
 import { invariant } from "../core_error.ts";
 import { Ring } from "../ring.ts";
 
-/** Cost units that a tenant earns per turn. */
+/** Credit, in cost units (about bytes), that a tenant earns per round-robin turn. */
 export const QUANTUM = 65_536;
 
 /** An item in the queue. */
 export interface QueuedJob {
-  /** Its cost; 1 or more. */
+  /** The credit that running the job uses up, in the units of `QUANTUM`; 1 or more. */
   readonly cost: number;
 }
 
@@ -20,26 +20,26 @@ const READY = 1; // has jobs and is in its tenant's ready list
 const BUSY = 2; // an executor is running its jobs
 const PARKED = 3; // has jobs, but they cannot run until `unpark`
 
-/** The jobs of one shard in order of arrival. */
+/** A lane: the FIFO queue of one shard's jobs. */
 export class Lane<Job extends QueuedJob> {
   /** Made by `FairQueue.lane`. */
   constructor(readonly tenant: TenantQueue<Job>) {}
 
-  /** Its jobs; only `FairQueue` changes them. */
+  /** The queued jobs, oldest first; only `FairQueue` changes them. */
   readonly jobs: Ring<Job> = new Ring<Job>();
-  /** Its state; only `FairQueue` changes it. */
+  /** Idle, ready, busy or parked; only `FairQueue` changes it. */
   state: 0 | 1 | 2 | 3 = IDLE;
 }
 
 /** The queue's state for one tenant; opaque to other code. */
 export class TenantQueue<Job extends QueuedJob> {
-  /** Ready lanes, next one first. */
+  /** The tenant's lanes (per-shard queues) that have a runnable job, next one first. */
   readonly ready: Ring<Lane<Job>> = new Ring<Lane<Job>>();
-  /** Jobs in all its lanes. */
+  /** Number of jobs that the tenant has queued, over all shards. */
   queued = 0;
   /** Credit in cost units; negative after taking more than was earned. */
   deficit = 0;
-  /** Whether the tenant has received its quantum in the current turn. */
+  /** Whether the tenant has received its credit (`QUANTUM`) for the current round-robin turn. */
   granted = false;
   /** Jobs that wait for a slot outside the queue; maintained by `Admission`. */
   waiting = 0;
@@ -50,12 +50,12 @@ export class TenantQueue<Job extends QueuedJob> {
 
 /** The publish queue of one broker. */
 export class FairQueue<Job extends QueuedJob> {
-  /** Jobs queued in all lanes. */
+  /** Number of jobs queued for all shards. */
   queued = 0;
   readonly #share: number;
   readonly #capacity: number;
   readonly #tenants = new Map<string, TenantQueue<Job>>();
-  /** Tenants with a ready lane, the one whose turn it is first. */
+  /** The round robin of tenants that have a runnable job; the current tenant is first. */
   readonly #rotation = new Ring<TenantQueue<Job>>();
 
   /** `share`: slots guaranteed to each tenant. The capacity is `executors` times that. */
@@ -65,7 +65,7 @@ export class FairQueue<Job extends QueuedJob> {
     this.#capacity = options.share * options.executors;
   }
 
-  /** A new lane of `tenant`. */
+  /** Creates a lane (the FIFO queue of one shard) for `tenant`. */
   lane(tenant: string): Lane<Job> {
     let queue = this.#tenants.get(tenant);
     if (queue === undefined) {
@@ -75,7 +75,10 @@ export class FairQueue<Job extends QueuedJob> {
     return new Lane<Job>(queue);
   }
 
-  /** Whether `tenant` may queue another job. It may exceed its share while one share stays free. */
+  /**
+   * Whether `tenant` may queue another job. It may exceed its guaranteed slots as long as that many
+   * slots stay free for other tenants.
+   */
   admits(tenant: TenantQueue<Job>): boolean {
     if (this.queued >= this.#capacity) return false;
     return tenant.queued < this.#share || this.queued + this.#share < this.#capacity;
@@ -89,7 +92,7 @@ export class FairQueue<Job extends QueuedJob> {
     if (lane.state === IDLE) this.#ready(lane);
   }
 
-  /** The lane whose first job is to run next; `null` if no lane is ready. `take` or `park` it. */
+  /** The lane (shard queue) to run next, or `null`. The caller must `take` from it or `park` it. */
   next(): Lane<Job> | null {
     const rotation = this.#rotation;
     for (let tenant = rotation.front; tenant !== undefined; tenant = rotation.front) {
@@ -112,18 +115,20 @@ export class FairQueue<Job extends QueuedJob> {
     return this.#shift(lane);
   }
 
-  /** The next job of a busy lane. */
+  /** The next job of a lane that the caller is running, without removing it. */
   peek(lane: Lane<Job>): Job | undefined {
     return lane.jobs.front;
   }
 
-  /** Takes the next job of a busy lane as well; charged even if the tenant has not earned it. */
+  /**
+   * Takes another job from the lane that the caller is running, even if its tenant goes into debt.
+   */
   takeMore(lane: Lane<Job>): Job {
     invariant(lane.state === BUSY, "B8: more is taken only from a lane that is held");
     return this.#shift(lane);
   }
 
-  /** Releases a busy lane. */
+  /** Ends the caller's work on a lane (shard queue), so that `next` may return it again. */
   complete(lane: Lane<Job>): void {
     invariant(lane.state === BUSY, "B8: a lane is given back by its holder");
     lane.state = IDLE;
@@ -180,8 +185,8 @@ export class FairQueue<Job extends QueuedJob> {
   }
 
   /**
-   * A tenant that has nothing to run ends its turn: debt is forgiven only with its last job, and
-   * credit never outlives the turn, or one parked lane would let it grow without bound.
+   * Ends the round-robin turn of a tenant that has nothing to run. Its debt is forgiven only if it
+   * has no queued job. Unused credit is dropped, or a parked lane would let it grow without bound.
    */
   #endTurnIfIdle(tenant: TenantQueue<Job>): void {
     if (tenant.ready.length > 0) return;

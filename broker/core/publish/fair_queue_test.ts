@@ -1,4 +1,4 @@
-// The fair queue: order in a lane, one holder per lane, fair shares, admission (B8).
+// The fair queue: order and exclusive use of a lane (a shard's queue), fairness, admission (B8).
 
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import fc from "fast-check";
@@ -34,7 +34,7 @@ Deno.test("a tenant is guaranteed its share and may borrow all but the last shar
   assertEquals(queue.queued, 9);
 });
 
-Deno.test("B8: a busy lane is skipped, and only its holder can take more or release it", () => {
+Deno.test("B8: a shard queue in use is skipped; only its user takes more or releases it", () => {
   const queue = new FairQueue<TestJob>({ share: 8, executors: 2 });
   const lane = queue.lane("a");
   for (let id = 0; id < 3; id++) queue.push(lane, { id, cost: 1 });
@@ -53,7 +53,7 @@ Deno.test("B8: a busy lane is skipped, and only its holder can take more or rele
   assertEquals([queue.next(), queue.peek(lane), queue.queued], [null, undefined, 0]);
 });
 
-Deno.test("a parked lane is skipped, keeps its order, and earns no credit", () => {
+Deno.test("a parked shard queue is skipped, keeps its order, and earns no credit", () => {
   const queue = new FairQueue<TestJob>({ share: 64, executors: 2 });
   const [parked, other, rival] = [queue.lane("a"), queue.lane("a"), queue.lane("b")];
   for (let id = 0; id < 3; id++) queue.push(parked, { id, cost: QUANTUM });
@@ -98,7 +98,7 @@ const costs = fc.oneof(
   fc.constant(1_000_000),
 );
 
-Deno.test("two backlogged tenants: bytes differ by at most Q + 2 x the largest job", () => {
+Deno.test("backlogged tenants' bytes differ by at most a quantum plus two largest jobs", () => {
   const tenant = fc.record({
     lanes: fc.integer({ min: 1, max: 3 }),
     costs: fc.array(costs, { minLength: 1, maxLength: 4 }),
@@ -164,7 +164,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   { weight: 1, arbitrary: fc.record({ kind: fc.constant("unpark" as const), lane: fc.nat(7) }) },
 );
 
-Deno.test("B8: lanes are FIFO, held once at a time, and no job is lost or run twice", () => {
+Deno.test("B8: a shard queue is FIFO, has one user at a time, and runs each job once", () => {
   fc.assert(fc.property(fc.array(step, { maxLength: 150, size: "max" }), (steps) => {
     const queue = new FairQueue<TestJob>({ share: 4, executors: 3 });
     const lanes = Array.from({ length: 8 }, (_, at) => queue.lane(`tenant ${at >> 1}`));

@@ -108,7 +108,7 @@ class Run {
         const { inFlight, operations, shape } = step;
         const sequence = acked[inFlight]!.length;
         world.disk.crashAfter(operations);
-        // Its outcome is ignored.
+        // Send a batch that is in flight during the crash; its outcome is ignored.
         const lost = world.send(inFlight + 1, sequence, ...textsOf(inFlight, sequence));
         lost.catch(() => {});
         for (let turn = 0; turn < 30; turn++) await null;

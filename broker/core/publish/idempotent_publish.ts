@@ -1,6 +1,6 @@
-// Checks and appends the batch of an idempotent producer, in one turn (spec/semantics.md §5.1).
-// Rules: a duplicate is answered only when the original is committed (B13); the producer table is
-// updated only by the append, so a failed append changes nothing.
+// Checks and appends the batch of an idempotent producer, in one event-loop turn (spec/semantics.md
+// §5.1). Rules: a duplicate is answered only when the original is committed (B13); the producer
+// table is updated only by the append, so a failed append changes nothing.
 
 import type { BatchTag } from "@felix/storage";
 import { markedRecords } from "../stream/stored_records.ts";
@@ -22,9 +22,9 @@ export interface ProducerStamp {
 }
 
 /**
- * Appends a non-empty batch if the shard's producer table admits it. Requires `mayAppend()`.
- * Returns `null` if the next append may follow at once, otherwise a promise for that, which never
- * rejects.
+ * Appends a non-empty batch if its producer's sequence number is the next one. Requires
+ * `mayAppend()`. Returns `null` if the next append may start at once, otherwise a promise that
+ * resolves when it may, and never rejects.
  */
 export function publishOnce(
   shard: StreamShard,

@@ -26,7 +26,7 @@ export type PublishCondition = ProducerStamp | LogCondition;
 
 /**
  * Appends a non-empty batch if `condition` holds. Requires `mayAppend()`. Returns `null` if the
- * next append may follow at once, otherwise a promise for that, which never rejects.
+ * next append may start at once, otherwise a promise that resolves when it may, and never rejects.
  */
 export function publishUnder(
   shard: StreamShard,

@@ -16,7 +16,7 @@ export interface QueueFullRow {
 
 /** The pipeline's counters. */
 export class PublishCounters {
-  /** Unacked publishes shed. */
+  /** Unacked publishes that were dropped for lack of capacity. */
   ingressDropped = 0;
   /** Acked publishes that were refused for lack of capacity. */
   ingressRejected = 0;
@@ -30,9 +30,11 @@ export class PublishCounters {
   connBytesFull = 0;
   /** Publishes that were waiting when their connection ended. */
   backpressureCancelled = 0;
-  /** Appends or callbacks that threw; the lane continued. */
+  /** Number of appends or callbacks that threw without stopping the shard's publishes. */
   workerRestarts = 0;
-  /** Histogram of appends by number of publishes (index 1 to 64), named after its metric. */
+  /**
+   * Histogram of appends by how many publishes they combined; the index is that number, 1 to 64.
+   */
   readonly claimJobs: Float64Array = new Float64Array(MAX_APPEND_JOBS + 1);
   /** `felix_tenant_publish_queue_full_total` by tenant. */
   readonly tenantQueueFull: Map<string, QueueFullRow> = new Map();

@@ -51,17 +51,20 @@ export interface PublishJob {
   /** The shard's tenant. */
   readonly tenant: string;
   readonly shard: StreamShard;
-  /** May be a view of a read buffer; must stay valid until `settle` or `ownPending`. */
+  /**
+   * The records. They may be a view of a read buffer, which must stay valid until `settle` or
+   * `PublishPipeline.ownPending` is called.
+   */
   readonly batch: RecordBatch;
   /** The budget of the connection that sent the publish. */
   readonly budget: ConnectionBudget;
-  /** The condition of the batch, which must not be empty then; `null`: none. */
+  /** The condition under which the batch is appended; `null`: none. Requires a non-empty batch. */
   readonly condition?: PublishCondition | null;
   /** Whether the client waits for the outcome. */
   readonly acked: boolean;
-  /** Whether it was acknowledged on enqueue, so that it can no longer be refused. */
+  /** Whether the publish was acknowledged on enqueue, so that it can no longer be refused. */
   readonly settled?: boolean;
-  /** Called exactly once, possibly within `submit` or `pump`. */
+  /** Receives the outcome. Called exactly once, possibly within `submit` or `pump`. */
   settle(outcome: PublishOutcome): void;
   /** Called when a job that waited for capacity is queued. */
   onAdmitted?(): void;
@@ -71,7 +74,7 @@ export interface PublishJob {
 export class ConnectionBudget {
   /** Bytes charged now. */
   used = 0;
-  /** Jobs of this connection that wait for its bytes; maintained by `Admission`. */
+  /** Number of this connection's publishes that wait for this budget; maintained by `Admission`. */
   waiting = 0;
   /** The connection is gone. */
   closed = false;

@@ -43,7 +43,7 @@ const DISK_FULL: PublishOutcome = Object.freeze({
   reason: "disk_full",
 });
 
-/** The refusal that every publish to a shard gets now; `null`: it accepts them. */
+/** The refusal that any publish to this shard would get now; `null` if it accepts publishes. */
 export function refusalBy({ stream, active, log }: StreamShard): PublishOutcome | null {
   if (!active) return stream.active ? NOT_SERVED : NOT_FOUND;
   if (!log?.isStalled) return null;

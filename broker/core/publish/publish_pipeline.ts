@@ -1,7 +1,7 @@
-// The publish pipeline: admission, queue, lane, append, outcome (spec/semantics.md §3). `submit`
-// queues, and `pump` synchronously runs whatever can run; other publishes wait, within bounds, for
-// capacity or for their shard. Every job gets exactly one outcome (B10), and every charged byte is
-// released (B9).
+// The publish pipeline (spec/semantics.md §3): a publish is admitted, waits in its shard's FIFO
+// queue (lane), is appended and gets an outcome. `submit` queues, and `pump` synchronously runs
+// whatever can run; other publishes wait, within bounds, for capacity or for their shard. Every job
+// gets exactly one outcome (B10), and every charged byte is released (B9).
 
 import { Admission } from "./admission.ts";
 import type { AdmissionResult } from "./admission.ts";
@@ -130,7 +130,7 @@ export class PublishPipeline {
     return submitted;
   }
 
-  /** Runs everything that can run now: tenants in turn, each lane in order, publishes in groups. */
+  /** Runs every publish that can run now: round robin by tenant, in order and batched by shard. */
   pump(): void {
     if (this.#pumping) return;
     this.#run();
@@ -152,7 +152,7 @@ export class PublishPipeline {
         // A publish that waited for admission has a deadline already.
         if (publish.job.acked && !publish.waited) this.#deadlines.add(publish);
       }
-      // The caller arms its timer when it pumps, and there may be no further publish.
+      // Request a pump so that the caller arms its deadline timer even if no other publish arrives.
       if (isFirst && this.#deadlines.nextMs() !== null) this.#askForPump();
     }
     this.#recent = [];
@@ -262,9 +262,7 @@ export class PublishPipeline {
     taken.length = 0;
   }
 
-  /**
-   * Appends to a durable shard. The lane is held until offsets are assigned, not until the fsync.
-   */
+  /** Appends to a durable shard. Its next append waits for the offsets, but not for the fsync. */
   #stage(lane: Lane<QueuedPublish>, shard: StreamShard, taken: QueuedPublish[]): void {
     this.#counters.claimJobs[taken.length]!++;
     const first = shard.log!.tail;
@@ -274,13 +272,13 @@ export class PublishPipeline {
       this.#finish(taken, first, true, failure === null ? null : this.#lost(shard, failure));
       if (this.admission.freed) this.#askForPump();
     });
-    // The log and the envelope hold their own copies, so release the client's buffers.
+    // The log and the subscribers have their own copies, so release the client's buffers.
     for (const publish of taken) publish.releaseBody();
     this.#release(lane, held);
   }
 
   /**
-   * A conditional batch: the lane is held until the condition is checked and its offsets are taken.
+   * Runs a conditional publish. The shard's next publish waits until it has offsets or is refused.
    */
   #runUnder(lane: Lane<QueuedPublish>, shard: StreamShard, publish: QueuedPublish): void {
     const { tail } = shard;
@@ -303,7 +301,7 @@ export class PublishPipeline {
     this.#release(lane, held);
   }
 
-  /** Releases a lane, immediately or when `held` resolves. */
+  /** Lets the shard's next publish run, immediately or when `held` resolves. */
   #release(lane: Lane<QueuedPublish>, held: Promise<void> | null): void {
     if (held === null) return this.#queue.complete(lane);
     held.then(() => {
@@ -318,7 +316,9 @@ export class PublishPipeline {
     return refused(failure);
   }
 
-  /** Settles the publishes of an append at offset `first`, with `failure` if it is not `null`. */
+  /**
+   * Reports the outcome to the publishes of an append at offset `first`; `failure` may be `null`.
+   */
   #finish(
     taken: readonly QueuedPublish[],
     first: number,
@@ -335,7 +335,9 @@ export class PublishPipeline {
     }
   }
 
-  /** Takes the first publish of `lane`, and the following ones that fit into the same append. */
+  /**
+   * Takes the first publish of a shard's queue, and the following ones that fit the same append.
+   */
   #gather(lane: Lane<QueuedPublish>): void {
     const taken = this.#taken;
     const queue = this.#queue;
@@ -352,7 +354,7 @@ export class PublishPipeline {
     }
   }
 
-  /** Appends the taken publishes; returns their outcome if that failed, otherwise `null`. */
+  /** Appends the publishes in `#taken`; returns their outcome if that failed, otherwise `null`. */
   #append(shard: StreamShard, first: number): PublishOutcome | null {
     const taken = this.#taken;
     if (taken[0]!.count === 0) return null;
@@ -365,7 +367,7 @@ export class PublishPipeline {
     }
   }
 
-  /** The outcome of an append that threw; `tail` is where it began. */
+  /** The outcome of an append that threw; `tail` is the shard's tail before the append. */
   #threw(shard: StreamShard, tail: number, error: unknown): PublishOutcome {
     this.#failed(error);
     // Once offsets are taken the records exist, even if something failed afterwards.

@@ -1,4 +1,4 @@
-// The publish pipeline one rule at a time: grouping, lanes, removal, faults (B8, B10).
+// The publish pipeline one rule at a time: batching, shard queues, removal, faults (B8, B10).
 
 import { assertEquals, assertStrictEquals, assertThrows } from "@std/assert";
 import {
@@ -75,7 +75,7 @@ Deno.test("an empty publish is written at the tail, alone, and nothing overtakes
   assertEquals(drain(subscriber), ["0:a", "1:b", "2:c", "3:d"]);
 });
 
-Deno.test("a blocked lane resumes when its shard has capacity, and blocks no other", () => {
+Deno.test("a blocked shard's queue resumes when it has capacity, and blocks no other", () => {
   const { pipeline, budget } = newPipeline();
   const registry = new StreamRegistry();
   const shards = ["a", "b"].map((name) => streamIn(registry, name).shards[0]!);
@@ -108,7 +108,7 @@ Deno.test("a pending body is copied before its read buffer is reused", () => {
   assertEquals(drain(blocker), ["1:x"]);
 });
 
-Deno.test("publishes to a stream that is removed are refused, parked or not", () => {
+Deno.test("publishes to a removed stream are refused, even those that were blocked", () => {
   const { pipeline, budget } = newPipeline();
   const registry = new StreamRegistry();
   const [held, open] = [
@@ -131,7 +131,7 @@ Deno.test("publishes to a stream that is removed are refused, parked or not", ()
   assertEquals([pipeline.queuedJobs, budget.used], [0, 0]);
 });
 
-Deno.test("a shard that reuses a removed shard's handle gets a new lane", () => {
+Deno.test("a shard that reuses a removed shard's handle gets a new publish queue", () => {
   const { pipeline, budget } = newPipeline();
   const registry = new StreamRegistry();
   const old = streamIn(registry, "old").shards[0]!;
@@ -150,7 +150,7 @@ Deno.test("a shard that reuses a removed shard's handle gets a new lane", () => 
   assertEquals(job.result, "written 1");
 });
 
-Deno.test("a failed append fails only its own publishes, and the lane continues", () => {
+Deno.test("a failed append fails only its own publishes, and later ones still run", () => {
   const { pipeline, counters, budget } = newPipeline();
   const shard = newShard();
   const faults: unknown[] = [];
@@ -198,7 +198,7 @@ Deno.test("a throwing callback affects no other publish; without onFault, pump t
   pipeline.pump();
 });
 
-Deno.test("a publish submitted while another is settled is run by the same pump", () => {
+Deno.test("a publish submitted from another's outcome callback runs in the same pump", () => {
   const { pipeline, budget } = newPipeline();
   const shard = newShard();
   const second = new TestPublish(shard, batchOf("b"), budget);

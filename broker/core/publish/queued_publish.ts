@@ -9,11 +9,11 @@ import type { RecordBatch } from "../stream/record_batch.ts";
 
 /** The states of a publish. */
 const ADMITTING = 0;
-/** It waits for admission. */
+/** The publish waits for admission. */
 export const WAITING = 1;
-/** It is in its lane. */
+/** The publish is in its shard's queue. */
 export const QUEUED = 2;
-/** It has left the pipeline. */
+/** The publish has left the pipeline. */
 export const DONE = 3;
 
 const NO_BYTES = new Uint8Array(0);
@@ -31,23 +31,23 @@ export class QueuedPublish implements RecordBatch, QueuedJob {
   readonly count: number;
   readonly payloadBytes: number;
   readonly condition: PublishCondition | null;
-  /** Its cost in the fair queue: payload bytes, but a record costs 1 or more. */
+  /** The publish's cost in the fair queue: its payload bytes, but at least 1 per record. */
   readonly cost: number;
-  /** Its bytes, including the length prefixes, so that empty records are not free. */
+  /** The size of the body, including the length prefixes, so that empty records are not free. */
   readonly bytes: number;
   state: 0 | 1 | 2 | 3 = ADMITTING;
-  /** The job has had its outcome. */
+  /** Whether the outcome has been reported. */
   settled = false;
-  /** It was refused while in its lane, and must not be appended. */
+  /** Whether the publish was refused while queued, and so must not be appended. */
   isWithdrawn = false;
-  /** It had to wait for capacity. */
+  /** Whether the publish had to wait for capacity. */
   waited = false;
   /** `body` is the pipeline's own copy. */
   owned = false;
   /** When an acked job times out; `Infinity` = never. */
   deadlineMs: number;
 
-  /** A job bound for `lane`. */
+  /** Wraps a job that will wait in `lane`, its shard's queue. */
   constructor(
     readonly job: PublishJob,
     readonly lane: Lane<QueuedPublish>,
@@ -66,14 +66,16 @@ export class QueuedPublish implements RecordBatch, QueuedJob {
     this.deadlineMs = deadlineMs;
   }
 
-  /** Whether it can share an append with `first`, which has no condition. */
+  /** Whether this publish can share an append with `first`, an unconditional publish. */
   canJoin(first: QueuedPublish): boolean {
     return !this.isWithdrawn && this.count > 0 && this.condition === null &&
       this.publisher === first.publisher &&
       (this.blocks === null) === (first.blocks === null);
   }
 
-  /** Whether it waits in the lane of a moving shard, unwritten and unacknowledged. */
+  /**
+   * Whether the publish waits for its shard to move to another broker, unwritten and unanswered.
+   */
   get isHeldByMove(): boolean {
     const { shard: { log }, settled } = this.job;
     return log !== null && log.moveHoldMs !== null && !settled && this.body !== NO_BYTES;
@@ -85,7 +87,9 @@ export class QueuedPublish implements RecordBatch, QueuedJob {
     this.body = this.body.slice();
   }
 
-  /** Releases the body once its records are staged. A replicated log has its own timeout. */
+  /**
+   * Releases the body once the log has a copy. Clears the deadline if the log has its own timeout.
+   */
   releaseBody(): void {
     this.owned = true;
     this.body = NO_BYTES;

@@ -12,14 +12,16 @@ export type SequenceRefusal =
     readonly reason: "sequence_gap";
     readonly expected: bigint;
   }
-  /** Its sequence number was used for other payloads, which begin at `offset` and are committed. */
+  /**
+   * The batch's sequence number was used for other, committed payloads, which begin at `offset`.
+   */
   | {
     readonly kind: "sequence_refused";
     readonly reason: "sequence_reused";
     readonly offset: number;
     readonly durable: boolean;
   }
-  /** Its sequence number is too old to be remembered, or its producer is unknown. */
+  /** The batch's sequence number is too old to be remembered, or its producer is unknown. */
   | {
     readonly kind: "sequence_refused";
     readonly reason: "sequence_expired" | "unknown_producer";
@@ -39,7 +41,7 @@ export interface TrimRefusal {
 }
 
 export type BatchVerdict =
-  /** It was written, now or earlier; `offset` is that of its first record. */
+  /** The batch was written, now or earlier; `offset` is that of its first record. */
   | { readonly kind: "written"; readonly offset: number; readonly durable: boolean }
   | SequenceRefusal
   | OffsetRefusal
@@ -50,7 +52,8 @@ export type BatchDone = (verdict: BatchVerdict | CommitFailure) => void;
 
 /**
  * Reports `verdict` once everything below `next` is committed; for an in-memory stream at once. A
- * refusal also waits for a leadership round, because a newer leader might accept the batch.
+ * refusal also waits until a majority confirms leadership, because a newer leader might accept the
+ * batch.
  */
 export function answerWhenCommitted(
   log: ShardLog | null,

@@ -1,5 +1,5 @@
-// Maps shards to their lanes. Rule: lanes are found by the shard's handle, and a handle that is
-// reused gets a new lane (B7, B8).
+// Maps each shard to its publish queue (lane). Rule: lanes are found by the shard's numeric handle,
+// and a shard that reuses a handle gets a new lane (B7, B8).
 
 import { invariant } from "../core_error.ts";
 import type { FairQueue, Lane, QueuedJob } from "./fair_queue.ts";
@@ -11,13 +11,13 @@ export class ShardLanes<Job extends QueuedJob> {
   readonly #lanes: Lane<Job>[] = [];
   readonly #shards: StreamShard[] = [];
 
-  /** `onRunnable` is called when a parked lane may run again. */
+  /** `onRunnable` is called when a blocked shard's publishes may run again. */
   constructor(queue: FairQueue<Job>, onRunnable: () => void) {
     this.#queue = queue;
     this.#onRunnable = onRunnable;
   }
 
-  /** The lane of `shard`, which is `tenant`'s. */
+  /** The publish queue (lane) of `shard`, which belongs to `tenant`. */
   of(shard: StreamShard, tenant: string): Lane<Job> {
     const { handle } = shard;
     if (this.#shards[handle] !== shard) {

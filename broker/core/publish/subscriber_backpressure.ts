@@ -7,9 +7,9 @@ import type { FairQueue, Lane } from "./fair_queue.ts";
 import type { PipelineSettings } from "./publish_job.ts";
 import type { QueuedPublish } from "./queued_publish.ts";
 
-/** Lanes whose next publish waits for readers. */
+/** Tracks the shard queues (lanes) whose next publish waits for a lagging subscriber. */
 export class SubscriberBackpressure {
-  /** The latest time that the pipeline was given. */
+  /** The current monotonic time, as last passed to the pipeline. */
   nowMs = 0;
   readonly #queue: FairQueue<QueuedPublish>;
   readonly #ingressWait: boolean;
@@ -22,7 +22,7 @@ export class SubscriberBackpressure {
     this.#minLeftMs = settings.ackWaitMs / 2;
   }
 
-  /** Whether the first publish of a runnable lane must wait. The caller then parks the lane. */
+  /** Whether the first publish in a shard's queue must wait. If so, the caller parks the queue. */
   holds(lane: Lane<QueuedPublish>): boolean {
     const first = lane.jobs.front!;
     if (!first.job.shard.heldUp || !this.#canWait(first)) return false;
@@ -30,7 +30,9 @@ export class SubscriberBackpressure {
     return true;
   }
 
-  /** Unparks the lanes whose publish has waited long enough; returns whether there were any. */
+  /**
+   * Resumes the shard queues whose publish has waited long enough; returns whether there were any.
+   */
   release(nowMs: number): boolean {
     this.nowMs = nowMs;
     let released = false;

@@ -73,7 +73,7 @@ test("an operator's command is fsynced before it is answered", 4, async (world) 
 });
 
 test(
-  "a cursor clamped to a truncated log stays so after a second power loss",
+  "a cursor reset to the end of a truncated log survives a second power loss",
   0,
   async (world) => {
     await world.append(2);

@@ -227,7 +227,7 @@ test("QU25 a dead letter that cannot be written changes nothing", 2, async (worl
   assertEquals(world.group().deadLetters(), [0]);
 }, { maxAttempts: 1 });
 
-test("QU36 a settle past the end of the log is refused", 2, async (world) => {
+test("QU36 an ack or nack past the end of the log is refused", 2, async (world) => {
   const group = world.group();
   for (const offset of [2, 102]) {
     assertEquals(await resultOf(() => group.ack(offset)), "invalid_request fatal");
@@ -237,7 +237,7 @@ test("QU36 a settle past the end of the log is refused", 2, async (world) => {
   assertEquals(group.describe().committed, null);
 });
 
-test("QU37, QU38 records delivered before a restart can be settled", 5, async (world) => {
+test("QU37, QU38 records delivered before a restart can be acked or nacked", 5, async (world) => {
   await world.poll(5);
   await world.restart();
   const group = world.group();
@@ -308,7 +308,7 @@ test("unclaimed records between claimed ones are all delivered", 200, async (wor
   assertEquals(await world.poll(200), returned.map((offset) => `${offset}#2`).join(" "));
 });
 
-test("acks of one turn share one write of the cursor", 100, async (world) => {
+test("acks sent together share one write of the cursor", 100, async (world) => {
   await world.poll(100);
   const group = world.group();
   const { moveCursor } = world.journal;

@@ -56,7 +56,7 @@ export class ShardGroups {
   readonly queries: JobQueries;
   readonly actions: JobActions;
   readonly #on: GroupShard;
-  /** Least recently used first. */
+  /** The groups in memory by name, least recently used first. */
   readonly #slots = new Map<string, Slot>();
   #newest: Slot | null = null;
   #sweptMs: number;
@@ -326,8 +326,7 @@ async function clamp(
     if (position !== null && finished.runs(tail).length > 0) {
       report(`group ${name} had acknowledged records past the end of the log at ${tail}`);
       finished.delete(tail, Infinity);
-      // Rewrite the last valid page before deleting later ones, whose runs may start below the
-      // tail.
+      // Rewrite the last valid bitmap page first: later ones may also cover offsets below the tail.
       const last = pageOf(tail - 1);
       if (last >= 0) await journal.setPage(name, position.epoch, last, finished);
       const pages = past(group.pages, last + 1);

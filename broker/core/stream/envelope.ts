@@ -1,6 +1,6 @@
-// An envelope: the records of one append, with headroom in front, shared by the ring and every
-// subscriber's queue. It is immutable once shared, and each of its frames is encoded at most once,
-// on first use (spec/semantics.md §4.1).
+// An envelope: the records of one append, with headroom in front, shared by the shard's buffer of
+// recent records and every subscriber's queue. It is immutable once shared, and each of its frames
+// is encoded at most once, on first use (spec/semantics.md §4.1).
 
 import { BODY_HEADROOM_BYTES } from "@felix/storage";
 import { invariant } from "../core_error.ts";
@@ -33,7 +33,7 @@ export interface EncodeStats {
 
 /** The part of an envelope that one subscriber receives: the records from index `from` on. */
 export interface Delivery {
-  /** The envelope that holds the records. */
+  /** The appended batch that holds the records. */
   readonly envelope: Envelope;
   /** Index of the first record in the envelope; 0 = the envelope as a whole. */
   readonly from: number;
@@ -51,12 +51,12 @@ export interface Delivery {
 
 /** One append's records. */
 export class Envelope implements Delivery {
-  /** The frame of each shape, once it has been encoded. */
+  /** The frames without and with offsets, once they have been encoded. */
   private plainFrame: Uint8Array | null = null;
   private offsetsFrame: Uint8Array | null = null;
   private extended: { readonly flags: number; readonly frame: Uint8Array } | null = null;
 
-  /** `storage`: `HEADROOM_BYTES` free bytes, then `count` records to its end. */
+  /** `storage` holds `HEADROOM_BYTES` free bytes, followed by `count` records. */
   constructor(
     readonly base: number,
     readonly count: number,
@@ -108,7 +108,7 @@ export class Envelope implements Delivery {
     return this.extended.frame;
   }
 
-  /** Whether the frame of `shape` has been encoded. */
+  /** Whether the frame of `shape`, with or without offsets, has been encoded. */
   hasFrame(shape: FrameShape): boolean {
     return (shape === "plain" ? this.plainFrame : this.offsetsFrame) !== null;
   }

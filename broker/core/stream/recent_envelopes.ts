@@ -1,16 +1,16 @@
-// The newest envelopes of a shard, in memory for subscribers that start shortly before the tail.
-// Bounded in records and in bytes.
+// The newest appended batches (envelopes) of a shard, in memory for subscribers that start shortly
+// before the tail. Bounded in records and in bytes.
 
 import { EnvelopeTail, HEADROOM_BYTES } from "./envelope.ts";
 import type { Delivery, Envelope } from "./envelope.ts";
 import { recordsAt } from "./record_batch.ts";
 import { Ring } from "../ring.ts";
 
-/** Limits on the envelopes held in memory. */
+/** Limits on the recent batches that a shard holds in memory. */
 export interface RecentBounds {
   /** Maximum records; 1 or more. */
   readonly ringRecords: number;
-  /** Maximum bytes of envelopes. */
+  /** Maximum bytes of recent batches. */
   readonly ringBytes: number;
 }
 
@@ -26,7 +26,7 @@ export interface RecentRecords {
   readonly publisher: string | null;
 }
 
-/** The newest envelopes, in order. */
+/** The newest appended batches of a shard, oldest first. */
 export class RecentEnvelopes {
   /** Bytes held. */
   bytes = 0;
@@ -74,7 +74,7 @@ export class RecentEnvelopes {
     return { first, payloads, blocks, timestampMicros, publisher };
   }
 
-  /** Passes `take` the records from offset `first`, for each envelope that starts below `end`. */
+  /** Calls `take` with the records from offset `first`, for each batch that starts below `end`. */
   replay(first: number, end: number, take: (delivery: Delivery) => void): void {
     for (let at = 0; at < this.#ring.length; at++) {
       const envelope = this.#ring.at(at)!;

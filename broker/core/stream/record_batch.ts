@@ -6,7 +6,7 @@ import { bodyOf } from "@felix/storage";
 /** Bytes in front of every record of a body: its length. */
 export const RECORD_PREFIX_BYTES = 4;
 
-/** The block of a record without key and headers. */
+/** The encoded key and headers of a record that has neither. */
 export const NO_BLOCK: Uint8Array = new Uint8Array(0);
 
 /** Records of one publish. */
@@ -23,7 +23,7 @@ export interface RecordBatch {
   readonly publisher?: string | null;
 }
 
-/** Bytes of a body and its blocks; works also after the body has been released. */
+/** Size of a batch's payloads, keys and headers; also valid after its body has been released. */
 export function bodyBytes(batch: Pick<RecordBatch, "count" | "payloadBytes" | "blocks">): number {
   return batch.payloadBytes + RECORD_PREFIX_BYTES * batch.count + (batch.blocks?.length ?? 0);
 }
@@ -35,7 +35,7 @@ export function recordBatchOf(payloads: readonly Uint8Array[]): RecordBatch {
   return { body, count, payloadBytes: body.length - RECORD_PREFIX_BYTES * count };
 }
 
-/** A view of the metadata blocks of `count` records, starting at index `from`. */
+/** A view of the keys and headers of `count` records, starting at index `from`. */
 export function blocksFrom(
   blocks: Uint8Array | null,
   from: number,

@@ -26,12 +26,12 @@ import type { StoredForm } from "./stored_records.ts";
 const MAX_FLUSHING = 32;
 /** Bytes of history read at once. */
 const PAGE_BYTES = 1024 * 1024;
-/** Bounds of an envelope of history: what one delivery frame holds. */
+/** Limits on one batch of records read from the log: what one delivery frame holds. */
 const HISTORY_SHAPE: BodyShape = {
   maxRecords: 64,
   maxBytes: 65_536,
 };
-/** The shape of history for readers that also want append times. */
+/** The batch limits for readers that also want append times. */
 const TIMED_SHAPE: BodyShape = { ...HISTORY_SHAPE, isTimed: true };
 
 /** Called with the outcome of an append: `null` on success. */
@@ -39,14 +39,14 @@ export type AppendDone = (failure: CommitFailure | null) => void;
 
 interface Append {
   readonly content: Envelope | Trim;
-  /** `null` once it has reported a timeout. Readers still get the append if it commits later. */
+  /** The outcome callback; `null` after it reported a timeout. Readers still get a late commit. */
   done: AppendDone | null;
   committed: boolean;
 }
 
 /** History of a shard. */
 export interface HistoryPage {
-  /** The records in order. Offsets are contiguous within an envelope, but may jump between two. */
+  /** The records in batches. Offsets are contiguous within a batch, but may jump between two. */
   readonly envelopes: readonly Envelope[];
   /** The offset to continue from. */
   readonly next: number;
@@ -72,7 +72,7 @@ export class ShardLog {
   #committer: Committer | QuorumCommitter;
   readonly #owner: ShardLogOwner;
   readonly #encodeStats: EncodeStats;
-  /** Staged appends that are not published yet, oldest first. */
+  /** Appends that were written to the log but are not visible to readers yet, oldest first. */
   readonly #appends = new Ring<Append>();
   /** Number of `pause` calls that have not been ended by `proceed`. */
   #pauses = 0;
@@ -115,7 +115,7 @@ export class ShardLog {
     return this.#log.areReplicasFull;
   }
 
-  /** Whether the followers have stopped responding, so that nothing should be staged. */
+  /** Whether the followers have stopped responding, so that nothing should be appended. */
   get isStalled(): boolean {
     return isShared(this.#committer) && this.#committer.isStalled;
   }
@@ -135,12 +135,12 @@ export class ShardLog {
     if (isShared(this.#committer)) await this.#committer.replicate?.(next);
   }
 
-  /** Whether the committer applies its own timeout to every staged append. */
+  /** Whether the committer applies its own timeout to every append. */
   get isTimed(): boolean {
     return isShared(this.#committer);
   }
 
-  /** Whether the shard is replicated, so that `confirm` needs a round to the followers. */
+  /** Whether the shard is replicated, so that `confirm` needs a round trip to the followers. */
   get isShared(): boolean {
     return isShared(this.#committer);
   }
@@ -154,7 +154,7 @@ export class ShardLog {
     return isShared(this.#committer) ? this.#committer.confirm(work) : null;
   }
 
-  /** Like `confirm`, but skips the round if `isProof` finds that `work` committed a new record. */
+  /** Like `confirm`, but asks no follower if `isProof` finds that `work` committed a new record. */
   confirmUnless<Result>(
     work: Promise<Result>,
     isProof: (result: Result) => boolean,
@@ -163,7 +163,7 @@ export class ShardLog {
     return this.#committer.confirmUnless?.(work, isProof) ?? this.#committer.confirm(work);
   }
 
-  /** The oldest offset that is held and not hidden. */
+  /** The oldest offset that neither retention nor a trim has removed. */
   get base(): number {
     return Math.max(this.#log.base, this.#trim?.before ?? 0);
   }
@@ -184,17 +184,17 @@ export class ShardLog {
     return this.#log.generations;
   }
 
-  /** The newest staged trim and commit records, committed or not. */
+  /** The newest trim record and atomic-commit record in the log, committed or not. */
   get landmarks(): SegmentLog["landmarks"] {
     return this.#log.landmarks;
   }
 
-  /** The value of `key` after the commits below `until`. @throws {StorageError} */
+  /** The value of `key` as set by the atomic commits below `until`. @throws {StorageError} */
   stateOf(key: string, until: number): Promise<StateValue> {
     return (this.#state ??= new CommitState(this.#log)).get(key, until);
   }
 
-  /** Whether unfinished jobs hold the log above its size limit. */
+  /** Whether the log exceeds its size limit because retention must spare unfinished jobs. */
   get isOverfull(): boolean {
     return this.#log.isOverfull;
   }
@@ -231,12 +231,12 @@ export class ShardLog {
     return producers;
   }
 
-  /** Whether another append may be staged. */
+  /** Whether another append may start now. */
   get hasCapacity(): boolean {
     return this.#pauses === 0 && !this.#isRolling && this.#appends.length < MAX_FLUSHING;
   }
 
-  /** Stops staging until `proceed`, so that a record without an event can be appended. */
+  /** Blocks appends until `proceed`, so that a record without an event can be written. */
   pause(): void {
     this.#pauses++;
   }
@@ -248,9 +248,9 @@ export class ShardLog {
   }
 
   /**
-   * Writes an append whose base is `tail`. `done` is called once, when it is published or has
-   * failed. Returns `null` if the next append may be staged at once, otherwise a promise for that,
-   * which never rejects.
+   * Writes a batch that starts at `tail`. `done` is called once, when readers can see it or it has
+   * failed. Returns `null` if the next append may start at once, otherwise a promise that resolves
+   * when it may, and never rejects.
    */
   stage(
     envelope: Envelope,
@@ -298,7 +298,7 @@ export class ShardLog {
     this.#committer.commit({ next }).then(() => done(null), (error) => done(commitFailure(error)));
   }
 
-  /** Publishes the committed appends, as far as subscribers have capacity. */
+  /** Makes committed appends visible to readers, as far as subscribers have capacity. */
   resume(): void {
     const appends = this.#appends;
     const full = !this.hasCapacity;
@@ -345,7 +345,7 @@ export class ShardLog {
 
   #stage(envelope: Envelope, form: StoredForm | null): StagedAppend | Promise<StagedAppend> {
     this.#log.checkSpace(envelope.payloadBytes);
-    // The log refuses the append if another record takes `base`, the offset that is acknowledged.
+    // Pass `base`, the offset to acknowledge, so that the log refuses if another record took it.
     const { base, storage, count } = envelope;
     return form !== null && "commit" in form
       ? this.#log.stage([commitRecord(envelope, form.commit)], base)
@@ -357,7 +357,7 @@ export class ShardLog {
       );
   }
 
-  /** Queues a staged envelope, or a trim if it is `null`, and waits for its commit. */
+  /** Waits for the commit of a written batch, or of a trim if `envelope` is `null`. */
   #commit(staged: StagedAppend, envelope: Envelope | null, done: AppendDone): void {
     if (envelope !== null) envelope.timestampMicros = this.#log.newestMicros;
     const append: Append = { content: envelope ?? this.landmarks.trim!, done, committed: false };

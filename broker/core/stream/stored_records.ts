@@ -25,7 +25,9 @@ export function markedRecords(
 /** How an append is stored: as part of an idempotent batch, or as one atomic commit record. */
 export type StoredForm = BatchPart | { readonly commit: Uint8Array };
 
-/** The marks and extensions of an envelope's records; `undefined` if they are plain. */
+/**
+ * The record kinds, producer tag and extensions to store with a batch; `undefined` if it has none.
+ */
 export function columnsOf(envelope: Envelope, part: BatchPart | null): RecordColumns | undefined {
   const extensions = extensionsOf(envelope);
   if (part === null) return extensions === null ? undefined : { kinds: null, tags: [], extensions };
@@ -35,7 +37,7 @@ export function columnsOf(envelope: Envelope, part: BatchPart | null): RecordCol
   return { kinds, tags: [part.tag], extensions };
 }
 
-/** The record that stores an envelope's only event together with the changes of its commit. */
+/** The record that stores an atomic commit: its one event together with its state changes. */
 export function commitRecord(envelope: Envelope, payload: Uint8Array): NewRecord {
   const extension = extensionsOf(envelope)?.[0];
   return { payload, kind: RecordKind.commit, ...extension && { extension } };

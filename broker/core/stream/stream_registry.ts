@@ -1,6 +1,7 @@
 // The streams of one broker and their shards. A definition never changes while its stream exists:
-// registering it again returns the same stream, and a different one under its name is refused.
-// Shards have small, dense handles; a handle is reused only with a new generation.
+// registering it again returns the same stream, and a different one under its name is refused. Each
+// shard has a small integer handle, and a counter (generation) that changes when the handle is
+// reused.
 
 import type { SegmentLog } from "@felix/storage";
 import { CoreError, invariant } from "../core_error.ts";
@@ -14,7 +15,7 @@ import type { DeliveryCounters } from "./subscriber.ts";
 
 /** A registered stream. */
 export class Stream implements RegisteredStream {
-  /** Its shards by index. */
+  /** The stream's shards by index. */
   readonly shards: StreamShard[] = [];
   /** `false` once removed: nothing is appended any more. */
   active = true;
@@ -40,7 +41,7 @@ export class StreamRegistry {
   readonly #options: ShardOptions;
   readonly #streams = new Map<string, Stream>();
   readonly #freeHandles: number[] = [];
-  /** Generation of every handle that was ever given out. */
+  /** By shard handle, a counter that changes when the handle is reused. */
   readonly #generations: number[] = [];
 
   /** An empty registry. */

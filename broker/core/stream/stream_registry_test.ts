@@ -47,7 +47,7 @@ Deno.test("a changed shard count, routing or durability is refused, as is a bad 
   assertEquals(registry.list().length, 1);
 });
 
-Deno.test("B7: handles are dense, and a reused one has a new generation", () => {
+Deno.test("B7: shard handles are consecutive, and a reused one has a new generation", () => {
   const registry = new StreamRegistry();
   const first = registry.register(definition);
   const second = registry.register({ ...definition, stream: "second" });

@@ -1,6 +1,7 @@
-// One shard of a stream: a ring of recent records, its subscribers and, if it is durable, its log.
-// The ring and the subscribers get one envelope per append, in offset order: at once in memory, and
-// after the commit on a durable stream (spec/semantics.md §3.4, §4.1).
+// One shard of a stream: a buffer of recent records (the ring), its subscribers and, if it is
+// durable, its log. The ring and the subscribers get each append as one shared batch (an envelope),
+// in offset order: at once in memory, and after the commit on a durable stream (spec/semantics.md
+// §3.4, §4.1).
 
 import { invariant } from "../core_error.ts";
 import { envelopeOf } from "./envelope.ts";
@@ -44,7 +45,7 @@ export type SubscribeResult =
 export interface ShardOptions {
   /** Maximum recent records that a shard holds; 1 or more. */
   readonly ringRecords: number;
-  /** Maximum bytes of envelopes that a shard holds. */
+  /** Maximum bytes of recent records that a shard holds in memory. */
   readonly ringBytes: number;
   /** Counts encoded frames. */
   readonly encodeStats: EncodeStats;
@@ -56,11 +57,11 @@ export interface ShardOptions {
 export class StreamShard implements SubscribedShard {
   /** Offset after the newest record that readers may see. */
   tail = 0;
-  /** The log under it; `null` on an in-memory stream. */
+  /** The shard's log; `null` on an in-memory stream. */
   readonly log: ShardLog | null;
   /** Called when appending has become possible again. Set by the publish pipeline. */
   onCapacity: (() => void) | null = null;
-  /** Called before `onCapacity`, so that publishes do not make timers late. */
+  /** Like `onCapacity`, for job appends. Called first, so that publishes do not delay due jobs. */
   onJobCapacity: (() => void) | null = null;
   /** Called when new records become visible. Set by the consumer groups. */
   onPublished: (() => void) | null = null;
@@ -89,7 +90,7 @@ export class StreamShard implements SubscribedShard {
   /** Producers of an in-memory stream, once there are any. */
   #producers: ProducerTable | null = null;
 
-  /** `handle` is dense and unique among live shards; `generation` detects its reuse. */
+  /** `handle` is a small integer, unique among live shards; `generation` detects its reuse. */
   constructor(
     readonly stream: RegisteredStream,
     readonly index: number,
@@ -126,7 +127,7 @@ export class StreamShard implements SubscribedShard {
     return this.log?.base ?? this.oldest;
   }
 
-  /** Oldest offset in the ring; the tail if the ring is empty. */
+  /** Offset of the oldest record in memory; the tail if there is none. */
   get oldest(): number {
     return this.#recent.oldest(this.tail);
   }
@@ -146,7 +147,7 @@ export class StreamShard implements SubscribedShard {
     return this.#subscribers.length;
   }
 
-  /** Bytes of the envelopes in the ring. */
+  /** Bytes of the recent records in memory. */
   get ringBytes(): number {
     return this.#recent.bytes;
   }
@@ -176,7 +177,7 @@ export class StreamShard implements SubscribedShard {
     return offset < this.oldest || offset >= this.tail ? null : this.#recent.at(offset);
   }
 
-  /** The envelopes in memory from offset `first`, which is not below `oldest`, up to `end`. */
+  /** The batches in memory from offset `first`, which is not below `oldest`, up to `end`. */
   recentFrom(first: number, end: number): Delivery[] {
     const deliveries: Delivery[] = [];
     this.#recent.replay(first, end, (each) => deliveries.push(each));
@@ -184,7 +185,7 @@ export class StreamShard implements SubscribedShard {
   }
 
   /**
-   * Appends the first `length` batches as one envelope, copying them once, and offers it to every
+   * Copies the first `length` batches into one shared batch (envelope), and offers that to every
    * subscriber. Requires `mayAppend()` and at least one record.
    */
   append(batches: readonly RecordBatch[], length: number = batches.length): Envelope {
@@ -209,7 +210,7 @@ export class StreamShard implements SubscribedShard {
     return envelopeOf(batches, length, base, this.#slab, this.#options.encodeStats);
   }
 
-  /** Lets readers see an append: the ring and every subscriber get it in one turn. */
+  /** Makes an append visible: buffers it and offers it to every subscriber, synchronously. */
   #publish(envelope: Envelope): void {
     // Offsets without an event may lie between two appends.
     invariant(envelope.base >= this.tail, "B1: appends become visible in append order");
@@ -251,8 +252,8 @@ export class StreamShard implements SubscribedShard {
   }
 
   /**
-   * Loads the next page of history for a subscriber that is catching up. Once the ring holds its
-   * next record, it gets that backlog and becomes live in the same event-loop turn, so no record is
+   * Loads the next page of history for a subscriber that is catching up. Once its next record is in
+   * memory, it gets that backlog and becomes live in the same event-loop turn, so no record is
    * missed or duplicated. One call at a time.
    *
    * @throws {StorageError} `trimmed` if retention removed the subscriber's next record
@@ -290,7 +291,7 @@ export class StreamShard implements SubscribedShard {
   }
 
   /**
-   * Stops serving the shard: frees the ring, and wakes parked publishes so that they are refused.
+   * Stops serving the shard: frees its recent records, and wakes blocked publishes to refuse them.
    */
   drop(): void {
     this.#recent.clear();

@@ -1,5 +1,5 @@
-// The ring and the switch from backlog to live: every subscriber sees exactly the records from its
-// start, each once and in order, unless one was dropped and counted (B1, B5).
+// The buffer of recent records and the switch from backlog to live: every subscriber sees exactly
+// the records from its start, each once and in order, unless one was dropped and counted (B1, B5).
 
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import fc from "fast-check";
@@ -8,7 +8,7 @@ import { CoreError } from "../core_error.ts";
 import type { SubscribeStart } from "./stream_shard.ts";
 import type { Subscriber } from "./subscriber.ts";
 
-Deno.test("an append takes the next offsets, and its batches form one envelope", () => {
+Deno.test("an append takes the next offsets, and its batches are merged into one", () => {
   const shard = newShard();
   const subscriber = subscribed(shard);
   shard.append([batchOf("a"), batchOf("b", "c"), batchOf("d")], 2);
@@ -27,14 +27,14 @@ Deno.test("B1, B2: an empty or inconsistent batch is not appended", () => {
   assertEquals(shard.tail, 0);
 });
 
-Deno.test("the ring holds exactly the newest records", () => {
+Deno.test("the in-memory buffer holds exactly the newest records", () => {
   const shard = newShard({ ringRecords: 5 });
   for (const text of ["a", "b", "c"]) shard.append([batchOf(text, text, text)]);
   assertEquals([shard.tail, shard.oldest], [9, 4]);
   assertEquals(drain(subscribed(shard, "earliest")), ["4:b", "5:b", "6:c", "7:c", "8:c"]);
 });
 
-Deno.test("the ring stays within its byte limit and drops a batch that exceeds it", () => {
+Deno.test("the in-memory buffer keeps its byte limit and drops a batch that exceeds it", () => {
   const shard = newShard({ ringBytes: 1000 });
   for (let at = 0; at < 10; at++) shard.append([blankBatch(300)]);
   assertEquals([shard.oldest, shard.ringBytes], [7, 3 * (24 + 4 + 300)]);
@@ -44,7 +44,7 @@ Deno.test("the ring stays within its byte limit and drops a batch that exceeds i
   assertEquals(subscriber.queuedBytes, 2004);
 });
 
-Deno.test("subscribe: too old before the ring, in the future after the tail", () => {
+Deno.test("subscribe: too old before the buffered records, in the future after the tail", () => {
   const shard = newShard({ ringRecords: 4 });
   for (let at = 0; at < 10; at++) shard.append([batchOf(`${at}`)]);
   const options = { policy: "drop_new" as const, capacityEnvelopes: 1 };
@@ -81,7 +81,7 @@ Deno.test("B5: a backlog over the queue's bounds causes no drops, old or live", 
   assert(shard.mayAppend());
 });
 
-Deno.test("B5: bounds apply to live envelopes once the backlog is read", () => {
+Deno.test("B5: queue bounds apply to live batches once the backlog is read", () => {
   const shard = newShard();
   for (const text of ["a", "b", "c"]) shard.append([batchOf(text, text)]);
   const subscriber = subscribed(shard, { offset: 2 }, { capacityEnvelopes: 2, budgetBytes: 12 });

@@ -1,6 +1,6 @@
-// The queue of one subscription, bounded in envelopes and in bytes. Every offered record is taken,
-// queued, dropped, or discarded at the close (B4). A backlog of history precedes the live
-// envelopes; it is outside the bounds, and never dropped.
+// The queue of one subscription, bounded in appended batches (envelopes) and in bytes. Every
+// offered record is taken, queued, dropped, or discarded at the close (B4). A backlog of history
+// precedes the live batches; it is outside the bounds, and never dropped.
 
 import { invariant } from "../core_error.ts";
 import type { Delivery, Envelope } from "./envelope.ts";
@@ -8,7 +8,7 @@ import { bodyBytes } from "./record_batch.ts";
 import { Ring } from "../ring.ts";
 import type { RegisteredStream } from "./stream_definition.ts";
 
-/** What happens to an envelope when the subscriber's queue is full (spec/semantics.md §4.2). */
+/** What happens to a batch when the subscriber's queue is full (spec/semantics.md §4.2). */
 export type QueuePolicy = "drop_new" | "drop_old" | "block";
 
 /** Default byte budget of a subscriber's queue. */
@@ -25,8 +25,8 @@ const HISTORY_AHEAD_BYTES = 512 * 1024;
 const HISTORY_AHEAD_RECORDS = 8192;
 
 /**
- * How often a subscriber that overflows while reading its backlog is put back into history instead
- * of dropping records (spec/semantics.md §4.5 step 7).
+ * How many times a subscriber that overflows while reading its backlog may catch up from the log
+ * instead of dropping records (spec/semantics.md §4.5 step 7).
  */
 const MAX_RETURNS = 8;
 
@@ -34,18 +34,18 @@ const MAX_RETURNS = 8;
 export interface SubscriberOptions {
   /** The overflow policy. */
   readonly policy: QueuePolicy;
-  /** Maximum live envelopes in the queue; 1 or more. */
+  /** Maximum live batches in the queue; 1 or more. */
   readonly capacityEnvelopes: number;
   /**
-   * Bytes of live records it may hold, including length prefixes, so that empty records are not
-   * free. An empty queue accepts an envelope of any size.
+   * Maximum bytes of live records in the queue, including length prefixes, so that empty records
+   * are not free. An empty queue accepts a batch of any size.
    */
   readonly budgetBytes?: number;
   /** Accept no records after the first drop, so that the client can resume from that offset. */
   readonly endsAtDrop?: boolean;
-  /** Exclusive end offset; absent for no end. The last envelope may extend beyond it. */
+  /** Exclusive end offset; absent for no end. The last batch may extend beyond it. */
   readonly end?: number;
-  /** Whether envelopes from history carry their append times too. Needs a durable stream. */
+  /** Whether batches read from the log carry their append times too. Needs a durable stream. */
   readonly isTimed?: boolean;
 }
 
@@ -55,11 +55,11 @@ export interface DeliveryCounters {
   dropped: number;
   /** Dropped records whose subscriber had the `drop_old` policy. */
   dropOldEmulated: number;
-  /** Envelopes put into queues, backlog included. */
+  /** Batches put into subscriber queues, backlog included. */
   enqueued: number;
-  /** Envelopes taken out of queues. */
+  /** Batches taken out of subscriber queues. */
   dequeued: number;
-  /** Gauge: envelopes queued. */
+  /** Gauge: batches in subscriber queues. */
   queueLength: number;
 }
 
@@ -117,13 +117,13 @@ export class Subscriber {
 
   /** The overflow policy. */
   readonly policy: QueuePolicy;
-  /** Maximum live envelopes in the queue. */
+  /** Maximum live batches in the queue. */
   readonly capacityEnvelopes: number;
   /** Maximum bytes of live records in the queue. */
   readonly budgetBytes: number;
   /** Exclusive end offset of the subscription. */
   readonly end: number;
-  /** Whether envelopes from history carry their append times. */
+  /** Whether batches read from the log carry their append times. */
   readonly isTimed: boolean;
   readonly #endsAtDrop: boolean;
   readonly #queue = new Ring<Delivery>();
@@ -156,7 +156,7 @@ export class Subscriber {
     this.#counters = counters;
   }
 
-  /** Envelopes queued now, backlog included. */
+  /** Batches queued now, backlog included. */
   get queuedEnvelopes(): number {
     return this.#queue.length;
   }
@@ -179,7 +179,7 @@ export class Subscriber {
     this.#backlogBytes += bodyBytes(delivery);
   }
 
-  /** Queues a live envelope, or drops it according to the policy. Ignored once closed. */
+  /** Queues a newly appended batch, or drops it according to the policy. Ignored once closed. */
   offer(envelope: Envelope): void {
     if (!this.open || this.isSealed) return;
     this.offered += envelope.count;
@@ -228,7 +228,7 @@ export class Subscriber {
     return taken;
   }
 
-  /** Ends the subscription: discards its queue and unblocks the shard. For the shard. */
+  /** Ends the subscription: discards its queue and unblocks the shard. Only the shard calls it. */
   close(): void {
     if (!this.open) return;
     this.open = false;
@@ -274,7 +274,7 @@ export class Subscriber {
     }
   }
 
-  /** Whether an arriving envelope is within the bounds. */
+  /** Whether a new batch of `bytes` fits within the queue's bounds. */
   #fits(bytes: number): boolean {
     const live = this.#queue.length - this.#backlogEnvelopes;
     if (live === 0) return true;

@@ -42,7 +42,7 @@ Deno.test("onReady is called when the queue turns from empty to not empty, and o
   assertEquals(ready, 2);
 });
 
-Deno.test("B3: an envelope over the byte budget is dropped, but not by an empty queue", () => {
+Deno.test("B3: a batch over the byte budget is dropped, unless the queue is empty", () => {
   const shard = newShard();
   const subscriber = subscribed(shard, "latest", { budgetBytes: 100 });
   shard.append([blankBatch(500)]);

@@ -76,7 +76,7 @@ export function drain(subscriber: Subscriber): string[] {
   }
 }
 
-/** The records of a whole envelope, as texts. */
+/** The payloads of `count` records in an envelope's `storage`, as text. */
 export function textsOf(storage: Uint8Array, count: number): string[] {
   return recordsAt(storage, HEADROOM_BYTES, count).map((record) => decoder.decode(record));
 }

@@ -7,7 +7,7 @@ import { KAFKA_GROUPS } from "@felix/service";
 import type { Call } from "../call.ts";
 import { allows, allowsOn, shardFor } from "./group_access.ts";
 
-/** The groups of the caller's namespace that it may describe. */
+/** Handles ListGroups: the groups of the caller's namespace that it may describe. */
 export async function listGroups(
   { statesFilter }: Request<"ListGroups">,
   call: Call,
@@ -30,7 +30,7 @@ export async function listGroups(
   return { groups };
 }
 
-/** Each group's state and members. As in Kafka, one that does not exist is `Dead`. */
+/** Handles DescribeGroups. As in Kafka, a group that does not exist is reported as `Dead`. */
 export async function describeGroups(
   request: Request<"DescribeGroups">,
   call: Call,
@@ -44,7 +44,7 @@ export async function describeGroups(
   return { groups: await Promise.all(groups) };
 }
 
-/** Removes empty groups with their offsets. */
+/** Handles DeleteGroups: removes empty groups with their offsets. */
 export async function deleteGroups(
   { groupsNames }: Request<"DeleteGroups">,
   call: Call,

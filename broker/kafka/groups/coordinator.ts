@@ -1,5 +1,6 @@
-// Finds the shard of a Kafka group, and follows which shards this broker leads (spec/kafka.md §7).
-// The leader of a shard of the hidden cache coordinates the groups that hash to it.
+// Finds the shard of a Kafka group, and tracks which shards this broker leads (spec/kafka.md §7).
+// Groups are stored in a hidden cache per tenant, like `__consumer_offsets`: the leader of one of
+// its shards coordinates the groups that hash to it.
 
 import { ErrorCode } from "@felix/kafka";
 import { KAFKA_GROUPS } from "@felix/service";
@@ -10,7 +11,10 @@ import type { BrokerContext } from "../../server/context.ts";
 import { belongsTo, streamOf } from "../topic_streams.ts";
 import { type Group, GroupShard, RETENTION_MS } from "./group_shard.ts";
 
-/** How often groups and offsets are checked for expiry, and the least age at which they expire. */
+/**
+ * Interval between expiry checks. Also the minimum age at which a group without offsets, or an
+ * offset of a deleted topic, is removed.
+ */
 const EXPIRY_MS = 60_000;
 
 /** The tenant and namespace of a group. */
@@ -33,7 +37,7 @@ export function quotaIdOf({ tenant, namespace }: Scope, group: string): string {
 /** The groups that one broker coordinates. */
 export class Coordinator {
   readonly #broker: BrokerContext;
-  /** By index and tenant. */
+  /** The loaded shards of the group cache, by shard index and tenant. */
   readonly #shards = new Map<string, GroupShard>();
   #expiryDueMs = 0;
   #isClosed = false;
@@ -51,7 +55,8 @@ export class Coordinator {
   }
 
   /**
-   * Removes a deleted topic's offsets. A standalone broker has no incarnations to invalidate them.
+   * Removes a deleted topic's committed offsets. A standalone broker needs this, because it cannot
+   * distinguish a recreated topic from the old one.
    */
   async forgetTopic({ tenant, namespace }: Scope, topic: string): Promise<void> {
     for (let index = 0; index < KAFKA_GROUPS.shards; index++) {
@@ -102,7 +107,7 @@ export class Coordinator {
     }
   }
 
-  /** The quota id and the tenant of every group. */
+  /** For every coordinated group, the id under which quotas count it, and its tenant. */
   *quotaIds(): Iterable<readonly [string, string]> {
     for (const [{ tenant }, { namespace, name }] of this.#all()) {
       yield [quotaIdOf({ tenant, namespace }, name), tenant];

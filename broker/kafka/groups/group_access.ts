@@ -26,11 +26,14 @@ export function allowsOn(
     : caller.grants.allowsGroup(action, path, group);
 }
 
-/** A Kafka group spans topics, so permission for it on any topic of the namespace suffices. */
+/**
+ * Whether the caller may perform `action` on a group. A Kafka group spans topics, so permission for
+ * it on any topic of the namespace suffices.
+ */
 export function allows(call: Call, action: GroupAction, group: string): boolean {
   const { caller, kafka } = call;
   if (action === "group.consume" && caller.allowedGroup === group) return true;
-  // The name `*` is matched only by a permission on all topics, which needs none to exist.
+  // Try `*` first, which a permission on all topics matches even if no topic exists.
   const isAllowed = allowsOn(call, action, "*", group) ||
     topicsOf(kafka.broker, caller).some(({ definition }) =>
       allowsOn(call, action, definition.stream, group)

@@ -1,6 +1,7 @@
-// The Kafka groups on one shard of a tenant's hidden cache (spec/kafka.md §7). Memory holds the
-// state after every write that was submitted. Rules: a response that depends on it waits until
-// those writes are committed; if one fails, the memory is discarded and read from the log again.
+// The Kafka groups on one shard of the hidden cache that stores a tenant's groups (spec/kafka.md
+// §7). Memory holds the state after every write that was submitted. Rules: a response that depends
+// on it waits until those writes are committed; if one fails, the memory is discarded and read from
+// the log again.
 
 import { ConsumerGroup, decodeCommittedOffset, decodeGroupSnapshot, ErrorCode } from "@felix/kafka";
 import { encodeCommittedOffset, encodeGroupSnapshot } from "@felix/kafka";
@@ -12,9 +13,7 @@ import type { BrokerContext } from "../../server/context.ts";
 
 /** An empty group and its offsets are removed after this time without a commit. */
 export const RETENTION_MS = 7 * 24 * 3_600_000;
-/**
- * Above this size a shard refuses new groups, members and partitions; above twice it, any write.
- */
+/** Above this size a shard refuses new groups, members and partitions; above double, all writes. */
 const MAX_BYTES = 16 * 1024 * 1024;
 /** Estimated memory overhead of a group and of an offset, excluding names and contents. */
 const GROUP_BYTES = 1024;
@@ -33,7 +32,7 @@ type Key = readonly [namespace: string, group: string, topic?: string, partition
 /** One group: its members, and its offsets by topic and partition. */
 export class Group {
   readonly offsets: Map<string, Map<number, CommittedOffset>> = new Map();
-  /** Unix time of its last commit, or of when it became empty. */
+  /** Unix time of the group's last offset commit, or of when it became empty. */
   activeMs = 0;
   /** The group's state machine. Only `GroupShard` sets this and the following fields. */
   machine!: ConsumerGroup;
@@ -62,12 +61,12 @@ export class GroupShard {
     this.loaded = this.#load().catch((error) => this.#fail(error));
   }
 
-  /** Whether the size limit allows a write. Updates have twice the limit of new entries. */
+  /** Whether the shard's size limit allows a write. The limit is doubled for updates. */
   hasCapacity(isNew: boolean): boolean {
     return this.#bytes < (isNew ? MAX_BYTES : 2 * MAX_BYTES);
   }
 
-  /** Its groups, in all namespaces. */
+  /** The shard's groups, in all namespaces. */
   groups(): Iterable<Group> {
     return this.#groups.values();
   }
@@ -193,7 +192,8 @@ export class GroupShard {
   }
 
   /**
-   * Stores a snapshot. An empty group's entry has a TTL, which also records when it became empty.
+   * Stores a group's membership. An empty group's entry has a TTL, from which a later leader
+   * derives when it became empty.
    */
   async #store(
     group: Group,

@@ -11,7 +11,7 @@ const GROUP_KEY = 0;
 const BATCH_VERSION = 4;
 const NO_BROKER = { nodeId: -1, host: "", port: -1 };
 
-/** The leader of each group's shard. */
+/** Handles FindCoordinator: a group's coordinator is the leader of the shard that stores it. */
 export function findCoordinator(
   { key, keyType, coordinatorKeys }: Request<"FindCoordinator">,
   call: Call,
@@ -36,7 +36,7 @@ export function findCoordinator(
   return { coordinators: coordinatorKeys.map((key) => ({ key, ...find(key) })) };
 }
 
-/** Resolves when the rebalance is complete. */
+/** Handles JoinGroup; resolves when the rebalance is complete. */
 export async function joinGroup(
   request: Request<"JoinGroup">,
   call: Call,
@@ -57,7 +57,7 @@ export async function joinGroup(
   });
 }
 
-/** Resolves when the leader's assignment is stored. */
+/** Handles SyncGroup; resolves when the group leader's assignment is stored. */
 export function syncGroup(
   request: Request<"SyncGroup">,
   call: Call,
@@ -67,7 +67,7 @@ export function syncGroup(
   });
 }
 
-/** Restarts the member's session, and reports a rebalance. */
+/** Handles Heartbeat: restarts the member's session, and reports a rebalance in progress. */
 export function heartbeat(
   request: Request<"Heartbeat">,
   call: Call,
@@ -77,7 +77,7 @@ export function heartbeat(
   });
 }
 
-/** Removes members. */
+/** Handles LeaveGroup: removes the named members. */
 export function leaveGroup(
   request: Request<"LeaveGroup">,
   call: Call,

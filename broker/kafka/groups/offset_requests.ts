@@ -16,7 +16,7 @@ const MAX_METADATA_LENGTH = 4096;
 /** The first OffsetFetch version that can ask for several groups. */
 const BATCH_VERSION = 8;
 
-/** Stores each partition's offset. */
+/** Handles OffsetCommit: stores each partition's offset. */
 export async function offsetCommit(
   request: Request<"OffsetCommit">,
   call: Call,
@@ -79,7 +79,7 @@ function commit(
   });
 }
 
-/** The offsets of the named partitions, or else all that the caller may see. */
+/** Handles OffsetFetch: the offsets of the named partitions, or all that the caller may see. */
 export async function offsetFetch(
   request: Request<"OffsetFetch">,
   call: Call,
@@ -122,7 +122,8 @@ function readOffsets(shard: GroupShard, name: string, wanted: Wanted, call: Call
     const stream = streamOf(broker, caller, topic);
     const partitions = [...indexes.keys()].flatMap((index) => {
       const committed = offsets?.get(topic)?.get(index);
-      // Reporting no offset for a topic that this broker does not know yet would cause a reset.
+      // Return the offset of a requested topic even if this broker does not know the topic yet;
+      // otherwise the consumer would reset its position.
       const isValid = isAllowed && committed !== undefined &&
         (stream ? belongsTo(broker, committed, stream) : wanted !== null);
       if (!isValid && wanted === null) return [];

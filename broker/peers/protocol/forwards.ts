@@ -138,7 +138,10 @@ const publish: BodyCodec<ForwardPublish> = {
   },
 };
 
-/** Validates each block like client input, because subscribers receive these bytes unchanged. */
+/**
+ * Reads each record's key and headers, and validates them like client input, because subscribers
+ * receive these bytes unchanged.
+ */
 function readBlocks(body: BodyReader, count: number): Uint8Array {
   const { at } = body;
   try {

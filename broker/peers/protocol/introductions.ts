@@ -6,7 +6,7 @@ import { writeText } from "./body_writer.ts";
 import type { BodyCodec } from "./body_writer.ts";
 import { Kind } from "./kinds.ts";
 
-/** Bytes of a ticket. */
+/** Size of a ticket, the random value by which a dialling broker is authenticated. */
 export const TICKET_BYTES = 16;
 /** Bytes of a challenge, and of the proof that answers it. */
 export const CHALLENGE_BYTES = 32;

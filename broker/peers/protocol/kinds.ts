@@ -9,7 +9,7 @@ export const VERSION = 1;
 export const HEADER_BYTES = 12;
 /** Maximum size of a frame body. */
 export const MAX_BODY_BYTES: number = 64 * 1024 * 1024;
-/** Size of the envelope header that precedes a wrapped body. */
+/** Size of the envelope: the optional header that names a stream's or cache's incarnation. */
 export const ENVELOPE_BYTES = 18;
 
 /** Message kinds and their wire numbers. */

@@ -10,12 +10,12 @@ import { malformed } from "./protocol_error.ts";
 /** Publishers by record index, if the sender recorded them; this implementation never does. */
 export type Publishers = ReadonlyMap<number, Uint8Array>;
 
-/** The decoded marks of a batch. */
+/** The decoded marks section of a batch: record kinds, producer tags and publishers. */
 export interface Marks extends Pick<RecordRun, "kinds" | "tags"> {
   readonly publishers: Publishers;
 }
 
-/** Mark of the first record of a producer batch. A mark is an index into `KINDS`. */
+/** The mark (wire code of a record's kind, an index into `KINDS`) that starts a producer batch. */
 const OPENS = 1;
 const HAS_PUBLISHER = 0x80;
 const KINDS = [
@@ -31,7 +31,7 @@ const NO_PUBLISHERS: Publishers = new Map();
 const NO_MARKS: Marks = { kinds: null, tags: [], publishers: NO_PUBLISHERS };
 
 /**
- * Reads the marks of `count` records. If no record is marked, `kinds` is `null` and `publishers` is
+ * Reads the kinds of `count` records. If all are plain, `kinds` is `null` and `publishers` is
  * empty.
  */
 export function readMarks(body: BodyReader, count: number): Marks {
@@ -59,7 +59,7 @@ export function readMarks(body: BodyReader, count: number): Marks {
   return { kinds: isPlain ? null : kinds, tags, publishers };
 }
 
-/** Writes the marks of `count` records; returns whether any record is marked. */
+/** Writes the kinds (marks) of `count` records; returns whether any is not a plain record. */
 export function writeMarks(
   out: ByteWriter,
   count: number,

@@ -1,4 +1,4 @@
-// Every message kind round-trips, with and without an envelope.
+// Every message kind round-trips, with and without the wrapper that names an incarnation.
 
 import { assert, assertEquals } from "@std/assert";
 import { RecordKind, RecordRun } from "@felix/storage";

@@ -52,7 +52,7 @@ const LAYOUTS = {
   },
 } satisfies Readonly<Record<number, Layout>>;
 
-/** A batch of log records. This broker sends kind 36 or 1005; other kinds omit some fields. */
+/** A batch of log records. This broker sends message kind 36 or 1005; other kinds omit fields. */
 export interface ReplicateRecords {
   readonly kind: keyof typeof LAYOUTS;
   readonly shard: ShardRef;

@@ -70,7 +70,7 @@ for (const [what, frame] of REFUSED) {
   });
 }
 
-Deno.test("an envelope may wrap only a request for a shard", () => {
+Deno.test("only a request for a shard may carry an incarnation envelope", () => {
   for (const what of ["ReplicateOk durable 102", "FenceOk end 102 commit 101 lastgen 7", "Pong"]) {
     const { kind, body } = corrupted(what);
     const wrapped = Uint8Array.of(
@@ -91,7 +91,7 @@ Deno.test("an envelope may wrap only a request for a shard", () => {
   }
 });
 
-Deno.test("the checksum detects a corrupted payload or mark", () => {
+Deno.test("the checksum detects a corrupted payload or record kind", () => {
   const marked = "ReplicateMarkedRecords, marks opens(5,1,2) continues";
   for (const changed of [corrupted(TIMED, { 66: 98 }), corrupted(marked, { [-6]: 9 })]) {
     const error = assertThrows(() => decodeFrame(changed), ProtocolError);

@@ -92,7 +92,7 @@ export function bootstrappedLog(kind: ReplicateBootstrap["kind"]): LogName {
   return BOOTSTRAPPED[kind];
 }
 
-/** The kind of a bootstrap of `log`. */
+/** The message kind that tells a replica at which offset `log` starts. */
 export function bootstrapKind(log: LogName): ReplicateBootstrap["kind"] {
   const found = Object.entries(BOOTSTRAPPED).find(([, name]) => name === log)!;
   return Number(found[0]) as ReplicateBootstrap["kind"];

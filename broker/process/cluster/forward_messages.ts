@@ -98,7 +98,7 @@ export function answerMessage(
   if (answer.kind === "published") {
     const { first } = answer;
     const count = "payloads" in to ? to.payloads.count : 0;
-    // No log, or nothing written: an empty range.
+    // Without a log, or if nothing was written, report an empty offset range.
     if (first === null || count === 0) return { kind: Kind.forwardPublishOk, first: 1, last: 0 };
     return { kind: Kind.forwardPublishOk, first, last: first + count - 1 };
   }

@@ -103,7 +103,7 @@ export async function durable(disk = new SimulatedDisk(), segmentBytes = 1 << 20
 export const restarted = (disk: SimulatedDisk, segmentBytes?: number): Promise<World> =>
   durable(disk.afterCrash({ names: "lost", data: "lost" }), segmentBytes);
 
-/** Everything a reader gets from the start on. */
+/** Every record that a subscriber receives when it starts at the beginning. */
 export async function everything(shard: StreamShard): Promise<string[]> {
   const subscriber = subscribed(shard, "earliest");
   const seen: string[] = [];

@@ -1,6 +1,6 @@
-// Journals the first deliveries of one poll as one entry, which costs far less than a retry for
-// each (spec/jobs.md §5). Rule: a job's retry or finish overrides its batch, and the batch is
-// deleted when that holds for all its jobs.
+// Stores the first deliveries of one poll as one journal entry (a batch), which costs far less than
+// an entry per job (spec/jobs.md §5). Rule: a later entry that retries or finishes a job overrides
+// the batch for that job, and the batch is deleted once all its jobs are overridden.
 
 import type { ClaimBatch } from "../journal/journal_format.ts";
 

@@ -31,7 +31,7 @@ import { WaitingPolls } from "./waiting_polls.ts";
 const MAX_RECORDS = 1000;
 /** A worker must start or return a prefetched job within this time. */
 const RESERVE_MS = 250;
-/** Deadline for the worker to report that choice, by extending the claim or returning the job. */
+/** Time after delivery within which a worker must report whether it started a prefetched job. */
 const REPORTED_MS = 750;
 const REDRIVEN = { state: "redriven", finishes: false, attempts: 0, reason: "" } as const;
 
@@ -45,7 +45,7 @@ export class Group {
   #state: GroupProgress | null = null;
   #scanning: Promise<void> | null = null;
   #operations = 0;
-  /** The log's base when dead letters were last trimmed. */
+  /** The log's oldest offset when dead letters of removed records were last deleted. */
   #trimmedTo = 0;
   readonly #workers = new KnownWorkers();
   #lastToken: number;
@@ -57,7 +57,7 @@ export class Group {
   constructor(name: string, on: GroupShard) {
     this.#name = name;
     this.#on = on;
-    // Seeded by the time, so that another leader or a reloaded group does not repeat tokens.
+    // Seed the claim tokens by time, so that another leader or a reloaded group repeats none.
     this.#lastToken = Math.imul(on.environment.wallMs() % 2 ** 32, 0x9e3779b1) >>> 0;
     const policy = this.policy = new GroupPolicy(name, on);
     this.#waiting = new WaitingPolls(on.environment, {
@@ -218,7 +218,7 @@ export class Group {
     const delay = report.isExact ? delayMs : Math.min(delayMs, settings.maxVisibilityMs);
     const claim = tracker.held.get(offset);
     const released = tracker.release(offset, attempts, delay, nowMs(), report.token);
-    // Commit before refusing: a client that retries a nack reads `stale` as success of the first.
+    // Commit before refusing: a client that resends a nack takes `stale` to mean it was applied.
     if (released === "stale") {
       return state.commitWithLetter(offset).then(() => Promise.reject(stale(offset, attempts)));
     }
@@ -247,32 +247,38 @@ export class Group {
   }
 
   /**
-   * Checks that a worker's claim is the job's latest; returns the owner of the job's steps.
+   * Checks that a worker's claim is the job's latest; returns the key prefix of the job's steps.
    * @throws {GroupRefused}
    */
   checkClaim({ offset, attempts, token }: WorkerClaim): string {
     const { tracker, stepOwner, epochs: { epoch } } = this.#current();
-    // Require the epoch to be journaled; otherwise the sweeper would delete the job's steps.
+    // Require the group's epoch to be in the journal, or the job's steps would be swept as stale.
     const isStored = this.#on.journal.groups.get(this.#name)?.position?.epoch === epoch;
     if (!isStored || !tracker.isHeldBy(offset, attempts, token)) throw stale(offset, attempts);
     return stepOwner;
   }
 
-  /** Ends a worker's claim without using an attempt. @throws {GroupRefused | StorageError} */
+  /**
+   * Ends a worker's claim without using an attempt, so that the job can sleep, await its children
+   * or retry later. @throws {GroupRefused | StorageError}
+   */
   async park({ offset, attempts, token }: WorkerClaim, parking: Parking): Promise<void> {
     const state = this.#current();
     const isHeld = state.tracker.isHeldBy(offset, attempts, token);
-    // A parked job's memory is accounted for with its steps, so it must have some.
+    // A job that sleeps or awaits children must have steps, since its memory is charged with them.
     const hasSteps = this.#on.journal.jobs.steps.sizesOf(state.stepOwner, offset) !== undefined;
     if (isHeld && parking.wakes !== undefined && !hasSteps) throw invalid("the job has no steps");
     if (isHeld) state.tracker.park(offset, attempts, parking, this.#on.environment.nowMs());
     this.#waiting.changed();
-    // Commit before refusing: a client that retries reads `stale` as success of its first request.
+    // Commit before refusing: a client that resends the request takes `stale` to mean success.
     await state.commit();
     if (!isHeld) throw stale(offset, attempts);
   }
 
-  /** Counts wake-ups for a job; resolves to whether they end its wait. @throws {StorageError} */
+  /**
+   * Adds `count` wake-ups to a job that awaits its children; resolves to whether they end its wait.
+   * @throws {StorageError}
+   */
   async wake(offset: number, count: number): Promise<boolean> {
     const state = this.#current();
     const isWoken = state.tracker.wake(offset, count);
@@ -349,7 +355,7 @@ export class Group {
   /** Forgets a dead letter. @throws {GroupRefused} @throws {StorageError} */
   async discard(offset: number): Promise<void> {
     this.#checkDead(offset);
-    // Without an outcome, the job would be reported as completed.
+    // Record a cancellation: a finished job without a stored outcome is reported as completed.
     const hasOutcomes = this.policy.isConfigured || this.#on.journal.hasRecords;
     if (hasOutcomes && this.jobs.stateOf(offset) === "dead") await this.cancel(offset);
     else await this.#operate(() => this.#discard(offset));
@@ -533,7 +539,7 @@ export class Group {
     return hasResult || mayLookExpired || state.hasOldOutcome(offset);
   }
 
-  /** Refuses a late ack or nack, which would free the key or slot of a newer delivery. */
+  /** Refuses a late ack or nack, which would free the concurrency slot of a newer delivery. */
   #checkHolder(tracker: GroupTracker, offset: number, attempts: number, token: number): void {
     if (attempts === 0 || (token === 0 && !this.policy.isDurable)) return;
     if (tracker.isClaimedByOther(offset, attempts, token)) throw stale(offset, attempts);
@@ -648,10 +654,10 @@ export class Group {
         const committed = state.commit();
         const records = await this.#read(state, claimed);
         if (spent !== null) spent.count -= claimed.claims.length - records.length;
-        // A redelivery reveals the attempt count, so commit that first: it must never go back.
+        // Commit before redelivering, so that an attempt count that a client saw never decreases.
         if (records.some(({ attempts }) => attempts > 1)) await committed;
         if (records.length === 0) {
-          // Jobs may follow skipped generation-start and trim records, or lie beyond the scan.
+          // Retry if jobs may follow skipped non-event records, or lie in the unscanned log.
           const mayFindMore = tracker.lanes !== null && request.maxRecords > 0 && this.#hasWork();
           if (claimed.claims.length > 0 || mayFindMore) continue;
           return records;
@@ -682,7 +688,9 @@ export class Group {
     return [];
   }
 
-  /** Journals claims and the rate that they used, if the group's or the worker's are durable. */
+  /**
+   * Journals the claims and their use of the rate limit, if the group or worker wants them durable.
+   */
   #storeClaims(
     state: GroupProgress,
     claims: readonly Claim[],
@@ -735,7 +743,7 @@ export class Group {
     this.#operate(() => this.#writeDeadLetters(state!, spent)).catch(() => this.#waiting.changed());
   }
 
-  /** Writes the dead letters of records in the `buried` state, then finishes those records. */
+  /** Writes dead letters for records that the tracker withholds (`buried`), then finishes them. */
   async #writeDeadLetters(
     state: GroupProgress,
     offsets: readonly number[],

@@ -10,7 +10,10 @@ import type { HeldView } from "./group_tracker.ts";
 import type { FailedAttempt, GroupShard, JobState, JobStatus } from "../shared/group_types.ts";
 import { OffsetSet } from "../journal/offset_set.ts";
 
-/** The states of a record that need no read; `finished` is completed, cancelled or expired. */
+/**
+ * The job states that are known without a disk read. `finished` stands for completed, cancelled or
+ * expired.
+ */
 export type RecordState = "waiting" | "active" | "retrying" | "parked" | "dead" | "finished";
 
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
@@ -35,7 +38,7 @@ export class GroupJobs {
       return state === "waiting" ? state : stateOfHeld(tracker.held.get(offset)!);
     }
     const letter = this.#on.journal.deadLetters(this.#name).get(offset);
-    // The ack of a redriven job is committed when its letter is deleted.
+    // A redriven job stays active until the deletion of its dead letter commits its ack.
     return letter === undefined ? state : letter.state === "dead" ? "dead" : "active";
   }
 
@@ -116,7 +119,7 @@ export class GroupJobs {
       const { attempts, reason, sinceMs } = journal.deadLetters(this.#name).get(offset)!;
       return { state, attempts, reason, ...sinceMs !== undefined && { finishedMs: sinceMs } };
     }
-    // Parking refunded the attempt, but it resumes with the job, so it is still reported.
+    // A parked (suspended) job's attempt was refunded but will resume, so count it here.
     const isParked = state === "parked";
     const attempts = tracker.attemptsOf(offset) - (held?.isPrefetched ? 1 : 0) + (isParked ? 1 : 0);
     if (state === "retrying" || isParked) {

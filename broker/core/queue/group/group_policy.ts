@@ -9,7 +9,7 @@ import { SEPARATOR } from "../journal/journal_format.ts";
 import { KeyRate } from "./key_rate.ts";
 
 const DEFAULTS: QueueSettings = {};
-/** A per-key limit that is never reached. It only makes the lanes group jobs by key. */
+/** A per-key limit that is never reached, used when jobs only need to be queued by key. */
 const NO_KEY_LIMIT = Number.MAX_SAFE_INTEGER;
 /** Extra lifetime of journaled deliveries, to cover clock skew between successive leaders. */
 const CLOCK_MARGIN_MS = 10_000;
@@ -55,7 +55,7 @@ export class GroupPolicy {
     return Math.min(this.#rate?.opensMs ?? Infinity, this.#keyRate?.opensMs ?? Infinity);
   }
 
-  /** Lanes cost memory, so only groups with settings have priorities. */
+  /** Whether priorities apply. Their queues cost memory, so only groups with settings get them. */
   get #isRanked(): boolean {
     return this.#on.journal.jobs.hasPriorities && this.isConfigured;
   }

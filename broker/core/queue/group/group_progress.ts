@@ -21,7 +21,7 @@ const encoder = new TextEncoder();
 /** The error of an attempt whose worker stopped responding. */
 export const WORKER_LOST = "the claim expired: its worker crashed, hung or lost its connection";
 
-/** The progress of one group within one epoch. */
+/** The journaled progress of one group within one epoch, which a seek or a delete ends. */
 export class GroupProgress implements TrackerObserver {
   readonly tracker: GroupTracker;
   readonly epochs: Epochs;
@@ -38,7 +38,7 @@ export class GroupProgress implements TrackerObserver {
   readonly #finished: OffsetSet;
   /** Retry entries by offset that are in the journal or about to be written. */
   readonly #retried = new Map<number, Retry>();
-  /** Changes not submitted yet. A legacy journal leaves them here until it is converted. */
+  /** Changes not yet written. With a legacy-format journal they stay here until it is converted. */
   #dirtyFinished = new OffsetSet();
   readonly #dirtyRetries = new Set<number>();
   readonly #batches = new ClaimBatches();
@@ -53,7 +53,7 @@ export class GroupProgress implements TrackerObserver {
   readonly #letterWrites = new Map<number, Promise<unknown>>();
   /** Dead letters that the next write submits after its events. */
   readonly #deferredLetters: (() => void)[] = [];
-  /** The cursor that was last submitted. */
+  /** The cursor that was last passed to the journal for writing. */
   #cursor: number;
   #hasPosition: boolean;
   /** The batched write that is scheduled for the end of this event-loop turn. */
@@ -218,7 +218,7 @@ export class GroupProgress implements TrackerObserver {
     return this.#batches.size > 0 || (this.#retried.get(offset)?.claimMs ?? 0) > 0;
   }
 
-  /** Journals that a durable claim on `offset`, if there is one, was undone. */
+  /** Journals that the claim on `offset` was undone, if that claim is in the journal. */
   unclaimed(offset: number): void {
     const { tracker } = this;
     const isUndone = tracker.held.get(offset)?.state === "lost" ||
@@ -253,7 +253,7 @@ export class GroupProgress implements TrackerObserver {
     for (const offset of this.#retried.keys()) {
       if (offset < base && tracker.stateOf(offset) === "finished") this.finished(offset, false);
     }
-    // A job that retention spared pins the cursor, so journal the removed ranges after it.
+    // An unfinished job can keep the cursor below `base`, so journal removed ranges as finished.
     for (const [from, to] of tracker.finishedRuns(tracker.committed, base)) {
       if (from >= to || this.#finished.gapFrom(from) >= to) continue;
       this.#finished.add(from, to);
@@ -298,7 +298,7 @@ export class GroupProgress implements TrackerObserver {
     return written === undefined ? this.commit() : written.then(() => this.commit());
   }
 
-  /** Flushes the write that requests are waiting for; this object writes nothing afterwards. */
+  /** Retires this object after a seek or delete: flushes the pending write, then writes no more. */
   replace(): void {
     this.#flush();
     this.#isReplaced = true;
@@ -324,7 +324,8 @@ export class GroupProgress implements TrackerObserver {
         // Cap the delay, because the clock that set the due time may have been wrong.
         const maxMs = detail?.delayMs ?? settings.maxVisibilityMs;
         const delayMs = Math.min(Math.max(retry.dueMs - wall, 0), maxMs);
-        // The count of wake-ups is not stored, so the first one ends the wait.
+        // The number of wake-ups that a parked job awaits is not stored, so the first one resumes
+        // it.
         const parking = { wakes: detail?.isParked ? 1 : undefined, blocksKey: detail?.blocksKey };
         this.tracker.schedule(offset, attempts, delayMs, now, parking);
       }
@@ -426,7 +427,7 @@ export class GroupProgress implements TrackerObserver {
     );
     this.#dirtyFinished = new OffsetSet();
     this.#dirtyRetries.clear();
-    // Only the journal page in which a run ends is written; it describes the whole run.
+    // For each range of finished offsets, write only the last bitmap page; it covers the range.
     const pages = new Set(runs.map(([from]) => pageOf(finished.gapFrom(from) - 1)));
     try {
       await Promise.all([

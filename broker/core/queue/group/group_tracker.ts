@@ -1,7 +1,8 @@
-// Tracks one consumer group on one shard (spec/semantics.md §8.1): which records are claimed, which
-// are owed a redelivery, and the cursor. Pure: time is an argument. Rules: a record has one holder
-// until its claim lapses; the cursor never passes an unfinished record; a delivered record that is
-// never settled is owed again.
+// Tracks one consumer group on one shard (spec/semantics.md §8.1): the cursor, the records that are
+// held (claimed, delayed or otherwise not deliverable) and those that are owed (awaiting
+// redelivery). Pure: time is an argument. Rules: a record has one holder until its claim lapses;
+// the cursor never passes an unfinished record; a record that is never acked or nacked is
+// redelivered.
 
 import type { Claim, Claimed, ClaimRequest, Holder } from "../shared/claim.ts";
 import { Lanes } from "./priority_lanes.ts";
@@ -22,7 +23,7 @@ interface Held {
   /** When the record becomes due for redelivery. */
   untilMs: number;
   readonly holder: Holder | null;
-  /** The connection that reclaimed it by member name, and gets it next; -1: none. */
+  /** The named member's new connection that gets this record next; -1: none. */
   reservedFor: number;
   /** Identifies a worker's claim, even after it expires; 0 if the consumer is not a worker. */
   readonly token: number;
@@ -32,7 +33,10 @@ interface Held {
   isPrefetched: boolean;
   /** Whether the worker of the previous delivery stopped responding. */
   readonly wasLost: boolean;
-  /** Wake-ups received (if claimed) or still awaited (if parked; 0: wake-ups are ignored). */
+  /**
+   * Wake-ups from finished children: received so far if claimed, still awaited if parked. A parked
+   * job with 0 ignores them.
+   */
   wakes: number;
 }
 
@@ -57,7 +61,7 @@ const ALL_WAKES = 2 ** 30;
 
 /** Maximum number of named members for which the last reclaiming connection is remembered. */
 const MAX_RECLAIMS = 1024;
-/** The interval between scans for expired claims grows by 1 ms per this many held records. */
+/** The interval between scans for expired claims grows by 1 ms per this many records in flight. */
 const HELD_PER_MS = 1000;
 
 /** With this many delayed records in memory, no new records are delivered. */
@@ -80,7 +84,9 @@ export interface TrackerRules {
   /** Replaces the broker's delivery limit. */
   readonly attempts: number | undefined;
   readonly concurrency: number;
-  /** See `Lanes`; `null`: records are delivered in the order of their offsets. */
+  /**
+   * Maximum jobs of one key in flight; `null`: no priority queues, so delivery is in offset order.
+   */
   readonly perKey: number | null;
   readonly keyRate?: KeyRate | null;
 }
@@ -109,7 +115,7 @@ export class GroupTracker {
   readonly #finished = new OffsetSet();
   /** By offset: how many offsets directly below it were skipped because they hold no event. */
   readonly #skippedBefore = new Map<number, number>();
-  /** By member: the newest connection that reclaimed. */
+  /** By named member, the newest connection that has taken over the member's claims. */
   readonly #reclaims = new Map<string, number>();
   /** Number of records in `#held` that are reserved for a reclaiming connection. */
   #reserved = 0;
@@ -121,12 +127,14 @@ export class GroupTracker {
   #parkedBelow = 0;
   /** Delayed records that block their key. */
   readonly #blocking = new Set<number>();
-  /** Whether a job has blocked its key, so that lanes have to follow keys. */
+  /** Whether a delayed job has ever blocked its key, so that jobs must be queued by key. */
   needsKeys = false;
   readonly #lost = new LostJobs((offset) => this.attemptsOf(offset) + 1 >= this.#limitOf(offset));
-  /** Open records below this offset were spared by `trim`. */
+  /**
+   * Retention has removed the records below this offset, except unfinished ones that `trim` spared.
+   */
   #trimmedTo = 0;
-  /** Redeliveries below this offset are already in the priority lanes; log scans skip them. */
+  /** Redeliveries below this offset are already in the priority queues; log scans skip them. */
   #placedBelow = 0;
   /** Records in `#held` whose last delivery lapsed, and which await their dead letter. */
   #spent: number[] = [];
@@ -221,7 +229,7 @@ export class GroupTracker {
     return this.#delayed;
   }
 
-  /** The priority lanes, which the caller fills before `claim`; `null`: there are none. */
+  /** The queues by key and priority, which the caller fills before `claim`; `null` if unused. */
   get lanes(): Lanes | null {
     return this.#lanes;
   }
@@ -236,7 +244,7 @@ export class GroupTracker {
     const lanes = this.#lanes = rules.perKey === null ? null : new Lanes(rules.perKey);
     if (lanes !== null) [lanes.blocking, lanes.keyRate] = [this.#blocking, rules.keyRate ?? null];
     for (const offset of this.#held.keys()) lanes?.held(offset);
-    // The log scan finds redeliveries from here on; those below are placed directly.
+    // The log scan queues redeliveries from this offset on, so queue the earlier ones here.
     this.#placedBelow = Math.max(this.committed, this.#trimmedTo);
     for (const [from, to] of this.#owed.runs(0, this.#placedBelow)) {
       for (let offset = from; offset < to; offset++) lanes?.owed(offset);
@@ -256,7 +264,7 @@ export class GroupTracker {
     return this.#limits.get(offset) ?? 0;
   }
 
-  /** The state of a record; `retrying` includes parked, and `active` any other hold. */
+  /** A record's state. `retrying` is delayed or parked; `active` is claimed, lost or buried. */
   stateOf(offset: number): "waiting" | "active" | "retrying" | "finished" {
     const held = this.#held.get(offset);
     if (held !== undefined) {
@@ -266,7 +274,7 @@ export class GroupTracker {
     return isPassed && !this.#owed.has(offset) ? "finished" : "waiting";
   }
 
-  /** Claimed, delayed, lost and buried records, in no order. */
+  /** The records that cannot be delivered at present, by offset; see `Held.state`. */
   get held(): ReadonlyMap<number, HeldView> {
     return this.#held;
   }
@@ -298,11 +306,11 @@ export class GroupTracker {
   restoreClaim(offset: number, claim: Omit<HeldView, "state" | "isPrefetched" | "wakes">): void {
     this.#drop(offset);
     const holder = { connection: -1, member: null };
-    // Wake-up counts are not journaled, so assume all arrived: the job's next wait ends at once.
+    // Wake-ups from children are not journaled, so assume that all have arrived.
     this.#hold(offset, { ...unheld("claimed", 0), ...claim, holder, wakes: ALL_WAKES });
   }
 
-  /** Queues an open record whose worker was lost after it had used `attempts`. */
+  /** Queues a record for redelivery after its worker stopped responding; it has used `attempts`. */
   lose(offset: number, attempts: number, token: number): void {
     this.#drop(offset);
     this.#hold(offset, { ...unheld("lost", attempts), token, wasLost: true });
@@ -335,7 +343,8 @@ export class GroupTracker {
     let nextSpent = Infinity;
     for (const [offset, held] of this.#held) {
       const { attempts, untilMs, state, started, token } = held;
-      // Only claims expire as last attempts: a restored delay may be over a limit that polls raise.
+      // Only a claim counts as a last attempt. After a restart, a delayed record may exceed the
+      // attempt limit until a poll raises that limit again.
       const isLast = state === "claimed" && attempts >= this.#limitOf(offset);
       if (untilMs > nowMs) {
         next = Math.min(next, untilMs);
@@ -368,7 +377,10 @@ export class GroupTracker {
     return spent;
   }
 
-  /** Delivers in this order: reclaimed records, one of a lost worker, redeliveries, new ones. */
+  /**
+   * Claims records in this order: those reserved for a reconnected member, one whose worker was
+   * lost, redeliveries, new ones.
+   */
   claim(request: ClaimRequest): Claimed {
     const { nowMs, tail, max, holder, token = 0, free = Infinity } = request;
     this.expire(nowMs);
@@ -478,11 +490,11 @@ export class GroupTracker {
     return token !== 0 && (isCurrentClaim(held, attempts, token, 0) || wasLostBy(held, token));
   }
 
-  /** Ends a claim for which `isHeldBy` is true, without using an attempt. */
+  /** Suspends a job: ends a claim for which `isHeldBy` is true, without using an attempt. */
   park(offset: number, attempts: number, parking: Parking, nowMs: number): void {
     const { state, wakes: received } = this.#held.get(offset)!;
     const { wakes } = parking;
-    // A lost job's wake-up count was discarded, so treat it as woken.
+    // Wake-ups were discarded when the job's claim lapsed, so resume such a job at once.
     const isWoken = !!wakes && (state === "lost" || received >= wakes);
     const delayMs = isWoken ? 0 : parking.delayMs;
     this.schedule(offset, attempts - 1, delayMs, nowMs, {
@@ -492,7 +504,7 @@ export class GroupTracker {
     this.#observer?.returned(offset, attempts - 1, delayMs);
   }
 
-  /** Counts wake-ups; returns whether they end a parked job's wait. */
+  /** Adds wake-ups from a job's finished children; returns whether they end its wait. */
   wake(offset: number, count: number): boolean {
     const held = this.#held.get(offset);
     if (held?.state === "claimed") held.wakes = Math.min(held.wakes + count, ALL_WAKES);
@@ -560,7 +572,7 @@ export class GroupTracker {
     for (const offset of spared) {
       const state = offset < base ? this.stateOf(offset) : "finished";
       if (state !== "finished") removed.delete(offset);
-      // Log scans start at `base`, so a spared waiting record must be queued explicitly.
+      // Log scans start at `base`, so explicitly queue a waiting record that survives below it.
       const isPlaced = this.#owed.has(offset) && offset < this.#placedBelow;
       if (state === "waiting" && !isPlaced) this.#owe(offset, this.attemptsOf(offset));
     }
@@ -735,9 +747,7 @@ export class GroupTracker {
     this.#highWater = Math.max(this.#highWater, end);
   }
 
-  /**
-   * Reserves a member's older claims for `connection`: once, and only for its newest connection.
-   */
+  /** Reserves a named member's claims on older connections for its newest connection, once. */
   #reserve(member: string, connection: number): void {
     const last = this.#reclaims.get(member) ?? -1;
     if (connection <= last) return;
@@ -765,14 +775,17 @@ export class GroupTracker {
   }
 }
 
-/** A parked record. There may be very many, so its constant members are on the prototype. */
+/**
+ * The state of a job that sleeps or awaits children. There may be very many, so constant members
+ * are on the prototype.
+ */
 class Parked {
   constructor(readonly attempts: number, public untilMs: number, public wakes: number) {}
 }
 interface Parked extends Held {}
 Object.setPrototypeOf(Parked.prototype, unheld("parked", 0));
 
-/** A record that has no holder and does not lapse. */
+/** Creates the state of a record that no consumer has claimed and that has no deadline. */
 function unheld(state: Held["state"], attempts: number): Held {
   return {
     attempts,
@@ -796,8 +809,7 @@ function isClaim(held: Held, attempts: number, token: number): boolean {
 }
 
 /**
- * Whether this delivery still holds the record. A worker's claim holds until it is expired by a
- * scan.
+ * Whether this delivery's claim is still valid. A worker's stays valid until `expire` removes it.
  */
 function isCurrentClaim(
   held: Held | undefined,

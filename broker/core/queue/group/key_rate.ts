@@ -1,5 +1,5 @@
 // Limits the deliveries per key with an exact sliding window (spec/jobs.md §4). Pure: time is an
-// argument. A key is represented by its lane id.
+// argument. A key is represented by its hash.
 
 import { FieldReader, FieldWriter } from "../journal/fields.ts";
 import { Ring } from "../../ring.ts";

@@ -1,6 +1,7 @@
-// Finds high-priority jobs beyond the part of the log that fits into a group's lanes (spec/jobs.md
-// §4). Pure. Rules: each priority has its own cursor and quota, so no backlog hides a higher
-// priority; a job enters its lane only after all earlier waiting jobs of its key.
+// Finds high-priority jobs beyond the part of the log that the main scan has loaded into a group's
+// lanes, its in-memory queues by key (spec/jobs.md §4). Pure. Rules: each priority has its own
+// cursor and quota, so no backlog hides a higher priority; a job is placed (enters its lane) only
+// after its predecessors, the earlier waiting jobs of its key.
 
 /** Bits of the Bloom filter: 4 MiB, and 0.5 % false positives at two million keys. */
 const FILTER_BITS = 2 ** 25;
@@ -8,13 +9,16 @@ const FILTER_BITS = 2 ** 25;
 /** A waiting job. */
 export interface LaneJob {
   readonly offset: number;
-  /** The id of its lane; negative if its key does not matter. */
+  /** The id of the job's queue (lane): its key's hash, or negative if its key does not matter. */
   readonly lane: number;
   readonly priority: number;
 }
 
 interface Entry extends LaneJob {
-  /** `blocked`: an earlier job of its key may not be in the lane yet. `taken`: uses no quota. */
+  /**
+   * `blocked`: an earlier job of its key may not be queued yet. `placed`: it is queued. `taken`: it
+   * has left the queue and uses no quota.
+   */
   state: "blocked" | "placed" | "taken";
 }
 
@@ -26,14 +30,14 @@ interface Level {
   isPaused: boolean;
 }
 
-/** What a `Lookahead` needs of its lanes. */
+/** What a `Lookahead` needs of the group's job queues (`Lanes`). */
 export interface LaneTarget {
-  /** All waiting jobs below this offset are in their lanes. */
+  /** The main scan's position: all waiting jobs below this offset are queued. */
   scanned(): number;
   enqueue(job: LaneJob): void;
 }
 
-/** One pass over the log that finds the predecessors of unchecked jobs. */
+/** One pass over the log that finds, for each job found ahead, the previous job of its key. */
 export interface OrderCheck {
   /** The offset at which the pass ends. */
   readonly end: number;
@@ -43,23 +47,23 @@ export interface OrderCheck {
   finish(): void;
 }
 
-/** The jobs that one group has found ahead of its scan. */
+/** The high-priority jobs that one group has found beyond its main scan of the log. */
 export class Lookahead {
   readonly #lanes: LaneTarget;
   readonly #quota: number;
-  /** Index 0 is priority 1. */
+  /** The lookahead state of each priority above 0; index 0 is priority 1. */
   readonly #levels: Level[];
   /** Jobs found ahead, by offset, until they finish or the main scan reaches them. */
   readonly #entries = new Map<number, Entry>();
-  /** Blocked jobs whose predecessor is not known. */
+  /** Jobs that may have to wait for an earlier job of their key, which is not identified yet. */
   readonly #unchecked = new Set<Entry>();
-  /** Blocked jobs whose predecessor is known, by the offset of that predecessor. */
+  /** Jobs that wait for the previous job of their key to be queued, by that job's offset. */
   readonly #successors = new Map<number, Entry>();
-  /** Bloom filter of the lanes with a job below `#front` that was not placed when it was read. */
+  /** Bloom filter of the keys with a job below `#front` that was read but not queued. */
   #filter: Uint8Array | null = null;
   #front = 0;
 
-  /** `quota`: waiting jobs for each priority above 0. */
+  /** `quota`: maximum waiting jobs to load ahead of the scan, for each priority above 0. */
   constructor(lanes: LaneTarget, priorities: number, quota: number) {
     this.#lanes = lanes;
     this.#quota = quota;
@@ -102,10 +106,12 @@ export class Lookahead {
     });
   }
 
-  /** Starts a check of the jobs that are unchecked now. One at a time. */
+  /**
+   * Starts a pass that finds earlier same-key jobs for the `unchecked` jobs. One pass at a time.
+   */
   check(isWaiting: (offset: number) => boolean): OrderCheck {
     const batch = new Set(this.#unchecked);
-    /** By lane: the offset of the latest visited job that is not placed. */
+    /** By key, the offset of the latest visited job that is not queued. */
     const latest = new Map<number, number | null>();
     let end = 0;
     for (const { lane, offset } of batch) {
@@ -129,12 +135,12 @@ export class Lookahead {
     return { end, visit, finish };
   }
 
-  /** Whether a job was put into its lane ahead of the scan. */
+  /** Whether a job was queued before the main scan reached it. */
   has(offset: number): boolean {
     return (this.#entries.get(offset)?.state ?? "blocked") !== "blocked";
   }
 
-  /** Reports that the main scan has reached a job and placed it in its lane. */
+  /** Reports that the main scan has reached a job and queued it. */
   scanned(offset: number): void {
     if (this.#entries.size === 0) return;
     this.#forget(offset);
@@ -146,13 +152,13 @@ export class Lookahead {
     if (this.#lanes.scanned() >= this.#front) this.#filter = null;
   }
 
-  /** A job has left its lane. */
+  /** Reports that a job has left its queue, which frees its share of the quota. */
   taken(offset: number): void {
     const entry = this.#entries.get(offset);
     if (entry?.state === "placed") this.#release(entry);
   }
 
-  /** Forgets a finished job. Its successor is rechecked, as it may have an earlier predecessor. */
+  /** Forgets a finished job. The next job of its key is rechecked for other earlier jobs. */
   finished(offset: number): void {
     if (this.#entries.size === 0) return;
     this.#forget(offset);
@@ -180,7 +186,7 @@ export class Lookahead {
     return offset < this.#lanes.scanned() || this.has(offset);
   }
 
-  /** Places a job, and the jobs that waited for it. */
+  /** Queues a job, and the later jobs of its key that waited for it. */
   #place(first: Entry | undefined): void {
     for (let entry = first; entry !== undefined; entry = this.#takeSuccessor(entry.offset)) {
       entry.state = "placed";

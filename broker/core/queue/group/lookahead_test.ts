@@ -1,4 +1,4 @@
-// Priorities and key order behind a backlog that does not fit into the lanes.
+// Priorities and key order behind a backlog that does not fit into the in-memory job queues.
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -23,7 +23,7 @@ function blockOf(key: number | null): Uint8Array {
     .written;
 }
 
-/** Lanes with a limit of one job per key, over a log in memory with pages of one record. */
+/** Job queues that run one job per key at a time, over an in-memory log read record by record. */
 function model(limits: LaneLimits) {
   const lanes = new Lanes(1, limits);
   const jobs: ModelJob[] = [];

@@ -1,14 +1,14 @@
 // Jobs whose worker stopped responding (spec/jobs.md §4). One of them may have crashed the worker,
 // so they are redelivered one at a time. Pure. Rule: each waits until the earlier ones have ended
-// or run for a gap. The gap is long only around a last attempt, so that a crashing job does not use
-// up the last attempt of another.
+// or have run for a delay (the gap). The gap is long only around a last attempt, so that a crashing
+// job does not use up the last attempt of another.
 
-/** The gap after a job that has used no attempt, and its growth with each attempt. */
+/** The delay between redeliveries after a job with no used attempt, and its factor per attempt. */
 const FIRST_GAP_MS = 50;
 const GAP_FACTOR = 5;
-/** The gap before and after a last attempt. */
+/** The delay between two redeliveries if either is a job's last attempt. */
 const LAST_GAP_MS = 60_000;
-/** Caps on the sum of all gaps, so that even many lost jobs are redelivered in bounded time. */
+/** Caps on the sum of all delays, so that even many lost jobs are redelivered in bounded time. */
 const SHARED_MS = { usual: 60_000, last: 600_000 };
 /** How long to wait for the handler of a redelivered job to start. */
 const START_MS = 1000;
@@ -21,7 +21,7 @@ interface Delivery {
   startMs: number;
 }
 
-/** The lost jobs of one group, first in, first out. */
+/** The jobs of one group whose worker stopped responding, in order of redelivery. */
 export class LostJobs {
   readonly #isLast: (offset: number) => boolean;
   readonly #offsets = new Set<number>();
@@ -62,7 +62,7 @@ export class LostJobs {
     this.#offsets.add(offset);
   }
 
-  /** A job no longer waits here, or its delivery has ended. */
+  /** Forgets a job that no longer awaits redelivery, or whose redelivery has ended. */
   delete(offset: number): void {
     this.#offsets.delete(offset);
     this.#delivered.delete(offset);

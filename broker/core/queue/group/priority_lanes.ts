@@ -11,10 +11,10 @@ const PRIORITIES = 8;
 
 /** Bounds on the memory of one group's lanes. */
 export interface LaneLimits {
-  /** The scan pauses at this many waiting jobs, or lanes. */
+  /** The log scan pauses at this many waiting jobs, or at `lanes` distinct queues. */
   readonly waiting: number;
   readonly lanes: number;
-  /** Waiting jobs beyond the scan, for each priority above 0. */
+  /** Maximum waiting jobs loaded from beyond the scan position, for each priority above 0. */
   readonly ahead: number;
 }
 
@@ -27,7 +27,7 @@ interface Lane {
   readonly waiting: number[];
   /** Jobs that are claimed or in their back-off. */
   held: number;
-  /** Number of held jobs that block the key. */
+  /** Number of delayed jobs that block delivery of the key's other jobs. */
   blocked: number;
   isReady: boolean;
 }
@@ -38,19 +38,21 @@ interface HeldJob {
   blocks: boolean;
 }
 
-/** The lanes of one group. */
+/** The waiting jobs of one group, in one queue (lane) per key or, if keyless, per priority. */
 export class Lanes {
   /** The scan position: every unfinished job below it is in its lane. */
   scanned = 0;
-  /** Held or requeued offsets whose lane is unknown. Nothing is delivered until they are placed. */
+  /**
+   * In-flight or requeued jobs whose key is not read yet. They block all deliveries until `place`.
+   */
   readonly unplaced = new Set<number>();
   /** Prioritized jobs from `scanned` on. */
   readonly ahead: Lookahead;
   /** Whether any job of the shard has a priority; set by the scan. */
   hasPriorities = (): boolean => false;
-  /** The order check of `ahead` that is in progress. */
+  /** The running log pass that checks the key order of the jobs in `ahead`, if any. */
   checking: Promise<void> | null = null;
-  /** Held offsets that block their key; the tracker maintains it. */
+  /** Offsets of delayed jobs that block their key; the tracker maintains the set. */
   blocking: ReadonlySet<number> = new Set();
   keyRate: KeyRate | null = null;
   readonly #limits: LaneLimits;
@@ -60,7 +62,7 @@ export class Lanes {
   readonly #ready = Array.from({ length: PRIORITIES }, () => new Ring<Lane>());
   #waiting = 0;
 
-  /** `perKey`: maximum held jobs per key; with `Infinity`, keys are ignored. */
+  /** `perKey`: maximum claimed or delayed jobs per key; with `Infinity`, keys are ignored. */
   constructor(readonly perKey: number, limits = LIMITS) {
     this.#limits = limits;
     const enqueue = ({ offset, lane, priority }: LaneJob): void =>
@@ -68,7 +70,7 @@ export class Lanes {
     this.ahead = new Lookahead({ scanned: () => this.scanned, enqueue }, PRIORITIES, limits.ahead);
   }
 
-  /** Whether the scan has to pause. */
+  /** Whether the queues are at their memory limit, so that the log scan has to pause. */
   get isFull(): boolean {
     return this.#waiting >= this.#limits.waiting || this.#lanes.size >= this.#limits.lanes;
   }
@@ -78,7 +80,7 @@ export class Lanes {
     return this.#ready.some(({ length }) => length > 0);
   }
 
-  /** Whether there are records to place. */
+  /** Whether the log has records that must be read and put into their lanes. */
   needsScan(tail: number): boolean {
     if (this.unplaced.size > 0) return true;
     if (this.scanned >= tail) return false;
@@ -103,7 +105,7 @@ export class Lanes {
     if (offset < this.scanned) this.ahead.scanned(offset);
   }
 
-  /** The next offset to deliver, which counts as held from now on. */
+  /** Removes the next offset to deliver. It counts towards its key's limit from now on. */
   take(isWaiting: (offset: number) => boolean): number | undefined {
     while (this.unplaced.size === 0) {
       const lane = this.#ready.find(({ length }) => length > 0)?.shift();
@@ -125,7 +127,7 @@ export class Lanes {
     return undefined;
   }
 
-  /** Reports that the tracker holds a job, whether or not `take` returned it. */
+  /** Reports that a job is claimed or delayed, whether or not `take` returned it. */
   held(offset: number): void {
     const held = this.#held.get(offset);
     if (held === undefined) this.unplaced.add(offset);

@@ -1,5 +1,6 @@
-// Reads keys and priorities from the log into a group's lanes. Rule: if the shard has priorities, a
-// scan ends only when it has looked as far as the tail, so that the next delivery respects them.
+// Reads keys and priorities from the log into a group's job queues (lanes). Rule: if the shard has
+// priorities, a scan ends only when it has looked as far as the tail, so that the next delivery
+// respects them.
 
 import { TrimmedError } from "@felix/storage";
 import { keyIn, priorityIn } from "../journal/job_stamp.ts";
@@ -9,15 +10,14 @@ import type { Lanes } from "./priority_lanes.ts";
 import type { LaneJob } from "./lookahead.ts";
 import { blockAt, type RecordPage } from "../shared/record_pages.ts";
 
-/** Disk reads per call without priorities, so that a new leader delivers while it scans. */
-const MAX_READS = 256;
 /**
- * Deliveries wait for an order check of at least this many jobs; smaller ones run in the
- * background.
+ * Maximum disk reads per call if no job has a priority, so a new leader delivers while it scans.
  */
+const MAX_READS = 256;
+/** If this many jobs need their key order checked, deliveries wait; fewer are checked meanwhile. */
 const BULK_CHECK = 1000;
 
-/** Scans more of the log into the lanes. One call at a time. @throws {StorageError} */
+/** Reads more of the log into the group's job queues. One call at a time. @throws {StorageError} */
 export async function scanLanes(
   on: GroupShard,
   tracker: GroupTracker,
@@ -69,7 +69,7 @@ async function lookAhead(
     lanes.checking = null;
   });
   if (ahead.unchecked >= BULK_CHECK || !lanes.hasReady) await checking;
-  // The jobs remain unchecked, so the next scan tries again.
+  // If the key order check fails, the next scan repeats it.
   else checking.catch(() => {});
 }
 

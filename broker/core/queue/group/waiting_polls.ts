@@ -85,7 +85,9 @@ export class WaitingPolls {
     this.#lapse = null;
   }
 
-  /** Arms one timer: for the next lapse if a poll waits, otherwise for the next final attempt's. */
+  /**
+   * Arms the expiry timer: for any claim or back-off if a poll waits, else for last attempts only.
+   */
   #armLapse(): void {
     const isAwaited = this.#wakes.size > 0;
     const atMs = isAwaited ? this.#awaited.nextLapseMs() : this.#awaited.nextSpentMs();

@@ -45,7 +45,10 @@ export interface AddedJob {
   readonly request?: number;
 }
 
-/** Share of the job memory open to producers: above that of timers, so plain jobs still get in. */
+/**
+ * Share of the job memory that producer entries may fill. It exceeds the share of delayed jobs, so
+ * that plain jobs can still be added when those have filled theirs.
+ */
 const PRODUCER_SHARE = 0.9;
 const encoder = new TextEncoder();
 
@@ -82,7 +85,7 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
     const timers = new Map<string, Timer>();
     const seen = new Set<string>();
     const replaced: ArchivedId[] = [];
-    /** By id of a duplicate, the request that added the original. */
+    /** For each duplicate job id, the request that added the original job. */
     const requests = new Map<string, number>();
     let present = plainOffsets().length;
     let newBytes = 0;

@@ -1,4 +1,4 @@
-// Deletes ids, producers and outcomes that are no longer needed, incrementally, once a second.
+// Once a second, deletes some job ids, producer entries and outcomes that are no longer needed.
 // Rule: an entry outlives every retry of its request, measured on the monotonic clock; an id is
 // archived before its entry is deleted.
 
@@ -9,7 +9,9 @@ import { allEnded } from "./key_locks.ts";
 
 /** An entry is deleted when two passes this far apart have found it unneeded and unchanged. */
 export const PASS_MS = 60_000;
-/** Maximum version 3 outcomes per shard; beyond it, those closest to expiry are removed first. */
+/**
+ * Maximum job outcomes per shard in journal version 3; those closest to expiry are evicted first.
+ */
 export const MAX_OUTCOMES = 100_000;
 /** Entries examined per step, and per event-loop turn. */
 const STEP_ENTRIES = 32_768;
@@ -18,7 +20,7 @@ const TURN_ENTRIES = 1024;
 export class EntrySweeper {
   readonly #on: GroupShard;
   readonly #ledger: JobLedger;
-  /** Entries that the previous and the running pass found unneeded. */
+  /** Entries found unneeded by the previous pass (`#marked`) and the running one (`#marking`). */
   #marked = new Set<Entry>();
   #marking = new Set<Entry>();
   #pass: MapIterator<string> | null = null;

@@ -1,6 +1,7 @@
-// Keeps the job history of a shard small: merges the parts of a page, and removes what has expired.
-// Rules: a job's errors stay while it is unfinished, dead or has an outcome; a merged part replaces
-// the last of its inputs before the others are deleted, so no crash point loses an event.
+// Compacts and expires the job history of a shard. A page is a range of offsets, and a part is one
+// journal entry with events of a page. Rules: a job's errors stay while it is unfinished, dead or
+// has an outcome; a merged part replaces the last of its inputs before the others are deleted, so
+// no crash point loses an event.
 
 import type { GroupShard } from "../shared/group_types.ts";
 import { PAGE_OFFSETS } from "../journal/journal_format.ts";
@@ -10,11 +11,11 @@ import { resultTtlMsOf } from "../journal/job_format.ts";
 import { MAX_ERRORS, PART_BYTES } from "../journal/job_history.ts";
 import { allEnded } from "./key_locks.ts";
 
-/** Limits of one step: pages examined, bytes read, and parts deleted without being read. */
+/** Limits of one sweep: offset ranges examined, bytes read, and history entries deleted unread. */
 const STEP = { pages: 16_384, bytes: 16 * 1024 * 1024, deletes: 8192 };
-/** A page that still gets events is merged once it has this many small parts. */
+/** An offset range that still gets events is compacted once it has this many small entries. */
 const CROWDED_PARTS = 64;
-/** A page without an event for this long is merged, however few parts it has. */
+/** An offset range without an event for this long is compacted, however few entries it has. */
 const QUIET_MS = 10_000;
 
 interface Page {
@@ -76,7 +77,7 @@ export class HistorySweeper {
     return this.#on.journal.jobs.history.partsAt(owner, index * PAGE_OFFSETS);
   }
 
-  /** Adds what can be deleted unread to `doomed`; returns the runs of parts to be rewritten. */
+  /** Adds history entries that can be deleted unread to `doomed`; returns the groups to merge. */
   #plan(page: Page, doomed: Part[]): Part[][] {
     const { journal, history, environment: { wallMs } } = this.#on;
     const { group, created } = parseOwner(page.owner);
@@ -113,7 +114,7 @@ export class HistorySweeper {
     );
   }
 
-  /** Merges consecutive parts into one, dropping expired events and those at or after `tail`. */
+  /** Merges consecutive history entries, dropping expired events and those at or after `tail`. */
   async #rewrite(owner: string, run: readonly Part[], tail: number): Promise<void> {
     const { journal, history } = this.#on;
     const all = (await history.read(run)).flat();
@@ -133,7 +134,7 @@ export class HistorySweeper {
     const { key, from } = run.at(-1)!;
     if (!isUnchanged) {
       if (events.length < all.length) await this.#expiring(run);
-      // Commit the merged part before deleting its inputs, in case the append fails.
+      // Commit the merged entry before deleting its inputs, in case the append fails.
       await journal.write(key, events.length === 0 ? null : encodePart(events));
       await allEnded(run.slice(0, -1).map((part) => journal.write(part.key, null)));
     }
@@ -144,7 +145,8 @@ export class HistorySweeper {
   }
 
   /**
-   * Whether a job is unfinished, dead or a held child, or may have an outcome that has not expired.
+   * Whether a job's errors must stay: it is unfinished, dead, a child that its parent may still
+   * read, or may have an unexpired outcome.
    */
   #keepsErrors(owner: string, offset: number): boolean {
     const { journal } = this.#on;

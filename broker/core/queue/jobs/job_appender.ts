@@ -1,6 +1,6 @@
-// Appends stamped records to a shard. Unlike a publish, an append here has no timeout: its caller
-// keeps the job ids locked until the outcome is known. If the outcome stays unknown, all further
-// appends fail.
+// Appends job records, with their metadata headers (stamps), to a shard. Unlike a publish, an
+// append here has no timeout: its caller keeps the job ids locked until the outcome is known. If
+// the outcome stays unknown, all further appends fail.
 
 import { StorageError } from "@felix/storage";
 import { type CommitFailure, CommitUnknownError } from "../../committer.ts";
@@ -13,7 +13,7 @@ import { type Stamp, stampedBytes, writeStamped } from "../journal/job_stamp.ts"
 
 /** A job on its way into the stream. */
 export interface StampedJob {
-  /** The journal key that the stamp changes. */
+  /** The journal key of the job id, producer or schedule that this job updates. */
   readonly key: string;
   readonly body: JobBody;
   readonly stamp: Stamp;

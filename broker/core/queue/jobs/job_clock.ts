@@ -11,7 +11,10 @@ import { allEnded } from "./key_locks.ts";
 import type { TimerSlot } from "../journal/timer_heap.ts";
 import { nextTickOf } from "./next_tick.ts";
 
-/** Bounds of one round. Finding a schedule's next tick takes a fraction of a millisecond. */
+/**
+ * Maximum timers, schedules and bytes fired in one batch (round). Finding a schedule's next tick
+ * takes a fraction of a millisecond.
+ */
 const ROUND = { timers: 1024, schedules: 64, bytes: 4 * 1024 * 1024 };
 /** Longest timer, because the wall clock may be stepped. Also the pause after a failure. */
 const MAX_WAIT_MS = 1000;
@@ -34,7 +37,7 @@ export class JobClock {
   #nextTickMs = 0;
   /** Number of missed ticks caught up on so far, by schedule. */
   readonly #missed = new Map<string, number>();
-  /** The earliest due time in the running round. */
+  /** The earliest due time in the batch that is being fired. */
   #firingMs = Infinity;
   #hadBurst = false;
   #cancel: (() => void) | null = null;
@@ -50,7 +53,7 @@ export class JobClock {
     return Math.min(this.#firingMs, this.#on.journal.jobs.timers.nextMs, this.#nextTickMs);
   }
 
-  /** Whether a round has fired its maximum number of timers since the last call. */
+  /** Whether timers have filled a whole batch since the last call, which indicates a burst. */
   takeBurst(): boolean {
     const hadBurst = this.#hadBurst;
     this.#hadBurst = false;
@@ -83,7 +86,7 @@ export class JobClock {
     if (isClockTrusted?.() === false) return this.wake(MAX_WAIT_MS);
     let pauseMs = 0;
     try {
-      // Loop through a backlog: a timer between rounds would take as long as the round itself.
+      // Fire a backlog in a loop: a timeout between batches would take as long as a batch.
       for (let fired = Infinity; fired >= ROUND.timers && this.#ledger.appender.failure === null;) {
         const [nowMs, before] = [wallMs(), timers.size];
         this.#firingMs = Math.min(timers.nextMs, this.#nextTickMs);
@@ -153,7 +156,7 @@ export class JobClock {
   #isSkipped({ rule, nextMs, fired }: Schedule, nowMs: number): boolean {
     if (rule.missed === "none" && nowMs - nextMs > GRACE_MS) return true;
     const { journal, shard } = this.#on;
-    // After a restore the stream may end before the previous job.
+    // Check the tail too: after a restore, the schedule's previous job may no longer exist.
     return rule.skip_overlap === true && fired !== undefined && fired.offset < shard.tail &&
       journal.isOpen(fired.offset);
   }
@@ -173,7 +176,7 @@ export class JobClock {
     return followingMs;
   }
 
-  /** Appends in order, one batch for each run of one publisher. */
+  /** Appends jobs in order; consecutive jobs of one publisher share a batch. */
   async #append(jobs: readonly StampedJob[]): Promise<void> {
     const appends: Promise<void>[] = [];
     for (let from = 0, to = 1; to <= jobs.length; to++) {

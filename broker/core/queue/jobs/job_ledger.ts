@@ -31,7 +31,7 @@ import type { TimerSlot } from "../journal/timer_heap.ts";
 
 /** Bytes charged per entry, covering its key, the object and its slot in the journal's index. */
 const ENTRY_BYTES = 350;
-/** Entries that a checkpoint writes in one turn. */
+/** Journal entries that a checkpoint writes per event-loop turn. */
 const WRITES_PER_TURN = 1024;
 /** Journal key prefixes, indexed by `StampKind`. */
 const STAMP_PREFIXES = [PREFIX.producer, PREFIX.id, PREFIX.schedule];
@@ -48,7 +48,9 @@ export class JobLedger {
   readonly archive: IdArchive;
   readonly #on: GroupShard;
   readonly #stored: StoredJobs;
-  /** Entries that stamps changed since the last checkpoint began. */
+  /**
+   * Id, producer and schedule entries that appended jobs changed since the last checkpoint began.
+   */
   #dirty = new Map<string, Entry>();
   /** Entries that the running or failed checkpoint has yet to write. */
   #flushing = new Map<string, Entry>();
@@ -63,7 +65,7 @@ export class JobLedger {
     this.archive = new IdArchive(on.journal);
     this.#applied = Math.min(this.#stored.checkpoint?.applied ?? Infinity, on.shard.tail);
     this.appender = new JobAppender(on.shard, ({ key, stamp }, offset) => {
-      // The key is locked, so it has a timer only if this record is that timer firing.
+      // The id is locked during the append, so it has a timer only if this record fires it.
       this.#apply(key, stamp, offset, stamp.kind === StampKind.id && stamp.link > 0);
     });
   }
@@ -73,7 +75,10 @@ export class JobLedger {
     return this.#timerCount;
   }
 
-  /** Applies the stamps that the journal lacks. Nothing is appended meanwhile. */
+  /**
+   * Replays the job metadata (stamps) of records after the last checkpoint. Nothing is appended
+   * meanwhile.
+   */
   async recover(): Promise<void> {
     const { log, journal } = this.#on;
     const { timers, entries, checkpoint } = this.#stored;
@@ -112,7 +117,7 @@ export class JobLedger {
   }
 
   /**
-   * Checks that `bytes` more keep the shard within `share` of the budget left by other shards.
+   * Checks that the shard may use `bytes` more: at most `share` of the memory other shards leave.
    * @throws {GroupRefused}
    */
   admit(bytes: number, share = 0.75): void {
@@ -165,7 +170,9 @@ export class JobLedger {
     this.#written(key, entry, hadTimer);
   }
 
-  /** Journals the entries that stamps changed, then the offset they cover. One call at a time. */
+  /**
+   * Writes the entries that appended jobs have changed, then the checkpoint. One call at a time.
+   */
   async checkpoint(): Promise<void> {
     const applied = this.appender.reportedBelow;
     if (this.#flushing.size === 0) this.#flushing = this.#dirty;
@@ -210,9 +217,7 @@ export class JobLedger {
     this.#isClosed = true;
   }
 
-  /**
-   * Commits archived ids. Must precede overwriting an id's entry, its previous job's only record.
-   */
+  /** Commits archived ids. Call before overwriting an id's entry, or its previous job is lost. */
   #flushArchive(): Promise<void> {
     return this.archive.flush(this.#on.environment.wallMs());
   }
@@ -233,8 +238,7 @@ export class JobLedger {
   #replay(key: string, stamp: Stamp, offset: number): void {
     if (stamp.priority > 0) this.#stored.hasPriorities = true;
     const timer = stamp.kind === StampKind.id ? this.#timerAt(key) : undefined;
-    // If the key's timer is not the one that fired, it is newer than the stamp and takes
-    // precedence.
+    // A timer other than the one that this record fired is newer, and takes precedence.
     if (timer !== undefined && timer.version !== stamp.link - 1) return;
     this.#apply(key, stamp, offset, timer !== undefined);
   }
@@ -268,7 +272,7 @@ export class JobLedger {
   }
 }
 
-/** Whether another job takes the id of `before`. */
+/** Whether `entry` gives the id in `before` to a different job. */
 function isReused(before: IdEntry, entry: Entry | null): boolean {
   return entry !== null && "request" in entry && entry.request !== before.request;
 }
@@ -280,7 +284,7 @@ function endOf(entry: Entry): number {
   return entry.type === "placed" ? entry.offset + 1 : entry.offset;
 }
 
-/** An entry after applying the stamp at `offset`; `null`: the entry is newer. */
+/** The entry after applying the job record at `offset`; `null` if the entry already reflects it. */
 function entryAfter(before: Entry | undefined, stamp: Stamp, offset: number): Entry | null {
   const { kind, request, timeMs, link } = stamp;
   if (kind === StampKind.schedule) {

@@ -1,6 +1,6 @@
-// Copies dead and stuck jobs into the journal, so that retention can remove the finished jobs
-// around them (spec/jobs.md §4). Rules: a backlog is never copied; a copy is deleted when no group
-// with `keep` needs it.
+// Copies (moves) dead and stuck jobs into the journal, so that retention can remove the finished
+// jobs around them (spec/jobs.md §4). Rules: a backlog is never copied; a copy is deleted when no
+// group with the `keep` setting needs it.
 
 import { TrimmedError } from "@felix/storage";
 import type { GroupShard } from "../shared/group_types.ts";
@@ -10,14 +10,14 @@ import { allEnded } from "./key_locks.ts";
 
 /** Bounds of one `move`; the next one continues. */
 const STEP = { jobs: 16_384, bytes: 64 * 1024 * 1024 };
-/** Bytes that are written in one turn. */
+/** Bytes that are written per event-loop turn. */
 const TURN_BYTES = 1024 * 1024;
 /** Maximum number of moved jobs that one sweep checks for deletion. */
 const SWEEP_JOBS = 4096;
 /** Jobs are moved only if that frees this many records for each of them. */
 const MIN_GAIN = 2;
 
-/** Moves the jobs of one shard. */
+/** Copies the jobs that block retention on one shard into its journal. */
 export class JobMover {
   readonly #on: GroupShard;
   #pass: MapIterator<number> | null = null;
@@ -27,7 +27,7 @@ export class JobMover {
   }
 
   /**
-   * Moves still-needed jobs below `until`, until all moved jobs together reach `maxBytes`.
+   * Copies still-needed jobs below `until` into the journal, until all copies total `maxBytes`.
    * @throws {StorageError}
    */
   async move(until: number, maxBytes: number): Promise<void> {

@@ -55,7 +55,7 @@ for (const restarts of [false, true]) {
   });
 }
 
-Deno.test("a moved job that is due for a retry joins its lane after a crash", async () => {
+Deno.test("a job copied to the journal is queued for its retry after a crash", async () => {
   const world = await GroupWorld.open();
   await world.groups.configure("workers", { keep: true, key_concurrency: 1 });
   await add(world, keyed("due", "a"));

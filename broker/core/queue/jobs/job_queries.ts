@@ -23,7 +23,7 @@ export interface JobView extends JobStatus {
   readonly id?: string;
   /** A newer job has reused the id. */
   readonly isSuperseded?: boolean;
-  /** Distinguishes a job that is not in the stream from others with its id. */
+  /** For a job that is not in the stream, a hash that distinguishes it from others with its id. */
   readonly request?: number;
   readonly offset?: number;
   readonly payload?: Uint8Array;

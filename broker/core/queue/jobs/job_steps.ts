@@ -10,11 +10,13 @@ import type { GroupShard, WorkerClaim } from "../shared/group_types.ts";
 import type { JobLedger } from "./job_ledger.ts";
 import { allEnded } from "./key_locks.ts";
 
-/** Memory charged for a job with steps, which may be parked, and for each of its slots. */
+/** Bytes charged for a job that has steps, and for each of its stored steps or progress entries. */
 const CHARGE = { job: 800, slot: 50 };
 /** Maximum finished jobs per shard whose steps stay readable. */
 const MAX_FINISHED = 1000;
-/** Per sweep: jobs checked for an unnoticed end, and jobs whose steps are deleted per turn. */
+/**
+ * Jobs checked per sweep for having ended, and jobs whose steps are deleted per event-loop turn.
+ */
 const SWEEP = { checks: 64, deletes: 1024 };
 
 /** The stored entries of one job. */
@@ -59,7 +61,9 @@ export class JobSteps {
     if (lost.length > 0) await journal.secure();
   }
 
-  /** Appends steps and replaces the progress; resolves to their owner. @throws {GroupRefused} */
+  /**
+   * Appends steps and replaces the progress; resolves to their key prefix. @throws {GroupRefused}
+   */
   save(group: Group, claim: WorkerClaim, { steps, progress }: StepEntries): Promise<string> {
     const { journal, log, watchers, changes } = this.#on;
     const { offset } = claim;

@@ -14,7 +14,7 @@ const time = fc.integer({ min: 0, max: NEVER_MS });
 const name = fc.string({ unit: "grapheme", minLength: 1 });
 const [priority, attempts, request] = [fc.nat(7), fc.nat(0xffff), fc.nat(0xffff_ffff)];
 
-Deno.test("a job stamp round-trips and leaves the key and headers unchanged", () => {
+Deno.test("a job's metadata header round-trips; the key and other headers are unchanged", () => {
   const stamp = { kind: fc.nat(2), name, priority, attempts, request, timeMs: time, link: time };
   // Three metadata blocks: empty, one header, and a key with two headers.
   const blocks = [
@@ -78,7 +78,7 @@ Deno.test("no window holds more deliveries than the rate, across changes of lead
   }));
 });
 
-Deno.test("lanes give a key's oldest job, within its limit, whenever there is one", () => {
+Deno.test("a key's oldest job is delivered whenever the key is within its limit", () => {
   const step = fc.tuple(fc.constantFrom("add", "take", "take", "finish", "return"), fc.nat(99));
   const steps = fc.array(step, { size: "large" });
   fc.assert(fc.property(fc.integer({ min: 1, max: 2 }), steps, (perKey, steps) => {

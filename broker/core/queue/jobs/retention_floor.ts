@@ -10,10 +10,13 @@ import { stampIn } from "../journal/job_stamp.ts";
 const STEP_RECORDS = 4096;
 const SHAPE = { maxRecords: 1024, maxBytes: 1024 * 1024 };
 
-/** The checkpoint assumed for a partly unreadable journal. It makes retention remove nothing. */
+/** The checkpoint assumed for a partly unreadable journal. It makes retention remove no record. */
 const KEEP_ALL: Checkpoint = { applied: 0, floor: 0, expired: 0, priorities: false };
 
-/** The floor in a journal's newest checkpoint; `null`: it has none. @throws {StorageError} */
+/**
+ * The lowest offset that retention must spare, from the journal's newest checkpoint; `null` if
+ * there is no checkpoint. @throws {StorageError}
+ */
 export async function floorIn(journal: SegmentLog): Promise<number | null> {
   return (await checkpointIn(journal))?.floor ?? null;
 }

@@ -22,7 +22,7 @@ import { CHILD_ID_PREFIX } from "../journal/stored_steps.ts";
 
 /** Interval between checkpoints. It bounds how much of the stream a new leader must replay. */
 const UPKEEP_MS = 1000;
-/** Maximum checkpoints postponed for a burst of timers; journaling costs as much as firing. */
+/** Maximum checkpoints skipped during a burst of timers, since they would double its cost. */
 const MAX_SKIPPED_UPKEEPS = 3;
 /** Limit on the bytes of uncommitted requests, and the overhead charged per job. */
 const MAX_PENDING_BYTES = 64 * 1024 * 1024;
@@ -100,14 +100,15 @@ export class ShardJobs {
   }
 
   /**
-   * Prepares the journal for jobs, and sets `keep` for `group` unless any group has that setting.
+   * Prepares the journal for jobs. Unless some group has the `keep` setting, sets it for `group`,
+   * so that retention spares its unfinished jobs.
    */
   async enable(group: string | null = null): Promise<void> {
     const { journal } = this.#on;
     if (!this.isEnabled) {
       await journal.enableJobs();
       await this.ledger.writeCheckpoint();
-      // Make the checkpoint durable first: without one, recovery would never replay job stamps.
+      // Make the checkpoint durable first: without one, recovery would not replay job records.
       await journal.secure();
       this.start();
     }
@@ -175,7 +176,7 @@ export class ShardJobs {
     return this.#takeUntil(0, new Map([...ids].filter(([id]) => !id.startsWith(CHILD_ID_PREFIX))));
   }
 
-  /** Keeps the ids and outcomes of children for `holdMs` from now. */
+  /** Retains the ids and outcomes of child jobs for `holdMs` from now, for their parent to read. */
   holdChildren(ids: readonly string[], holdMs: number): Promise<void> {
     const children = ids.filter((id) => id.startsWith(CHILD_ID_PREFIX));
     const untilMs = Math.floor(this.#on.environment.wallMs()) + holdMs;
@@ -192,7 +193,7 @@ export class ShardJobs {
   async #takeUntil(takenUntilMs: number, ids: ReadonlyMap<string, number | null>): Promise<void> {
     if (ids.size === 0) return;
     const { journal: { jobs: { entries } }, secureStream } = this.#on;
-    // As in a checkpoint: an entry must not name a record that could still be lost.
+    // Make the stream durable first: an id entry must not name a record that could still be lost.
     await secureStream();
     await this.#change(
       [...ids.keys()].map((id) => PREFIX.id + id),
@@ -220,7 +221,7 @@ export class ShardJobs {
       if (nextMs === NEVER_MS && jobs.nextTick(rule, afterMs) === NEVER_MS) {
         throw invalid(`the pattern "${rule.cron}" never matches`);
       }
-      // A changed rule counts from 0, but still must not overlap the previous job.
+      // A changed rule resets the job count, but remembers the last job for `skip_overlap`.
       const isCounted = rule.count !== undefined || rule.skip_overlap === true;
       const fired = isCounted && before?.fired &&
         { fired: isSame ? before.fired : { ...before.fired, count: 0 } };
@@ -286,7 +287,7 @@ export class ShardJobs {
     return true;
   }
 
-  /** Journals the retention floor now, because it may have moved back. */
+  /** Journals the lowest offset that retention must spare, because it may have decreased. */
   async protect(): Promise<void> {
     if (this.#isStarted) await this.ledger.writeCheckpoint();
   }

@@ -190,7 +190,7 @@ Deno.test("ids and results expire eventually, and their memory is released", asy
   assertEquals(world.jobEnvironment.usedBytes, 0);
 });
 
-Deno.test("the retention floor is the oldest unfinished or dead job", async () => {
+Deno.test("retention spares everything from the oldest unfinished or dead job on", async () => {
   const world = await GroupWorld.open();
   const floor = () => world.time.pass(1000).then(() => floorIn(world.journalLog));
   await add(world, job("0"), job("1"), job("2"), job("3"));

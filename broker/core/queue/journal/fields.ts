@@ -1,4 +1,4 @@
-// Sequential big-endian fields, for stamps and the job entries of the journal.
+// Reads and writes big-endian fields in sequence, for job headers and the journal's job entries.
 
 import { decodeUtf8 } from "@felix/storage";
 import { transientBytes } from "../../slab.ts";

@@ -44,7 +44,7 @@ export interface JournalStorage {
   open(name: JournalLogName): Promise<{ log: SegmentLog; committer?: LogCommitter }>;
   /** Called once a log has been replayed, with a function that pauses writes to it. */
   opened?(name: JournalLogName, pause: () => () => void): void;
-  /** Whether every broker that may get this journal reads the unified format. */
+  /** Whether every broker that may get this journal reads the unified (single-log) format. */
   mayConvert(): boolean;
   /** Whether every broker that may get this journal reads version 4. Default: true. */
   mayRecord?(): boolean;
@@ -117,7 +117,10 @@ export class GroupJournal {
     return journal;
   }
 
-  /** Whether writes use the unified format, which alone has pages and retries. Never reverts. */
+  /**
+   * Whether writes use the unified (single-log) format, the first to store retries and acks above
+   * the cursor. Never reverts.
+   */
   get isUnified(): boolean {
     return this.#isUnified ||= this.#storage.mayConvert();
   }
@@ -142,7 +145,7 @@ export class GroupJournal {
     return this.#main.cache;
   }
 
-  /** The lowest record that the stream has to hold for a group with `keep`, or `Infinity`. */
+  /** The oldest unfinished or dead offset of any group with the `keep` setting, or `Infinity`. */
   get oldestRetained(): number {
     if (this.jobs.moved.size > 0) return this.needed(0, Infinity).first ?? Infinity;
     let oldest = Infinity;
@@ -154,7 +157,10 @@ export class GroupJournal {
     return oldest;
   }
 
-  /** The unfinished and dead offsets in [from, to) of groups with `keep`, unless moved. */
+  /**
+   * Offsets in [from, to) that retention must spare: unfinished or dead in a group with the `keep`
+   * setting, and not copied into the journal.
+   */
   needed(from: number, to: number): OffsetSet {
     const needed = new OffsetSet();
     const { settings, moved } = this.jobs;
@@ -176,7 +182,7 @@ export class GroupJournal {
     return needed;
   }
 
-  /** Whether the record at `offset` is unfinished or dead in a group with `keep`. */
+  /** Whether the record at `offset` is unfinished or dead in a group with the `keep` setting. */
   isNeeded(offset: number): boolean {
     for (const [name, { keep }] of this.jobs.settings) {
       if (keep && this.deadLetters(name).has(offset)) return true;
@@ -184,7 +190,7 @@ export class GroupJournal {
     return this.isOpen(offset);
   }
 
-  /** Whether a group with `keep` has yet to finish the record at `offset`. */
+  /** Whether a group with the `keep` setting has yet to finish the record at `offset`. */
   isOpen(offset: number): boolean {
     for (const [name, { keep }] of this.jobs.settings) {
       if (keep && !this.groups.get(name)?.isFinished(offset)) return true;
@@ -214,7 +220,7 @@ export class GroupJournal {
     return this.groups.get(group)?.letters ?? NONE;
   }
 
-  /** The epochs of a group, or new ones if it does not exist. */
+  /** The epochs (version numbers) that mark a group's valid entries; new ones for a new group. */
   epochsOf(group: string): Epochs {
     const stored = this.groups.get(group);
     // In the legacy format, a group can exist with dead letters but no position.
@@ -229,12 +235,15 @@ export class GroupJournal {
     return { created: previous?.created ?? epoch, epoch };
   }
 
-  /** Writes a position. @throws {StorageError} */
+  /** Writes a group's cursor and epochs. @throws {StorageError} */
   moveCursor(group: string, position: Position): Promise<unknown> {
     return this.write(group, encodePosition(position));
   }
 
-  /** Writes page `index` of `finished`, or deletes it. Needs `isUnified`. @throws {StorageError} */
+  /**
+   * Writes or deletes bitmap page `index` of a group's finished offsets. Needs `isUnified`. @throws
+   * {StorageError}
+   */
   setPage(
     group: string,
     epoch: number,
@@ -245,7 +254,7 @@ export class GroupJournal {
     return this.write(entryKey("page", group, index), value);
   }
 
-  /** Writes or deletes a retry. Needs `isUnified`. @throws {StorageError} */
+  /** Writes or deletes a record's retry state. Needs `isUnified`. @throws {StorageError} */
   setRetry(group: string, offset: number, retry: Retry | null): Promise<unknown> {
     return this.write(entryKey("retry", group, offset), retry && encodeRetry(retry));
   }
@@ -290,7 +299,10 @@ export class GroupJournal {
     for (const { cache } of await this.#logs()) await cache.projection.writes.secure();
   }
 
-  /** Fsyncs and replicates now under `FELIX_GROUP_ACK_FSYNC=periodic`, which only acks may use. */
+  /**
+   * Fsyncs and replicates at once even under `FELIX_GROUP_ACK_FSYNC=periodic`, since that setting
+   * applies only to acks.
+   */
   async syncLikeStream(): Promise<void> {
     if (!this.#main.log.isSynced) await this.secure();
   }
@@ -303,7 +315,7 @@ export class GroupJournal {
   }
 
   /**
-   * The open logs, dead letters first, so that a cursor is never durable before a letter it passed.
+   * The open logs, dead letters first, so that those are durable before a cursor that skips them.
    */
   async #logs(): Promise<OpenLog[]> {
     const legacy = await this.#legacy?.catch(() => null);

@@ -108,7 +108,7 @@ test("acks above a gap survive eviction", 3, async (world) => {
 });
 
 test(
-  "acks and nacks of one turn share an fsync, and a repeated ack waits for it",
+  "acks and nacks sent together share an fsync; a repeated ack waits for it",
   9,
   async (world) => {
     await world.poll(9);
@@ -148,7 +148,7 @@ for (const tail of [0, 2, 1024, 1500]) {
   }, { ackFsync: "periodic" });
 }
 
-Deno.test("acks across pages survive compaction, seeks and crashes", async () => {
+Deno.test("acks spanning several bitmap pages survive compaction, seeks and crashes", async () => {
   const offset = fc.oneof(fc.nat(4100), fc.constantFrom(0, 1023, 1024, 1025, 2048, 3072));
   const kind = fc.constantFrom("ack", "ack", "ack", "ack", "crash", "seek", "delete");
   await fc.assert(

@@ -1,5 +1,5 @@
-// The journal entries that hold the history of jobs (spec/jobs.md §5). A *part* has events of one
-// group within one page of offsets. Pure.
+// The journal entries that hold the history of jobs (spec/jobs.md §5). Each entry, called a *part*,
+// has events of one group within one page, a range of 1,024 offsets. Pure.
 
 import { PAGE_OFFSETS, SEPARATOR } from "./journal_format.ts";
 import { FieldReader, FieldWriter } from "./fields.ts";
@@ -24,13 +24,13 @@ export interface JobEvent {
   readonly data: Uint8Array;
 }
 
-/** The in-memory summary of a part. */
+/** The in-memory summary of one journal entry of job history (a part). */
 export interface Part {
   readonly key: string;
   /** Of two events of one job, the one in the part with the higher number is newer. */
   readonly sequence: number;
   readonly kinds: number;
-  /** Its offsets lie in [from, to). */
+  /** The offsets of the part's events lie in [from, to). */
   readonly from: number;
   readonly to: number;
   readonly newestMs: number;
@@ -58,7 +58,10 @@ export function parseOwner(owner: string): { group: string; created: number } {
   return { group: group!, created: Number(created) };
 }
 
-/** Encodes events of one page, oldest first. Equal events of consecutive jobs share a run. */
+/**
+ * Encodes the events of one history entry, oldest first. Equal events of consecutive jobs are
+ * run-length encoded.
+ */
 export function encodePart(events: readonly JobEvent[]): Uint8Array {
   let [kinds, from, to, newestMs, bytes] = [0, Infinity, 0, 0, HEADER_BYTES];
   const starts: number[] = [];
@@ -82,7 +85,7 @@ export function encodePart(events: readonly JobEvent[]): Uint8Array {
   return out.written;
 }
 
-/** Reads the header only. @throws {SyntaxError} */
+/** Summarizes a stored history entry from its header alone. @throws {SyntaxError} */
 export function describePart(key: string, sequence: number, value: Uint8Array): Part {
   const fields = new FieldReader(value);
   const [kinds, from, count] = [fields.uint(1), fields.uint(6), fields.uint(2)];
@@ -92,7 +95,7 @@ export function describePart(key: string, sequence: number, value: Uint8Array): 
   return { key, sequence, kinds, from, to: from + count, newestMs, bytes, pinnedBy: null };
 }
 
-/** The events of a part, oldest first; their `data` are views of `value`. */
+/** Decodes the events of a history entry, oldest first; their `data` are views of `value`. */
 export function decodePart(value: Uint8Array): JobEvent[] {
   const fields = new FieldReader(value, 1);
   const from = fields.uint(6);

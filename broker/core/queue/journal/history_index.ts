@@ -1,24 +1,24 @@
-// Which parts of job history a journal holds. Pure. Memory grows by one `Part` for each page of
-// 1,024 jobs or 256 KiB of results, since small parts are merged.
+// Indexes the job history entries (parts) of a journal. Pure. Memory grows by one `Part` for each
+// range (page) of 1,024 jobs or 256 KiB of results, since small parts are merged.
 
 import { pageOf, SEPARATOR } from "./journal_format.ts";
 import { describePart, type Part } from "./history_format.ts";
 
 const NONE: readonly Part[] = [];
 
-/** The parts of one journal. */
+/** The index of one journal's job history entries (parts). */
 export class HistoryIndex {
-  /** By `ownerKey` and page, in the order of their sequence numbers. */
+  /** History entries by group (`ownerKey`) and offset range, in sequence number order. */
   readonly owners: Map<string, Map<number, Part[]>> = new Map();
   /** The highest sequence number of any part, committed or in flight. */
   lastSequence = 0;
 
-  /** The key of a new part. */
+  /** The journal key for a new history entry of group `owner` in offset range `page`. */
   nextKey(owner: string, page: number): string {
     return [owner, page, ++this.lastSequence].join(SEPARATOR);
   }
 
-  /** The parts of the page that holds `offset`. */
+  /** The history entries that may have events of the job at `offset`. */
   partsAt(owner: string, offset: number): readonly Part[] {
     return this.owners.get(owner)?.get(pageOf(offset)) ?? NONE;
   }

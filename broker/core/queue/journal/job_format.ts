@@ -25,11 +25,11 @@ export const NEVER_MS = 2 ** 48 - 1;
 /** The fields from which a job's stream record is built. */
 export interface JobBody {
   readonly payload: Uint8Array;
-  /** Key and headers. */
+  /** The record's key and headers, encoded. */
   readonly block: Uint8Array;
   readonly publisher: string | null;
   readonly priority: number;
-  /** Its own delivery limit; 0: none. */
+  /** The job's own delivery limit; 0: none. */
   readonly attempts: number;
 }
 
@@ -57,7 +57,7 @@ export interface IdEntry {
 export interface ProducerEntry {
   readonly type: "producer";
   readonly sequence: number;
-  /** Their offsets; more than one run if a crash tore the append and a retry completed it. */
+  /** Offset ranges of those jobs; several if a crash tore the append and a retry completed it. */
   readonly runs: readonly (readonly [from: number, to: number])[];
 }
 
@@ -81,11 +81,13 @@ export interface Schedule {
   readonly lastMs: number;
   readonly nextMs: number;
   readonly body: JobBody;
-  /** The jobs that it has added, and the offset of the last; only if its rule needs them. */
+  /**
+   * How many jobs the schedule has added, and the offset of the last; only if its rule needs them.
+   */
   readonly fired?: { readonly count: number; readonly offset: number };
 }
 
-/** A journal entry that is derived from job stamps. Entries are replaced, never modified. */
+/** A journal entry that is derived from job records' metadata. It is replaced, never modified. */
 export type Entry = IdEntry | ProducerEntry | Schedule;
 
 /** The settings of a group, as stored and as on the wire; absent: the default. */
@@ -118,7 +120,7 @@ export interface MovedJob {
 
 /** How much of the stream the journal reflects, and what retention may remove. */
 export interface Checkpoint {
-  /** The journal holds the effects of all job stamps below this offset. */
+  /** The journal reflects the ids, producers and schedules of all job records below this offset. */
   readonly applied: number;
   /** Retention removes no record at or after this offset. */
   readonly floor: number;
@@ -128,7 +130,7 @@ export interface Checkpoint {
   readonly priorities: boolean;
   /** A job from this offset on gets an outcome whenever it finishes. Needs version 4. */
   readonly recorded?: number;
-  /** Records below the floor are removed at this age. Needs version 4. */
+  /** Age at which records below `floor` are removed. Needs journal version 4. */
   readonly retention_ms?: number;
 }
 
@@ -157,7 +159,7 @@ export function resultTtlMsOf(settings: QueueSettings | undefined): number {
   return settings?.result_ttl_ms ?? settings?.retention_ms ?? DEFAULT_RESULT_TTL_MS;
 }
 
-/** Age at which finished jobs are removed: the longest retention of any group with `keep`. */
+/** Age at which finished jobs are removed: the longest among groups with the `keep` setting. */
 export function retentionMsOf(groups: Iterable<QueueSettings>): number {
   const asked = [...groups].filter(({ keep, retention_ms }) => keep || retention_ms !== undefined);
   if (asked.length === 0) return Infinity;

@@ -1,22 +1,23 @@
 // Writes and reads what has happened to the jobs of a shard: outcomes, times and errors
-// (spec/jobs.md §1). Each commit writes parts, and `HistorySweeper` merges and removes them.
+// (spec/jobs.md §1). Each commit writes journal entries (parts), and `HistorySweeper` merges and
+// removes them.
 
 import type { GroupJournal } from "./group_journal.ts";
 import { pageOf } from "./journal_format.ts";
 import { decodePart, encodePart, EventKind } from "./history_format.ts";
 import type { JobEvent, Part } from "./history_format.ts";
 
-/** A part is closed at this size; one event may be larger. */
+/** A history entry (part) takes no more events at this size; one event may be larger. */
 export const PART_BYTES = 256 * 1024;
 /** Maximum number of failed attempts retained per job. */
 export const MAX_ERRORS = 5;
-/** Number of decoded parts to cache, which speeds up listing jobs. */
+/** Number of decoded history entries to cache, which speeds up listing jobs. */
 const CACHED_PARTS = 4;
 
-/** A part below both limits is rewritten with the next events, which avoids a later merge. */
+/** A history entry below both limits is rewritten with the next events, to avoid a later merge. */
 const OPEN = { events: 16, bytes: 256 };
 
-/** The newest part of a group, while it is small. */
+/** A group's newest history entry (part), while it is small enough to be extended. */
 interface OpenPart {
   readonly page: number;
   readonly key: string;
@@ -37,16 +38,16 @@ export class JobHistory {
   readonly #cached = new Map<Part, readonly JobEvent[]>();
   /** Reads in flight, which the jobs of one request share. */
   readonly #reading = new Map<Part, Promise<readonly JobEvent[]>>();
-  /** By owner, the small part that may be extended. Its last write is committed. */
+  /** By group, the small history entry that may be extended. Its last write is committed. */
   readonly #open = new Map<string, OpenPart>();
-  /** Keys of the small parts that are being written. */
+  /** Keys of the small history entries that are being written. */
   readonly #writing = new Set<string>();
 
   constructor(journal: GroupJournal) {
     this.#journal = journal;
   }
 
-  /** Submits `events`, oldest first, in this turn. @throws {StorageError} */
+  /** Starts writing `events`, oldest first, before it returns. @throws {StorageError} */
   append(owner: string, events: readonly JobEvent[]): Promise<unknown> {
     const first = pageOf(events[0]!.offset);
     if (isSmall(events) && events.every(({ offset }) => pageOf(offset) === first)) {
@@ -71,7 +72,7 @@ export class JobHistory {
     return writes.length === 1 ? writes[0]! : Promise.all(writes);
   }
 
-  /** Stops `append` from extending a part. Returns false if a write of that part is in flight. */
+  /** Stops `append` from extending a history entry. Returns false if it is being written. */
   seal(owner: string, { key }: Part): boolean {
     if (this.#open.get(owner)?.key === key) this.#open.delete(owner);
     return !this.#writing.has(key);
@@ -84,7 +85,7 @@ export class JobHistory {
     const events = (await this.read(parts)).flatMap((all) =>
       all.filter((event) => event.offset === offset)
     );
-    // A crash during a merge leaves some events in two parts.
+    // A crash during a merge leaves some events in two entries, so deduplicate them.
     const failures = new Map<string, JobEvent>();
     for (const event of events) {
       if (event.kind === EventKind.failed) {
@@ -97,7 +98,10 @@ export class JobHistory {
     };
   }
 
-  /** Reads the events of `parts`. No `await` may follow their lookup. @throws {StorageError} */
+  /**
+   * Reads the events of history entries. Call it without an `await` after looking `parts` up.
+   * @throws {StorageError}
+   */
   read(parts: readonly Part[]): Promise<(readonly JobEvent[])[]> {
     const missing = parts.filter((part) => !this.#cached.has(part) && !this.#reading.has(part));
     let read: Promise<Map<string, Uint8Array>> | undefined;
@@ -128,7 +132,7 @@ export class JobHistory {
     const written = this.#journal.write(part.key, encodePart(part.events));
     written.then(() => {
       this.#writing.delete(part.key);
-      // Only the highest-numbered part may be extended, since part order is event order.
+      // Only the newest history entry may be extended, since entry order is event order.
       const isNewest = sequence === this.#journal.jobs.history.lastSequence;
       if (isNewest && isSmall(part.events)) this.#open.set(owner, part);
     }, () => this.#writing.delete(part.key));

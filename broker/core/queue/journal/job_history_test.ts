@@ -26,7 +26,7 @@ async function fail(world: GroupWorld, offset: number, detail: string) {
   await world.group().nack(offset, attempts!, 0, { token, reason: "failed", detail });
 }
 
-Deno.test("a history part round-trips its events", () => {
+Deno.test("a job history entry round-trips its events", () => {
   const small = fc.nat(2);
   const event = fc.record({
     kind: fc.constantFrom(...Object.values(EventKind)),

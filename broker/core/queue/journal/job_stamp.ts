@@ -8,7 +8,7 @@ import { FieldReader, FieldWriter } from "./fields.ts";
 /** Kinds of stamp, which determine the meaning of `Stamp.name`. */
 export const StampKind = { producer: 0, id: 1, schedule: 2 } as const;
 
-/** The contents of a stamp. */
+/** The contents of a stamp: the header that holds a job record's metadata. */
 export interface Stamp {
   readonly kind: number;
   readonly name: string;
@@ -27,12 +27,12 @@ export interface Stamp {
 
 /** The stamp header's name, prefixed with its length. */
 const NAME = new TextEncoder().encode("\0\x0efelix.deno.job");
-/** Bytes of the header's value before the name. */
+/** Size of the fixed fields that precede `Stamp.name` in the header's value. */
 const FIXED_BYTES = 20;
 /** Set in the kind if six bytes of `addedMs` precede the name. */
 const DATED = 0x80;
 
-/** The key in a well-formed block (spec/wire.md §5.7), as a view. */
+/** A view of the routing key in a record's encoded key and headers (spec/wire.md §5.7). */
 export function keyIn(block: Uint8Array): Uint8Array | null {
   return block[0] === 1 ? block.subarray(5, countAt(block)) : null;
 }
@@ -42,7 +42,9 @@ export function stampedBytes(block: Uint8Array, { name }: Stamp): number {
   return 4 + Math.max(block.length, 5) + NAME.length + 4 + FIXED_BYTES + 6 + 3 * name.length;
 }
 
-/** Writes the length of a block with the stamp as its first header, and then that block. */
+/**
+ * Writes a record's key and headers (`block`), length-prefixed, with `stamp` as the first header.
+ */
 export function writeStamped(out: FieldWriter, block: Uint8Array, stamp: Stamp): void {
   const at = countAt(block);
   const whole = out.open();
@@ -90,7 +92,7 @@ export function attemptsIn(block: Uint8Array): number {
   return fieldsOf(block)?.skip(6).uint(2) ?? 0;
 }
 
-/** The block as the client sent it. */
+/** A record's key and headers as the client sent them, without the job metadata header. */
 export function withoutStamp(block: Uint8Array): Uint8Array {
   const fields = fieldsOf(block);
   if (fields === null) return block;
@@ -102,7 +104,7 @@ export function withoutStamp(block: Uint8Array): Uint8Array {
   return out.bytes(block.subarray(0, at)).uint(4, headers).bytes(rest).written;
 }
 
-/** The position of the header count in a block. */
+/** The byte position of the header count in a record's encoded key and headers. */
 function countAt(block: Uint8Array): number {
   return block[0] === 1 ? 5 + new FieldReader(block, 1).uint(4) : 1;
 }

@@ -11,27 +11,27 @@ export const SEPARATOR = "\u001f";
 export const VERSION_KEY = `${SEPARATOR}version`;
 /** Values of `VERSION_KEY`. */
 export const Version = { legacy: 0, converting: 1, unified: 2, jobs: 3, records: 4 } as const;
-/** Offsets per page. */
+/** Number of offsets that one bitmap of finished records (`Page`) covers. */
 export const PAGE_OFFSETS = 1024;
 
-/** Determines which entries of a group are valid, so that one record can void many. */
+/** Version numbers that a group's entries must match to be valid, so one write can void many. */
 export interface Epochs {
   /** Dead letters of earlier epochs belong to a deleted group of the same name. */
   readonly created: number;
-  /** Pages and retries of other epochs predate a seek. */
+  /** Changes with each seek. Finished-offset bitmaps and retries of other epochs are void. */
   readonly epoch: number;
 }
 
-/** The root entry of a group. */
+/** The main journal entry of a group: its cursor and epochs. */
 export interface Position extends Epochs {
   /** Every record below this offset is finished; `null` if the cursor never moved. */
   readonly cursor: number | null;
 }
 
-/** Finished offsets above the cursor. */
+/** A bitmap of finished offsets above the cursor, for one range of `PAGE_OFFSETS` offsets. */
 export interface Page {
   readonly epoch: number;
-  /** Everything from here to the page's first offset is finished too. */
+  /** All offsets from this one up to the bitmap's first offset are finished too. */
   readonly from: number;
   readonly bitmap: Uint8Array;
 }
@@ -93,7 +93,7 @@ export interface DeadLetterCause {
 export interface Letter extends DeadLetterCause {
   readonly epoch: number;
   readonly state: "dead" | "redriven";
-  /** Whether this entry also finishes its record, within its epoch. */
+  /** Whether this entry also marks its record as finished, until the group's next seek. */
   readonly finishes: boolean;
   /** Unix time at which it was written. Needs version 4. */
   readonly sinceMs?: number;
@@ -120,12 +120,12 @@ export function isGroupName(name: string): boolean {
   return name !== "" && !name.includes(SEPARATOR);
 }
 
-/** `index` is a page number or an offset. The key of a position is the group's name. */
+/** The journal key of a group's entry; `index` is a bitmap page number or an offset. */
 export function entryKey(type: EntryType, group: string, index: number): string {
   return ["", type, group, index].join(SEPARATOR);
 }
 
-/** The number of the page that holds `offset`. */
+/** The number of the `PAGE_OFFSETS`-sized range (page) that contains `offset`. */
 export function pageOf(offset: number): number {
   return Math.floor(offset / PAGE_OFFSETS);
 }
@@ -143,7 +143,7 @@ export function decodePosition(value: Uint8Array): Position | null {
   return { epoch: field(value, 0), created: field(value, 1), cursor: cursor < 0 ? null : cursor };
 }
 
-/** Page `index` of `finished`. */
+/** Encodes the members of `finished` within offset range `index` as a bitmap entry. */
 export function encodePage(epoch: number, index: number, finished: OffsetSet): Uint8Array {
   const first = index * PAGE_OFFSETS;
   const runs = finished.runs(first, first + PAGE_OFFSETS);
@@ -155,13 +155,13 @@ export function encodePage(epoch: number, index: number, finished: OffsetSet): U
   return pack([epoch, Math.min(runs[0]?.[0] ?? first, first)], bitmap);
 }
 
-/** Decodes a page; `null` if it is malformed. */
+/** Decodes a bitmap of finished offsets; `null` if it is malformed. */
 export function decodePage(value: Uint8Array): Page | null {
   if (value.length !== 16 + PAGE_OFFSETS / 8) return null;
   return { epoch: field(value, 0), from: field(value, 1), bitmap: value.slice(16) };
 }
 
-/** Adds the offsets of page `index` to `finished`. */
+/** Adds the finished offsets of bitmap page `index` to `finished`. */
 export function addPage(finished: OffsetSet, index: number, { from, bitmap }: Page): void {
   for (let bit = 0; bit <= PAGE_OFFSETS; bit++) {
     while ((bit & 7) === 0 && bitmap[bit >> 3] === 0xff) bit += 8;
@@ -204,7 +204,10 @@ export function decodeRetry(value: Uint8Array): Retry | null {
 
 const PARKED_DETAILS: RetryDetail[] = [];
 
-/** Parked jobs share their details. The delay is only an upper bound, so it is rounded up. */
+/**
+ * A retry detail that sleeping or waiting (parked) jobs share to save memory. Its delay is only an
+ * upper bound, so it is rounded up to a power of two.
+ */
 function parkedDetail(exactMs: number): RetryDetail {
   const exponent = Math.ceil(Math.log2(Math.max(exactMs, 1)));
   const flags = { started: true, wasLost: false, isParked: true, blocksKey: false };

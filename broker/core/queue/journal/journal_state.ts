@@ -36,7 +36,7 @@ export class StoredGroup {
     return false;
   }
 
-  /** The offsets that the pages mark as finished, as a new set. */
+  /** The offsets that the group's bitmap entries mark as finished, as a new set. */
   finished(): OffsetSet {
     const finished = new OffsetSet();
     const pages = [...this.pages].sort(([one], [other]) => one - other);
@@ -51,7 +51,10 @@ export class JournalState {
   /** The highest epoch of any entry, valid or obsolete. */
   lastEpoch = 0;
   readonly groups = new Map<string, StoredGroup>();
-  /** `null` during replay, when an entry may precede the position that makes it valid. */
+  /**
+   * Receives the keys of voided entries. `null` during replay, when an entry may precede the
+   * position that makes it valid.
+   */
   #onObsolete: ((key: string) => void) | null = null;
 
   /** Applies a put, or a delete (`null`). Returns false if the record is not understood. */
@@ -150,7 +153,9 @@ export class JournalState {
     }
   }
 
-  /** Drops the pages that lie entirely within the run that leads up to page `index`. */
+  /**
+   * Drops the bitmap pages that page `index` makes redundant by marking their range as finished.
+   */
   #dropCovered(name: string, group: StoredGroup, index: number): void {
     const page = group.pages.get(index);
     if (page !== undefined) this.#dropPages(name, group, pageOf(page.from - 1) + 1, index);

@@ -10,7 +10,7 @@ import type { Checkpoint, Entry, QueueSettings, Schedule } from "./job_format.ts
 import { TimerHeap } from "./timer_heap.ts";
 import { CHILD_ID_PREFIX, StoredSteps } from "./stored_steps.ts";
 
-/** Starts the key of a child's id. */
+/** The journal key prefix of child jobs' ids. */
 const CHILD_KEY = PREFIX.id + CHILD_ID_PREFIX;
 
 /** The job entries of one journal. */
@@ -20,7 +20,7 @@ export class StoredJobs {
   hasPriorities = false;
   /** Outcomes of jobs below this offset may have expired. */
   expiredBelow = 0;
-  /** By group. */
+  /** Queue settings by group name. */
   readonly settings = new Map<string, QueueSettings>();
   readonly rates = new Map<string, StoredRate>();
   /** Keys of the outcomes that were stored before version 4. */
@@ -34,9 +34,12 @@ export class StoredJobs {
   readonly steps: StoredSteps = new StoredSteps();
   /** Recent deliveries of the groups that have a rate per key, by journal key. */
   readonly deliveries = new Map<string, Uint8Array>();
-  /** Offsets of the children in `entries`, whose outcomes do not expire. */
+  /** Offsets of the child jobs in `entries`, whose outcomes do not expire. */
   readonly children = new Set<number>();
-  /** Filled by the replay; afterwards `JobLedger` updates these three before the journal has it. */
+  /**
+   * Filled by the replay. Afterwards `JobLedger` updates timers, entries and schedules directly,
+   * ahead of the journal.
+   */
   readonly timers: TimerHeap = new TimerHeap();
   readonly entries = new Map<string, Entry>();
   readonly schedules = new Map<string, Schedule>();

@@ -8,7 +8,7 @@ import { SEPARATOR } from "./journal_format.ts";
 export const PROGRESS_SLOT = 0;
 /** What one job may store. Clients have the same limits in `JOB_LIMITS`. */
 export const STEP_LIMITS = { steps: 1000, stepBytes: 4 * 1024 * 1024, progressBytes: 65_536 };
-/** Starts the id of a child job, as in `@felix/wire`. */
+/** The prefix of a child job's id, as in `@felix/wire`. */
 export const CHILD_ID_PREFIX = "felix.child.";
 const SHARED = { slots: 16, arrays: 256 };
 
@@ -29,15 +29,15 @@ export function stepKey(owner: string, offset: number, slot: number): string {
 
 /** The steps of all groups of one shard. */
 export class StoredSteps {
-  /** By owner and offset, the size of each slot; 0: the slot is empty. */
+  /** By `stepOwner` and offset, the size of a job's progress entry and of each step; 0: empty. */
   readonly owners: Map<string, Map<number, readonly number[]>> = new Map();
-  /** Jobs that have any slot. */
+  /** Number of jobs that have steps or progress. */
   jobCount = 0;
-  /** Slots in use. */
+  /** Number of stored steps and progress entries. */
   slotCount = 0;
   readonly #recent = new Map<string, readonly number[]>();
 
-  /** The sizes of a job's slots; `undefined` if it has none. */
+  /** The sizes of a job's progress entry and steps; `undefined` if it has neither. */
   sizesOf(owner: string, offset: number): readonly number[] | undefined {
     return this.owners.get(owner)?.get(offset);
   }

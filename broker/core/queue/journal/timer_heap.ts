@@ -5,7 +5,7 @@
 export interface TimerSlot {
   readonly dueMs: number;
   readonly version: number;
-  /** `keyHash` of its key, which as a string would take more memory than all the rest. */
+  /** `keyHash` of the timer's journal key; the key itself would dominate the memory use. */
   readonly hash: number;
 }
 

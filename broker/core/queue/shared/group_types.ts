@@ -66,7 +66,7 @@ export interface Report {
 /** A failed attempt. */
 export interface FailedAttempt {
   readonly attempt: number;
-  /** Unix time. */
+  /** Unix time at which the attempt failed. */
   readonly atMs: number;
   readonly text: string;
 }

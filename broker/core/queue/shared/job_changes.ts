@@ -4,7 +4,7 @@
 import type { GroupEnvironment } from "./group_environment.ts";
 import type { Watchers } from "./watchers.ts";
 
-/** Size of the ring of changes; a reader that falls further behind gets a gap. */
+/** Maximum changes held in memory; a reader that falls further behind gets a gap. */
 const CAPACITY = 65_536;
 /** Recording stops when no client has read for this long. */
 const IDLE_MS = 90_000;
@@ -26,7 +26,7 @@ export interface JobChange {
     | "cancelled";
   /** An offset, or the id of a delayed job. */
   readonly job: number | string;
-  /** Unix time. */
+  /** Unix time of the change. */
   readonly atMs: number;
 }
 
@@ -39,9 +39,9 @@ export interface ChangePage {
 }
 
 interface Recording {
-  /** Distinguishes its cursors from those of earlier recordings and other leaders. */
+  /** Distinguishes this recording's cursors from those of earlier recordings and other leaders. */
   readonly id: string;
-  /** Change number n is at `n % CAPACITY`. */
+  /** A circular buffer: change number n is at `n % CAPACITY`. */
   readonly ring: JobChange[];
   end: number;
   /** The stream's records below this offset have been recorded as added. */

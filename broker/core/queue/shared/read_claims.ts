@@ -8,7 +8,7 @@ const MAX_PAYLOAD_BYTES = 4 * 1024 * 1024;
 
 /** A claim with its record. */
 export interface ClaimedRecord extends Claim {
-  /** Not to be changed. */
+  /** The record's payload, which is shared and must not be modified. */
   readonly payload: Uint8Array;
   /** Key and headers. */
   readonly block: Uint8Array;

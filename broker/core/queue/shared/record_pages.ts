@@ -1,6 +1,6 @@
 // Reads the records of one shard for its groups. Rules: recently published records come from
 // memory; older records are read a page at a time, and a page serves the polls that follow; a job
-// that retention has passed comes from its copy in the journal.
+// that retention has removed from the stream comes from its copy in the journal.
 
 import { StorageError, TrimmedError } from "@felix/storage";
 import type { LogRecord, SegmentLog } from "@felix/storage";

@@ -11,7 +11,7 @@ export class Watchers {
     this.#after = after;
   }
 
-  /** Resolves to true at `notify`; to false after `waitMs`, at `stopWaiting` or at `end`. */
+  /** Waits for a job. Resolves to true on `notify`; to false on timeout, `stopWaiting` or `end`. */
   async wait(job: string | number, waitMs: number, stopWaiting: AbortSignal): Promise<boolean> {
     if (stopWaiting.aborted || waitMs <= 0) return false;
     const { promise, resolve } = Promise.withResolvers<boolean>();

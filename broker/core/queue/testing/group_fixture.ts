@@ -153,7 +153,7 @@ export class GroupWorld {
     await done.promise;
   }
 
-  /** Writes records as they are; readers see them after the next restart. */
+  /** Writes records directly to the log; readers see them after the next restart. */
   async appendRaw(records: readonly NewRecord[]): Promise<void> {
     await this.log.append(records);
   }
@@ -283,7 +283,7 @@ export async function resultOf(request: () => unknown): Promise<string> {
   }
 }
 
-/** For a journal that compacts without pauses. */
+/** A cache environment in which the journal compacts without pauses. */
 export function journalEnvironment(compactionFloorBytes?: number): CacheEnvironment {
   return {
     ...compactionFloorBytes === undefined ? {} : { compactionFloorBytes },
