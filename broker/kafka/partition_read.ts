@@ -118,7 +118,7 @@ export class PartitionRead {
   async #addPage(budget: ResponseBudget, end: number): Promise<void> {
     const { shard, log } = this.partition!;
     const leftBytes = Math.min(budget.bytes, this.#maxBytes - this.sizeBytes);
-    // Skip another log read if less than half of the partition's size limit remains.
+    // Once there are records, read the log again only if over half of the size limit remains.
     const isWorthIt = leftBytes > (this.count > 0 ? this.#maxBytes / 2 : 0);
     if (this.#next >= shard.oldest && (leftBytes > 0 || budget.isEmpty)) {
       const deliveries = shard.recentFrom(this.#next, end);

@@ -49,7 +49,7 @@ export async function openStorage(
       },
       fsyncOf: flushesAcksLater(settings) ? { groups: "periodic" } : {},
       reserve: { bytes: settings.diskReserveBytes, writers: settings.workers },
-      // Kafka consumers cannot join or commit without writing to the hidden cache.
+      // Kafka's group cache may use the disk reserve, or consumers could not join or commit.
       mayUseReserve: ({ namespace }) => isHiddenNamespace(namespace),
       nowMicros: () => clock.nowMs() * 1000,
       warn: (what) => log.warn(what, { code: "storage" }),

@@ -26,7 +26,7 @@ const QUIESCE_MS = 1000;
 /** How long a broker that shuts down then waits for the control plane to name new leaders. */
 const HAND_OVER_MS = 3000;
 const POLL_MS = 20;
-/** How long a leader tolerates silent followers before the first heartbeat grants a lease. */
+/** How long a leader tolerates silent followers if the broker has not had a lease yet. */
 const DEFAULT_SILENCE_MS = 3000;
 
 export interface DriverSetup extends ReplicaSetup {
@@ -61,7 +61,9 @@ export class ReplicationDriver {
   /** Replicas that stopped taking writes because the broker shuts down. */
   #handedOver: readonly Replica[] = [];
   #probeQueue: Leader[] = [];
-  /** While the lease is lapsed: the time of the last check, and when each broker last answered. */
+  /**
+   * While the lease is lapsed: the time of the last lease check, and when each peer last answered.
+   */
   #lapse: { nowMs: number; readonly heardMs: Map<string, number> } | null = null;
   readonly #disk = { completed: 0, stalledTicks: 0 };
   #cancelTick: (() => void) | null = null;
@@ -91,7 +93,7 @@ export class ReplicationDriver {
     const { self } = this.#setup;
     const { leader, followers } = assigned.set;
     if (leader !== self && !followers.includes(self)) return;
-    // A shard without followers is served without replication, once its generation has started.
+    // A shard without followers needs no replica object, unless its log lacks the new generation.
     const isAlone = followers.length === 0;
     if (isAlone && (!await this.#lacksGeneration(shard.kind, assigned) || this.#isStopped)) return;
     const replica: Replica = new Replica(this.#setup, shard.kind, assigned, this.#grants, () => {

@@ -37,7 +37,7 @@ export async function elect(
   const electFor = async (name: ShardLogName): Promise<StartedLog | LostElection | null> => {
     const direct = askAbout(shard, leadership, name);
     const ask = isGroupLog(name) ? toleratingOlderBrokers(direct) : direct;
-    // Create the journal for learners: only a newer one can replace a stale journal that they hold.
+    // With learners, always create the journal: only a newer one replaces a stale one they hold.
     const isNeeded = name === "group_cursors" && set.learners.length > 0;
     if (!logs.exists(name) && !isNeeded) {
       const own = { ...EMPTY_LOG, node: self, isUnverified };
@@ -63,7 +63,10 @@ export async function elect(
   return isCurrent ? started : "superseded";
 }
 
-/** Starts a generation in a group log that its election found empty. @throws {StorageError} */
+/**
+ * Starts this generation in a consumer group log that the election found empty. @throws
+ * {StorageError}
+ */
 export async function startGroupLog(
   logs: ShardLogs,
   name: ShardLogName,
@@ -75,8 +78,8 @@ export async function startGroupLog(
 }
 
 /**
- * Treats an older broker's refusal to fence a group log as an empty log; the stream's fence covers
- * it.
+ * Wraps `ask` so that an older broker's refusal to fence a consumer group log counts as an empty
+ * log. The fence of the stream's log covers it.
  */
 function toleratingOlderBrokers(ask: AskReplica): AskReplica {
   return async (node, request) => {

@@ -71,7 +71,7 @@ Deno.test("faults: a former leader truncates its unreplicated tail [FO11 SH2]", 
   assertEquals(await held(a), "x!y");
 });
 
-Deno.test("faults: a ballot survives a crash between its two files [FE3]", async () => {
+Deno.test("faults: a vote survives a crash between writing its two files [FE3]", async () => {
   const { brokers, c } = await three();
   const path = c.disk.paths().find((path) => path.endsWith("/replica"))!;
   const before = c.disk.bytes(path).slice();
@@ -99,7 +99,7 @@ Deno.test("faults: after any change of leader, earlier leaders are refused [FE4]
     await pass();
     assertEquals([replica.leader?.isServing, replica.leader?.set.generation], [true, 3]);
     for (const node of ["a", "b"]) {
-      // The stored ballot alone must refuse the old leader, without a newer assignment.
+      // The stored vote alone must refuse the old leader, without a newer assignment.
       const answer = await new ReplicaLog(logOf(c)).answer({ node, generation: 2 }, FENCE);
       assertEquals(answer.kind === "refused" && answer.code, "fenced_epoch");
     }
@@ -239,7 +239,7 @@ Deno.test("faults: a follower counts only for records that it has fsynced [CD6]"
   assertEquals(answer, { kind: "stored", durable: logOf(c).durable });
 });
 
-Deno.test("faults: records that expired before the raise to Quorum block no write", async () => {
+Deno.test("faults: records that expired before a change to Quorum block no write", async () => {
   const { brokers, pass, a } = await three(false);
   await pass("a");
   await write(a, "y");
@@ -250,7 +250,7 @@ Deno.test("faults: records that expired before the raise to Quorum block no writ
   assertEquals(a.leader!.state.mark, 3);
 });
 
-Deno.test("faults: replication continues after retention has passed every follower", async () => {
+Deno.test("faults: replication continues after retention deletes unshipped records", async () => {
   const { pass, a, b, c } = await three(false);
   await pass("a");
   await write(a, "y");

@@ -1,5 +1,6 @@
-// Fences a majority of the replicas (spec/replication.md §9.2), for an election or to confirm a
-// leadership. Rule: one response that names a newer leader ends the round, whatever the others say.
+// Fences a majority of the replicas, that is, makes them reject older leaders (spec/replication.md
+// §9.2), for an election or to confirm a leadership. Rule: one response that names a newer leader
+// ends the attempt, whatever the others say.
 
 import type { AskReplica, Later } from "./environment.ts";
 import type { LogAnswer } from "./messages.ts";

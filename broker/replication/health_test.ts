@@ -70,7 +70,7 @@ for (const [what, lose] of Object.entries(LOSSES)) {
     const disk = lose(b.disk, backup);
     await restart("b", disk);
     await brokers.assign(disk === backup ? { copies: [{ node_id: "b", durable_offset: 2 }] } : {});
-    // The replica stays unverified after a restart, when the loss is no longer detectable.
+    // After a restart the loss is undetectable, but the replica must still count as incomplete.
     const again = await restart("b", brokers.of("b").disk);
     await brokers.assign({});
     assertEquals([again.logged, again.driver.ailments().unverified], [["replica_unverified"], 1]);

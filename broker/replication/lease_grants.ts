@@ -8,7 +8,7 @@ import { GRANT_MS } from "./leading/read_lease.ts";
 import { labelOf } from "./replica_setup.ts";
 import type { ReplicatedShard } from "./replica_setup.ts";
 
-/** The leases that one broker has granted. They outlive its replicas, and a cache's incarnation. */
+/** The read leases that one broker has granted. They outlive its replicas and recreated caches. */
 export class LeaseGrants {
   readonly #nowMs: Clocks["nowMs"];
   readonly #later: Later;

@@ -22,7 +22,7 @@ export type ShardLogName = OwnLogName | GroupLogName;
 export interface ReplicationBatch {
   /** Offset of the first record. */
   readonly first: number;
-  /** One or more, with their times, kinds and tags; none only in the answer to a fetch. */
+  /** The records; the list is empty only in the response to a fetch. */
   readonly records: RecordRun;
   /** One past the last record that the sender knows to be committed. */
   readonly commit: number;
@@ -43,7 +43,7 @@ export type LogRequest =
    * leader also requests a read lease, or gives it up for the rest of its generation.
    */
   | { readonly kind: "fence"; readonly lease?: "request" | "release" }
-  /** Tells an unverified follower that it now holds every committed record. */
+  /** Tells a follower that may have lost records that it again holds every committed one. */
   | { readonly kind: "in_sync" }
   /** Requests the replica's records from offset `from` on, for an election. */
   | { readonly kind: "fetch"; readonly from: number; readonly maxBytes: number };

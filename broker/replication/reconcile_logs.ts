@@ -82,12 +82,12 @@ async function takeOver(
   // Records after the end of a newer generation's log were never acknowledged.
   if (log.tail > end) await log.truncate(end);
   const { commit, history } = log.generations;
-  // Fetching one record is enough to learn that log's generation history.
+  // Fetching one record is enough to learn the generation history of the best replica's log.
   const first = Math.min(Math.max(commit, log.base), log.tail);
   const probe = (from: number) => ask(best.node, { kind: "fetch", from, maxBytes: 1 });
   let known = await probe(first);
   if (known?.kind === "refused" && known.code === "log_gap") known = await probe(known.expected);
-  // Without that history, a reset could discard local records that count towards a majority.
+  // Without the best log's history, a reset could discard records that count towards a majority.
   if (known?.kind !== "fetched") return `${best.node} did not send its log`;
   let next = Math.max(first, sameUntil(history, known.batch.epochs, [log.tail, end]));
   while (next < end) {

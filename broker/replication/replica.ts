@@ -118,12 +118,12 @@ export class Replica {
     this.#reconcile();
   }
 
-  /** The newest replica set that it knows of. */
+  /** The newest replica set that this replica knows of. */
   get set(): ReplicaSet {
     return this.#assigned.set;
   }
 
-  /** Its leadership; `null` while it has none. */
+  /** This replica's leader state; `null` while it does not lead. */
   get leader(): Leader | null {
     return this.#state.kind === "leader" ? this.#state.leader : null;
   }
@@ -150,7 +150,7 @@ export class Replica {
     return this.#logs?.isUnverified ? "unverified" : null;
   }
 
-  /** The phase of its leadership; `null` if this broker is not assigned to lead the shard. */
+  /** The leadership phase; `null` if this broker is not assigned to lead the shard. */
   get phase(): LeadPhase | null {
     if (!this.#isNamedLeader) return null;
     if (this.#logs === null) return this.#state.kind === "failed" ? "failed" : "opening";
@@ -210,7 +210,7 @@ export class Replica {
   /** Answers a broker that leads the shard, or is about to. */
   async answer(sender: Leadership, name: ShardLogName, request: LogRequest): Promise<LogAnswer> {
     const lease = request.kind === "fence" && name === "cache" ? request.lease : undefined;
-    // Accept a release even from a deposed leader: its successor may be waiting for it.
+    // Accept a read lease's release even from a deposed leader: its successor may be waiting.
     if (lease === "release") this.#grants?.release(this.shard, sender);
     const logs = this.#logs;
     if (logs === null || !this.isMember) return this.#refuseClosed(sender, request);
@@ -218,7 +218,7 @@ export class Replica {
     if (refused !== null) return refused;
     // Step down first, so that local writers stop before the newer leader writes to the logs.
     if (sender.generation > (this.leader?.set ?? this.set).generation) this.#stepDown();
-    // Granted in the same turn as the ballot is checked, so every later election sees the grant.
+    // Grant the read lease synchronously with the leader check, so every later election sees it.
     const isLeaseGranted = lease === "request" && this.#grants !== null &&
       logs.main.log.generations.accepts(sender.generation, sender.node);
     if (isLeaseGranted) this.#grants.grant(this.shard, sender);
@@ -236,7 +236,8 @@ export class Replica {
       if (answer.kind !== "fenced") return answer;
       const fenced = logs.isUnverified ? { ...answer, isUnverified: true } : answer;
       if (isLeaseGranted) return { ...fenced, isLeaseGranted };
-      // P8: the new ballot has stopped renewals; the vote is withheld until the grant has ended.
+      // P8: withhold the vote until an earlier leader's read lease ends; it can no longer be
+      // renewed.
       if (!this.#grants?.blocks(this.shard, sender.node)) return fenced;
       const hasEnded = await this.#grants.waitOut(this.shard, sender.node);
       return hasEnded ? fenced : refusal("unavailable", "this broker is shutting down");
@@ -246,7 +247,7 @@ export class Replica {
     }
   }
 
-  /** Checks its health; called once a second. `isDiskStalled`: no fsync completes. */
+  /** Checks the replica's health; called once a second. `isDiskStalled`: no fsync completes. */
   tick(isDiskStalled: boolean): void {
     const state = this.#state;
     if (this.#faultTicks > 0 && --this.#faultTicks === 0) this.#onChange();
@@ -259,7 +260,7 @@ export class Replica {
     for (const { log } of logs.all.values()) problem = log.takeWriteFailure()?.message ?? problem;
     if (problem !== null) {
       this.#noteFault(problem);
-      // A leader that cannot be replaced still serves reads, and retention may free its disk.
+      // Resign only if replaceable: otherwise reads still work, and retention may free the disk.
       const isStuck = state.kind === "leader" ? state.leader.isReplaceable : this.#isNamedLeader;
       if (isStuck && this.#hasPeers) this.#resign(logs);
     }
@@ -286,7 +287,7 @@ export class Replica {
     this.#become({ kind: "stopped", logs: this.#logs });
   }
 
-  /** Resolves when the steps that are queued now have run. */
+  /** Resolves when the role changes and other work queued so far have run. */
   settled(): Promise<void> {
     return this.#steps;
   }
@@ -388,7 +389,7 @@ export class Replica {
     const { set, stores } = this.#assigned;
     const refused = stores[self] === storeId && checkSender(set, self, sender, kind);
     if (refused) return refused;
-    // An error makes the leader report a voter as halted. A learner will be rebuilt anyway.
+    // Only a voter reports its storage error, which halts it. A learner will be rebuilt anyway.
     const isVoter = sender.generation === set.generation && !set.learners.includes(self);
     if (this.#state.kind !== "failed" || !isVoter) {
       return refusal("unavailable", "this broker has no open replica of the shard");
@@ -398,7 +399,7 @@ export class Replica {
       : refusal("log_conflict", "this broker's replica is damaged");
   }
 
-  /** Runs `work` after every earlier step. */
+  /** Runs `work` after all work queued earlier, so that role changes never overlap. */
   #step(work: () => Promise<void>): Promise<void> {
     this.#queuedSteps++;
     const step = this.#steps.then(work).finally(() => this.#queuedSteps--);
@@ -444,7 +445,7 @@ export class Replica {
       if (this.#state === before) this.#fail(logs.fault(true) ?? { name: this.shard.kind, error });
     }
     if (this.#state !== before) return await logs.close();
-    // P4: followers may hold records of its last generation that did not survive here.
+    // P4: never lead the last accepted generation again; followers may hold records lost here.
     const { accepted, leader } = logs.main.log.generations;
     const led = accepted > 0 || leader !== null ? accepted : -1;
     this.#spentGeneration = Math.max(led, logs.isUnverified ? generation : -1);
@@ -455,7 +456,7 @@ export class Replica {
   async #apply(logs: ShardLogs): Promise<void> {
     const { set } = this;
     const { self } = this.#setup;
-    // P8: this broker's own vote also waits for the grant, outside the step to not block others.
+    // P8: wait until a read lease granted to another leader ends, without blocking queued work.
     if (this.#isNamedLeader && this.#hasPeers && this.#grants?.blocks(this.shard, self)) {
       return void this.#grants.waitOut(this.shard, self).then(() => this.#reconcile());
     }
@@ -503,7 +504,7 @@ export class Replica {
       if (this.#state !== state) return true;
       if (outcome === "no_majority") return false;
       if (outcome !== "superseded") this.#begin(logs, set, outcome);
-      // After a restore the newer generation may be one that the control plane has forgotten.
+      // A restored control plane may have forgotten the newer generation, so ask for another.
       else if (logs.isUnverified) this.#resign(logs);
       else this.#stepDown();
       return true;
@@ -549,7 +550,10 @@ export class Replica {
   }
 }
 
-/** Answers a request for a secondary log under the main log's ballot. A missing log is empty. */
+/**
+ * Answers a request for a secondary log if the main log accepts its sender as leader. A missing log
+ * counts as empty.
+ */
 async function answerUnderMainBallot(
   logs: ShardLogs,
   sender: Leadership,
@@ -565,7 +569,7 @@ async function answerUnderMainBallot(
   const replica = logs.all.get(name) ?? await logs.open(name);
   const answer = isObeyed() ? await replica.answer(sender, request) : null;
   if (answer !== null && isObeyed()) return answer;
-  // The sender's own next generation may have overtaken this request on another log.
+  // Distinguish a late request of the current leader from one of a deposed leader.
   return logs.main.log.generations.leader === sender.node
     ? refusal("stale_route", "the sender leads at a newer generation")
     : refusal("fenced_epoch", "another leader was accepted");
@@ -576,7 +580,7 @@ async function holdRetention(logs: ShardLogs, set: ReplicaSet, self: string): Pr
   const { isQuorum, leader, followers } = set;
   for (const [name, { log: { generations, base } }] of logs.all) {
     if (isGroupLog(name)) continue;
-    // Retention may have removed records before the shard was raised to `Quorum`. No majority can
+    // Retention may have removed records before the shard was changed to `Quorum`. No majority can
     // confirm those any more, so they count as committed.
     const isRaised = isQuorum && leader === self && generations.floor === Infinity;
     if (isRaised) await generations.advance(base);

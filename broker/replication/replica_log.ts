@@ -1,7 +1,7 @@
 // The follower's side of one log (spec/replication.md §6, §7). It follows its leader's requests
-// unless they would remove committed records. Rules: a ballot is fsynced before the response that
-// grants it; records are confirmed only after they were compared or written; one request changes
-// the log at a time.
+// unless they would remove committed records. Rules: a vote for a leader (ballot) is fsynced before
+// the response that grants it; records are confirmed only after they were compared or written; one
+// request changes the log at a time.
 
 import { RecordKind, StorageError } from "@felix/storage";
 import type { Epoch, LogRecord, NewRecord, RecordRun, SegmentLog } from "@felix/storage";

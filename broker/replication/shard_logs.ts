@@ -8,7 +8,7 @@ import type { GroupLogName, ShardLogName } from "./messages.ts";
 import { labelOf } from "./replica_setup.ts";
 import type { ReplicaSetup, ReplicatedShard } from "./replica_setup.ts";
 
-/** The logs of a shard. The first is its main log, whose ballot binds the others too. */
+/** The logs of a shard. The first is its main log, whose vote for a leader binds the others too. */
 export const LOGS_OF: Readonly<Record<ReplicatedShard["kind"], readonly ShardLogName[]>> = {
   stream: ["stream", "group_cursors", "group_dead_letters"],
   cache: ["cache", "counters"],

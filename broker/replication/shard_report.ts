@@ -49,7 +49,7 @@ export function reportOf(
     const reason = haltOf(follower);
     if (reason && halts.get(node)?.reason !== "diverged") halts.set(node, { node, reason });
   }
-  // Omit an unverified learner once it has caught up, so that it is not promoted unverified.
+  // Omit a caught-up learner that may have lost data, so that it is not promoted until verified.
   const isAwaited = (isUnverified: boolean | undefined, held: number): boolean =>
     isUnverified === true && held >= shippers[0]!.inherited;
   // The control plane changes the set by these offsets, so a follower is listed only if it has the
@@ -104,8 +104,8 @@ export function reportOfLost(
 }
 
 /**
- * The report of a healthy replica that needs a new generation. The offset distinguishes it from a
- * lost one.
+ * The report of an assigned leader that needs a new generation. Its end offset distinguishes it
+ * from one that cannot lead at all.
  */
 export function reportOfRestart(assigned: AssignedShard, tail: number): ShardReport {
   return { ...reportOfLost(assigned), offsets: { [assigned.set.leader]: tail } };

@@ -35,7 +35,7 @@ const CLOSE_UNAUTHENTICATED = 1;
 
 const EXPIRED: Refusal = { code: "revoked", message: "the token has expired" };
 const REVOKED: Refusal = { code: "revoked", message: CREDENTIAL_DELETED };
-/** On `unauthenticated`, a client requests one new token from its token source, then gives up. */
+/** Refuses a revoked token. On this code a client fetches one new token, then gives up. */
 const REVOKED_AT_AUTH: Refusal = { code: "unauthenticated", message: CREDENTIAL_DELETED };
 
 /**

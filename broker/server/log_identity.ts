@@ -83,7 +83,7 @@ export class LogIdentity {
     if (match === null || Number(match[1]) !== this.#incarnation) return null;
     const generation = Number(match[2] ?? 0);
     const history = this.#generations?.history ?? [];
-    // Only a restore records generation 0, for records that were written without one.
+    // An id without a generation matches the whole log, unless a restore has recorded generation 0.
     if (match[2] === undefined && history[0]?.generation !== 0) return Infinity;
     const end = history.find((epoch) => epoch.generation > generation)?.start ?? Infinity;
     const before = history.findLast((epoch) => epoch.generation <= generation);

@@ -77,8 +77,8 @@ const BROKER_BASELINE = { flags: 0x7FFF, features: 0x762D_7E24, high: 0x19F };
 
 /**
  * The flag bits that this broker understands. `EVENT_BATCH_OFFSETS` is included so that clients can
- * ask for `earliest` and for positions, which the replay ring serves. In-memory streams still put
- * no offsets on event frames or acks.
+ * ask for `earliest` and for positions, which are served from the recent records in memory.
+ * In-memory streams still put no offsets on event frames or acks.
  */
 const SERVER_FLAGS = FLAG_BINARY_PUBLISH_BATCH | FLAG_BINARY_EVENT_BATCH |
   FLAG_BINARY_EVENT_BATCH_SHARED | FLAG_BINARY_PUBLISH_ACKED | FLAG_BINARY_PUBLISH_ACK |
@@ -150,7 +150,9 @@ export interface ClientInfo {
   readonly principal: string | null;
 }
 
-/** Reads a client's offer (spec/wire.md §3.1): absent words mean nothing offered. */
+/**
+ * Reads the capabilities that a client offers in `auth` (spec/wire.md §3.1); absent fields are 0.
+ */
 export function clientInfoOf(
   auth: AuthMessage,
   grants: Grants,

@@ -113,7 +113,7 @@ export class Session implements SessionControl {
   }
 
   /**
-   * Handles the buffered frames. If it returns a promise, the remaining ones must wait for that.
+   * Handles the buffered frames. If it returns a promise, the remaining frames must wait for it.
    */
   #turn(): Promise<void> | null {
     let pause: Promise<void> | null = null;

@@ -32,7 +32,7 @@ type Key = readonly [namespace: string, group: string, topic?: string, partition
 /** One group: its members, and its offsets by topic and partition. */
 export class Group {
   readonly offsets: Map<string, Map<number, CommittedOffset>> = new Map();
-  /** Unix time of the group's last offset commit, or of when it became empty. */
+  /** Unix time of the group's last offset commit or stored change of membership. */
   activeMs = 0;
   /** The group's state machine. Only `GroupShard` sets this and the following fields. */
   machine!: ConsumerGroup;
@@ -192,8 +192,8 @@ export class GroupShard {
   }
 
   /**
-   * Stores a group's membership. An empty group's entry has a TTL, from which a later leader
-   * derives when it became empty.
+   * Stores a group's membership. An empty group's entry has a TTL, which also records when it
+   * became empty.
    */
   async #store(
     group: Group,

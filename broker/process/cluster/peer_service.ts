@@ -27,7 +27,7 @@ const DEFAULT_PORT = 5001;
 const PORTS_TRIED = 100;
 /** Interval between lease checks. */
 const HOLD_MS = 250;
-/** Pings per suspicion window. */
+/** Pings per suspicion timeout, the silence after which a leader is reported as unreachable. */
 const CHECKS_PER_PERIOD = 4;
 /**
  * Maximum ping interval. Pings also keep connections open, so that a dead broker is noticed by its

@@ -61,7 +61,10 @@ export class CommitTracker implements QuorumCommitter {
   readonly #failed: CommitFailures;
   readonly #reads: ConfirmedReads;
   #isStalled = false;
-  /** The latest confirmation. Requests that wait for the same round and write share its timer. */
+  /**
+   * The latest leadership confirmation, whose timer is shared by requests that wait for the same
+   * one.
+   */
   #last: { round: Promise<void>; work: unknown; done: Promise<void> } | null = null;
 
   /** A write that no majority holds after `timeoutMs` is answered with an unknown outcome. */
@@ -117,7 +120,7 @@ export class CommitTracker implements QuorumCommitter {
       cancel = this.#later(this.#timeoutMs - stallMs, () => {
         this.#failed.timed_out++;
         const verdict = work.then(() => {});
-        // Callers may ignore the late verdict, so prevent an unhandled rejection.
+        // Callers may ignore the write's late outcome, so prevent an unhandled rejection.
         verdict.catch(() => {});
         reject(new CommitUnknownError("quorum_timeout", verdict));
       });
@@ -142,7 +145,7 @@ export class CommitTracker implements QuorumCommitter {
   }
 
   confirm(work?: Promise<unknown>): Promise<void> {
-    // With `Leader` consistency the lease bounds how long a deposed leader answers.
+    // With `Leader` consistency skip the check: the lease limits how long a deposed leader answers.
     if (!this.#leader.isQuorum) return Promise.resolve();
     this.#reads.round++;
     const round = this.#leader.confirm();

@@ -21,7 +21,7 @@ import type { ReplicaSet } from "../rules/check_sender.ts";
 import { majorityOf } from "../rules/high_watermark.ts";
 import { isGroupLog } from "../shard_logs.ts";
 
-/** Wait before a leadership round that too few answered is repeated. */
+/** Delay before asking the followers again if too few confirmed the leadership. */
 const CONFIRM_RETRY_MS = 50;
 
 /** A log, and where the leader's generation starts in it. */
@@ -78,7 +78,7 @@ export class Leader implements ShardLeader {
   readonly #events: LeaderEvents;
   readonly #logs = new Map<ShardLogName, LedLog>();
   readonly #rounds = new LeadershipRounds(() => this.#askMajority());
-  /** `null` if every read needs a leadership round. */
+  /** The lease for cache reads; `null` if a majority must confirm the leadership for every read. */
   readonly #readLease: ReadLease | null;
   /** Followers with a probe in flight. */
   readonly #probed = new Set<string>();
@@ -87,7 +87,7 @@ export class Leader implements ShardLeader {
    * `settling`: no majority holds the logs yet. `suspended`: another broker may have taken over.
    */
   #phase: "settling" | "serving" | "suspended" | "draining" | "ended" = "settling";
-  /** While the lease is lapsed: when the last successful leadership round began. */
+  /** While the broker's lease is lapsed: when the last successful leadership confirmation began. */
   #doubt: { confirmedMs: number; isAsking: boolean } | null = null;
   #endSleep: (() => void) | null = null;
   #isOpeningDeferred = false;
@@ -104,7 +104,7 @@ export class Leader implements ShardLeader {
       : null;
   }
 
-  /** The replica set of its current generation. */
+  /** The replica set of the current generation. */
   get set(): ReplicaSet {
     return this.#set;
   }
@@ -160,8 +160,8 @@ export class Leader implements ShardLeader {
   }
 
   /**
-   * Keeps the shard from starting to serve until the returned function is called. New writers would
-   * escape the pause that protects the append of a generation start.
+   * Keeps the shard from being served until the returned function is called. Otherwise new writers
+   * would bypass the write pause that protects the append of a generation-start record.
    */
   deferOpening(): () => void {
     this.#isOpeningDeferred = true;
@@ -203,9 +203,8 @@ export class Leader implements ShardLeader {
 
   async open(name: ShardLogName): Promise<SegmentLog> {
     const { replica, waiters } = await this.#started(name);
-    // Wait until a majority has the log's first record. Every later leader then starts a generation
-    // in this log too, superseding a deposed leader's entries. With two voters, elections read
-    // both.
+    // Wait until a majority has the log's first record, so that every later leader finds the log
+    // and supersedes a deposed leader's entries. With two voters, an election reads both anyway.
     if (votingFollowers(this.#set).length > 1) await waiters.wait(1);
     return replica.log;
   }
@@ -280,7 +279,7 @@ export class Leader implements ShardLeader {
   }
 
   /**
-   * Probes caught-up unverified followers without waiting for their turn, as they cannot vote yet.
+   * Probes caught-up followers that may have lost data at once, since they cannot vote until then.
    */
   #probeUnverified(): void {
     const { shipper } = this.#logs.get(this.#shard.kind)!;
@@ -306,7 +305,7 @@ export class Leader implements ShardLeader {
     const doubt = this.#doubt ??= { confirmedMs: nowMs, isAsking: false };
     if (!doubt.isAsking) {
       doubt.isAsking = true;
-      // A round fails only when the leadership has ended.
+      // A confirmation fails only when the leadership has ended.
       this.confirm().then(
         () => Object.assign(doubt, { confirmedMs: nowMs, isAsking: false }),
         () => {},
@@ -344,7 +343,7 @@ export class Leader implements ShardLeader {
       pace,
       isCompacted: name !== "stream",
       isUrgent: isDraining,
-      // A cursor must not arrive before a dead letter that it has passed.
+      // Ship a group's cursor only after the dead letters that it has moved past.
       mayShip: (node) =>
         name !== "group_cursors" || this.isQuorum ||
         this.#logs.get("group_dead_letters")?.shipper.isInSync(node) !== false,
@@ -389,7 +388,8 @@ export class Leader implements ShardLeader {
   }
 
   /**
-   * Repeats a round until a majority confirms. The main log suffices: any successor must fence it.
+   * Asks the followers until a majority confirms this leader. The main log suffices, because any
+   * successor must fence it.
    */
   async #askMajority(): Promise<void> {
     const { kind } = this.#shard;

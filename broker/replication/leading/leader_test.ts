@@ -87,7 +87,7 @@ Deno.test("writes wait for a majority as soon as the shard is raised to Quorum",
 });
 
 for (const isQuorum of [true, false]) {
-  Deno.test(`lease: followers vouch for a leader without one, quorum ${isQuorum}`, async () => {
+  Deno.test(`followers keep a leader with no lease serving, quorum ${isQuorum}`, async () => {
     const { brokers, serves } = await open({ isQuorum });
     for (let nowMs = 0; nowMs < 60_000; nowMs += 1000) assert(await serves(nowMs));
     brokers.cutOff = ["a"];

@@ -1,18 +1,21 @@
-// Confirms that a majority still follows this leader (spec/replication.md §9.2). Rule: a request is
-// answered only by a round that began after it; requests made during a round share the next one.
+// Confirms that a majority still follows this leader, by one request to each follower (a round;
+// spec/replication.md §9.2). Rule: a caller is answered only by a round that began after its call;
+// calls made during a round share the next one.
 
-/** The rounds of one replica: at most one runs, and one waits. */
+/**
+ * Batches the leadership confirmations (rounds) of one replica: at most one runs, and one waits.
+ */
 export class LeadershipRounds<Outcome> {
   readonly #ask: () => Promise<Outcome>;
   #running: Promise<unknown> = Promise.resolve();
   #next: Promise<Outcome> | null = null;
 
-  /** `ask` is one round; it rejects when the leadership has ended. */
+  /** `ask` asks the followers to confirm the leadership; it rejects when that has ended. */
   constructor(ask: () => Promise<Outcome>) {
     this.#ask = ask;
   }
 
-  /** The outcome of a round that begins after this call. */
+  /** The outcome of a leadership confirmation that begins after this call. */
   confirm(): Promise<Outcome> {
     return this.#next ??= this.#running.then(() => {
       this.#next = null;

@@ -1,4 +1,4 @@
-// Callers share a round that began after their call.
+// Callers share a leadership confirmation (round) that began after their call.
 
 import { assertEquals } from "@std/assert";
 import { LeadershipRounds } from "./leadership_rounds.ts";

@@ -62,17 +62,19 @@ interface Follower extends FollowerName {
    * Whether the follower stored the last batch. A move to an unreached follower does not finish.
    */
   isReached: boolean;
-  /** Its last answer was a storage error. */
+  /** Whether the follower's last response was a storage error. */
   isFailing: boolean;
-  /** It refused the last records because its disk is full; they are retried until it has space. */
+  /** Whether the follower refused the last records for lack of disk space; they are retried. */
   isFull: boolean;
-  /** Whether it may have lost records that it confirmed. True for a learner until it is probed. */
+  /**
+   * Whether the follower may have lost records it confirmed. True for a learner until it is probed.
+   */
   isUnverified: boolean;
   /** The latest base offset that the leader has sent to this follower. */
   base: number;
-  /** Releases its rebuild slot; `null`: it is not being rebuilt. */
+  /** Releases the follower's rebuild slot; `null`: it is not being rebuilt. */
   endRebuild: (() => void) | null;
-  /** It waits for a rebuild slot. */
+  /** Whether the follower waits for a rebuild slot. */
   isQueued: boolean;
   /** Consecutive retries with the short back-off. */
   failures: number;
@@ -106,7 +108,9 @@ export class LogShipper {
   #ended = false;
   /** The last batch that was read, which followers at the same offset share. */
   #read: Reading | null = null;
-  /** The base after the last compaction, and the end of the records that it rewrote. */
+  /**
+   * The log's first offset after the last compaction, and the end of the records that it rewrote.
+   */
   #trimmed = { base: 0, until: 0 };
 
   /** Creates the shipper, which sends nothing until the first `wake`. */
@@ -179,7 +183,8 @@ export class LogShipper {
 
   /**
    * Asks a follower where its log ends, and resumes shipping if it lacks records or the commit
-   * offset. Returns `caught_up` if it is unverified but holds every committed record.
+   * offset. Returns `caught_up` if it may have lost data earlier but now holds every committed
+   * record.
    */
   async probe(node: string): Promise<"caught_up" | null> {
     if (this.#ended) return null;
@@ -315,7 +320,7 @@ export class LogShipper {
       if (follower.isQueued) return null;
     }
     if (halted !== null || next < base) {
-      // Never bootstrap a follower from an uncommitted base offset.
+      // Never make a follower start its log at an offset that is not committed.
       if (base > Math.max(this.#watermark, generations.floor)) return null;
       return { kind: halted === null ? "bootstrap" : "rebuild", base };
     }
@@ -426,7 +431,8 @@ function movedBy(cursor: Cursor, request: LogRequest, durable: number): Cursor {
     case "rebuild":
       return { next: durable, confirmed: 0, halted: null };
     default:
-      // For a follower that is past the base, the bootstrap only announced the new base.
+      // A follower already past the leader's first offset was only told about it, so keep its
+      // cursor.
       return "base" in request && cursor.next >= request.base
         ? cursor
         : afterBootstrap(cursor, durable);

@@ -15,24 +15,24 @@ export const RENEW_MS = 150;
 export class ReadLease {
   readonly #clocks: Clocks;
   readonly #runRound: () => Promise<void>;
-  /** When the newest round that a majority granted was sent, on both clocks. */
+  /** When the newest lease request that a majority granted was sent, on both clocks. */
   #sentMs = -Infinity;
   #sentWallMs = -Infinity;
   /** When a lease was last requested, whether or not it was granted. */
   #requestedMs = -Infinity;
-  /** Incremented by `reset`, so that grants to earlier rounds are ignored. */
+  /** Incremented by `reset`, so that grants to earlier requests are ignored. */
   #resets = 0;
   #isWanted = false;
   #isRenewing = false;
   #isReleased = false;
 
-  /** `runRound` runs a leadership round that sends its fences through `requesting`. */
+  /** `runRound` asks the followers to confirm the leadership, sending through `requesting`. */
   constructor(clocks: Clocks, runRound: () => Promise<void>) {
     this.#clocks = clocks;
     this.#runRound = runRound;
   }
 
-  /** Whether the lease covers a read that was just made. If not, the next round requests one. */
+  /** Whether the lease covers a read just made. If not, the next leadership check requests one. */
   covers(): boolean {
     if (this.#isReleased) return false;
     const { nowMs, wallMs } = this.#clocks;
@@ -47,8 +47,8 @@ export class ReadLease {
   }
 
   /**
-   * Wraps `ask` so that this round also requests the lease from `needed` voters, if a read wants
-   * it.
+   * Wraps `ask` so that a leadership check also requests the lease from `needed` voters, if a read
+   * wants it.
    */
   requesting(ask: AskReplica, needed: number): AskReplica {
     if (!this.#isWanted || this.#isReleased) return ask;
@@ -84,7 +84,7 @@ export class ReadLease {
 
   #renew(): void {
     this.#isWanted = this.#isRenewing = true;
-    // A round fails only when the leadership has ended.
+    // A leadership confirmation fails only when the leadership has ended.
     this.#runRound().then(() => this.#isRenewing = false, () => {});
   }
 }

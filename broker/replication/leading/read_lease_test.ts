@@ -67,7 +67,7 @@ for (const end of ["reset", "release"] as const) {
   });
 }
 
-Deno.test("a round without a read requests no lease, and leaves nothing to release", () => {
+Deno.test("a leadership check without a read requests no lease to release later", () => {
   const lease = new ReadLease({ nowMs: () => 0, wallMs: () => 0 }, () => Promise.resolve());
   assertEquals([lease.requesting(granting, 1), lease.release()], [granting, false]);
 });

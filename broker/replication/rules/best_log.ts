@@ -13,7 +13,7 @@ export interface LogEnd {
   /** One past the last record that it knows to be committed. */
   readonly commit: number;
   /**
-   * Whether it may have lost confirmed records. Its log can be chosen, but counts for no quorum.
+   * Whether the replica may have lost confirmed records. Its log can win, but counts for no quorum.
    */
   readonly isUnverified?: boolean;
 }

@@ -21,7 +21,10 @@ export interface Cursor {
   readonly halted: Halt | null;
 }
 
-/** The cursor for a generation that begins at `start`. It also compares the preceding record. */
+/**
+ * A follower's initial cursor in a generation that begins at `start`. It starts one record earlier,
+ * so that the follower compares that record.
+ */
 export function freshCursor(start: number): Cursor {
   return { next: Math.max(0, start - 1), confirmed: 0, halted: null };
 }

@@ -1,6 +1,6 @@
-// Orders two replica sets of a shard (spec/replication.md §9.1). Pure. Rule: a raise to `Quorum`
-// applies at once, without a new generation; a shard that is lowered stays `Quorum` until its
-// generation ends.
+// Orders two replica sets of a shard (spec/replication.md §9.1). Pure. Rule: a change to `Quorum`
+// consistency applies at once, without a new generation; after a change back, a shard stays
+// `Quorum` until its generation ends.
 
 import type { ReplicaSet } from "./check_sender.ts";
 

@@ -15,7 +15,9 @@ export type KeyPermissions = true | readonly string[];
 
 type NamedCache = Pick<NamedShard, "tenant" | "namespace" | "name">;
 
-/** The keys of a cache on which `action` is allowed. The hidden cache is never accessible. */
+/**
+ * The keys of a cache on which `action` is allowed. Kafka's hidden group cache is never accessible.
+ */
 export function keyPermissions(
   context: BrokerContext,
   grants: Grants,

@@ -80,8 +80,9 @@ export class LogCacheRequests {
   }
 
   /**
-   * A key's value, if no response is pending, the key is in memory or absent, and no leadership
-   * round is needed. Otherwise `undefined`, and the request must take the ordered path.
+   * A key's value, if no response is pending, the key is in memory or absent, and leadership need
+   * not be confirmed with the followers. Otherwise `undefined`: the request must take the ordered
+   * path.
    */
   quickValue(served: ServedCache, key: string): QuickValue | undefined {
     if (this.#answers.owed > 0) return undefined;
@@ -211,7 +212,7 @@ export class LogCacheRequests {
         const message = "counter add not served: the sum would overflow 64 bits";
         return this.#fail({ code: "invalid_request", message });
       }
-      // The response needs a number. A client without read permission gets its own delta back.
+      // The response needs a number, so a client that may not read the counter gets its own delta.
       if (!mayRead) return this.#send(counterValue(request_id, delta));
       const remainingMs = type === "counter_add" ? null : remainingMsOf(state, now);
       this.#send(counterValue(request_id, state.sum, remainingMs));

@@ -25,7 +25,10 @@ const BEGINNING = ((): Uint8Array => {
   writeFrameHeader(out, 0, 0);
   return out.written().subarray(0, -4);
 })();
-/** How many bytes of `BEGINNING` are reserved for probes at the subscription limit. */
+/**
+ * Bytes of `BEGINNING` that idle probes leave unsent, for when a connection is at its subscription
+ * limit.
+ */
 const RETAINED_BYTES = 2;
 
 export interface WatchStreamOptions {
@@ -87,7 +90,7 @@ export class WatchStream implements Deliverer, Feed {
     return !this.#ended && (this.#busy || this.#watch.queued > 0);
   }
 
-  /** Writes the hello, which must come before anything else on the stream. Never rejects. */
+  /** Writes the hello frame, which must come before anything else on the stream. Never rejects. */
   async hello(): Promise<void> {
     const out = this.#context.writers.borrow();
     encodeMessage({ type: "event_stream_hello", subscription_id: this.#options.id }, out);

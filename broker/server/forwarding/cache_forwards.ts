@@ -146,7 +146,7 @@ function answerTo(request: LogCacheRequest, result: Forwarded, mayRead: boolean)
       return conditionResult(request.request_id, isApplied, version);
     case "counter_add":
     case "deno.counter_add_expiring": {
-      // The response needs a number. A client without read permission gets its own delta back.
+      // The response needs a number, so a client that may not read the counter gets its own delta.
       const sum = mayRead && value !== null ? numberIn(value) : request.delta;
       const remainingMs = mayRead && value?.length === 16 ? numberIn(value.subarray(8)) : null;
       return counterValue(request.request_id, sum, remainingMs);

@@ -56,7 +56,7 @@ export class PublishForwards {
     return this.#lanes.has(shard);
   }
 
-  /** Forwards a publish of at most `MAX_FORWARDED_RECORDS` records, and settles it. */
+  /** Forwards a publish of at most `MAX_FORWARDED_RECORDS` records, and reports its outcome. */
   take(request: PublishRequest): void {
     const { batch: { body }, shard, budget, acked } = request;
     if (!this.#context.pipeline.admission.charge(budget, bytesOf(request))) {

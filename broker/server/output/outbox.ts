@@ -45,7 +45,7 @@ export class Outbox {
     this.#budget = budget;
   }
 
-  /** The buffer to append the next frame to. Call `flush` after the last frame of this turn. */
+  /** The buffer to append the next frame to. Call `flush` after the last frame of a batch. */
   get writer(): ByteWriter {
     return this.#next ??= this.#pool.borrow();
   }

@@ -9,7 +9,7 @@ export interface Deliverer {
   deliver(): void;
 }
 
-/** Work deferred to the end of the current turn. */
+/** Work deferred to the end of the current event-loop turn. */
 export class TurnQueue {
   #outboxes: Outbox[] = [];
   #deliverers: Deliverer[] = [];
@@ -22,19 +22,21 @@ export class TurnQueue {
     this.#runPump = pump;
   }
 
-  /** Flushes `outbox` when the turn's work is done. */
+  /** Flushes `outbox` at the end of the event-loop turn. */
   flushLater(outbox: Outbox): void {
     this.#outboxes.push(outbox);
     this.#schedule();
   }
 
-  /** Lets `deliverer` write when the turn's work is done. */
+  /** Lets `deliverer` write at the end of the event-loop turn. */
   deliverLater(deliverer: Deliverer): void {
     this.#deliverers.push(deliverer);
     this.#schedule();
   }
 
-  /** Runs the publish pipeline at the end of the turn, because capacity has been freed. */
+  /**
+   * Runs the publish pipeline at the end of the event-loop turn, because capacity has been freed.
+   */
   pumpLater(): void {
     this.#pump = true;
     this.#schedule();

@@ -275,8 +275,8 @@ export class GroupRequests {
 }
 
 /**
- * Lets an add on a replicated shard skip the leadership round: returns a check that the reply names
- * a newly committed record, which already proves leadership. `undefined` for other requests.
+ * For a job add on a replicated shard, returns a check that the reply names a newly committed
+ * record, which proves leadership without asking the followers. `undefined` for other requests.
  */
 function proofOf(
   request: GroupRequest,
@@ -291,8 +291,8 @@ function proofOf(
 }
 
 /**
- * Refuses to settle a claim if the record at its offset is no longer the one that was claimed, as
- * after a failover or a recreation of the stream.
+ * Refuses an ack, nack or similar request if the record at its offset is no longer the one that was
+ * claimed, as after a failover or a recreation of the stream.
  */
 function inSameLog(request: GroupRequest, shard: StreamShard | Refusal): StreamShard | Refusal {
   if ("code" in shard || !("log_id" in request) || request.log_id === undefined) return shard;

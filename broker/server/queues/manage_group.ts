@@ -17,7 +17,7 @@ import { forbidden, REFUSAL, streamNotFound, unlessStale } from "../refusal.ts";
 import type { Call, JournalCall, Reply } from "../request_types.ts";
 import { retainedGroup } from "./job_requests.ts";
 
-/** An administrative group request, as opposed to one that claims or settles records. */
+/** An administrative group request, as opposed to one that claims, acks or nacks records. */
 export type ManageRequest =
   | GroupDeadLettersMessage
   | GroupDiscardMessage

@@ -30,9 +30,9 @@ export const NO_EVENTS: Uint8Array = (() => {
 })();
 
 /**
- * Encodes an envelope's frame, with or without the first offset, as `shape` selects. The header is
- * written in place, or into a copy if the other shape's header already uses that space. Runs once
- * per envelope and shape.
+ * Encodes the event frame of an appended batch (envelope), with or without the first offset, as
+ * `shape` selects. The header is written in place, or into a copy if the other shape's header
+ * already uses that space. Runs once per envelope and shape.
  */
 function encodeEnvelope(envelope: Envelope, shape: FrameShape): Uint8Array {
   const { base, bodyStart, count, storage } = envelope;
@@ -54,7 +54,7 @@ export interface FrameContent {
   readonly headers: boolean;
 }
 
-/** The frame shared by an envelope's subscribers; `null` if this subscriber needs its own frame. */
+/** The frame shared by all subscribers of a batch; `null` if this subscriber needs its own. */
 export function sharedFrame(batch: readonly Delivery[], content: FrameContent): Uint8Array | null {
   const { envelope, from } = batch[0]!;
   if (batch.length > 1 || from > 0) return null;

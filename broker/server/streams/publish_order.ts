@@ -26,7 +26,7 @@ export class PublishOrder {
   }
 
   /**
-   * Sends a settled answer as soon as the order allows, followed by any that were waiting for it.
+   * Sends a completed answer as soon as the order allows, followed by any that were waiting for it.
    */
   ready(answer: Answer): void {
     if (!this.#isOrdered(answer)) return this.#write(answer);

@@ -78,7 +78,9 @@ export class PublishRequest implements PublishJob, Answer {
   }
 }
 
-/** Submits a publish outside a client stream's turn, and resolves with its outcome. */
+/**
+ * Submits and runs one publish that does not come from a client stream; resolves with its outcome.
+ */
 export function submitAlone(
   context: BrokerContext,
   job: Omit<PublishJob, "tenant" | "settle">,

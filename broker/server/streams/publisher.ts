@@ -70,7 +70,7 @@ export class Publisher {
   /** Whether a publish is waiting for a rate quota. Its bytes are still in the read buffer. */
   #isThrottled = false;
   #unanswered = 0;
-  /** Bytes of unsettled publishes that apply backpressure. */
+  /** Bytes of publishes that await their outcome and count towards backpressure. */
   #pendingBytes = 0;
   /** Created by the first forwarded publish. */
   #forwards: PublishForwards | null = null;
@@ -384,7 +384,7 @@ export class Publisher {
 
   #refused(request: PublishRequest, outcome: Exclude<PublishOutcome, { kind: "written" }>): void {
     if (outcome.kind === "sequence_refused" && outcome.reason === "sequence_reused") {
-      // A client that does not support this refusal is acked as for a duplicate. Nothing is
+      // A client that cannot read `sequence_reused` gets an ack, as for a duplicate. Nothing is
       // written.
       if (!offers(this.client, FEATURE_SEQUENCE_REUSED)) {
         if (outcome.durable && this.#sendsOffsets) request.offset = outcome.offset;

@@ -73,7 +73,7 @@ Deno.test("a delayed job keeps the time at which it was added", async () => {
   }
 });
 
-Deno.test("history memory grows per page, not per job, and is freed after the TTL", async () => {
+Deno.test("history memory grows per 1,024 jobs, not per job, and is freed on expiry", async () => {
   const world = await GroupWorld.open();
   await world.groups.configure("workers", { result_ttl_ms: 60_000, keep: true });
   for (let page = 0; page < 3; page++) await addNumbered(world, 1000, { attempts: 1 });
