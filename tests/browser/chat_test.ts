@@ -5,7 +5,7 @@ import { chromium, type WebSocket } from "playwright-core";
 import { CuttableLink } from "../cluster/replication/cuttable_link.ts";
 import { locate, testWith } from "../deploy/program.ts";
 import { freePorts } from "../support/free_ports.ts";
-import { felix, PATIENT } from "../support/clusters/operations_page.ts";
+import { felix, LONG_WAIT } from "../support/clusters/operations_page.ts";
 import { poll, sleep } from "../support/poll.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
 import { startThreeServers } from "../support/clusters/three_servers.ts";
@@ -34,7 +34,7 @@ testWith(needed, "a chat user reaches one room, and outlasts being offline", asy
   await felix(machines, "stream create room-7");
   const leader = await poll(async () => {
     return JSON.parse(await felix(machines, "topology room-7 --json")).shards[0].address;
-  }, PATIENT);
+  }, LONG_WAIT);
   const urls = [...new Set<string>([leader, ...brokers].map(hostOf))]
     .map((host) => `wss://127.0.0.1:${link.port}/${host}`);
   await using _backend = new Deno.Command(Deno.execPath(), {
@@ -46,12 +46,12 @@ testWith(needed, "a chat user reaches one room, and outlasts being offline", asy
       PORT: new URL(origin).port,
     },
   }).spawn();
-  await poll(async () => (await fetch(`${origin}/session?room=8&user=bob`)).json(), PATIENT);
+  await poll(async () => (await fetch(`${origin}/session?room=8&user=bob`)).json(), LONG_WAIT);
 
   const args = ["--disable-gpu", "--ignore-certificate-errors"];
   await using browser = await chromium.launch({ executablePath: locate("chromium")!, args });
   const page = await browser.newPage();
-  page.setDefaultTimeout(PATIENT.deadlineMs);
+  page.setDefaultTimeout(LONG_WAIT.deadlineMs);
   const sockets: WebSocket[] = [];
   page.on("websocket", (socket) => sockets.push(socket));
   await page.goto(`${origin}/?room=7&user=ada`);
@@ -65,7 +65,7 @@ testWith(needed, "a chat user reaches one room, and outlasts being offline", asy
   const codes = await poll(async () => {
     const seen: string[] = await page.evaluate(other);
     return !seen.some((code) => ["timeout", "connection"].includes(code)) && seen;
-  }, PATIENT);
+  }, LONG_WAIT);
   assert(codes.every((code) => ["forbidden", "not_found"].includes(code)), `${codes}`);
   // A slow dial is repeated, so only the sockets that stay open count.
   await poll(() => {

@@ -6,7 +6,7 @@ import { connect } from "@felix/client";
 import { chromium } from "playwright-core";
 import { locate, testWith } from "../deploy/program.ts";
 import { freeBasePort, Machines } from "../support/clusters/machines.ts";
-import { felix, PATIENT } from "../support/clusters/operations_page.ts";
+import { felix, LONG_WAIT } from "../support/clusters/operations_page.ts";
 import { poll, sleep } from "../support/poll.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
 import { installFelix } from "../support/clusters/shell_page.ts";
@@ -52,7 +52,7 @@ testWith(needed, "HTTP callers outlast the loss of a server", async () => {
     return { ...await response.json(), status: response.status };
   };
   const shop = `shop:${secret}`;
-  await poll(async () => (await ask(url, shop, "queues/mail")).status === 200, PATIENT);
+  await poll(async () => (await ask(url, shop, "queues/mail")).status === 200, LONG_WAIT);
   const admin = await read("prod/admin/credentials.json");
   const refused = await ask(url, `${admin.name}:${admin.secret}`, "queues/mail");
   assertMatch(`${refused.status} ${refused.detail}`, /^403 credentials with .* are refused here/);
@@ -71,7 +71,7 @@ testWith(needed, "HTTP callers outlast the loss of a server", async () => {
       events.onopen = () => opened++;
       events.onmessage = ({ data }) => list.push(JSON.parse(data).data);
     }`);
-  await poll(async () => await page.evaluate("opened") === 3, PATIENT);
+  await poll(async () => await page.evaluate("opened") === 3, LONG_WAIT);
 
   const python = (...args: string[]) =>
     new Deno.Command("python3", {
@@ -101,7 +101,7 @@ testWith(needed, "HTTP callers outlast the loss of a server", async () => {
   assertEquals(results, Array.from({ length: JOBS }, (_, number) => number ** 2));
   assertEquals((await Array.fromAsync(mail.jobs("completed"))).length, JOBS);
   const all = Array.from({ length: published }, (_, number) => number);
-  await poll(() => page.evaluate(`seen.every(({ length }) => length >= ${published})`), PATIENT);
+  await poll(() => page.evaluate(`seen.every(({ length }) => length >= ${published})`), LONG_WAIT);
   for (const list of await page.evaluate<number[][]>("seen")) {
     assertEquals(list.sort((a, b) => a - b), all);
   }
@@ -109,6 +109,6 @@ testWith(needed, "HTTP callers outlast the loss of a server", async () => {
 
   await felix(machines, "credential delete shop --yes");
   const survivor = `https://${brokers.find((at: string) => !at.startsWith(`127.0.0.${killed}`))}`;
-  await poll(async () => (await ask(survivor, shop, "queues/mail")).status === 401, PATIENT);
+  await poll(async () => (await ask(survivor, shop, "queues/mail")).status === 401, LONG_WAIT);
   assertEquals([1, 2, 3].filter((id) => machines.log(id).includes(secret)), []);
 });

@@ -66,7 +66,7 @@ async function catalog(admin: AdminClient): Promise<void> {
   await admin.caches.delete("sessions");
 }
 
-async function rights(admin: AdminClient): Promise<void> {
+async function permissions(admin: AdminClient): Promise<void> {
   const policy = { subject: "role:app", object: "stream:t1/default/*", action: "stream.publish" };
   const unknown = () => admin.rbac.addPolicy({ ...policy, action: "stream.fly" });
   await assertRejects(unknown, AdminError, "invalid action");
@@ -170,7 +170,7 @@ Deno.test("the admin client manages every resource of a control plane", async (t
   const admin = new AdminClient({ url: plane.api, token: await plane.token() });
   assertEquals(await admin.health(), { live: true, ready: true });
   await test.step("manages tenants, namespaces, streams and caches", () => catalog(admin));
-  await test.step("manages permissions, identity providers and keys", () => rights(admin));
+  await test.step("manages permissions, identity providers and keys", () => permissions(admin));
   await test.step("manages brokers, shards, placement and features", () => cluster(admin, plane));
   await test.step("bootstraps a tenant and manages tokens", () => beginning(plane));
 });

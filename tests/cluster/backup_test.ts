@@ -10,7 +10,7 @@ import { installFelix, shellBlocks } from "../support/clusters/shell_page.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 
 const DEADLINE_MS = 120_000;
-const PATIENT = {
+const LONG_TIMEOUTS = {
   reconnect: { attempts: 1000, deadlineMs: DEADLINE_MS },
   requestTimeoutMs: DEADLINE_MS,
 };
@@ -54,7 +54,7 @@ Deno.test("a backup under load and through a failover restores into another clus
   const ackedBefore = new Map<bigint, string>();
   let waitingRef: string;
   {
-    await using app = await connect({ credentials, ...PATIENT });
+    await using app = await connect({ credentials, ...LONG_TIMEOUTS });
     const producer = await app.stream("orders").producer();
     const publish = async () => {
       const text = `order ${acked.size} `.padEnd(16_384, "x");
@@ -121,7 +121,7 @@ Deno.test("a backup under load and through a failover restores into another clus
   const jsonOf = async (path: string) => JSON.parse(await Deno.readTextFile(path));
   const { ca, controlPlanes, brokers } = await jsonOf(`${folder.path}/prod/admin/credentials.json`);
   const updated = { ...await jsonOf(credentials), ca, controlPlanes, brokers };
-  await using app = await connect({ credentials: updated, ...PATIENT });
+  await using app = await connect({ credentials: updated, ...LONG_TIMEOUTS });
   assertEquals(await recordsOf(app, "orders"), acked);
   assert((await app.stream("orders").publish("new")).offset! > [...acked.keys()].at(-1)!);
   assertEquals(new TextDecoder().decode((await app.cache("sessions").get("ada"))!), "signed in");

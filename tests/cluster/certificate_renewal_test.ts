@@ -11,7 +11,7 @@ import { REPOSITORY_ROOT } from "../support/repository.ts";
 import { installFelix, shellBlocks } from "../support/clusters/shell_page.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 
-const PATIENT = { everyMs: 300, deadlineMs: 120_000 };
+const LONG_WAIT = { everyMs: 300, deadlineMs: 120_000 };
 const IDS = [1, 2, 3];
 /** A fake `scp -p FILE... 10.0.0.N:PATH` that copies into the local folder of machine N. */
 const SCP = `#!/bin/bash
@@ -41,7 +41,7 @@ async function foundAndExpire(machines: Machines): Promise<void> {
     const transport = id === 1 ? "quic" : "tcp";
     machines.start(id, `env FELIX_INTERNAL_TRANSPORT=${transport} felix server prod/node-${id}`);
   }
-  await poll(() => IDS.every((id) => machines.log(id).includes('"serving"')), PATIENT);
+  await poll(() => IDS.every((id) => machines.log(id).includes('"serving"')), LONG_WAIT);
   assertMatch(machines.log(1), /a certificate has (ended|expired)/);
 }
 
@@ -60,12 +60,12 @@ Deno.test("expired certificates are renewed, and the CA is replaced under load",
   await foundAndExpire(machines);
   await shell.type(renew!);
   reload(machines);
-  await poll(() => IDS.every((id) => machines.log(id).includes("serves clients")), PATIENT);
-  await poll(() => felix("stream create orders"), PATIENT);
+  await poll(() => IDS.every((id) => machines.log(id).includes("serves clients")), LONG_WAIT);
+  await poll(() => felix("stream create orders"), LONG_WAIT);
   await felix("credential create shop --allow stream.publish,stream.subscribe:orders");
   await shell.type("cp {shop,late}.credentials.json");
 
-  const { deadlineMs } = PATIENT;
+  const { deadlineMs } = LONG_WAIT;
   const credentials = `${folder.path}/shop.credentials.json`;
   await using client = await connect({
     credentials,
@@ -98,13 +98,13 @@ Deno.test("expired certificates are renewed, and the CA is replaced under load",
     // Restart this server, so that its clients, followers and Raft peers must all reconnect.
     assertEquals(await machines.stop(id), 0);
     machines.start(id, `env FELIX_INTERNAL_TRANSPORT=tcp felix server prod/node-${id}`);
-    await poll(() => machines.log(id).includes("serves clients"), PATIENT);
-    await poll(() => idle.stream("orders").read(), PATIENT);
+    await poll(() => machines.log(id).includes("serves clients"), LONG_WAIT);
+    await poll(() => idle.stream("orders").read(), LONG_WAIT);
     const end = records.length;
     await poll(async () => {
       const [shard] = await Array.fromAsync(admin.shards.list({ name: "orders" }));
       return shard!.copies!.filter(({ durableOffset = -1 }) => durableOffset > end).length === 3;
-    }, PATIENT);
+    }, LONG_WAIT);
   };
   await publish();
   let isWorking = true;

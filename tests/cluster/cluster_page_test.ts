@@ -16,7 +16,7 @@ const MACHINES = [1, 2, 3];
 const PORTS = ["5000", "5001", "8080", "8081", "8443", "8444", "9095"];
 
 /** Commands that the page repeats until they show the expected output. */
-const LOOKS: readonly (readonly [command: string, seen: RegExp])[] = [
+const POLLED: readonly (readonly [command: string, seen: RegExp])[] = [
   ["felix node list", /(live[^]*){3}/],
   ["felix shard list", /in sync, .*in sync/],
 ];
@@ -74,7 +74,7 @@ Deno.test("a cluster is set up by following docs/cluster-manual.md", async () =>
     new Shell(`${path}/${n}`, `${path}/bin`, bindings(n, ports))
   );
   const started: Deno.ChildProcess[] = [];
-  let said = "";
+  let output = "";
   const follow = async ({ lead, code }: Block): Promise<string> => {
     if (lead.endsWith("On each machine:")) {
       const log = (at: number) => `${path}/${at + 1}/log-${started.length}`;
@@ -86,22 +86,22 @@ Deno.test("a cluster is set up by following docs/cluster-manual.md", async () =>
       await machines[0]!.type(code.replace(" ann)", " amn)"));
       return await machines[0]!.type(code);
     }
-    const look = LOOKS.find(([command]) => code.startsWith(command));
-    if (look === undefined) return await operator.type(code);
+    const polled = POLLED.find(([command]) => code.startsWith(command));
+    if (polled === undefined) return await operator.type(code);
     const seen = async () => {
       const text = await operator.type(code);
-      return look[1].test(text) && text;
+      return polled[1].test(text) && text;
     };
     return await poll(seen, { what: code, everyMs: 500, deadlineMs: 60_000 });
   };
   try {
     for (const block of shellBlocks(replaced(page, path, provider.issuer, ports))) {
-      said += await follow(block);
+      output += await follow(block);
     }
   } finally {
     await stopServers(`${path}/bin`, started);
   }
-  assertStringIncludes(said, "initialized acme");
+  assertStringIncludes(output, "initialized acme");
   assertEquals(started.length, 6);
-  assertMatch(said, /\n0\nhello\n$/);
+  assertMatch(output, /\n0\nhello\n$/);
 });

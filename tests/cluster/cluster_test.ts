@@ -73,11 +73,11 @@ async function streamsOfEach({ controlPlane }: ReplicatedCluster): Promise<strin
 /** Checks that the brokers exchange certificates and advertise their addresses. */
 async function brokersListenToEachOther(cluster: ReplicatedCluster): Promise<void> {
   const { items } = await cluster.ask("GET", "/v1/nodes");
-  const said = items.map((
+  const addresses = items.map((
     { node }: { readonly node: { readonly spec: { advertise_addr: string } } },
   ) => node.spec.advertise_addr);
   assertEquals(
-    new Set([...said, ...cluster.access.addresses]).size,
+    new Set([...addresses, ...cluster.access.addresses]).size,
     4,
     "clients are not served there",
   );

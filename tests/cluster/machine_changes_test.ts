@@ -11,7 +11,7 @@ import {
   expectMembers,
   felix,
   found,
-  PATIENT,
+  LONG_WAIT,
   underLoad,
 } from "../support/clusters/operations_page.ts";
 import { poll } from "../support/poll.ts";
@@ -20,7 +20,7 @@ import { temporaryFolder } from "../support/temporary_folder.ts";
 /** Starts a removed machine, which must refuse to run. */
 async function expectFenced(machines: Machines, id: number): Promise<void> {
   machines.start(id);
-  await poll(() => /was removed from the cluster[^]*stopped/.test(machines.log(id)), PATIENT);
+  await poll(() => /was removed from the cluster[^]*stopped/.test(machines.log(id)), LONG_WAIT);
   assert(!machines.log(id).includes("started the"));
   assertEquals(await machines.ended(id), 2);
 }
@@ -48,7 +48,7 @@ Deno.test("running, dead and never-started machines are removed under load", asy
   await underLoad(machines, records, async () => {
     await machines.shell.type(`${add!.trim()} --zones c`);
     await boot(machines, 4);
-    await poll(async () => /zone +c/.test(await felix(machines, "node show node-4")), PATIENT);
+    await poll(async () => /zone +c/.test(await felix(machines, "node show node-4")), LONG_WAIT);
     await machines.shell.type(remove!);
     assertEquals(await machines.ended(3), 2);
     await machines.shell.type(remove!);
@@ -67,7 +67,7 @@ Deno.test("running, dead and never-started machines are removed under load", asy
     const verdict = () =>
       admin.members.remove(2, { dryRun: true })
         .then(() => "accepted", ({ message }) => /lose its quorum/.test(message) && "refused");
-    assertEquals(await poll(verdict, PATIENT), "refused");
+    assertEquals(await poll(verdict, LONG_WAIT), "refused");
     await assertRejects(() => felix(machines, "cluster remove node-2 --yes"), Error, "quorum");
     await felix(machines, "cluster remove node-4 --yes");
     await expectMembers(machines, [1, 2]);
@@ -97,11 +97,11 @@ Deno.test("a cluster recovers from one machine, and restores from old directorie
     await poll(async () => {
       await felix(machines, "shard move orders/0 node-3 || true");
       return /orders\/0 +stream +node-3/.test(await felix(machines, "shard list"));
-    }, PATIENT);
+    }, LONG_WAIT);
   });
   await poll(
     async () => (await felix(machines, "shard list")).match(/in sync/g)?.length === 2,
-    PATIENT,
+    LONG_WAIT,
   );
   await expectMembers(machines, [1, 2, 3], records.length);
   await Promise.all([1, 2, 3].map((id) => machines.kill(id)));
@@ -132,7 +132,7 @@ Deno.test("a cluster recovers from one machine, and restores from old directorie
   );
   await onFirst(keep!);
   machines.start(1);
-  await poll(() => shell.type(replace!), PATIENT);
+  await poll(() => shell.type(replace!), LONG_WAIT);
   await shell.type("cp -r prod/node-2 machines/2/prod");
   machines.start(2);
   await underLoad(machines, restored, async () => {

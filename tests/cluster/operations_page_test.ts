@@ -7,7 +7,7 @@ import {
   commandsOf,
   felix,
   found,
-  PATIENT,
+  LONG_WAIT,
   underLoad,
 } from "../support/clusters/operations_page.ts";
 import { poll } from "../support/poll.ts";
@@ -19,7 +19,7 @@ function portsOf({ folder }: Machines): Record<string, number> {
 }
 
 function shows(machines: Machines, command: string, pattern: RegExp) {
-  return poll(async () => assertMatch(await felix(machines, command), pattern) ?? true, PATIENT);
+  return poll(async () => assertMatch(await felix(machines, command), pattern) ?? true, LONG_WAIT);
 }
 
 /** Retries moving `orders/0` to `node` until that node leads it. */
@@ -27,7 +27,7 @@ async function moveTo(machines: Machines, node: string, command = `shard move or
   await poll(async () => {
     await felix(machines, `${command.trim()} || true`);
     return new RegExp(`orders/0 +stream +${node} `).test(await felix(machines, "shard list"));
-  }, PATIENT);
+  }, LONG_WAIT);
 }
 
 /** Flips a byte of the first record of a stream on a stopped machine; resolves to the directory. */
@@ -91,13 +91,13 @@ Deno.test("brokers are added, renamed and removed, and machines restart, under l
     assertEquals(await machines.stop(4), 0);
     await shell.type(`${deregister}mkdir machines/5; mv machines/4/data machines/5`);
     await startBroker(5);
-    await poll(() => shell.type(adopt!).then(() => true), PATIENT);
+    await poll(() => shell.type(adopt!).then(() => true), LONG_WAIT);
     await moveTo(machines, "broker-5");
 
     const [drain, remove] = (await commandsOf("Remove a broker"))
       .map((code) => code.replaceAll("broker-4", "broker-5"));
     await shell.type(drain!);
-    await poll(async () => !(await felix(machines, "shard list")).includes("broker-5"), PATIENT);
+    await poll(async () => !(await felix(machines, "shard list")).includes("broker-5"), LONG_WAIT);
     assertEquals(await machines.stop(5), 0);
     await shell.type(remove!);
 
@@ -115,7 +115,7 @@ Deno.test("brokers are added, renamed and removed, and machines restart, under l
       const [tcp, all] = ["tcp_connections", "connections"]
         .map((name) => new RegExp(`^felix_broker_peer_${name} (\\d+)`, "m").exec(page)![1]);
       return tcp === all && all !== "0";
-    }, PATIENT);
+    }, LONG_WAIT);
   });
   await machines.expectRecords(records);
 });
@@ -146,7 +146,7 @@ Deno.test("recovery from copied directories, damaged logs and lost brokers", asy
     await machines.kill(2);
     await putBack(2, "broker");
     machines.start(2);
-    await poll(() => /in sync and votes again/.test(machines.log(2)), PATIENT);
+    await poll(() => /in sync and votes again/.test(machines.log(2)), LONG_WAIT);
     await machines.status();
 
     // Balancing may have moved the shard since placement was resumed.
@@ -161,7 +161,7 @@ Deno.test("recovery from copied directories, damaged logs and lost brokers", asy
     await shell.type(confirmed!);
     machines.start(holder);
     await shows(machines, "stream read single", /^record 1\n$/);
-    await poll(() => /log_set_aside/.test(machines.log(holder)), PATIENT);
+    await poll(() => /log_set_aside/.test(machines.log(holder)), LONG_WAIT);
     await machines.status();
     await shell.type(`rm -r ${dataOf(holder)}/broker/set-aside/*_orders_*`);
   });

@@ -5,7 +5,7 @@ import { assert, assertEquals, assertInstanceOf, assertRejects } from "@std/asse
 import { connect, type FelixClient } from "@felix/client";
 import { AdminClient } from "@felix/client/admin";
 import { AuthError, SubscriptionLostError } from "@felix/client/errors";
-import { felix, PATIENT } from "../support/clusters/operations_page.ts";
+import { felix, LONG_WAIT } from "../support/clusters/operations_page.ts";
 import { poll, within } from "../support/poll.ts";
 import { metricIn } from "../support/servers.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
@@ -40,7 +40,8 @@ Deno.test("deleting a credential disconnects every client with a token from it",
   const reach = { addresses, tenant, tls: { caCerts: [ca] }, ...serverName && { serverName } };
   const tokenOf = (backend: FelixClient) =>
     backend.createToken({ subject: "ada", allow: ["stream.read:orders"] });
-  const follow = (client: FelixClient) => poll(() => client.stream("orders").subscribe(), PATIENT);
+  const follow = (client: FelixClient) =>
+    poll(() => client.stream("orders").subscribe(), LONG_WAIT);
 
   await using backend = await connect({ credentials });
   await using bystander = await connect({ credentials: own });
@@ -51,7 +52,7 @@ Deno.test("deleting a credential disconnects every client with a token from it",
   const ends = [
     endOf(await follow(user)),
     endOf(await follow(backend)),
-    endOf(await poll(() => backend.cache("prices").watch({ prefix: "" }), PATIENT)),
+    endOf(await poll(() => backend.cache("prices").watch({ prefix: "" }), LONG_WAIT)),
     backend.queue("orders").work(() => {}).done.catch((error) => error),
   ];
   await backend.stream("orders").publish("before");
@@ -65,7 +66,7 @@ Deno.test("deleting a credential disconnects every client with a token from it",
   }
   // Brokers learn of the deletion one by one, so an interrupted publish has an unknown outcome.
   const publish = () => backend.stream("orders").publish("after");
-  await poll(() => assertRejects(publish, AuthError, "deleted"), PATIENT);
+  await poll(() => assertRejects(publish, AuthError, "deleted"), LONG_WAIT);
   await assertRejects(() => tokenOf(backend), Error, "deleted");
 
   await using successor = await connect({ credentials: await create() });
@@ -75,7 +76,7 @@ Deno.test("deleting a credential disconnects every client with a token from it",
   for await (const event of unaffected) if (event.text() === "again") break;
   for (const address of addresses) {
     const visit = () => connect({ ...reach, token, addresses: address }).then((c) => c.close());
-    await poll(() => assertRejects(visit, AuthError, DELETED), PATIENT);
+    await poll(() => assertRejects(visit, AuthError, DELETED), LONG_WAIT);
   }
 
   // The revoked clients are still open, so only the brokers can have closed their connections.
@@ -86,6 +87,6 @@ Deno.test("deleting a credential disconnects every client with a token from it",
     const page = await (await fetch(metrics)).text();
     assertEquals(metricIn(page, "felix_quic_connections"), 0);
     return true;
-  }, PATIENT);
+  }, LONG_WAIT);
   await assertRejects(() => idle.stream("orders").read(), AuthError, DELETED);
 });

@@ -11,7 +11,7 @@ import {
   boot,
   credentialsOf,
   felix,
-  PATIENT,
+  LONG_WAIT,
   underLoad,
 } from "../support/clusters/operations_page.ts";
 import { poll } from "../support/poll.ts";
@@ -28,7 +28,7 @@ Deno.test("workers are added, retired across a crash, and removed with a machine
   const hosts = "127.0.0.1,127.0.0.2,127.0.0.3";
   await machines.shell.type(`felix cluster init --hosts ${hosts} --out prod --base-port ${port}`);
   await boot(machines, 1, 2, 3);
-  await poll(() => felix(machines, "stream create orders"), PATIENT);
+  await poll(() => felix(machines, "stream create orders"), LONG_WAIT);
   await felix(machines, "stream create wide --shards 4");
   await felix(machines, `stream create solo --shards ${SOLO_SHARDS} --replication-factor 1`);
   await felix(machines, "setting update max_concurrent_shard_moves 4");
@@ -45,7 +45,7 @@ Deno.test("workers are added, retired across a crash, and removed with a machine
       if ((await shardsOf(name))[0]!.leader === node) return true;
       await felix(machines, `shard move ${name}/0 ${node}`);
       return false;
-    }, PATIENT);
+    }, LONG_WAIT);
   const keys = Array.from({ length: 40 }, (_, at) => `key ${at}`);
   {
     await using client = await connect(credentialsOf(machines));
@@ -66,7 +66,7 @@ Deno.test("workers are added, retired across a crash, and removed with a machine
   await underLoad(machines, records, async () => {
     for (const id of [1, 2]) {
       await restart(id, 2);
-      await poll(() => machines.log(id).includes("worker-2 serves clients"), PATIENT);
+      await poll(() => machines.log(id).includes("worker-2 serves clients"), LONG_WAIT);
       await machines.status();
     }
     await poll(async () => {
@@ -77,7 +77,7 @@ Deno.test("workers are added, retired across a crash, and removed with a machine
         assertEquals([leader, ...replicas].map(machineOf).sort(), ["node-1", "node-2", "node-3"]);
       }
       return solo.length === SOLO_SHARDS;
-    }, PATIENT);
+    }, LONG_WAIT);
     assertMatch(await machines.status(), /node-1 live, 2 workers[^]*node-3 live +\d/);
     const worker = "node-1.worker-2";
     for (const name of ["solo", "orders"]) await moveTo(name, worker);
@@ -89,7 +89,7 @@ Deno.test("workers are added, retired across a crash, and removed with a machine
     await machines.kill(1);
     machines.start(1);
     await felix(machines, "placement resume");
-    await poll(() => machines.log(1).includes(`${worker} is retired`), PATIENT);
+    await poll(() => machines.log(1).includes(`${worker} is retired`), LONG_WAIT);
     assertEquals(await nodes(), ["node-1", "node-2", "node-2.worker-2", "node-3"]);
     const data = [...Deno.readDirSync(`${folder.path}/machines/1/prod/node-1/data`)];
     assertMatch(`${data.map(({ name }) => name).sort()}`, /^broker,metadata,retired-broker-2-\d+$/);

@@ -16,16 +16,16 @@ const IMPLEMENTED = new Map([["@felix/transport", "Transport"], ["@felix/storage
 const TESTING = "@felix/felix/testing";
 
 /** Entry point names and files, from each package's `deno.json`. */
-async function doors(): Promise<[string, string][]> {
+async function entryPoints(): Promise<[string, string][]> {
   const { workspace } = JSON.parse(await Deno.readTextFile(new URL("deno.json", ROOT)));
   const found: [string, string][] = [];
-  for (const room of workspace) {
+  for (const member of workspace) {
     const { name, exports } = JSON.parse(
-      await Deno.readTextFile(new URL(`${room}/deno.json`, ROOT)),
+      await Deno.readTextFile(new URL(`${member}/deno.json`, ROOT)),
     );
     const all = typeof exports === "string" ? { ".": exports } : exports as Record<string, string>;
-    for (const [door, file] of Object.entries(all)) {
-      found.push([name + door.slice(1), room + file.slice(1)]);
+    for (const [entry, file] of Object.entries(all)) {
+      found.push([name + entry.slice(1), member + file.slice(1)]);
     }
   }
   // The other entry points of `package.json` are those of the client.
@@ -43,7 +43,7 @@ async function symbolsOf(file: string): Promise<Described[]> {
 }
 
 /** The declarations of one entry point. */
-class Door {
+class EntryPoint {
   readonly #symbols: readonly Described[];
   /** Names that exist at run time. */
   readonly #values: ReadonlySet<string>;
@@ -169,18 +169,19 @@ async function main(release: string | undefined): Promise<void> {
   if (release === undefined) throw new TypeError("usage: write_surface.ts RELEASE");
   const folder = new URL(`released/${release}/`, import.meta.url);
   await Deno.mkdir(folder, { recursive: true });
-  for (const [door, file] of await doors()) {
-    const lines = new Door(await symbolsOf(file), await import(new URL(file, ROOT).href)).lines();
-    const own = IMPLEMENTED.get(door);
+  for (const [entry, file] of await entryPoints()) {
+    const lines = new EntryPoint(await symbolsOf(file), await import(new URL(file, ROOT).href))
+      .lines();
+    const own = IMPLEMENTED.get(entry);
     if (own !== undefined) lines.push(`type Own${own} = Kept<${own}, now.${own}>;`);
-    const name = door.slice("@felix/".length).replaceAll("/", "_");
+    const name = entry.slice("@felix/".length).replaceAll("/", "_");
     const text = [
       "// deno-fmt-ignore-file",
       "// deno-lint-ignore-file -- names and signatures of a release stay as they were",
-      `// What ${door} gives to programs, as it was released. The type checker holds`,
+      `// What ${entry} gives to programs, as it was released. The type checker holds`,
       "// today's code to it (kept.ts). Written by write_surface.ts, which says when to do so.",
       "",
-      `import type * as now from "${door === TESTING ? `../../../../${file}` : door}";`,
+      `import type * as now from "${entry === TESTING ? `../../../../${file}` : entry}";`,
       `import type { Grown, Kept, Named, Without } from "../../kept.ts";`,
       "",
       ...lines.map(wrapped),

@@ -13,7 +13,7 @@ type Message = Record<string, unknown>;
 const BIG = "A".repeat(4 * 3 * 1024 * 1024);
 
 /** Requests that get an immediate response, with the response type and whether the stream ends. */
-function atHand(namespace: string): [request: Message, answer: string, ends?: "ends"][] {
+function immediateRequests(namespace: string): [request: Message, answer: string, ends?: "ends"][] {
   const scope = { tenant_id: "t1", namespace };
   const cache = { ...scope, cache: "sessions", key: "k" };
   const stream = { ...scope, stream: "events" };
@@ -58,7 +58,7 @@ async function behindWrites(broker: DevBroker, namespace: string): Promise<void>
     });
   const kinds = (frames: RawFrame[]): unknown[] =>
     frames.map(readJson).map(({ type, request_id: id }) => type === "cache_ok" ? id : type);
-  for (const [request, answer, ends] of atHand(namespace)) {
+  for (const [request, answer, ends] of immediateRequests(namespace)) {
     const stream = await connection.stream(FULL_OFFER);
     await stream.send(concat(put(1), put(2), json(request), put(3)));
     await stream.finish();

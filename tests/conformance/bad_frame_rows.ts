@@ -47,14 +47,14 @@ const flags: BadInputRow[] = [
     offer: FULL_OFFER,
     send: frame(0x8000, utf8("whatever this is")),
     answers: [error("unsupported frame flags", "invalid_request")],
-    then: "goes on",
+    then: "continues",
   },
   {
     name: "unknown flag bit beside a known one",
     offer: NO_OFFER,
     send: frame(0x8001, publishBody({ payloads: ["x"] })),
     answers: [plainError("unsupported frame flags")],
-    then: "goes on",
+    then: "continues",
   },
   ...[0x0002, 0x0004, 0x0010].map((bit): BadInputRow => ({
     name: `base flag ${bit} from a client`,

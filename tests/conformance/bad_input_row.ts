@@ -16,7 +16,7 @@ export interface BadInputRow {
   /** Whether to close the sending side of the stream after `send`. */
   readonly finish?: true;
   readonly answers: readonly Expected[];
-  readonly then: "goes on" | "ends";
+  readonly then: "continues" | "ends";
 }
 
 /** An `error` as sent to a client that negotiated error codes. */

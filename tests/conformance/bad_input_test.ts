@@ -19,7 +19,7 @@ function assertAnswer(frame: RawFrame | null, expected: Expected): void {
 }
 
 /** Asserts that the stream still serves an ordinary request, with no other frame before it. */
-async function assertGoesOn(stream: RawStream): Promise<void> {
+async function assertContinues(stream: RawStream): Promise<void> {
   const question = {
     type: "stream_shards",
     tenant_id: "t1",
@@ -40,8 +40,8 @@ async function runRow(connection: RawConnection, row: BadInputRow): Promise<void
   else await stream.send(row.send);
   if (row.finish) await stream.finish();
   for (const expected of row.answers) assertAnswer(await stream.next(row.name), expected);
-  if (row.then === "goes on") {
-    await assertGoesOn(stream);
+  if (row.then === "continues") {
+    await assertContinues(stream);
     await stream.finish();
   }
   assertEquals(await stream.rest(), []);

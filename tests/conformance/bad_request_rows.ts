@@ -13,7 +13,7 @@ const unknown: BadInputRow[] = [
     offer: FULL_OFFER,
     send: json('{"type":"stream_fork","request_id":18446744073709551615,"x":{"y":[null]}}'),
     answers: [{ json: { type: "unsupported", request_type: "stream_fork" } }],
-    then: "goes on",
+    then: "continues",
   },
   {
     name: "unknown type, request id that is no u64 reads as absent",
@@ -22,7 +22,7 @@ const unknown: BadInputRow[] = [
     answers: [{
       json: { type: "unsupported", request_type: "stream_fork", request_id: undefined },
     }],
-    then: "goes on",
+    then: "continues",
   },
   {
     name: "unknown type, UNSUPPORTED not offered",
@@ -43,7 +43,7 @@ const unknown: BadInputRow[] = [
         request_id: 4,
       },
     }],
-    then: "goes on",
+    then: "continues",
   },
   {
     name: "broker-only type",
@@ -64,7 +64,7 @@ const unknown: BadInputRow[] = [
     offer: FULL_OFFER,
     send: json({ type: "publish_width", ...names, stream: "wide", shards: 4 }),
     answers: [],
-    then: "goes on",
+    then: "continues",
   },
   {
     name: "request of a feature not served, UNSUPPORTED offered",
@@ -78,7 +78,7 @@ const unknown: BadInputRow[] = [
       request_id: 9,
     }),
     answers: [{ json: { type: "unsupported", request_type: "group_describe", request_id: 9 } }],
-    then: "goes on",
+    then: "continues",
   },
   {
     name: "request of a feature not served, UNSUPPORTED not offered",
@@ -92,7 +92,7 @@ const unknown: BadInputRow[] = [
       request_id: 9,
     }),
     answers: [{ json: { type: "error", code: undefined } }],
-    then: "goes on",
+    then: "continues",
   },
 ];
 
@@ -166,7 +166,7 @@ const publishes: BadInputRow[] = [
     answers: [{
       ack: { ok: false, requestId: 7, message: "malformed publish batch", code: 4, retry: 5 },
     }],
-    then: "goes on",
+    then: "continues",
   })),
   {
     name: "acked binary: truncated producer prefix",
@@ -175,14 +175,14 @@ const publishes: BadInputRow[] = [
     answers: [{
       ack: { ok: false, requestId: 7, message: "malformed publish batch", code: 4, retry: 5 },
     }],
-    then: "goes on",
+    then: "continues",
   },
   {
     name: "acked binary: tenant mismatch",
     offer: FULL_OFFER,
     send: publish({ tenant: "t2", payloads: ["x"], requestId: 8 }),
     answers: [{ ack: { ok: false, requestId: 8, message: "forbidden", code: 2, retry: 5 } }],
-    then: "goes on",
+    then: "continues",
   },
   {
     name: "acked binary: unknown stream",
@@ -197,14 +197,14 @@ const publishes: BadInputRow[] = [
         retry: 2,
       },
     }],
-    then: "goes on",
+    then: "continues",
   },
   {
     name: "acked binary: unknown stream, no codes offered",
     offer: NO_OFFER,
     send: publish({ stream: "nowhere", payloads: ["x"], requestId: 9 }),
     answers: [{ ack: { ok: false, requestId: 9, code: undefined, retry: undefined } }],
-    then: "goes on",
+    then: "continues",
   },
   ...([
     ["bad body", frame(0x0001, utf8("??"))],
@@ -221,7 +221,7 @@ const publishes: BadInputRow[] = [
     offer: FULL_OFFER,
     send: publish({ stream: "nowhere", payloads: ["x"] }),
     answers: [],
-    then: "goes on",
+    then: "continues",
   },
   {
     name: "idempotent bit without the acked bit",
@@ -243,7 +243,7 @@ const publishes: BadInputRow[] = [
       `missing request_id for acked ${type === "publish" ? "publish" : "publish batch"}`,
       "invalid_request",
     )],
-    then: "goes on",
+    then: "continues",
   })),
   {
     name: "JSON publish to an unknown stream",
@@ -252,7 +252,7 @@ const publishes: BadInputRow[] = [
     answers: [{
       json: { type: "publish_error", request_id: 3, code: "not_found", retry: "retry_after" },
     }],
-    then: "goes on",
+    then: "continues",
   },
   {
     name: "JSON publish to a shard beyond the shard count",
@@ -268,7 +268,7 @@ const publishes: BadInputRow[] = [
     answers: [{
       json: { type: "publish_error", request_id: 3, code: "invalid_request", retry: "fatal" },
     }],
-    then: "goes on",
+    then: "continues",
   },
   {
     name: "unacked JSON publish to a shard beyond the shard count",
@@ -282,7 +282,7 @@ const publishes: BadInputRow[] = [
       ack: "none",
     }),
     answers: [],
-    then: "goes on",
+    then: "continues",
   },
 ];
 
@@ -303,7 +303,7 @@ const lookups: BadInputRow[] = [
     offer: FULL_OFFER,
     send: json({ type: "cache_get", ...names, cache: "nowhere", key: "k", request_id: 1 }),
     answers: [error("cache scope not found: t1/default/nowhere", "not_found", "retry_after")],
-    then: "goes on",
+    then: "continues",
   },
   {
     name: "unknown cache, without a request id",

@@ -16,25 +16,25 @@ Deno.test({
     await using folder = await temporaryFolder();
     const file = `${folder.path}/catalog.yaml`;
     const extra = "          - { name: extra, shards: 1 }\n";
-    const kept = "          - { name: kept, shards: 1 }\n";
-    await Deno.writeTextFile(file, CATALOG + extra + kept);
+    const unchanged = "          - { name: kept, shards: 1 }\n";
+    await Deno.writeTextFile(file, CATALOG + extra + unchanged);
     await using broker = await DevBroker.start({ catalog: file, launcher: true });
     await using connection = await RawConnection.connect(broker);
-    const told = await connection.subscribe({ stream: "extra" });
+    const current = await connection.subscribe({ stream: "extra" });
     const older = await connection.subscribe({ stream: "extra" }, NO_OFFER);
     const other = await connection.subscribe({ stream: "kept" });
     const publisher = await connection.stream();
     await publisher.send(publish({ stream: "extra", payloads: ["last"], requestId: 1 }));
     assertEquals(readAck(await publisher.frame()).ok, true);
 
-    await Deno.writeTextFile(file, CATALOG + kept);
+    await Deno.writeTextFile(file, CATALOG + unchanged);
     await broker.reloadCatalog();
 
-    const frames = await told.events.rest();
+    const frames = await current.events.rest();
     assertEquals(readEvents(frames[0]!).payloads.map(textOf), ["last"]);
     assertEquals(frames.slice(1).map(readJson), [{
       type: "stream_deleted",
-      subscription_id: told.subscribed["subscription_id"],
+      subscription_id: current.subscribed["subscription_id"],
     }]);
     const plain = await older.events.rest();
     assertEquals(plain.map((frame) => readEvents(frame).payloads.map(textOf)), [["last"]]);

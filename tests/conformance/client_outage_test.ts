@@ -24,8 +24,8 @@ async function expiring(broker: DevBroker, options = {}) {
   return { client, source, states };
 }
 
-for (const trouble of ["fails", "has only an expired token"]) {
-  Deno.test(`readers and workers survive a token source that ${trouble}`, async () => {
+for (const failure of ["fails", "has only an expired token"]) {
+  Deno.test(`readers and workers survive a token source that ${failure}`, async () => {
     await using broker = await DevBroker.start({ durable: true });
     await using writer = await connectTo(broker);
     const { client, source, states } = await expiring(broker);
@@ -36,7 +36,7 @@ for (const trouble of ["fails", "has only an expired token"]) {
     await using _worker = client.stream("events").group("g").consume((job) => {
       jobs.push(job.text());
     });
-    if (trouble === "fails") source.next = () => Promise.reject(new Error("502"));
+    if (failure === "fails") source.next = () => Promise.reject(new Error("502"));
     // Long enough for the broker to have ended the subscription, the watch and the worker's poll.
     await sleep(5000);
     await poll(() => client.status.state === "disconnected", { what: "the outage" });

@@ -42,17 +42,17 @@ async function readAll(felix: FelixClient, count: number): Promise<void> {
 async function fillAndFree(broker: DevBroker, data: string): Promise<void> {
   await using felix = await connectTo(broker);
   const stream = felix.stream("events");
-  let kept = 0;
+  let acked = 0;
   let refusal: unknown = null;
-  while (refusal === null && kept < 1000) {
+  while (refusal === null && acked < 1000) {
     try {
-      assertEquals(Number((await stream.publish(RECORD)).offset), kept);
-      kept++;
+      assertEquals(Number((await stream.publish(RECORD)).offset), acked);
+      acked++;
     } catch (error) {
       refusal = error;
     }
   }
-  assert(kept > 10 && kept < 1000, `${kept} kept`);
+  assert(acked > 10 && acked < 1000, `${acked} acknowledged`);
   assert(String(refusal).includes("full"), String(refusal));
   assert(!String(refusal).includes(data), "a client is told no path");
   await poll(() => Promise.resolve(broker.stdout.includes("ENOSPC") || null), {
@@ -60,12 +60,12 @@ async function fillAndFree(broker: DevBroker, data: string): Promise<void> {
   });
   assertEquals((refusal as { code?: string }).code, "storage");
   assert(await broker.metric("felix_storage_full_total") > 0);
-  await readAll(felix, kept);
+  await readAll(felix, acked);
   await Deno.remove(`${data}/ballast`);
   for (let more = 0; more < 10; more++) {
-    assertEquals(Number((await stream.publish(RECORD)).offset), kept++);
+    assertEquals(Number((await stream.publish(RECORD)).offset), acked++);
   }
-  await readAll(felix, kept);
+  await readAll(felix, acked);
 }
 
 Deno.test({

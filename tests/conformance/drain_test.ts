@@ -79,7 +79,7 @@ async function readUntilTheEnd(
 }
 
 /** Checks that a stream opened during the drain gets a shutdown error code. */
-async function assertToldToGo(connection: RawConnection): Promise<void> {
+async function assertShuttingDown(connection: RawConnection): Promise<void> {
   const stream = await connection.open();
   await stream.send(json(connection.auth(FULL_OFFER)));
   const { type, code, retry, message } = await stream.message();
@@ -113,7 +113,7 @@ Deno.test({
     const started = performance.now();
     broker.signal("SIGTERM");
     await poll(async () => (await broker.page("/ready")).status === 503, { what: "not ready" });
-    await assertToldToGo(reading);
+    await assertShuttingDown(reading);
     assertEquals(await publishing.closed(60_000), CLOSED);
     await Promise.all([done, subscriber.done]);
     assertEquals((await broker.ended()).code, 0);

@@ -13,7 +13,7 @@ import { FULL_OFFER, RawConnection } from "./raw_client.ts";
 /** With a minute of leeway, these tokens stay valid for a few more seconds. */
 const ALMOST_OVER_SECONDS = -56;
 
-const RIGHTS = [
+const PERMISSIONS = [
   "stream.publish:stream:t1/*/*",
   "stream.subscribe:stream:t1/*/*",
   "cache.read:cache:t1/*/*",
@@ -35,7 +35,7 @@ function connectWith(broker: DevBroker, token: ConnectOptions["token"]): Promise
 
 Deno.test("an expired token ends publishes, reads, polls and watches", async () => {
   await using broker = await DevBroker.start({ durable: true });
-  const token = await broker.mintToken(RIGHTS, "p", ALMOST_OVER_SECONDS);
+  const token = await broker.mintToken(PERMISSIONS, "p", ALMOST_OVER_SECONDS);
   await using felix = await connectWith(broker, token);
   await felix.stream("events").publish("a");
   await felix.cache("sessions").put("a", "1");
@@ -59,8 +59,8 @@ Deno.test("an expired token ends publishes, reads, polls and watches", async () 
 Deno.test("a client with a renewed token is unaffected by the expiry", async () => {
   await using broker = await DevBroker.start({ durable: true });
   const tokens = [
-    await broker.mintToken(RIGHTS, "p", ALMOST_OVER_SECONDS),
-    await broker.mintToken(RIGHTS),
+    await broker.mintToken(PERMISSIONS, "p", ALMOST_OVER_SECONDS),
+    await broker.mintToken(PERMISSIONS),
   ];
   let asked = 0;
   let isNewer = false;
@@ -96,7 +96,7 @@ Deno.test("idling or reading slowly does not extend a token", async (test) => {
   await using connection = await RawConnection.connect(broker);
   await using slow = await RawConnection.connect(broker);
   const writer = await connection.stream();
-  const token = await broker.mintToken(RIGHTS, "p", -52);
+  const token = await broker.mintToken(PERMISSIONS, "p", -52);
   const silent = await connection.oneWay();
   await silent.write(json({ type: "auth", tenant_id: "t1", token }));
   const request = await slow.stream(FULL_OFFER, token);

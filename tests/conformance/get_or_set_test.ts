@@ -83,12 +83,12 @@ Deno.test("getOrSet", async (test) => {
   await test.step("a timeout ends one wait; the last timeout also aborts the load", async () => {
     const { load, started } = heldLoader();
     const abort = new AbortController();
-    const patient = assertRejects(() => a.getOrSet("hung", load, { signal: abort.signal }));
+    const waiting = assertRejects(() => a.getOrSet("hung", load, { signal: abort.signal }));
     const signal = await started;
     await assertRejects(() => a.getOrSet("hung", load, { timeoutMs: 20 }), TimeoutError);
     assert(!signal.aborted);
     abort.abort();
-    await patient;
+    await waiting;
     assert(signal.aborted);
     assertEquals(await text(b.getOrSet("hung", () => "next", { timeoutMs: 5000 })), "next");
   });

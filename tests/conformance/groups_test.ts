@@ -157,9 +157,9 @@ const pollsWait = own(async (broker) => {
   await publish(await publisher.stream(), "b");
   assertEquals(await waiting, "1=b#1");
   const half = await publisher.stream();
-  const patient = ask(half, "poll", { wait_ms: 30_000 });
+  const longPoll = ask(half, "poll", { wait_ms: 30_000 });
   await half.finish();
-  assertEquals(await patient, "", "who asks nothing more does not wait");
+  assertEquals(await longPoll, "", "who asks nothing more does not wait");
   assertEquals(await metric(broker, "felix_group_in_flight"), 2);
 });
 

@@ -11,7 +11,7 @@ import { DevBroker } from "../support/servers.ts";
 import { publish } from "./frames.ts";
 import { FULL_OFFER, RawConnection } from "./raw_client.ts";
 
-type Told = Record<string, unknown>;
+type Json = Record<string, unknown>;
 
 const SHARD = { type: "shard_inspect", tenant_id: "t1", kind: "stream", shard: 0, request_id: 1 };
 const LIST = { type: "subscriptions_list", request_id: 2 };
@@ -34,11 +34,11 @@ async function shards(broker: DevBroker, namespace: string): Promise<void> {
   await events.events(2);
   const token = await broker.mintToken(["node.view:cluster:*"]);
   const stream = await connection.stream(FULL_OFFER, token);
-  const ask = (more: Told) => stream.ask({ ...SHARD, namespace, name: "events", ...more });
+  const ask = (more: Json) => stream.ask({ ...SHARD, namespace, name: "events", ...more });
   assertEquals((await ask({ shard: 1 }))["code"], "invalid_request");
   assertEquals((await ask({ tenant_id: "other" }))["code"], "not_found");
   const view = { node_id: "", shards: 1, role: "leader", phase: "active", serving: true };
-  const { oldest, stored_bytes, ...rest } = (await ask({}))["view"] as Told;
+  const { oldest, stored_bytes, ...rest } = (await ask({}))["view"] as Json;
   assertEquals(rest, { ...view, tail: 2, committed: 2 });
   assert(oldest === undefined ? stored_bytes === undefined : Number(stored_bytes) > 2);
   assertEquals((await ask({ kind: "cache", name: "sessions" }))["view"], view);
@@ -46,8 +46,8 @@ async function shards(broker: DevBroker, namespace: string): Promise<void> {
 
 async function strangers(broker: DevBroker, namespace: string): Promise<void> {
   await using connection = await RawConnection.connect(broker);
-  const rights = ["node.view:*", "node.view:cluster:**", "node.manage:cluster:*", "ns.manage:*"];
-  const stream = await connection.stream(FULL_OFFER, await broker.mintToken(rights));
+  const grants = ["node.view:*", "node.view:cluster:**", "node.manage:cluster:*", "ns.manage:*"];
+  const stream = await connection.stream(FULL_OFFER, await broker.mintToken(grants));
   assertEquals((await stream.ask({ ...SHARD, namespace, name: "events" }))["code"], "forbidden");
   assertEquals((await stream.ask(STATS))["code"], "forbidden");
   assertEquals((await stream.ask(LIST))["code"], "forbidden");
@@ -73,13 +73,13 @@ async function pages(broker: DevBroker, namespace: string): Promise<void> {
   await connection.subscribe({ namespace, subscription_id: 2 });
   await connection.subscribe({ namespace, subscription_id: 3 });
   const stream = await connection.stream();
-  const list = async (filter: Told, more: Told = {}) => {
+  const list = async (filter: Json, more: Json = {}) => {
     const page = await stream.ask({ ...LIST, filter: { namespace, ...filter }, ...more });
-    const ids = (page["subscriptions"] as Told[]).map((each) => each["subscription_id"]);
+    const ids = (page["subscriptions"] as Json[]).map((each) => each["subscription_id"]);
     return { ids, cursor: page["next_cursor"] };
   };
   const { ids, cursor } = await list({}, { limit: 2 });
-  assertEquals([ids, Object.keys(cursor as Told).length], [[2, 3], 5]);
+  assertEquals([ids, Object.keys(cursor as Json).length], [[2, 3], 5]);
   assertEquals(await list({}, { limit: 1, cursor }), { ids: [1], cursor: undefined });
   assertEquals((await list({ stream: "passing", shard: 0 })).ids, [1]);
   for (const filter of [{ dropping: true }, { principal: "x" }, { shard: 1 }, { tenant_id: "x" }]) {
@@ -91,19 +91,19 @@ async function clients(broker: DevBroker, namespace: string): Promise<void> {
   await using client = await connectTo(broker);
   const stream = client.stream("events", { namespace });
   await using events = await stream.subscribe();
-  const standing = async () =>
+  const positions = async () =>
     (await client.inspect.subscriptions({ namespace })).map((each) => [each.position, each.tail]);
-  assertEquals(await standing(), [[null, 0n]]);
+  assertEquals(await positions(), [[null, 0n]]);
   await stream.publish("a");
   await events.readBatch(1);
-  assertEquals(await standing(), [[0n, 1n]]);
+  assertEquals(await positions(), [[0n, 1n]]);
   await assertRejects(
     () => client.inspect.shard("stream", "events", -1),
     Error,
     "not a shard index",
   );
-  const said = await done(felixAt(broker), `shard inspect ${namespace}/events/0`);
-  assertMatch(said, /leader +- +1 +1 +serving\n\nSUBSCRIBER.*\n.*127\.0\.0\.1:\d+ +0 +0\//);
+  const output = await done(felixAt(broker), `shard inspect ${namespace}/events/0`);
+  assertMatch(output, /leader +- +1 +1 +serving\n\nSUBSCRIBER.*\n.*127\.0\.0\.1:\d+ +0 +0\//);
   await fails(felixAt(broker), 5, "shard inspect nothing/0");
 }
 
@@ -136,9 +136,9 @@ testWithPermissions("inspection: the client reads a broker's traffic and health"
 
 testWithPermissions("inspection: exactly one of several workers serves a shard", async () => {
   await using broker = await DevBroker.start({ env: { FELIX_BROKER_WORKERS: "2" } });
-  const said = await done(felixAt(broker), "shard inspect events/0");
-  assertMatch(said, /worker-\d +leader .*serving/);
-  assertMatch(said, /worker-\d +none .*not_assigned_here/);
+  const output = await done(felixAt(broker), "shard inspect events/0");
+  assertMatch(output, /worker-\d +leader .*serving/);
+  assertMatch(output, /worker-\d +none .*not_assigned_here/);
 });
 
 testWithPermissions("inspection: a broker reports its process, workers and log sizes", async () => {

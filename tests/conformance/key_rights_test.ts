@@ -35,9 +35,9 @@ async function values(broker: DevBroker, namespace: string): Promise<void> {
   // Non-ASCII keys bypass the in-place parser and use the full JSON codec.
   for (const key of ["ann:1", "ann:ä", "in/1", "in/ä"]) {
     assertEquals(await ask("cache_put", { key, ...PUT }), "cache_ok");
-    const told = key.startsWith("ann") ? PUT.value : null;
-    assertEquals(await ask("cache_get", { key, ...GET }, "value"), told ?? "forbidden");
-    assertEquals(await ask("cache_delete", { key, ...GET }, "value"), told);
+    const expected = key.startsWith("ann") ? PUT.value : null;
+    assertEquals(await ask("cache_get", { key, ...GET }, "value"), expected ?? "forbidden");
+    assertEquals(await ask("cache_delete", { key, ...GET }, "value"), expected);
   }
   assertEquals(await ask("cache_get", { key: "one", ...GET }), "cache_value");
   assertEquals(await ask("cache_put", { key: "one", ...PUT }), "forbidden");
@@ -50,9 +50,9 @@ async function values(broker: DevBroker, namespace: string): Promise<void> {
 async function onLogs(broker: DevBroker, namespace: string): Promise<void> {
   await using connection = await RawConnection.connect(broker);
   const ask = await holder(connection, namespace);
-  for (const [key, told] of [["ann:n", 4], ["in/n", 2], ["one", "forbidden"]]) {
+  for (const [key, expected] of [["ann:n", 4], ["in/n", 2], ["one", "forbidden"]]) {
     await ask("counter_add", { key, delta: 2, ...GET });
-    assertEquals(await ask("counter_add", { key, delta: 2, ...GET }, "value"), told);
+    assertEquals(await ask("counter_add", { key, delta: 2, ...GET }, "value"), expected);
   }
   for (
     const [key, sum, last] of [["ann:n", 6, 6], ["in/n", 2, undefined], [

@@ -50,7 +50,7 @@ Deno.test("clients that use ALPN are directed to separate ports", async () => {
   };
   await using broker = await DevBroker.start({ env });
   const { alpnBroker } = JSON.parse(await Deno.readTextFile(`${broker.state}/dev.json`));
-  const told = async (port: number, alpn: readonly string[]) => {
+  const negotiate = async (port: number, alpn: readonly string[]) => {
     const { ca, token, tenant, namespace } = broker;
     const target = { port, ca, token, tenant, namespace };
     await using connection = await RawConnection.connect(target, alpn);
@@ -58,9 +58,9 @@ Deno.test("clients that use ALPN are directed to separate ports", async () => {
     return brokers;
   };
   const brokerAt = (port: number) => [{ node_id: "standalone", addr: `broker.example:${port}` }];
-  assertEquals(await told(broker.port, []), brokerAt(20_000));
+  assertEquals(await negotiate(broker.port, []), brokerAt(20_000));
   const port = Number(alpnBroker.split(":")[1]);
-  assertEquals(await told(port, ["felix/1"]), brokerAt(20_000 + port - broker.port));
+  assertEquals(await negotiate(port, ["felix/1"]), brokerAt(20_000 + port - broker.port));
 });
 
 Deno.test({

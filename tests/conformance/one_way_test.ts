@@ -15,11 +15,11 @@ interface Row {
   /** Bytes sent after `auth`, or before it if `unauthenticated` is set. */
   readonly send: Uint8Array;
   readonly unauthenticated?: true;
-  readonly then: "goes on" | "ends";
+  readonly then: "continues" | "ends";
 }
 
 const rows: readonly Row[] = [
-  { name: "publish", send: publish({ payloads: ["first"] }), then: "goes on" },
+  { name: "publish", send: publish({ payloads: ["first"] }), then: "continues" },
   {
     name: "JSON publish; request id and ack are ignored",
     send: json({
@@ -29,17 +29,17 @@ const rows: readonly Row[] = [
       payload: btoa("first"),
       request_id: 1,
     }),
-    then: "goes on",
+    then: "continues",
   },
   {
     name: "unknown stream",
     send: publish({ stream: "nowhere", payloads: ["x"] }),
-    then: "goes on",
+    then: "continues",
   },
   {
     name: "publish_width",
     send: json({ type: "publish_width", ...names, stream: "events", shards: 1 }),
-    then: "goes on",
+    then: "continues",
   },
   { name: "bad magic", send: utf8("GET / HTTP/1.1\r\n\r\n"), then: "ends" },
   {
@@ -112,7 +112,7 @@ async function runRow(connection: RawConnection, row: Row, marker: string): Prom
   if (!row.unauthenticated) await stream.write(json(connection.auth(FULL_OFFER)));
   await stream.write(row.send).catch(() => {});
   const publisher = await connection.stream();
-  if (row.then === "goes on") {
+  if (row.then === "continues") {
     await stream.write(publish({ payloads: [marker] }));
     let seen = "";
     while (seen !== marker) seen = textOf((await events.events(1))[0]!);

@@ -37,21 +37,21 @@ async function answered(
 
 /** Durable publishes are acknowledged after a flush, in-memory ones immediately. */
 const plain: SharedTest = async (broker, namespace) => {
-  const kept = { namespace, stream: "events" };
+  const durable = { namespace, stream: "events" };
   const passing = { namespace, stream: "passing" };
-  const publishes = [kept, passing, kept, passing];
+  const publishes = [durable, passing, durable, passing];
   assertEquals(await answered(broker, FULL_OFFER, publishes), [1, 2, 3, 4]);
   assertEquals(await answered(broker, AS_THEY_COME, publishes), [2, 4, 1, 3]);
 };
 
 const numbered: SharedTest = async (broker, namespace) => {
   const producer = { id: 7n, sequence: 0n };
-  const kept = { namespace, stream: "events" };
+  const durable = { namespace, stream: "events" };
   const passing = { namespace, stream: "passing" };
   const publishes = [
-    kept,
+    durable,
     { ...passing, producer },
-    { ...kept, producer },
+    { ...durable, producer },
     { namespace, stream: "nowhere", producer },
     passing,
   ];
@@ -84,8 +84,8 @@ const durability: SharedTest = async (broker, namespace) => {
   };
   const offer = { ...FULL_OFFER, client_features_hi: ACK_DURABILITY };
   const acks = { ack_at: "write", copies: "leader" };
-  const kept = { shards: 1, ack_durability: { ...acks, fsync: "on_commit" } };
-  assertEquals(await asked("events", offer), kept);
+  const durable = { shards: 1, ack_durability: { ...acks, fsync: "on_commit" } };
+  assertEquals(await asked("events", offer), durable);
   assertEquals(await asked("passing", offer), { shards: 1, ack_durability: acks });
   assertEquals(await asked("nowhere", offer), { shards: 0 });
   assertEquals(await asked("events", FULL_OFFER), { shards: 1 });

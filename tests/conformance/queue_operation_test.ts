@@ -133,10 +133,10 @@ testWithPermissions("felix lists, drains and promotes, and shows a job's record"
   assertEquals(await done(felix, "queue drain events --yes"), "cancelled 3\n");
   assertEquals(await json("queue drain events --delayed --yes"), { cancelled: 1 });
 
-  const kept = await json(
+  const updated = await json(
     "queue update events --retention-ms 7776000000 --dead-retention-ms 9000000",
   );
-  assertEquals([kept.retention_ms, kept.dead_retention_ms], [7_776_000_000, 9_000_000]);
+  assertEquals([updated.retention_ms, updated.dead_retention_ms], [7_776_000_000, 9_000_000]);
   await done(felix, "queue update events --retention-ms 0");
   assertMatch(
     await done(felix, "queue show events"),

@@ -101,7 +101,7 @@ const refusals = connected(async ({ ask, stream, connection }) => {
   assertEquals(await refused({ stream: "nowhere" }), ["error", "not_found", "retry_after"]);
   assertEquals(await refused({ shard: 9 }), ["error", "invalid_request", "fatal"]);
   assertEquals(await refused({ stream: "passing" }), ["error", "invalid_request", "fatal"]);
-  assertEquals(textsOf(await ask("stream_read", { from: 0 })), "0", "the stream goes on");
+  assertEquals(textsOf(await ask("stream_read", { from: 0 })), "0", "the stream continues");
   assertEquals(await refused({ tenant_id: "t2" }), ["error", "forbidden", "fatal"]);
   assertEquals(await stream.next(), null, "and ends here");
   await connection.assertServes();

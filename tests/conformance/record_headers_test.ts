@@ -93,11 +93,11 @@ Deno.test("publisher ids are stored on request, and shown in events, pages, clai
     if (group === "after") await broker.restart();
     await using reader = await BaselineClient.connect(broker);
     for (
-      const told of [
+      const received of [
         await seen(await reader.subscribe(), 4),
         (await reader.ask("stream_read", { from: 0 })).records,
         (await reader.ask("group_poll", { group, max_records: 9, wait_ms: 0 })).records,
       ] as { publisher: string }[][]
-    ) assertEquals(told.map(({ publisher }) => publisher), [own, own, "böb", own]);
+    ) assertEquals(received.map(({ publisher }) => publisher), [own, own, "böb", own]);
   }
 });

@@ -69,9 +69,9 @@ async function strangers(broker: DevBroker, namespace: string): Promise<void> {
   for (const request of requests()) {
     const there = about(request, namespace, "events", "sessions");
     const nowhere = about(request, namespace, "nothing", "nothing");
-    const told = await answers(connection, token, there);
+    const response = await answers(connection, token, there);
     if (request["type"] !== "producer_init") {
-      assertEquals(told, await answers(connection, token, nowhere), JSON.stringify(there));
+      assertEquals(response, await answers(connection, token, nowhere), JSON.stringify(there));
     }
   }
 }
@@ -91,9 +91,13 @@ async function writers(broker: DevBroker, namespace: string): Promise<void> {
   await owner.ask({ type: "counter_add", ...names, delta: SUM });
   for (const request of requests()) {
     await owner.ask({ type: "cache_put", ...names, value: SECRET, ttl_ms: null });
-    const told = await answers(connection, token, about(request, namespace, "events", "sessions"));
-    const isSecret = told.includes(SECRET) || told.includes(String(SUM).slice(0, 4));
-    assert(!isSecret, `${JSON.stringify(request)}: ${told}`);
+    const response = await answers(
+      connection,
+      token,
+      about(request, namespace, "events", "sessions"),
+    );
+    const isSecret = response.includes(SECRET) || response.includes(String(SUM).slice(0, 4));
+    assert(!isSecret, `${JSON.stringify(request)}: ${response}`);
   }
   assertEquals((await owner.ask({ type: "cache_delete", ...names }))["value"], SECRET);
 }

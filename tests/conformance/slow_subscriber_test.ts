@@ -16,7 +16,7 @@ const MEBIBYTE = 1024 * 1024;
 /** A 16 MiB queue, a 10 MiB send buffer, an 8 MiB replay ring, and headroom for the GC. */
 const ALLOWANCE = 160 * MEBIBYTE;
 /** Minimum bytes to publish, enough to fill the flow control window and the 16 MiB queue. */
-const LEAST_BYTES = 64 * MEBIBYTE;
+const MIN_BYTES = 64 * MEBIBYTE;
 
 /** Reads until a record of `sentinel` bytes; returns how many came before it. */
 async function countUntil(
@@ -64,7 +64,7 @@ Deno.test({
       published += batch.length;
     };
     const until = performance.now() + SECONDS * 1000;
-    while (performance.now() < until || published * RECORD_BYTES < LEAST_BYTES) {
+    while (performance.now() < until || published * RECORD_BYTES < MIN_BYTES) {
       await publishBatch(payloads);
       // Never overflow the healthy reader's queue, so that any loss is due to the slow one.
       await poll(() => published - read < 64 * RECORDS_PER_BATCH, { everyMs: 1 });

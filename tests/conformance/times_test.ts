@@ -30,13 +30,13 @@ async function timed(events: FrameStream, count: number): Promise<Timed[]> {
   return seen;
 }
 
-interface Told {
+interface TimedRecord {
   readonly payload: string;
   readonly timestamp_micros?: number;
 }
 
-const told = (answer: Record<string, unknown>) =>
-  (answer["records"] as Told[]).map((record): Timed => [
+const timesOf = (answer: Record<string, unknown>) =>
+  (answer["records"] as TimedRecord[]).map((record): Timed => [
     atob(record.payload),
     record.timestamp_micros,
   ]);
@@ -69,15 +69,15 @@ Deno.test("all readers that negotiate times see the same record time", async () 
   assertEquals(await timed(history.events, 6), all);
   const stream = await connection.stream(TIMED);
   const page = { type: "stream_read", ...NAMES, from: 0, request_id: 1 };
-  assertEquals(told(await stream.ask(page)), all);
+  assertEquals(timesOf(await stream.ask(page)), all);
   const poll = { type: "group_poll", ...NAMES, max_records: 10, wait_ms: 0, request_id: 2 };
-  assertEquals(told(await stream.ask({ ...poll, group: "timed" })), all);
+  assertEquals(timesOf(await stream.ask({ ...poll, group: "timed" })), all);
   const untimed = await connection.stream();
-  const plain = told(await untimed.ask({ ...poll, group: "plain" }));
+  const plain = timesOf(await untimed.ask({ ...poll, group: "plain" }));
   assertEquals(plain, all.map(([text]): Timed => [text, undefined]));
   await stream.send(publish({ payloads: ["g"], requestId: 1 }));
   await stream.frame();
-  const [last] = told(await stream.ask({ ...poll, group: "timed" }));
+  const [last] = timesOf(await stream.ask({ ...poll, group: "timed" }));
   assert(last![0] === "g" && last![1]! > all.at(-1)![1]!, "also of what is in memory");
 });
 

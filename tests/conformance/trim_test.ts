@@ -26,9 +26,9 @@ Deno.test("a trim hides records from every reader, at once and after a restart",
     assertEquals(offsetsOf(await reader.ask("stream_read", { from: 2 })), [2, 4]);
     assertEquals(offsetsOf(await reader.ask("group_poll", { group, max_records: 9 })), [2, 4]);
     assertEquals((await reader.ask("offset_for_time", { at_micros: 0 })).offset, 2);
-    const told = { ...tooOld, trim_headers: headers };
-    assertEquals(await reader.ask("stream_read", { from: 1 }), told);
-    assertEquals(await reader.ask("subscribe", { start: { offset: 1 } }), told);
+    const expected = { ...tooOld, trim_headers: headers };
+    assertEquals(await reader.ask("stream_read", { from: 1 }), expected);
+    assertEquals(await reader.ask("subscribe", { start: { offset: 1 } }), expected);
     const older = await reader.connection.stream();
     const names = { tenant_id: "t1", namespace: "default", stream: "events" };
     assertEquals(await older.ask({ type: "subscribe", ...names, start: { offset: 1 } }), tooOld);
@@ -67,7 +67,7 @@ Deno.test("a refused or no-op trim appends nothing to the log", async () => {
       transport,
     });
     assertEquals(await other.refusal("trim_before", trim), answer);
-    assertEquals((await other.ask("topology")).type, "topology_view", "the stream goes on");
+    assertEquals((await other.ask("topology")).type, "topology_view", "the stream continues");
   }
   assertEquals((await client.ask("trim_before", trim)).reason, { offset_mismatch: { tail: 3 } });
   const again = { before: 1, expected_offset: 3 };

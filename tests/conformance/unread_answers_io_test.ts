@@ -34,7 +34,7 @@ Deno.test({
     for (const stream of streams) await stream.send(requests);
     // Without a limit, 20 responses of 5.6 MB on each of 64 streams would take 7 GiB.
     let peak = 0;
-    for (let look = 0; look < 20; look++) {
+    for (let round = 0; round < 20; round++) {
       peak = Math.max(peak, await broker.residentBytes());
       await new Promise((resolve) => setTimeout(resolve, 50));
     }

@@ -375,9 +375,9 @@ Deno.test("recorded exchanges of the published client decode and re-encode", asy
       assertEquals(reader.pendingBytes, 0, exchange.name);
     }
   }
-  const said =
+  const summary =
     `canonical ${canonical.c2b} of ${frames.c2b} sent, ${canonical.b2c} of ${frames.b2c} received`;
-  await context.step(said, () => {
+  await context.step(summary, () => {
     assertEquals(frames.c2b + frames.b2c, 587);
     assertEquals(canonical.c2b, frames.c2b, "what the client sends is always canonical");
     assert(canonical.b2c >= frames.b2c - 11, "only the stub broker's member order may differ");

@@ -45,8 +45,8 @@ function variables(resources: readonly Resource[], name: string): Record<string,
 }
 
 testWith("helm", "helm finds nothing to say about the chart", async () => {
-  const said = await succeed("helm", ["lint", "--strict", CHART]);
-  assertStringIncludes(said, "0 chart(s) failed");
+  const output = await succeed("helm", ["lint", "--strict", CHART]);
+  assertStringIncludes(output, "0 chart(s) failed");
 });
 
 testWith("helm", "the chart has three of each server, with settings that they know", async () => {

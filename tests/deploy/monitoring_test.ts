@@ -66,12 +66,12 @@ Deno.test("the alerts are exactly those that docs/operations.md explains", async
   const page = await Deno.readTextFile(new URL("docs/operations.md", REPOSITORY_ROOT));
   const rows = [...page.matchAll(/^\| `(\w+)` +\| `([^`]+)` +\|/gm)];
   const explained = rows.map(([, name, rule]) => [name, rule]);
-  const told = alerts().map((rule) => [
+  const texts = alerts().map((rule) => [
     rule.alert,
     rule.for === undefined ? rule.expr : `${rule.expr} for ${rule.for}`,
   ]);
-  assertEquals(told, explained);
-  assertEquals(told.length > 8, true);
+  assertEquals(texts, explained);
+  assertEquals(texts.length > 8, true);
 });
 
 Deno.test("every alert has a summary and an action, and is evaluated per cluster", () => {
@@ -109,8 +109,8 @@ Deno.test("alerts and dashboard query only metrics that a cluster reports", asyn
 });
 
 testWith("promtool", "promtool takes the alerts", async () => {
-  const said = await succeed("promtool", ["check", "rules", ALERTS.pathname]);
-  assertEquals(said.includes(`${rules().length} rules found`), true, said);
+  const output = await succeed("promtool", ["check", "rules", ALERTS.pathname]);
+  assertEquals(output.includes(`${rules().length} rules found`), true, output);
 });
 
 testWith("promtool", "alerts fire when they should, and only then", async () => {

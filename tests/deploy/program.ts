@@ -35,7 +35,7 @@ export function testWith(
 export async function succeed(program: string, args: readonly string[]): Promise<string> {
   const output = await new Deno.Command(program, { args: [...args], stdin: "null" }).output();
   const decoder = new TextDecoder();
-  const said = decoder.decode(output.stdout) + decoder.decode(output.stderr);
-  assertEquals(output.code, 0, `${program} ${args.join(" ")}: ${said}`);
-  return said;
+  const printed = decoder.decode(output.stdout) + decoder.decode(output.stderr);
+  assertEquals(output.code, 0, `${program} ${args.join(" ")}: ${printed}`);
+  return printed;
 }

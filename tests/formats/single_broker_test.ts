@@ -32,8 +32,8 @@ async function streams(client: FelixClient, { streams, earliest }: SingleBroker)
   for (const [path, written] of Object.entries(streams)) {
     // Skip other tenants, which this client cannot access.
     if (path.includes(":")) continue;
-    const kept = written.filter(({ offset }) => offset >= (earliest[path] ?? 0));
-    assertEquals(inOrder(await readAll(client, path, kept.length)), inOrder(kept), path);
+    const retained = written.filter(({ offset }) => offset >= (earliest[path] ?? 0));
+    assertEquals(inOrder(await readAll(client, path, retained.length)), inOrder(retained), path);
   }
 }
 

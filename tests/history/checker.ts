@@ -41,12 +41,12 @@ const GROUP_RULES = [
 ];
 
 /** Maximum violations reported per rule. */
-const MOST_OF_A_RULE = 20;
+const MAX_PER_RULE = 20;
 
 /**
  * Evidence with more entries is not minimized: it lists a counter's additions, which all matter.
  */
-const MOST_TRIED = 20;
+const MAX_TRIED = 20;
 
 /** The violations in `history`, up to 20 per check. */
 export function violationsOf(history: History): Violation[] {
@@ -62,13 +62,13 @@ function find(history: History): Violation[] {
     brokenRegisters(history),
     brokenCounters(history),
     ...groups.flatMap((group) => GROUP_RULES.map((rule) => rule(group))),
-  ].flatMap((found) => [...found.take(MOST_OF_A_RULE)]);
+  ].flatMap((found) => [...found.take(MAX_PER_RULE)]);
 }
 
 /** Minimizes a violation's evidence by dropping entries that are not needed to reproduce it. */
 function smallest(violation: Violation): Violation {
   let { piece } = violation;
-  if (piece.length > MOST_TRIED) return violation;
+  if (piece.length > MAX_TRIED) return violation;
   for (const entry of piece) {
     const rest = piece.filter((other) => other !== entry);
     if (find(rest).some((found) => isSame(found, violation))) piece = rest;

@@ -4,7 +4,7 @@
 import type { Append, FinalRecord, StateRead } from "./entry.ts";
 import { groupBy } from "./real_time.ts";
 import type { Stream, Streams } from "./streams.ts";
-import { only, pieceOf, type Sight, type Violation } from "./violation.ts";
+import { type Observation, only, pieceOf, type Violation } from "./violation.ts";
 
 /** The time from which some client knew of an event. */
 interface Known {
@@ -12,7 +12,7 @@ interface Known {
   readonly offset: number;
   readonly commit: Append;
   /** The read that saw the event, or the event's final record if the commit was acknowledged. */
-  readonly shown: Sight | FinalRecord;
+  readonly shown: Observation | FinalRecord;
 }
 
 /** R8: a commit's event and state appear together or not at all. */
@@ -52,7 +52,7 @@ function* withoutEvent(
 
 /** The times at which each commit was acknowledged or read. */
 function* eventsKnown(
-  { appends, sights, places }: Stream,
+  { appends, observations, places }: Stream,
   { writers }: Streams,
 ): Generator<readonly [number, Known]> {
   for (const commit of appends) {
@@ -61,11 +61,16 @@ function* eventsKnown(
     if (stateKey === undefined || outcome !== "ok" || place === undefined) continue;
     yield [place.shard, { atMs, offset: place.offset, commit, shown: place }];
   }
-  for (const sight of sights) {
-    for (const { value, offset } of sight.records) {
+  for (const observation of observations) {
+    for (const { value, offset } of observation.records) {
       const commit = writers.get(value);
       if (commit?.stateKey === undefined) continue;
-      yield [sight.shard, { atMs: sight.completedMs, offset, commit, shown: sight }];
+      yield [observation.shard, {
+        atMs: observation.completedMs,
+        offset,
+        commit,
+        shown: observation,
+      }];
     }
   }
 }

@@ -7,7 +7,7 @@ import { countBelow, countUpTo, groupBy, inversions } from "./real_time.ts";
 import type { Violation } from "./violation.ts";
 
 /** A sum returned to a client. */
-interface Told {
+interface ObservedSum {
   readonly sum: number;
   readonly call: Add | Count;
   readonly invokedMs: number;
@@ -25,50 +25,50 @@ export function* brokenCounters(history: History): Generator<Violation> {
   for (const ofKey of groupBy(calls, ({ object, key }) => `${object} ${key}`).values()) {
     if (weak.has(ofKey[0]!.object)) continue;
     // Sort equal sums by start time, so that they never count as an inversion.
-    const told = ofKey.flatMap(toldBy)
+    const sums = ofKey.flatMap(sumsOf)
       .sort((a, b) => a.sum - b.sum || a.invokedMs - b.invokedMs);
-    yield* outOfBounds(ofKey.filter((call) => call.kind === "add"), told);
-    yield* falling(told);
+    yield* outOfBounds(ofKey.filter((call) => call.kind === "add"), sums);
+    yield* falling(sums);
   }
 }
 
-function toldBy(call: Add | Count): Told[] {
+function sumsOf(call: Add | Count): ObservedSum[] {
   const { invokedMs, completedMs, outcome, sum } = call;
   if (outcome !== "ok" || sum === undefined) return [];
   return [{ sum: sum ?? 0, call, invokedMs, completedMs }];
 }
 
-function* outOfBounds(adds: readonly Add[], told: readonly Told[]): Generator<Violation> {
+function* outOfBounds(adds: readonly Add[], sums: readonly ObservedSum[]): Generator<Violation> {
   const begun = adds.filter(({ outcome }) => outcome !== "fail")
     .map(({ invokedMs }) => invokedMs).sort((a, b) => a - b);
   const acked = adds.filter(({ outcome }) => outcome === "ok")
     .sort((a, b) => a.completedMs - b.completedMs);
   const ends = acked.map(({ completedMs }) => completedMs);
-  for (const { sum, call, invokedMs, completedMs } of told) {
+  for (const { sum, call, invokedMs, completedMs } of sums) {
     const own = call.kind === "add" ? 1 : 0;
-    const least = countBelow(ends, invokedMs) + own;
-    const most = countUpTo(begun, completedMs);
+    const lowerBound = countBelow(ends, invokedMs) + own;
+    const upperBound = countUpTo(begun, completedMs);
     const what = `${call.client} was told ${sum} for ${call.key} of ${call.object}`;
-    if (sum < least) {
+    if (sum < lowerBound) {
       const piece = [...acked.slice(0, sum + 1 - own), call];
       yield { rule: "counter", what: `${what}, with more acknowledged before`, piece };
-    } else if (sum > most) {
+    } else if (sum > upperBound) {
       yield { rule: "counter", what: `${what}, with fewer begun in all`, piece: [call] };
     }
   }
 }
 
-/** Finds sums that decrease over time. `told` is sorted by sum. */
-function* falling(told: readonly Told[]): Generator<Violation> {
-  const report = (what: string, before: Told, after: Told): Violation => ({
+/** Finds sums that decrease over time. `sums` is sorted by sum. */
+function* falling(sums: readonly ObservedSum[]): Generator<Violation> {
+  const report = (what: string, before: ObservedSum, after: ObservedSum): Violation => ({
     rule: "counter",
     what: `${before.call.key} of ${before.call.object} ${what}`,
     piece: [before.call, after.call],
   });
-  for (const [late, early] of inversions(told)) {
+  for (const [late, early] of inversions(sums)) {
     yield report(`fell from ${early.sum} to ${late.sum}`, early, late);
   }
-  for (const [sum, same] of groupBy(told, ({ sum }) => sum)) {
+  for (const [sum, same] of groupBy(sums, ({ sum }) => sum)) {
     const adds = same.filter(({ call }) => call.kind === "add");
     if (adds.length > 1) yield report(`had two additions with sum ${sum}`, adds[0]!, adds[1]!);
   }

@@ -46,7 +46,7 @@ export interface Read extends Call {
 }
 
 /** Records delivered to a subscriber. One client's deliveries are one session, even if resumed. */
-export interface Handed extends Call {
+export interface Delivered extends Call {
   readonly kind: "handed";
   readonly shard: number;
   readonly records: readonly SeenRecord[];
@@ -198,7 +198,7 @@ export interface LeaderOnly {
 export type Operation =
   | Append
   | Read
-  | Handed
+  | Delivered
   | StateRead
   | Put
   | Get

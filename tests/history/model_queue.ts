@@ -98,9 +98,9 @@ export class ModelQueue {
       progress.heldUntilMs = nowMs + VISIBILITY_MS;
       claims.push({ offset, attempt: ++progress.attempt });
     }
-    const isTold = outcome === "ok";
-    entries.push({ ...this.#call(outcome), kind: "poll", claims: isTold ? claims : [] });
-    if (isTold) this.#claims.push(...claims);
+    const isAnswered = outcome === "ok";
+    entries.push({ ...this.#call(outcome), kind: "poll", claims: isAnswered ? claims : [] });
+    if (isAnswered) this.#claims.push(...claims);
   }
 
   #settle(how: "ack" | "nack", wanted: Outcome): void {

@@ -68,7 +68,7 @@ export function* unfinishedRecords(group: Group): Generator<Violation> {
 export function* wrongDeadLetters(group: Group): Generator<Violation> {
   const { name, settings, deadLetters, deliveries, epochs, polls } = group;
   const isAllSeen = polls.every(({ outcome }) => outcome !== "unknown");
-  const judged = new Set<number>();
+  const checked = new Set<number>();
   const listedIn = new Map<string, DeadLetters>();
   for (const list of deadLetters.toSorted((a, b) => a.completedMs - b.completedMs)) {
     const once = new Set<number>();
@@ -81,8 +81,8 @@ export function* wrongDeadLetters(group: Group): Generator<Violation> {
       once.add(offset);
       const key = `${epochs.of(list)} ${offset}`;
       if (!listedIn.has(key)) listedIn.set(key, listed);
-      if (judged.has(offset)) continue;
-      judged.add(offset);
+      if (checked.has(offset)) continue;
+      checked.add(offset);
       const last = lastAttempt(deliveries.get(offset) ?? []);
       if (!isAllSeen || isExhausted(last, group) || last && last.attempt === undefined) continue;
       const why = `is a dead letter after ${last?.attempt ?? 0} deliveries`;

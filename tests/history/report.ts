@@ -6,7 +6,7 @@ import { lineOf } from "./text.ts";
 import { RULES, type Violation } from "./violation.ts";
 
 /** Maximum lines of evidence printed; only a counter's additions exceed it. */
-const MOST_LINES = 20;
+const MAX_LINES = 20;
 
 /** Formats the number of entries by kind and outcome, one line per kind. */
 export function describeHistory(history: History): string {
@@ -28,8 +28,8 @@ export function describeViolations(violations: readonly Violation[]): string {
     violations.length === 1 ? "1 violation" : `${violations.length} violations`,
     ...violations.flatMap(({ rule, what, piece }) => [
       `${rule}, ${RULES[rule]}: ${what}`,
-      ...piece.slice(0, MOST_LINES).map((entry) => `  ${lineOf(entry)}`),
-      ...piece.length > MOST_LINES ? [`  and ${piece.length - MOST_LINES} more`] : [],
+      ...piece.slice(0, MAX_LINES).map((entry) => `  ${lineOf(entry)}`),
+      ...piece.length > MAX_LINES ? [`  and ${piece.length - MAX_LINES} more`] : [],
     ]),
   ].join("\n");
 }

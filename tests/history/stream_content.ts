@@ -3,7 +3,7 @@
 
 import type { Append, Entry, FinalRecord, SeenRecord } from "./entry.ts";
 import type { ShardLog, Stream, Streams } from "./streams.ts";
-import { only, pieceOf, placeOf, type Sight, type Violation } from "./violation.ts";
+import { type Observation, only, pieceOf, placeOf, type Violation } from "./violation.ts";
 
 /** Decides which appends retention may have removed. */
 export class Retention {
@@ -65,7 +65,7 @@ export function* lostRecords({ all }: Streams): Generator<Violation> {
 /** R2: no record is duplicated. Reads of streams with `Leader` consistency are not compared. */
 export function* doubledRecords({ all }: Streams): Generator<Violation> {
   for (const stream of all) {
-    const { object, isQuorum, logs, sights, places } = stream;
+    const { object, isQuorum, logs, observations, places } = stream;
     for (const { facts, records } of logs.values()) {
       for (const record of records) {
         const first = places.get(record.value)!;
@@ -76,15 +76,15 @@ export function* doubledRecords({ all }: Streams): Generator<Violation> {
       }
     }
     const shared = new Map<string, Found>();
-    for (const sight of sights) {
+    for (const observation of observations) {
       const found = isQuorum ? shared : new Map<string, Found>();
-      for (const record of sight.records) {
+      for (const record of observation.records) {
         const { value, offset } = record;
-        const { shard } = sight;
+        const { shard } = observation;
         const before = found.get(value) ?? (isQuorum ? places.get(value) : undefined);
-        if (before === undefined) found.set(value, { shard, offset, sight, record });
+        if (before === undefined) found.set(value, { shard, offset, observation, record });
         else if (before.offset !== offset || before.shard !== shard) {
-          yield seenTwice(stream, before, { shard, offset, sight, record });
+          yield seenTwice(stream, before, { shard, offset, observation, record });
         }
       }
     }
@@ -95,20 +95,20 @@ export function* doubledRecords({ all }: Streams): Generator<Violation> {
 interface Found {
   readonly shard: number;
   readonly offset: number;
-  readonly sight: Sight;
+  readonly observation: Observation;
   readonly record: SeenRecord;
 }
 
 function seenTwice(stream: Stream, before: Found | FinalRecord, here: Found): Violation {
   const { value } = here.record;
   const what = `${value} was seen at ${placeOf(before)} and ${placeOf(here)} of ${stream.object}`;
-  const last = only(here.sight, here.record);
+  const last = only(here.observation, here.record);
   if ("kind" in before) {
     return { rule: "R2", what, piece: pieceOf(stream.logs.get(before.shard)?.facts, before, last) };
   }
-  const piece = before.sight === here.sight
-    ? [only(here.sight, before.record, here.record)]
-    : [only(before.sight, before.record), last];
+  const piece = before.observation === here.observation
+    ? [only(here.observation, before.record, here.record)]
+    : [only(before.observation, before.record), last];
   return { rule: "R2", what, piece };
 }
 
@@ -126,7 +126,7 @@ type IsWrong = (writer: Append | undefined, object: string, seenMs: number) => b
 
 /** Yields every value in the final logs and reads for which `isWrong` is true. */
 function* suspects({ all, writers }: Streams, isWrong: IsWrong): Generator<Suspect> {
-  for (const { object, logs, sights } of all) {
+  for (const { object, logs, observations } of all) {
     for (const log of logs.values()) {
       for (const record of log.records) {
         const { value } = record;
@@ -136,13 +136,14 @@ function* suspects({ all, writers }: Streams, isWrong: IsWrong): Generator<Suspe
         yield { value, writer, place, piece: pieceOf(writer, log.facts, record) };
       }
     }
-    for (const sight of sights) {
-      for (const record of sight.records) {
+    for (const observation of observations) {
+      for (const record of observation.records) {
         const { value, offset } = record;
         const writer = writers.get(value);
-        if (!isWrong(writer, object, sight.completedMs)) continue;
-        const place = `at ${sight.shard}/${offset} of ${object}, as ${sight.client} read it`;
-        yield { value, writer, place, piece: pieceOf(writer, only(sight, record)) };
+        if (!isWrong(writer, object, observation.completedMs)) continue;
+        const place =
+          `at ${observation.shard}/${offset} of ${object}, as ${observation.client} read it`;
+        yield { value, writer, place, piece: pieceOf(writer, only(observation, record)) };
       }
     }
   }

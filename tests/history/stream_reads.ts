@@ -1,26 +1,26 @@
 // Checks that all reads agree with the final log (R3), and that a subscriber gets each record once
 // (R11). An acknowledged offset counts as a read of one record.
 
-import type { Handed, SeenRecord } from "./entry.ts";
+import type { Delivered, SeenRecord } from "./entry.ts";
 import type { ShardLog, Stream, Streams } from "./streams.ts";
-import { only, pieceOf, placeOf, type Sight, type Violation } from "./violation.ts";
+import { type Observation, only, pieceOf, placeOf, type Violation } from "./violation.ts";
 import { groupBy } from "./real_time.ts";
 
 /** R3: reads agree with the final log. */
 export function* disagreeingReads({ all }: Streams): Generator<Violation> {
   for (const stream of all) {
-    for (const sight of stream.sights) {
-      if (sight.kind === "read") yield* descents(sight);
+    for (const observation of stream.observations) {
+      if (observation.kind === "read") yield* descents(observation);
     }
     if (!stream.isQuorum) continue;
     yield* misplacedAppends(stream);
-    for (const [shard, sights] of groupBy(stream.sights, ({ shard }) => shard)) {
-      yield* differences(sights, stream.logs.get(shard));
+    for (const [shard, observations] of groupBy(stream.observations, ({ shard }) => shard)) {
+      yield* differences(observations, stream.logs.get(shard));
     }
   }
 }
 
-function* descents(read: Sight): Generator<Violation> {
+function* descents(read: Observation): Generator<Violation> {
   for (let at = 1; at < read.records.length; at++) {
     const [before, record] = [read.records[at - 1]!, read.records[at]!];
     if (before.offset < record.offset) continue;
@@ -40,8 +40,8 @@ function* misplacedAppends({ object, appends, places, logs }: Stream): Generator
     const isDoubled = () =>
       offset !== undefined && logs.get(shard ?? 0)?.at(offset)?.value === value;
     if (isThere || isDoubled()) continue;
-    const said = `${shard ?? place.shard}/${offset ?? "?"}`;
-    const what = `${value} of ${client} was acknowledged at ${said} of ${object}, and is at ` +
+    const ackedAt = `${shard ?? place.shard}/${offset ?? "?"}`;
+    const what = `${value} of ${client} was acknowledged at ${ackedAt} of ${object}, and is at ` +
       placeOf(place);
     yield { rule: "R3", what, piece: pieceOf(append, logs.get(place.shard)?.facts, place) };
   }
@@ -49,43 +49,45 @@ function* misplacedAppends({ object, appends, places, logs }: Stream): Generator
 
 /** Compares reads with the final log or, below its base, with the first read of each offset. */
 function* differences(
-  sights: readonly Sight[],
+  observations: readonly Observation[],
   log: ShardLog | undefined,
 ): Generator<Violation> {
-  const trimmed = new Map<number, readonly [Sight, SeenRecord]>();
+  const trimmed = new Map<number, readonly [Observation, SeenRecord]>();
   const base = log?.facts.base ?? Infinity;
-  for (const sight of sights) {
-    const { client, object, shard } = sight;
-    for (const record of sight.records) {
+  for (const observation of observations) {
+    const { client, object, shard } = observation;
+    for (const record of observation.records) {
       const { offset, value } = record;
       const before = offset < base ? trimmed.get(offset) : undefined;
       if (offset < base && before === undefined) {
-        trimmed.set(offset, [sight, record]);
+        trimmed.set(offset, [observation, record]);
         continue;
       }
-      const kept = before === undefined ? log?.at(offset) : undefined;
-      const found = (before?.[1] ?? kept)?.value;
+      const logged = before === undefined ? log?.at(offset) : undefined;
+      const found = (before?.[1] ?? logged)?.value;
       if (found === value) continue;
       const what = `${client} read ${value} at ${shard}/${offset} of ${object}; there is ` +
         `${found ?? "nothing"}`;
-      const other = before === undefined ? [log?.facts, kept] : [only(...before)];
-      yield { rule: "R3", what, piece: pieceOf(...other, only(sight, record)) };
+      const other = before === undefined ? [log?.facts, logged] : [only(...before)];
+      yield { rule: "R3", what, piece: pieceOf(...other, only(observation, record)) };
     }
   }
 }
 
 /** R11: a subscriber gets every record exactly once. */
 export function* brokenSessions({ all }: Streams): Generator<Violation> {
-  for (const { sights } of all) {
-    const handed = sights.filter((sight): sight is Handed => sight.kind === "handed");
+  for (const { observations } of all) {
+    const handed = observations.filter((observation): observation is Delivered =>
+      observation.kind === "handed"
+    );
     const sessions = groupBy(handed, ({ client, shard }) => `${shard} ${client}`);
     for (const session of sessions.values()) yield* brokenSession(session);
   }
 }
 
-function* brokenSession(session: readonly Handed[]): Generator<Violation> {
+function* brokenSession(session: readonly Delivered[]): Generator<Violation> {
   let next: number | null = null;
-  let last: readonly [Handed, SeenRecord] | null = null;
+  let last: readonly [Delivered, SeenRecord] | null = null;
   for (const delivery of session) {
     const { client, object, shard, records, from } = delivery;
     let isLagged = delivery.lagged ?? false;
@@ -107,6 +109,6 @@ function* brokenSession(session: readonly Handed[]): Generator<Violation> {
 }
 
 /** A delivery reduced to `record`, without `from`, which belongs to an earlier record. */
-function later({ from: _, ...delivery }: Handed, record: SeenRecord): Handed {
+function later({ from: _, ...delivery }: Delivered, record: SeenRecord): Delivered {
   return { ...delivery, records: [record] };
 }

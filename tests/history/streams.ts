@@ -11,7 +11,7 @@ import type {
   StateRead,
 } from "./entry.ts";
 import { Epochs, groupBy } from "./real_time.ts";
-import type { Sight } from "./violation.ts";
+import type { Observation } from "./violation.ts";
 
 /** A shard's final log. */
 export class ShardLog {
@@ -42,7 +42,7 @@ export interface Stream {
   readonly isQuorum: boolean;
   readonly logs: ReadonlyMap<number, ShardLog>;
   readonly appends: readonly Append[];
-  readonly sights: readonly Sight[];
+  readonly observations: readonly Observation[];
   readonly states: readonly StateRead[];
   /** The first place of each value in the final logs. */
   readonly places: ReadonlyMap<string, FinalRecord>;
@@ -57,7 +57,7 @@ export interface Streams {
 /** The entries that the stream rules use. */
 interface Sorted {
   readonly appends: Append[];
-  readonly sights: Sight[];
+  readonly observations: Observation[];
   readonly states: StateRead[];
   readonly logs: FinalLog[];
   readonly records: FinalRecord[];
@@ -69,7 +69,7 @@ interface Sorted {
 function sortOut(history: History): Sorted {
   const sorted: Sorted = {
     appends: [],
-    sights: [],
+    observations: [],
     states: [],
     logs: [],
     records: [],
@@ -83,7 +83,7 @@ function sortOut(history: History): Sorted {
     else if (entry.kind === "leadership") sorted.leaderships.push(entry);
     else if (entry.kind === "leader only") sorted.weak.push(entry);
     else if (entry.kind === "read" || entry.kind === "handed") {
-      if (entry.outcome === "ok") sorted.sights.push(entry);
+      if (entry.outcome === "ok") sorted.observations.push(entry);
     } else if (entry.kind === "state" && entry.outcome === "ok") sorted.states.push(entry);
   }
   return sorted;
@@ -94,7 +94,7 @@ export function streamsOf(history: History): Streams {
   const sorted = sortOut(history);
   const nameOf = ({ object }: { readonly object: string }) => object;
   const appends = groupBy(sorted.appends, nameOf);
-  const sights = groupBy(sorted.sights, nameOf);
+  const observations = groupBy(sorted.observations, nameOf);
   const states = groupBy(sorted.states, nameOf);
   const logs = groupBy(sorted.logs, nameOf);
   const records = groupBy(sorted.records, nameOf);
@@ -104,7 +104,7 @@ export function streamsOf(history: History): Streams {
   for (const append of sorted.appends) {
     if (!writers.has(append.value)) writers.set(append.value, append);
   }
-  const names = new Set([appends, sights, states, logs].flatMap((each) => [...each.keys()]));
+  const names = new Set([appends, observations, states, logs].flatMap((each) => [...each.keys()]));
   const all = [...names].map((object): Stream => {
     const shardOf = ({ shard }: { readonly shard: number }) => shard;
     const ofShards = groupBy(records.get(object) ?? [], shardOf);
@@ -121,7 +121,7 @@ export function streamsOf(history: History): Streams {
         return [shard, new ShardLog(facts, ofShards.get(shard) ?? [], led.get(shard) ?? [])];
       })),
       appends: appends.get(object) ?? [],
-      sights: sights.get(object) ?? [],
+      observations: observations.get(object) ?? [],
       states: states.get(object) ?? [],
       places,
     };

@@ -1,6 +1,6 @@
 // A violated guarantee and its evidence. Checking the evidence alone reproduces the violation.
 
-import type { Entry, FinalRecord, Handed, Read, SeenRecord } from "./entry.ts";
+import type { Delivered, Entry, FinalRecord, Read, SeenRecord } from "./entry.ts";
 
 /** The rules of spec/cluster-tests.md §4.3 to §4.8, and what each of them demands. */
 export const RULES = {
@@ -38,14 +38,17 @@ export interface Violation {
 }
 
 /** A read or a delivery. */
-export type Sight = Read | Handed;
+export type Observation = Read | Delivered;
 
 /** Formats a record's shard and offset. */
 export const placeOf = ({ shard, offset }: Pick<FinalRecord, "shard" | "offset">): string =>
   `${shard}/${offset}`;
 
 /** A copy of a read or delivery that contains only `records`. */
-export const only = (sight: Sight, ...records: SeenRecord[]): Sight => ({ ...sight, records });
+export const only = (observation: Observation, ...records: SeenRecord[]): Observation => ({
+  ...observation,
+  records,
+});
 
 /** The given entries, without nulls or duplicates. */
 export function pieceOf(...entries: (Entry | null | undefined)[]): Entry[] {

@@ -2,7 +2,7 @@
 // workers: connected to one broker or worker, it reaches the shards that the others serve.
 
 import { assert, assertEquals } from "@std/assert";
-import { PATIENT } from "../cluster/replication/default_timing.ts";
+import { LONG_TIMEOUTS } from "../cluster/replication/default_timing.ts";
 import { CONTROL_GROUP, ReplicatedCluster } from "../cluster/replication/replicated_cluster.ts";
 import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
@@ -28,7 +28,10 @@ Deno.test("the published client finds the shards of every worker", async () => {
 });
 
 Deno.test("the published client uses three brokers through the only reachable one", async () => {
-  await using cluster = await ReplicatedCluster.start({ hasOneEntry: true, settings: PATIENT });
+  await using cluster = await ReplicatedCluster.start({
+    hasOneEntry: true,
+    settings: LONG_TIMEOUTS,
+  });
   const { tenant, namespace, addresses: [address], caFile: ca_file } = cluster.access;
   await cluster.createStream("wide", 3);
   const caches = `/v1/tenants/${tenant}/namespaces/${namespace}/caches`;

@@ -26,7 +26,7 @@ async function publishes(world: World, client: string, from: number, to: number)
   }
 }
 
-async function tellsOffsetsAndReplays(world: World): Promise<void> {
+async function reportsOffsetsAndReplays(world: World): Promise<void> {
   const client = await world.connectPython();
   await publishes(world, client, 0, 300);
   const all = await world.subscribe(client, STREAM, { start: "earliest" });
@@ -66,7 +66,7 @@ async function readsShardsFromTheBeginning(world: World): Promise<void> {
 }
 
 const STEPS: readonly Step[] = [
-  ["acks and events carry offsets; history is replayed", tellsOffsetsAndReplays],
+  ["acks and events carry offsets; history is replayed", reportsOffsetsAndReplays],
   ["records survive a kill, and publishing continues", readsOnAfterAKill],
   ["every shard is read from its beginning", readsShardsFromTheBeginning],
 ];

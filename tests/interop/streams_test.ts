@@ -59,7 +59,7 @@ async function carriesAnyPayload(world: World): Promise<void> {
   }
 }
 
-async function startsWhereItIsTold(world: World): Promise<void> {
+async function startsAtRequestedPosition(world: World): Promise<void> {
   const client = await world.connectPython();
   await world.publish(client, STREAM, "before");
   const latest = await world.subscribe(client, STREAM, { start: "latest" });
@@ -155,7 +155,7 @@ async function closingAReaderFreesIt(world: World): Promise<void> {
 const STEPS: readonly Step[] = [
   ["publishes with every ack mode, with and without a key", publishesInEveryForm],
   ["carries empty, large and binary payloads unchanged", carriesAnyPayload],
-  ["subscribes from latest and from earliest", startsWhereItIsTold],
+  ["subscribes from latest and from earliest", startsAtRequestedPosition],
   ["reads batches that our client published", batchesOfOursReachPython],
   ["is read by our client", publishesOfPythonReachOurs],
   ["publishes by key to the shard that the specification names", keysLandOnTheirShards],

@@ -62,8 +62,8 @@ async function run(command: string, args: string[]): Promise<void> {
     throw new VirtualEnvironmentError(`${command} cannot be started`, { cause });
   }
   if (!result.success) {
-    const said = new TextDecoder().decode(result.stderr).trim();
-    throw new VirtualEnvironmentError(`${command} ${args.join(" ")}: ${said}`);
+    const stderr = new TextDecoder().decode(result.stderr).trim();
+    throw new VirtualEnvironmentError(`${command} ${args.join(" ")}: ${stderr}`);
   }
 }
 

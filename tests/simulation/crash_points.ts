@@ -28,7 +28,7 @@ export interface Visited {
 /** Set by `deno task sim --crashes`: test every double crash instead of a sample. */
 export const everyWay: boolean = testVariable("FELIX_EVERY_CRASH") === "1";
 
-const KEPT: CrashShape = { names: "kept", data: "kept" };
+const NO_LOSS: CrashShape = { names: "kept", data: "kept" };
 
 /** Interrupts `life` at every point. Acknowledged states are compared by `JSON.stringify`. */
 export async function everyCrash<Promised>(life: Life<Promised>): Promise<Visited> {
@@ -47,7 +47,7 @@ export async function everyCrash<Promised>(life: Life<Promised>): Promise<Visite
       const state = imageOf(left) + key;
       if (seen.has(state)) return false;
       seen.add(state);
-      await life.check(left.afterCrash(KEPT), promised);
+      await life.check(left.afterCrash(NO_LOSS), promised);
       return true;
     };
     for (const [at, shape] of CRASH_SHAPES.entries()) {

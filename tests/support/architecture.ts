@@ -1,21 +1,21 @@
 // The allowed dependencies between packages (docs/architecture.md, "Packages"), and a pure check of
-// every file against them. The code calls a package a "room" and its entry point a "door".
+// every file against them.
 
 import { importCircles, resolveRelative } from "./source/import_circles.ts";
 import { isForTests, type RepositoryFile } from "./repository.ts";
 import { moduleReferences } from "./source/source_text.ts";
 
 /** What one package may import besides its own files. */
-export interface RoomRule {
+export interface PackageRule {
   /** Workspace packages whose entry points it may import. */
-  readonly rooms: readonly string[];
+  readonly workspace: readonly string[];
   /** Allowed external packages, by import map name; Node built-ins as `node:`. */
-  readonly packages: readonly string[];
+  readonly external: readonly string[];
   /** Sibling subpackages whose entry points it may import. */
-  readonly beside?: readonly string[];
+  readonly siblings?: readonly string[];
 }
 
-const EVERY_ROOM = [
+const PACKAGES = [
   "wire",
   "transport",
   "storage",
@@ -30,29 +30,29 @@ const EVERY_ROOM = [
 ];
 
 /** The allowed dependencies of each package. */
-export const ROOM_RULES: Readonly<Record<string, RoomRule>> = {
-  wire: { rooms: [], packages: [] },
+export const PACKAGE_RULES: Readonly<Record<string, PackageRule>> = {
+  wire: { workspace: [], external: [] },
   transport: {
-    rooms: [],
-    packages: ["node:", "@matrixai/quic", "@peculiar/x509", "reflect-metadata"],
+    workspace: [],
+    external: ["node:", "@matrixai/quic", "@peculiar/x509", "reflect-metadata"],
   },
-  storage: { rooms: [], packages: ["node:"] },
-  raft: { rooms: ["storage"], packages: ["node:", "@std/"] },
-  service: { rooms: [], packages: ["node:", "@logtape/logtape", "prom-client", "yaml"] },
+  storage: { workspace: [], external: ["node:"] },
+  raft: { workspace: ["storage"], external: ["node:", "@std/"] },
+  service: { workspace: [], external: ["node:", "@logtape/logtape", "prom-client", "yaml"] },
   broker: {
-    rooms: ["wire", "transport", "storage", "service", "console", "gateway", "kafka"],
-    packages: ["node:", "@std/", "croner", "jose", "yaml", "zod"],
+    workspace: ["wire", "transport", "storage", "service", "console", "gateway", "kafka"],
+    external: ["node:", "@std/", "croner", "jose", "yaml", "zod"],
   },
-  "broker/core": { rooms: ["storage"], packages: [] },
-  "broker/replication": { rooms: ["storage"], packages: [], beside: ["broker/core"] },
+  "broker/core": { workspace: ["storage"], external: [] },
+  "broker/replication": { workspace: ["storage"], external: [], siblings: ["broker/core"] },
   "broker/peers": {
-    rooms: ["wire", "transport", "storage"],
-    packages: ["node:"],
-    beside: ["broker/replication"],
+    workspace: ["wire", "transport", "storage"],
+    external: ["node:"],
+    siblings: ["broker/replication"],
   },
   controlplane: {
-    rooms: ["raft", "storage", "service", "console"],
-    packages: [
+    workspace: ["raft", "storage", "service", "console"],
+    external: [
       "node:",
       "@std/",
       "@hono/hono",
@@ -61,14 +61,14 @@ export const ROOM_RULES: Readonly<Record<string, RoomRule>> = {
       "zod",
     ],
   },
-  client: { rooms: ["wire", "transport"], packages: ["node:", "@std/"] },
-  gateway: { rooms: ["client", "transport"], packages: ["node:", "@hono/hono", "zod"] },
-  kafka: { rooms: [], packages: ["node:zlib"] },
-  console: { rooms: ["client"], packages: ["node:", "@std/", "preact", "uplot"] },
+  client: { workspace: ["wire", "transport"], external: ["node:", "@std/"] },
+  gateway: { workspace: ["client", "transport"], external: ["node:", "@hono/hono", "zod"] },
+  kafka: { workspace: [], external: ["node:zlib"] },
+  console: { workspace: ["client"], external: ["node:", "@std/", "preact", "uplot"] },
 };
 
 /** Subpackages: their parent may import them, but they may not import it. */
-const PARTS = Object.keys(ROOM_RULES).filter((room) => room.includes("/"));
+const SUBPACKAGES = Object.keys(PACKAGE_RULES).filter((pkg) => pkg.includes("/"));
 
 /** Extra packages that a test may import. */
 const TEST_PACKAGES = ["@std/assert", "@std/path", "node:", "fast-check", "@moq/qmux"];
@@ -81,23 +81,23 @@ const SIMULATED_SERVERS =
   /^tests\/(simulation\/cluster\/(broker|control_plane)|support\/memory_broker)\.ts$/;
 
 /** Entry points by name, as `@felix/wire` or `@felix/broker/config`, from each `deno.json`. */
-export function declaredDoors(files: readonly RepositoryFile[]): Set<string> {
-  const doors = new Set<string>();
+export function entryPoints(files: readonly RepositoryFile[]): Set<string> {
+  const entries = new Set<string>();
   for (const { path, text } of files) {
     if (!/^[a-z]+\/deno\.json$/.test(path)) continue;
     const { name, exports } = JSON.parse(text) as { name: string; exports: unknown };
-    if (typeof exports === "string") doors.add(name);
-    else for (const key of Object.keys(exports as object)) doors.add(name + key.slice(1));
+    if (typeof exports === "string") entries.add(name);
+    else for (const key of Object.keys(exports as object)) entries.add(name + key.slice(1));
   }
-  return doors;
+  return entries;
 }
 
 /** The package of a path; `null` for tests, examples and docs. */
-function roomOf(path: string): string | null {
-  const part = PARTS.find((part) => path.startsWith(`${part}/`));
+function packageOf(path: string): string | null {
+  const part = SUBPACKAGES.find((part) => path.startsWith(`${part}/`));
   if (part !== undefined) return part;
   const first = path.split("/")[0]!;
-  return EVERY_ROOM.includes(first) ? first : null;
+  return PACKAGES.includes(first) ? first : null;
 }
 
 function allows(packages: readonly string[], specifier: string): boolean {
@@ -110,59 +110,63 @@ function allows(packages: readonly string[], specifier: string): boolean {
 }
 
 /** Why a reference between two files of this repository is refused; `null` when it is allowed. */
-function judgeFile(from: string, to: string): string | null {
-  const room = roomOf(from);
-  const target = roomOf(to);
-  if (target === room || SIMULATED_SERVERS.test(from)) return null;
-  if (target !== null && PARTS.includes(target) && target.startsWith(`${room}/`)) return null;
+function checkFileImport(from: string, to: string): string | null {
+  const pkg = packageOf(from);
+  const target = packageOf(to);
+  if (target === pkg || SIMULATED_SERVERS.test(from)) return null;
+  if (target !== null && SUBPACKAGES.includes(target) && target.startsWith(`${pkg}/`)) return null;
   if (from.startsWith("tests/support/") && ENTRY_PARTS.some((part) => to.startsWith(part))) {
     return null;
   }
   if (target === null) {
-    const forTests = room === null || (isForTests(from) && to.startsWith("tests/"));
-    return forTests ? null : `a room imports ${to}, which is outside the rooms`;
+    const forTests = pkg === null || (isForTests(from) && to.startsWith("tests/"));
+    return forTests ? null : `a package imports ${to}, which is outside all packages`;
   }
-  if (room !== null && PARTS.includes(room)) {
-    const doors = ROOM_RULES[room]!.beside?.map((part) => `${part}/mod.ts`);
-    return doors?.includes(to) ? null : `${room} imports ${to}`;
+  if (pkg !== null && SUBPACKAGES.includes(pkg)) {
+    const allowed = PACKAGE_RULES[pkg]!.siblings?.map((part) => `${part}/mod.ts`);
+    return allowed?.includes(to) ? null : `${pkg} imports ${to}`;
   }
-  return `deep import of ${to}; use the room's door`;
+  return `deep import of ${to}; use the package's entry point`;
 }
 
-function judgeDoor(from: string, specifier: string, doors: ReadonlySet<string>): string | null {
+function checkEntryPoint(
+  from: string,
+  specifier: string,
+  entries: ReadonlySet<string>,
+): string | null {
   const name = specifier.slice("@felix/".length).split("/")[0]!;
-  if (!doors.has(specifier)) return `${specifier} is no declared door of ${name}`;
-  const room = roomOf(from);
-  if (room === null || room === name) return null;
-  if (ROOM_RULES[room]!.rooms.includes(name)) return null;
-  return `${room} must not know ${name}`;
+  if (!entries.has(specifier)) return `${specifier} is not an entry point of ${name}`;
+  const pkg = packageOf(from);
+  if (pkg === null || pkg === name) return null;
+  if (PACKAGE_RULES[pkg]!.workspace.includes(name)) return null;
+  return `${pkg} must not depend on ${name}`;
 }
 
-function judgePackage(from: string, specifier: string): string | null {
-  const room = roomOf(from);
-  if (/^https?:/.test(specifier)) return `${specifier}: a dependency is named in deno.json`;
-  if (room === null) return null;
+function checkExternal(from: string, specifier: string): string | null {
+  const pkg = packageOf(from);
+  if (/^https?:/.test(specifier)) return `${specifier}: declare dependencies in deno.json`;
+  if (pkg === null) return null;
   const extra = isForTests(from) ? TEST_PACKAGES : [];
-  const rule = ROOM_RULES[room]!;
-  return allows([...rule.packages, ...extra], specifier)
+  const rule = PACKAGE_RULES[pkg]!;
+  return allows([...rule.external, ...extra], specifier)
     ? null
-    : `${room} must not use the package ${specifier}`;
+    : `${pkg} must not use the package ${specifier}`;
 }
 
 /** Why one module reference is refused; `null` when it is allowed. */
-export function judgeReference(
+export function checkReference(
   from: string,
   specifier: string,
-  doors: ReadonlySet<string>,
+  entries: ReadonlySet<string>,
 ): string | null {
-  if (specifier.startsWith(".")) return judgeFile(from, resolveRelative(from, specifier));
-  if (specifier.startsWith("@felix/")) return judgeDoor(from, specifier, doors);
-  return judgePackage(from, specifier);
+  if (specifier.startsWith(".")) return checkFileImport(from, resolveRelative(from, specifier));
+  if (specifier.startsWith("@felix/")) return checkEntryPoint(from, specifier, entries);
+  return checkExternal(from, specifier);
 }
 
 /** Checks every import; returns one message per violation. */
 export function checkArchitecture(files: readonly RepositoryFile[]): string[] {
-  const doors = declaredDoors(files);
+  const entries = entryPoints(files);
   const faults: string[] = [];
   const imports = new Map<string, string[]>();
   for (const file of files) {
@@ -171,7 +175,7 @@ export function checkArchitecture(files: readonly RepositoryFile[]): string[] {
     if (!isForTests(file.path)) imports.set(file.path, local);
     for (const { specifier, line } of moduleReferences(file)) {
       if (specifier.startsWith(".")) local.push(resolveRelative(file.path, specifier));
-      const fault = judgeReference(file.path, specifier, doors);
+      const fault = checkReference(file.path, specifier, entries);
       if (fault !== null) faults.push(`${file.path}:${line}: ${fault}`);
     }
   }

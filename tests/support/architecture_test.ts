@@ -2,7 +2,7 @@
 // none.
 
 import { assertEquals } from "@std/assert";
-import { checkArchitecture, declaredDoors, judgeReference } from "./architecture.ts";
+import { checkArchitecture, checkReference, entryPoints } from "./architecture.ts";
 import { type RepositoryFile, repositoryFiles } from "./repository.ts";
 
 const manifests: RepositoryFile[] = [
@@ -15,7 +15,7 @@ const manifests: RepositoryFile[] = [
   },
   { path: "client/deno.json", text: '{"name":"@felix/client","exports":"./mod.ts"}' },
 ];
-const doors = declaredDoors(manifests);
+const entries = entryPoints(manifests);
 
 const allowed: [string, string][] = [
   ["wire/a.ts", "./b.ts"],
@@ -45,23 +45,27 @@ const allowed: [string, string][] = [
 
 for (const [from, specifier] of allowed) {
   Deno.test(`${from} may import ${specifier}`, () => {
-    assertEquals(judgeReference(from, specifier, doors), null);
+    assertEquals(checkReference(from, specifier, entries), null);
   });
 }
 
 const refused: [string, string, string][] = [
-  ["wire/a.ts", "@felix/transport", "wire must not know transport"],
+  ["wire/a.ts", "@felix/transport", "wire must not depend on transport"],
   ["wire/a.ts", "yaml", "wire must not use the package yaml"],
   ["wire/a.ts", "npm:yaml@2.9.1", "wire must not use the package npm:yaml@2.9.1"],
   ["wire/a.ts", "node:fs", "wire must not use the package node:fs"],
-  ["transport/a.ts", "@felix/wire", "transport must not know wire"],
-  ["transport/a.ts", "../wire/frame.ts", "deep import of wire/frame.ts; use the room's door"],
+  ["transport/a.ts", "@felix/wire", "transport must not depend on wire"],
+  [
+    "transport/a.ts",
+    "../wire/frame.ts",
+    "deep import of wire/frame.ts; use the package's entry point",
+  ],
   ["storage/a.ts", "yaml", "storage must not use the package yaml"],
-  ["raft/a.ts", "@felix/wire", "raft must not know wire"],
-  ["broker/server/a.ts", "@felix/client", "broker must not know client"],
+  ["raft/a.ts", "@felix/wire", "raft must not depend on wire"],
+  ["broker/server/a.ts", "@felix/client", "broker must not depend on client"],
   ["broker/server/a.ts", "ioredis", "broker must not use the package ioredis"],
-  ["broker/core/a.ts", "@felix/wire", "broker/core must not know wire"],
-  ["broker/core/a.ts", "@felix/transport", "broker/core must not know transport"],
+  ["broker/core/a.ts", "@felix/wire", "broker/core must not depend on wire"],
+  ["broker/core/a.ts", "@felix/transport", "broker/core must not depend on transport"],
   ["broker/core/a.ts", "@hono/hono", "broker/core must not use the package @hono/hono"],
   ["broker/core/a.ts", "../config/settings.ts", "broker/core imports broker/config/settings.ts"],
   [
@@ -75,35 +79,35 @@ const refused: [string, string, string][] = [
     "../peers/mod.ts",
     "broker/replication imports broker/peers/mod.ts",
   ],
-  ["controlplane/a.ts", "@felix/broker", "controlplane must not know broker"],
+  ["controlplane/a.ts", "@felix/broker", "controlplane must not depend on broker"],
   ["client/a.ts", "jose", "client must not use the package jose"],
-  ["client/a.ts", "@felix/broker", "client must not know broker"],
+  ["client/a.ts", "@felix/broker", "client must not depend on broker"],
   [
     "client/a.ts",
     "../tests/support/servers.ts",
-    "a room imports tests/support/servers.ts, which is outside the rooms",
+    "a package imports tests/support/servers.ts, which is outside all packages",
   ],
   [
     "tests/a.ts",
     "../broker/server/session.ts",
-    "deep import of broker/server/session.ts; use the room's door",
+    "deep import of broker/server/session.ts; use the package's entry point",
   ],
   [
     "tests/a.ts",
     "../broker/dev/state.ts",
-    "deep import of broker/dev/state.ts; use the room's door",
+    "deep import of broker/dev/state.ts; use the package's entry point",
   ],
-  ["tests/a.ts", "@felix/wire/frame.ts", "@felix/wire/frame.ts is no declared door of wire"],
+  ["tests/a.ts", "@felix/wire/frame.ts", "@felix/wire/frame.ts is not an entry point of wire"],
   [
     "examples/a.ts",
     "https://example.org/x.ts",
-    "https://example.org/x.ts: a dependency is named in deno.json",
+    "https://example.org/x.ts: declare dependencies in deno.json",
   ],
 ];
 
 for (const [from, specifier, fault] of refused) {
   Deno.test(`${from} must not import ${specifier}`, () => {
-    assertEquals(judgeReference(from, specifier, doors), fault);
+    assertEquals(checkReference(from, specifier, entries), fault);
   });
 }
 
@@ -115,8 +119,8 @@ Deno.test("all imports of a file are checked, also dynamic ones and workers", ()
     'new Worker(new URL("../broker/server/worker.ts", import.meta.url));',
   ].join("\n");
   assertEquals(checkArchitecture([...manifests, { path: "wire/x.ts", text }]), [
-    "wire/x.ts:3: wire must not know transport",
-    "wire/x.ts:4: deep import of broker/server/worker.ts; use the room's door",
+    "wire/x.ts:3: wire must not depend on transport",
+    "wire/x.ts:4: deep import of broker/server/worker.ts; use the package's entry point",
   ]);
 });
 
@@ -127,7 +131,7 @@ Deno.test("import cycles are reported, including type-only ones", () => {
   });
   const files = [file("a", "b"), file("b", "c"), file("c", "a", "d"), file("d", "e"), file("e")];
   assertEquals(checkArchitecture([...manifests, ...files]), [
-    "import each other in a circle: wire/a.ts, wire/b.ts, wire/c.ts",
+    "import cycle: wire/a.ts, wire/b.ts, wire/c.ts",
   ]);
 });
 

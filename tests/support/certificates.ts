@@ -18,10 +18,10 @@ let certificates: Promise<TestCertificates> | null = null;
 
 /** The shared certificates. */
 export function testCertificates(): Promise<TestCertificates> {
-  return certificates ??= kept().catch(make);
+  return certificates ??= readCached().catch(make);
 }
 
-async function kept(): Promise<TestCertificates> {
+async function readCached(): Promise<TestCertificates> {
   const { mtime } = await Deno.stat(FILE);
   if (Date.now() - Number(mtime) > DAY_MS) throw new Deno.errors.NotFound("they are old");
   return JSON.parse(await Deno.readTextFile(FILE)) as TestCertificates;

@@ -31,9 +31,9 @@ function linksIn(text: string): string[] {
 
 /** Files and folders that a Markdown text names in backticks. */
 function pathsIn(text: string): string[] {
-  const rooms = "wire|transport|storage|raft|service|broker|controlplane|client|tests|docs|" +
+  const folders = "wire|transport|storage|raft|service|broker|controlplane|client|tests|docs|" +
     "examples";
-  const pattern = new RegExp("`((?:" + rooms + ")/[\\w./-]*(?:\\.\\w+|/))(?: [^`]*)?`", "g");
+  const pattern = new RegExp("`((?:" + folders + ")/[\\w./-]*(?:\\.\\w+|/))(?: [^`]*)?`", "g");
   return [...text.matchAll(pattern)].map((match) => match[1]!);
 }
 

@@ -48,7 +48,9 @@ Deno.test("all packages share one version, and ship the Deno of .ci/run", async 
     JSON.parse(await Deno.readTextFile(new URL(path, REPOSITORY_ROOT)));
   const { workspace } = await read("deno.json");
   const { version, peerDependencies } = await read("package.json");
-  for (const room of workspace) assertEquals((await read(`${room}/deno.json`)).version, version);
+  for (const member of workspace) {
+    assertEquals((await read(`${member}/deno.json`)).version, version);
+  }
   const ci = await Deno.readTextFile(new URL(".ci/run", REPOSITORY_ROOT));
   assertEquals(peerDependencies.deno, /^deno_version=(.*)$/m.exec(ci)?.[1]);
 });

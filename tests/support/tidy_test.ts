@@ -30,7 +30,10 @@ Deno.test("a line may have 100 columns, but not 101", () => {
 Deno.test("a file opens with one to six lines of comment", () => {
   assertEquals(check(checkOpening, "wire/a.ts", `${opening}const a = 1;\n`), []);
   assertEquals(check(checkOpening, "wire/a.ts", "// One line.\n\n"), []);
-  assertEquals(check(checkOpening, "wire/mod.ts", "/**\n * A door.\n * @module\n */\n"), []);
+  assertEquals(
+    check(checkOpening, "wire/mod.ts", "/**\n * An entry point.\n * @module\n */\n"),
+    [],
+  );
   assertEquals(check(checkOpening, "wire/a.ts", "const a = 1;\n"), [
     "wire/a.ts: no opening comment",
   ]);
@@ -108,7 +111,7 @@ Deno.test("one documented overload documents a function", () => {
 });
 
 Deno.test("an entry point only re-exports", () => {
-  const good = '// Door.\nexport type { A } from "./a.ts";\nexport * from "./b.ts";\n';
+  const good = '// Entry point.\nexport type { A } from "./a.ts";\nexport * from "./b.ts";\n';
   assertEquals(check(lint, "wire/mod.ts", good), []);
   assertEquals(check(lint, "wire/mod.ts", "export const a = 1;\n"), [
     "wire/mod.ts:1: an entry point only re-exports",

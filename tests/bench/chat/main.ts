@@ -6,7 +6,7 @@
 import { connect } from "@felix/client";
 import { assertEquals } from "@std/assert";
 import { startNginx } from "../../browser/nginx.ts";
-import { credentialsOf, felix, PATIENT } from "../../support/clusters/operations_page.ts";
+import { credentialsOf, felix, LONG_WAIT } from "../../support/clusters/operations_page.ts";
 import { poll, sleep } from "../../support/poll.ts";
 import { print } from "../../support/print.ts";
 import { REPOSITORY_ROOT } from "../../support/repository.ts";
@@ -110,7 +110,7 @@ async function hold(users: number, seconds: number): Promise<void> {
   await sleep(1000 * seconds);
   startMs = performance.now();
   await Promise.all(rooms.map((room) => backend.stream(room).publish(room)));
-  await poll(async () => (await ask()).received >= users, { ...PATIENT, everyMs: 20 });
+  await poll(async () => (await ask()).received >= users, { ...LONG_WAIT, everyMs: 20 });
   lap(`after ${seconds} s idle, every user received its room's message`);
   await printBrokers("with users", brokers, brokerMetrics);
   assertEquals(await ask(), { received: users, failures: 0, disconnects: 0 });

@@ -16,12 +16,16 @@ export async function startBare(resources: AsyncDisposableStack): Promise<Conten
   }
   const followers = [(await start("a")).port, (await start("b")).port];
   const leaders = [
-    { name: "bare", kept: "synced by two processes of three", ...await start("c", ...followers) },
-    { name: "bare, one copy", kept: "synced by the one process", ...await start("d") },
+    {
+      name: "bare",
+      durability: "synced by two processes of three",
+      ...await start("c", ...followers),
+    },
+    { name: "bare, one copy", durability: "synced by the one process", ...await start("d") },
   ];
-  return leaders.map(({ name, kept, port, pid }) => ({
+  return leaders.map(({ name, durability, port, pid }) => ({
     name,
-    kept: `${kept} (node:tls and a file, without Felix)`,
+    durability: `${durability} (node:tls and a file, without Felix)`,
     load: "raw/tls_load.ts",
     target: () => Promise.resolve({ hostname: "127.0.0.1", port, caFile }),
     leader: () => Promise.resolve(pid),

@@ -7,7 +7,7 @@ import type { ChildOptions } from "../child.ts";
 export interface Contender {
   readonly name: string;
   /** Describes which data is on which disks when a publish is acknowledged. */
-  readonly kept: string;
+  readonly durability: string;
   /** The load generator: a module path, or another program that accepts the same commands. */
   readonly load: string | ChildOptions;
   /** Where the load connects: the stream's leader. */

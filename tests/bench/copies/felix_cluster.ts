@@ -5,10 +5,10 @@
 import { ReplicatedCluster } from "../../cluster/replication/replicated_cluster.ts";
 import type { Contender } from "./contender.ts";
 
-const PATIENCE_MS = "60000";
-const PATIENT = {
+const TIMEOUT_MS = "60000";
+const LONG_TIMEOUTS = {
   controlPlane: {
-    FELIX_NODE_EXPIRY_TIMEOUT_MS: PATIENCE_MS,
+    FELIX_NODE_EXPIRY_TIMEOUT_MS: TIMEOUT_MS,
     FELIX_NODE_REGRANT_MARGIN_MS: "15000",
     FELIX_NODE_HEARTBEAT_INTERVAL_MS: "5000",
   },
@@ -17,8 +17,8 @@ const PATIENT = {
     FELIX_KEEPALIVE_MS: "2000",
     FELIX_INTERNAL_REQUEST_TIMEOUT_MS: "10000",
     FELIX_LEADER_SUSPECT_AFTER_MS: "0",
-    FELIX_PUBLISH_QUORUM_TIMEOUT_MS: PATIENCE_MS,
-    FELIX_MAX_IDLE_TIMEOUT_MS: PATIENCE_MS,
+    FELIX_PUBLISH_QUORUM_TIMEOUT_MS: TIMEOUT_MS,
+    FELIX_MAX_IDLE_TIMEOUT_MS: TIMEOUT_MS,
     FELIX_PEER_PARTITION_FILE: "",
     FELIX_STORAGE_FAULT_FILE: "",
   },
@@ -29,19 +29,19 @@ export async function startFelix(
   transport: "quic" | "tcp",
   resources: AsyncDisposableStack,
 ): Promise<Contender[]> {
-  const brokers = { ...PATIENT.brokers, FELIX_INTERNAL_TRANSPORT: transport };
-  const settings = { ...PATIENT, brokers };
+  const brokers = { ...LONG_TIMEOUTS.brokers, FELIX_INTERNAL_TRANSPORT: transport };
+  const settings = { ...LONG_TIMEOUTS, brokers };
   const cluster = resources.use(await ReplicatedCluster.start({ settings }));
   const streams = [
-    { name: "felix", stream: "copied", copies: 3, kept: "synced by two brokers of three" },
-    { name: "felix, one copy", stream: "alone", copies: 1, kept: "synced by the one broker" },
+    { name: "felix", stream: "copied", copies: 3, durability: "synced by two brokers of three" },
+    { name: "felix, one copy", stream: "alone", copies: 1, durability: "synced by the one broker" },
   ];
   const contenders: Contender[] = [];
-  for (const { name, stream, copies, kept } of streams) {
+  for (const { name, stream, copies, durability } of streams) {
     await cluster.createStream(stream, 1, copies);
     contenders.push({
       name,
-      kept,
+      durability,
       load: "load/felix_load.ts",
       async target() {
         const { access: { tenant, namespace, caFile } } = cluster;

@@ -74,7 +74,7 @@ export async function startJetStream(
   await leader();
   const contender: Contender = {
     name: always ? "jetstream, synced" : "jetstream",
-    kept: always
+    durability: always
       ? "synced by two servers of three (sync_interval: always)"
       : "written by two servers of three, synced within two minutes (sync_interval: 2m)",
     load: "load/jetstream_load.ts",

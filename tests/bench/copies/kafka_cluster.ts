@@ -12,9 +12,19 @@ const LIBRARIES = new URL("../../../.peers/kafka/libs", import.meta.url).pathnam
 const LOAD = new URL("../load/KafkaLoad.java", import.meta.url).pathname;
 const BROKERS = [0, 1, 2];
 const TOPICS = [
-  { name: "kafka", replicas: BROKERS, fsync: false, kept: "written by all three, never synced" },
-  { name: "kafka, synced", replicas: BROKERS, fsync: true, kept: "synced by all three brokers" },
-  { name: "kafka, one copy", replicas: [0], fsync: true, kept: "synced by the one broker" },
+  {
+    name: "kafka",
+    replicas: BROKERS,
+    fsync: false,
+    durability: "written by all three, never synced",
+  },
+  {
+    name: "kafka, synced",
+    replicas: BROKERS,
+    fsync: true,
+    durability: "synced by all three brokers",
+  },
+  { name: "kafka, one copy", replicas: [0], fsync: true, durability: "synced by the one broker" },
 ];
 
 /** Starts the brokers, owned by `resources`. Returns `null` if Kafka or Java is missing. */
@@ -63,12 +73,12 @@ export async function startKafka(resources: AsyncDisposableStack): Promise<Conte
   const started = await startKafkaBrokers(resources);
   if (started === null) return [];
   const { command, java, caFile, ports, brokers } = started;
-  return TOPICS.map(({ name, replicas, fsync, kept }, at) => {
+  return TOPICS.map(({ name, replicas, fsync, durability }, at) => {
     const topic = [`topic-${at}`, `${replicas}`, fsync ? "fsync" : "default"];
     const args = java(LOAD, `127.0.0.1:${ports[0]}`, caFile, ...topic);
     return {
       name,
-      kept: `${kept} (acks=all${fsync ? ", flush.messages=1" : ""})`,
+      durability: `${durability} (acks=all${fsync ? ", flush.messages=1" : ""})`,
       load: { command, args, quiet: true },
       target: () => Promise.resolve({ hostname: "127.0.0.1", port: ports[0]! }),
       leader: () => Promise.resolve(brokers[0]!.pid),

@@ -29,7 +29,7 @@ export function copiesTableHead(contenders: readonly Contender[]): string {
   const width = Math.max(...contenders.map(({ name }) => name.length));
   return [
     "on disk when a record is acknowledged:",
-    ...contenders.map(({ name, kept }) => `  ${name.padEnd(width)}  ${kept}`),
+    ...contenders.map(({ name, durability }) => `  ${name.padEnd(width)}  ${durability}`),
     "JetStream has its JavaScript client, except where the name says Go",
     "/ synced: JetStream with fsync; / kafka (with fsync) and / bare: with as many replicas",
     "leader s/M: CPU seconds of the leader's process for a million records",

@@ -66,9 +66,9 @@ export interface RedisPersistence {
   readonly fsync: "always" | "everysec";
 }
 
-/** Starts Redis, without persistence if `kept` is `null`. Returns `null` if it is not installed. */
+/** Starts Redis, in memory only if `persistence` is `null`. Returns `null` if not installed. */
 export async function startRedis(
-  kept: RedisPersistence | null,
+  persistence: RedisPersistence | null,
   tls?: { readonly certFile: string; readonly keyFile: string },
 ): Promise<PeerServer | null> {
   const path = findProgram("redis-server");
@@ -79,9 +79,9 @@ export async function startRedis(
     ...["--tls-cert-file", tls.certFile, "--tls-key-file", tls.keyFile],
   ];
   const args = ["--bind", "127.0.0.1", "--save", "", ...listening];
-  const keeping = kept === null
+  const keeping = persistence === null
     ? ["--appendonly", "no"]
-    : ["--appendonly", "yes", "--appendfsync", kept.fsync, "--dir", kept.directory];
+    : ["--appendonly", "yes", "--appendfsync", persistence.fsync, "--dir", persistence.directory];
   return await start("redis", path, [...args, ...keeping], port, /v=(\d+\.\d+\.\d+)/);
 }
 

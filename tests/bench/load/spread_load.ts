@@ -11,12 +11,12 @@ import type { PreparedLoad } from "../worker.ts";
 
 const READ_BYTES = 8 * 1024;
 /** Position of the letter that distinguishes `cache_value` (v) and `cache_ok` (o). */
-const TELLING_AT = HEADER_BYTES + '{"type":"cache_'.length;
+const TYPE_LETTER_AT = HEADER_BYTES + '{"type":"cache_'.length;
 
 /** One stream with one request in flight. */
 class Lane {
   readonly #requests: readonly Uint8Array<ArrayBuffer>[];
-  readonly #telling: number;
+  readonly #marker: number;
   readonly #writer: WritableStreamDefaultWriter<Uint8Array<ArrayBuffer>>;
   #samples = new Samples(2);
   #authenticated = Promise.withResolvers<void>();
@@ -28,10 +28,10 @@ class Lane {
   constructor(
     stream: Deno.QuicBidirectionalStream,
     requests: readonly Uint8Array<ArrayBuffer>[],
-    telling: string,
+    marker: string,
   ) {
     this.#requests = requests;
-    this.#telling = telling.charCodeAt(0);
+    this.#marker = marker.charCodeAt(0);
     this.#writer = stream.writable.getWriter();
     readAll(stream.readable, READ_BYTES, (bytes) => this.#take(bytes))
       .then(() => this.#fail(new TypeError("the broker ended a cache stream")))
@@ -61,7 +61,7 @@ class Lane {
       else this.#fail(new TypeError(`auth answered ${text}`));
       return length;
     }
-    if (bytes[TELLING_AT] !== this.#telling) {
+    if (bytes[TYPE_LETTER_AT] !== this.#marker) {
       this.#fail(new TypeError(`cache answered ${frameText(bytes.subarray(0, length))}`));
       return length;
     }

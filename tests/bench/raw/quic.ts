@@ -59,17 +59,17 @@ export async function readAll(
 ): Promise<void> {
   const reader = readable.getReader({ mode: "byob" });
   let buffer = new ArrayBuffer(bufferBytes);
-  let kept = 0;
+  let buffered = 0;
   for (;;) {
-    const { value, done } = await reader.read(new Uint8Array(buffer, kept));
+    const { value, done } = await reader.read(new Uint8Array(buffer, buffered));
     if (done || value === undefined) return;
     buffer = value.buffer;
-    const total = kept + value.byteLength;
+    const total = buffered + value.byteLength;
     const used = consume(new Uint8Array(buffer, 0, total));
     const taken = typeof used === "number" ? used : await used;
-    kept = total - taken;
-    if (kept > 0 && taken > 0) new Uint8Array(buffer).copyWithin(0, taken, total);
-    if (kept === buffer.byteLength) buffer = buffer.transfer(buffer.byteLength * 2);
+    buffered = total - taken;
+    if (buffered > 0 && taken > 0) new Uint8Array(buffer).copyWithin(0, taken, total);
+    if (buffered === buffer.byteLength) buffer = buffer.transfer(buffer.byteLength * 2);
   }
 }
 

@@ -6,7 +6,7 @@
 
 import { sendLine, untilStdinEnds } from "../worker.ts";
 import { decodePreamble, type Preamble, PREAMBLE_BYTES, RawMode } from "./preamble.ts";
-import { KeptBytes } from "./kept_bytes.ts";
+import { DurableFile } from "./durable_file.ts";
 import { eachBidirectional, listen, readAll } from "./quic.ts";
 
 type Writer = WritableStreamDefaultWriter<Uint8Array<ArrayBuffer>>;
@@ -34,7 +34,7 @@ type Topic = Map<Deno.QuicConn, Writer[]>;
 function serveConnection(
   connection: Deno.QuicConn,
   topic: Topic,
-  kept: KeptBytes | null,
+  storage: DurableFile | null,
 ): void {
   connection.closed.catch(() => {}).finally(() => topic.delete(connection));
   void eachBidirectional(connection, async (stream) => {
@@ -45,8 +45,8 @@ function serveConnection(
     const preamble = decodePreamble(first.value);
     const writer = stream.writable.getWriter();
     const { mode } = preamble;
-    if (mode === RawMode.publish || mode === RawMode.echo && kept !== null) {
-      await relay(stream.readable, writer, preamble, topic, kept);
+    if (mode === RawMode.publish || mode === RawMode.echo && storage !== null) {
+      await relay(stream.readable, writer, preamble, topic, storage);
     } else if (mode === RawMode.echo) await echo(stream.readable, writer, preamble);
     if (preamble.mode === RawMode.send) await send(writer, preamble);
     if (preamble.mode === RawMode.subscribe) {
@@ -106,12 +106,12 @@ async function relay(
   writer: Writer,
   preamble: Preamble,
   topic: Topic,
-  kept: KeptBytes | null,
+  storage: DurableFile | null,
 ): Promise<void> {
   const reader = readable.getReader({ mode: "byob" });
   const subscribers = [...topic.values()].flat();
   const outgoing: Promise<ArrayBuffer>[] = [];
-  const buffers = kept === null ? RELAY_BUFFERS : KEEP_BUFFERS;
+  const buffers = storage === null ? RELAY_BUFFERS : KEEP_BUFFERS;
   const free = Array.from({ length: buffers }, () => new ArrayBuffer(RELAY_READ_BYTES));
   let pending = 0;
   for (;;) {
@@ -125,9 +125,11 @@ async function relay(
     if (whole > 0 && preamble.answerBytes > 0) {
       const answer = answers.subarray(0, whole * preamble.answerBytes);
       writes.push(
-        kept === null ? writer.write(answer) : kept.keep(value).then(() => writer.write(answer)),
+        storage === null
+          ? writer.write(answer)
+          : storage.keep(value).then(() => writer.write(answer)),
       );
-    } else if (kept !== null) writes.push(kept.keep(value));
+    } else if (storage !== null) writes.push(storage.keep(value));
     outgoing.push(Promise.all(writes).then(() => value.buffer));
   }
 }
@@ -137,8 +139,8 @@ if (import.meta.main) {
   if (certFile === undefined || keyFile === undefined) Deno.exit(2);
   const topic: Topic = new Map();
   const tls = { cert: Deno.readTextFileSync(certFile), key: Deno.readTextFileSync(keyFile) };
-  const kept = file === undefined ? null : new KeptBytes(file);
-  const { port } = listen(tls, (connection) => serveConnection(connection, topic, kept));
+  const storage = file === undefined ? null : new DurableFile(file);
+  const { port } = listen(tls, (connection) => serveConnection(connection, topic, storage));
   sendLine({ ready: true, port });
   await untilStdinEnds();
 }

@@ -5,7 +5,7 @@
 import { AdminClient } from "@felix/client/admin";
 import { freePortRange } from "../../support/free_ports.ts";
 import { Machines } from "../../support/clusters/machines.ts";
-import { boot, credentialsOf, felix, PATIENT } from "../../support/clusters/operations_page.ts";
+import { boot, credentialsOf, felix, LONG_WAIT } from "../../support/clusters/operations_page.ts";
 import { poll } from "../../support/poll.ts";
 import { print } from "../../support/print.ts";
 import { installFelix } from "../../support/clusters/shell_page.ts";
@@ -28,10 +28,10 @@ async function measure(size: number, workers: number, shards: number, cell: Inge
   );
   await boot(machines, ...ids);
   const isServing = (id: number) => machines.log(id).split("serves clients").length > workers;
-  await poll(() => ids.every(isServing), PATIENT);
+  await poll(() => ids.every(isServing), LONG_WAIT);
   using admin = new AdminClient(credentialsOf(machines));
   const registered = async () => (await Array.fromAsync(admin.nodes.list())).length;
-  await poll(async () => await registered() === size * workers, PATIENT);
+  await poll(async () => await registered() === size * workers, LONG_WAIT);
   await felix(machines, `stream create wide --shards ${shards}`);
   await machines.status();
 

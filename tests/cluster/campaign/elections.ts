@@ -7,7 +7,7 @@ import { sleep } from "../../support/poll.ts";
 import type { ReplicatedCluster } from "../replication/replicated_cluster.ts";
 import { QUEUE } from "./ground.ts";
 
-const LOOK_MS = 100;
+const POLL_MS = 100;
 /** Longer than a broker needs to respond unless a test has frozen it. */
 const ANSWER_MS = 300;
 /** Metric that increases whenever a broker opens a shard as leader, including a reopen. */
@@ -42,8 +42,8 @@ export class Elections {
   async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       // Polls fail while the control plane is down; the next one picks up any change.
-      await this.#look().catch(() => {});
-      await sleep(LOOK_MS);
+      await this.#poll().catch(() => {});
+      await sleep(POLL_MS);
     }
   }
 
@@ -63,14 +63,14 @@ export class Elections {
     this.#changes = [];
   }
 
-  async #look(): Promise<void> {
+  async #poll(): Promise<void> {
     const lookMs = performance.now();
     const [assignment] = await this.#cluster.assignments(QUEUE);
     const { leader, generation } = assignment!;
     const broker = this.#cluster.brokers.find(({ id }) => id === leader)!;
     const { address, pid, isRunning } = broker;
-    const told = await broker.metric(OPENED, "", ANSWER_MS).catch(() => null);
-    const opened = told ?? this.#opened.get(pid) ?? 0;
+    const reported = await broker.metric(OPENED, "", ANSWER_MS).catch(() => null);
+    const opened = reported ?? this.#opened.get(pid) ?? 0;
     this.#opened.set(pid, opened);
     const seen = `${leader} ${generation} ${isRunning ? `${pid} ${opened}` : "ended"}`;
     if (seen !== this.#seen) {
@@ -80,6 +80,6 @@ export class Elections {
       this.#seen = seen;
     }
     // A broker that is too busy to answer may have opened the shard again meanwhile.
-    if (told !== null || !isRunning) this.#lastLookMs = lookMs;
+    if (reported !== null || !isRunning) this.#lastLookMs = lookMs;
   }
 }

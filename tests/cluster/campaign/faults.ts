@@ -31,7 +31,7 @@ const SLOW_SYNC_MS = 200;
 /** Deadline for a partitioned or drained broker to lose its leaderships. */
 const FAIL_OVER_MS = 20_000;
 /** A fault must be observable within this time. */
-const FELT_MS = 5000;
+const EFFECT_MS = 5000;
 
 /** The control plane replaces a broker that sends no heartbeat for this long. */
 const EXPIRY_MS = 2000;
@@ -74,11 +74,11 @@ async function partition(scene: Scene): Promise<void> {
   const before = await target.metric(PEER_CONNECTIONS);
   await target.cutOffFrom(...others.map(({ id }) => id));
   // The target rejects incoming requests. Its outgoing connections stay open but unused.
-  const isFelt = async () => {
+  const hasEffect = async () => {
     const connections = await target.metric(PEER_CONNECTIONS);
     return connections < before || connections <= others.length;
   };
-  await poll(isFelt, { deadlineMs: FELT_MS, what: `${target.id} turns others away` });
+  await poll(hasEffect, { deadlineMs: EFFECT_MS, what: `${target.id} turns others away` });
 }
 
 /** Delays or drops the target's traffic to its peers. */
@@ -88,14 +88,14 @@ async function delayOutbound(scene: Scene, delayMs: number): Promise<void> {
     others.reduce((sum, { disturbedDatagrams }) => sum + disturbedDatagrams, 0);
   const before = disturbed();
   for (const other of others) other.slowDown(delayMs, scene.target);
-  const isFelt = () => disturbed() > before;
-  await poll(isFelt, { deadlineMs: FELT_MS, what: `datagrams of ${scene.target.id}` });
+  const hasEffect = () => disturbed() > before;
+  await poll(hasEffect, { deadlineMs: EFFECT_MS, what: `datagrams of ${scene.target.id}` });
 }
 
 async function dropControlPlaneReplies({ target }: Scene): Promise<void> {
   target.cutOffFromControlPlane("answers");
-  const isFelt = () => target.missesControlPlane;
-  await poll(isFelt, { deadlineMs: FELT_MS, what: `a lost answer to ${target.id}` });
+  const hasEffect = () => target.missesControlPlane;
+  await poll(hasEffect, { deadlineMs: EFFECT_MS, what: `a lost answer to ${target.id}` });
 }
 
 /** Picks a stream that the target leads, runs `strike` and waits for a failover. */

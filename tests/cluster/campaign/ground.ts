@@ -1,5 +1,5 @@
 // Resource names (spec/cluster-tests.md §4.1) and call recording shared by a campaign's clients. A
-// failed call is recorded with an unknown outcome unless the caller's `Judge` classifies it as
+// failed call is recorded with an unknown outcome unless the caller's `Classifier` classifies it as
 // failed.
 
 import type { FelixClient } from "@felix/client";
@@ -39,9 +39,9 @@ export function think(random: Random): Promise<void> {
 }
 
 /** Classifies a failed call as `fail` or `unknown`. */
-export type Judge = (error: unknown) => Exclude<Outcome, "ok">;
+export type Classifier = (error: unknown) => Exclude<Outcome, "ok">;
 
-const mayHaveHappened: Judge = (error) => {
+const mayHaveHappened: Classifier = (error) => {
   if (!(error instanceof FelixError)) throw error;
   return "unknown";
 };
@@ -55,14 +55,14 @@ export async function recorded<Name extends Operation["kind"], Answer>(
   call: Begun<Name>,
   run: () => Promise<Answer>,
   seenIn: (answer: Answer) => Partial<Begun<Name>>,
-  judge: Judge = mayHaveHappened,
+  classify: Classifier = mayHaveHappened,
 ): Promise<{ readonly answer: Answer } | null> {
   const running = recorder.begin(call);
   let answer: Answer;
   try {
     answer = await run();
   } catch (error) {
-    running.end(judge(error));
+    running.end(classify(error));
     return null;
   }
   running.end("ok", seenIn(answer));

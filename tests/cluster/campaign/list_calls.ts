@@ -5,7 +5,7 @@ import type { FelixClient, IdempotentProducer } from "@felix/client";
 import { FelixError, TimeoutError } from "@felix/client/errors";
 import type { SeenRecord } from "../../history/entry.ts";
 import type { Recorder } from "../../history/recorder.ts";
-import { judge, seenIn } from "../replication/noted_calls.ts";
+import { classify, seenIn } from "../replication/noted_calls.ts";
 import { CALL_MS, type Caller, recorded } from "./ground.ts";
 
 /** Longer than any fault: replacing a producer that gave up would leave idempotence untested. */
@@ -13,9 +13,9 @@ const PRODUCER_MS = 20_000;
 /** How long a record that is known to exist may take to arrive. */
 const RECORD_MS = 2000;
 /** Maximum records per read, so that the history grows no faster than the logs. */
-const MOST_READ = 256;
+const MAX_READ = 256;
 /** Longer than any fault of a campaign, including recovery. */
-const PATIENCE_MS = 180_000;
+const TIMEOUT_MS = 180_000;
 
 const offsetOf = ({ offset }: { readonly offset: bigint | null }) =>
   offset === null ? {} : { offset: Number(offset) };
@@ -28,7 +28,7 @@ export async function append(
 ): Promise<{ readonly offset: number; readonly broker: string | null } | null> {
   const call = { kind: "append", client: name, object: list, shard: 0, value } as const;
   const publish = () => client.stream(list).publish(value, { timeoutMs: CALL_MS });
-  const done = await recorded(recorder, call, publish, offsetOf, judge);
+  const done = await recorded(recorder, call, publish, offsetOf, classify);
   if (done === null) return null;
   const { offset, broker, forwarded } = done.answer;
   return { offset: Number(offset), broker: forwarded ? null : broker };
@@ -73,7 +73,7 @@ export class Producers {
 
 /** Reads from the first record on, or from somewhere near the end. */
 export async function read({ name, client, recorder, random }: Caller, list: string, end: number) {
-  const start = random.chance(0.25) ? 0 : Math.max(0, end - random.below(MOST_READ));
+  const start = random.chance(0.25) ? 0 : Math.max(0, end - random.below(MAX_READ));
   const call = { kind: "read", client: name, object: list, shard: 0, records: [] } as const;
   const run = () => readFrom(client, list, start);
   await recorded(recorder, call, run, (records) => ({ records }));
@@ -84,8 +84,8 @@ async function readFrom(client: FelixClient, list: string, start: number): Promi
   await using subscription = await client.stream(list).subscribe(options);
   const end = Number(subscription.liveOffset);
   const records: SeenRecord[] = [];
-  for (let next = start; next < end && records.length < MOST_READ;) {
-    const events = await subscription.readBatch(MOST_READ, { timeoutMs: RECORD_MS }).catch(none);
+  for (let next = start; next < end && records.length < MAX_READ;) {
+    const events = await subscription.readBatch(MAX_READ, { timeoutMs: RECORD_MS }).catch(none);
     if (events.length === 0) break;
     records.push(...events.map(seenIn));
     next = records.at(-1)!.offset + 1;
@@ -111,12 +111,12 @@ export class Follower {
 
   /** Runs until `signal` aborts. */
   async run(client: FelixClient, recorder: Recorder, signal: AbortSignal): Promise<void> {
-    const start = { start: "earliest", shard: 0, resumeDeadlineMs: PATIENCE_MS } as const;
+    const start = { start: "earliest", shard: 0, resumeDeadlineMs: TIMEOUT_MS } as const;
     await using subscription = await client.stream(this.list).subscribe(start);
     const session = { kind: "handed", client: "subscriber", object: this.list, shard: 0 } as const;
     while (!signal.aborted) {
       const invokedMs = performance.now();
-      const events = await subscription.readBatch(100, { signal, timeoutMs: PATIENCE_MS });
+      const events = await subscription.readBatch(100, { signal, timeoutMs: TIMEOUT_MS });
       const call = {
         ...session,
         invokedMs,

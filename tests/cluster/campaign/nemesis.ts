@@ -87,7 +87,7 @@ export interface Strike {
   /** Time until everything was served again and fully replicated. */
   readonly recoveryMs: number;
   /** Why the fault had no effect; `null` if it had one. */
-  readonly unfelt: string | null;
+  readonly noEffect: string | null;
 }
 
 /** Chooses faults and their targets, and injects them. */
@@ -128,7 +128,7 @@ export class Nemesis {
     const led = await this.#ledBy(target);
     const scene = { cluster: this.#cluster, target, random };
     const beganMs = this.#nowMs();
-    const unfelt = await fault.begin(scene).then(() => null, String);
+    const noEffect = await fault.begin(scene).then(() => null, String);
     await sleep(random.between(2000, 6000));
     await fault.end?.(scene);
     await this.#cluster.heal();
@@ -137,7 +137,7 @@ export class Nemesis {
     await this.#served();
     const recoveryMs = this.#nowMs() - healedMs;
     const struck = fault.sparesBrokers ? { target: null, led: [] } : { target: target.id, led };
-    return { fault: name, ...struck, beganMs, healedMs, recoveryMs, unfelt };
+    return { fault: name, ...struck, beganMs, healedMs, recoveryMs, noEffect };
   }
 
   #nowMs(): number {

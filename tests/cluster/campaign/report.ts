@@ -10,9 +10,9 @@ import type { FaultName } from "./faults.ts";
 import { NEMESES, type Strike } from "./nemesis.ts";
 
 /** Minimum number of acknowledged calls, by kind. */
-const LEAST = { append: 50, put: 10, get: 10, settle: 10 } as const;
+const MIN_CALLS = { append: 50, put: 10, get: 10, settle: 10 } as const;
 /** Minimum number of acknowledgements that carry an offset. */
-const LEAST_OFFSETS = 5;
+const MIN_OFFSETS = 5;
 
 /** Lists the minimum counts that the campaign missed; empty if it is conclusive. */
 export function lackingIn(
@@ -25,15 +25,15 @@ export function lackingIn(
   );
   const counts = groupBy(acked, ({ kind }) => kind);
   const offsets = acked.filter((call) => call.kind === "append" && call.offset !== undefined);
-  const felt = strikes.filter(({ unfelt }) => unfelt === null);
+  const effective = strikes.filter(({ noEffect }) => noEffect === null);
   return [
-    ...Object.entries(LEAST).flatMap(([kind, least]) => {
-      const count = counts.get(kind as keyof typeof LEAST)?.length ?? 0;
-      return count < least ? [`${count} of ${least} acknowledged calls: ${kind}`] : [];
+    ...Object.entries(MIN_CALLS).flatMap(([kind, min]) => {
+      const count = counts.get(kind as keyof typeof MIN_CALLS)?.length ?? 0;
+      return count < min ? [`${count} of ${min} acknowledged calls: ${kind}`] : [];
     }),
-    ...offsets.length < LEAST_OFFSETS ? [`${offsets.length} offsets in acknowledgements`] : [],
-    ...felt.length === 0 ? ["no fault took effect"] : [],
-    ...needed.filter((name) => !felt.some(({ fault }) => fault === name))
+    ...offsets.length < MIN_OFFSETS ? [`${offsets.length} offsets in acknowledgements`] : [],
+    ...effective.length === 0 ? ["no fault took effect"] : [],
+    ...needed.filter((name) => !effective.some(({ fault }) => fault === name))
       .map((name) => `no ${name} took effect`),
   ];
 }
@@ -57,11 +57,11 @@ export function longestOutage(history: History): { readonly list: string; readon
 
 /** Formats a fault as one line of the timeline. */
 export function describeStrike(strike: Strike): string {
-  const { fault, target, led, beganMs, healedMs, recoveryMs, unfelt } = strike;
+  const { fault, target, led, beganMs, healedMs, recoveryMs, noEffect } = strike;
   const leads = led.length === 0 ? "leads nothing" : `leads ${led.join(", ")}`;
-  const whom = target === null ? "" : ` of ${target}, which ${leads}`;
-  const effect = unfelt === null ? "" : `; not felt: ${unfelt}`;
-  return `${seconds(beganMs)} ${fault}${whom}; healed after ` +
+  const subject = target === null ? "" : ` of ${target}, which ${leads}`;
+  const effect = noEffect === null ? "" : `; not felt: ${noEffect}`;
+  return `${seconds(beganMs)} ${fault}${subject}; healed after ` +
     `${seconds(healedMs - beganMs)}, all well ${seconds(recoveryMs)} later${effect}`;
 }
 

@@ -12,7 +12,7 @@ const strike: Strike = {
   beganMs: 1000,
   healedMs: 3500,
   recoveryMs: 1200,
-  unfelt: null,
+  noEffect: null,
 };
 
 const call = (at: number, outcome: Outcome) =>
@@ -31,7 +31,7 @@ const enough: Entry[] = Array.from({ length: 50 }, (_, at): Entry[] => [
 
 Deno.test("a campaign is conclusive only with calls of every kind and a fault", () => {
   assertEquals(lackingIn(enough, [strike]), []);
-  assertEquals(lackingIn(enough, [{ ...strike, unfelt: "no" }]), ["no fault took effect"]);
+  assertEquals(lackingIn(enough, [{ ...strike, noEffect: "no" }]), ["no fault took effect"]);
   assertEquals(lackingIn(enough.slice(4), [strike]), ["49 of 50 acknowledged calls: append"]);
   assertEquals(lackingIn([], [strike]).length, 5);
   assertEquals(lackingIn(enough, [strike], ["Kill", "Isolate"]), ["no Isolate took effect"]);

@@ -16,7 +16,7 @@ import * as queue from "./queue_calls.ts";
 const WRITERS = 3;
 const CONSUMERS = 2;
 /** Interval between `describe` calls on the group. Every fifth call lists dead letters instead. */
-const LOOK_MS = 400;
+const DESCRIBE_MS = 400;
 /** The specified time for a healed cluster to serve everything again. */
 const LIVENESS_MS = 60_000;
 
@@ -204,10 +204,10 @@ export class Workload implements AsyncDisposable {
   }
 
   async #observe(caller: Caller): Promise<void> {
-    for (let look = 1; this.#isWriting; look++) {
-      if (look % 5 === 0) await queue.listDeadLetters(caller);
+    for (let round = 1; this.#isWriting; round++) {
+      if (round % 5 === 0) await queue.listDeadLetters(caller);
       else await queue.describe(caller);
-      await sleep(LOOK_MS);
+      await sleep(DESCRIBE_MS);
     }
   }
 }

@@ -26,7 +26,7 @@ export const DEFAULT_TIMING: ClusterSettings = {
 };
 
 /** For tests in which no call may fail: a busy machine must not look like a fault. */
-export const PATIENT: ClusterSettings = {
+export const LONG_TIMEOUTS: ClusterSettings = {
   controlPlane: {
     FELIX_NODE_EXPIRY_TIMEOUT_MS: "8000",
     FELIX_NODE_REGRANT_MARGIN_MS: "2000",

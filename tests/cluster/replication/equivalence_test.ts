@@ -8,7 +8,7 @@ import type { Publish } from "../../conformance/frames.ts";
 import { RawConnection } from "../../conformance/raw_client.ts";
 import { poll } from "../../support/poll.ts";
 import type { ClusterBroker } from "./cluster_broker.ts";
-import { PATIENT } from "./default_timing.ts";
+import { LONG_TIMEOUTS } from "./default_timing.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
 
 const SHARDS = 3;
@@ -16,8 +16,8 @@ const RECORD = { namespace: "ns", stream: "orders", requestId: 1 };
 const NAMES = { tenant_id: "t1", namespace: "ns", stream: "orders", request_id: 1 };
 const PUBLISH = { type: "publish", payload: "eA==", ack: "per_message" };
 const SETTINGS = {
-  ...PATIENT,
-  brokers: { ...PATIENT.brokers, FELIX_MAX_IDLE_TIMEOUT_MS: "30000" },
+  ...LONG_TIMEOUTS,
+  brokers: { ...LONG_TIMEOUTS.brokers, FELIX_MAX_IDLE_TIMEOUT_MS: "30000" },
 };
 const NUMBERS = Array.from({ length: 300 }, (_, at) => `${at}`);
 

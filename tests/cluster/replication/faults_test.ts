@@ -4,7 +4,7 @@
 import { assertEquals } from "@std/assert";
 import { done, felixIn } from "../../support/felix_command.ts";
 import { poll } from "../../support/poll.ts";
-import { PATIENT } from "./default_timing.ts";
+import { LONG_TIMEOUTS } from "./default_timing.ts";
 import { isLedByAnother, strikeAll } from "./strike.ts";
 import type { Fault } from "./strike.ts";
 
@@ -70,5 +70,5 @@ Deno.test("a replicated stream survives a lost leader and lossy links", async (c
 });
 
 Deno.test("a replicated stream is handed over at restarts and moves", async (context) => {
-  await strikeAll(context, UNNOTICED, { settings: PATIENT });
+  await strikeAll(context, UNNOTICED, { settings: LONG_TIMEOUTS });
 });

@@ -79,9 +79,9 @@ async function publishThrough(end: (leader: ClusterBroker) => Promise<unknown>):
   await publisher.done;
   const { acked, unknown } = publisher;
   await using reader = await clientOf(await cluster.leaderOf(stream));
-  const kept = await readAll(reader, stream, acked.at(-1)!);
-  assertEquals(kept.filter((text) => !unknown.has(text)), acked);
-  assertEquals(new Set(kept).size, kept.length, "nothing is there twice");
+  const stored = await readAll(reader, stream, acked.at(-1)!);
+  assertEquals(stored.filter((text) => !unknown.has(text)), acked);
+  assertEquals(new Set(stored).size, stored.length, "nothing is there twice");
   return unknown.size;
 }
 

@@ -2,11 +2,11 @@
 
 import { assertEquals } from "@std/assert";
 import { poll } from "../../support/poll.ts";
-import { PATIENT } from "./default_timing.ts";
+import { LONG_TIMEOUTS } from "./default_timing.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
 
 Deno.test("inspection shows the leader, followers and a lagging replica", async () => {
-  await using cluster = await ReplicatedCluster.start({ settings: PATIENT });
+  await using cluster = await ReplicatedCluster.start({ settings: LONG_TIMEOUTS });
   await cluster.createStream("ledger");
   await using client = await cluster.connect();
   await client.stream("ledger").publish("a");

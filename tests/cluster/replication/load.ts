@@ -9,7 +9,7 @@ import { groupBy } from "../../history/real_time.ts";
 import { Recorder } from "../../history/recorder.ts";
 import type { Violation } from "../../history/violation.ts";
 import { poll, sleep } from "../../support/poll.ts";
-import { judge, noteFinalLog, seenIn } from "./noted_calls.ts";
+import { classify, noteFinalLog, seenIn } from "./noted_calls.ts";
 import type { ReplicatedCluster } from "./replicated_cluster.ts";
 
 /** Pause between publishes per shard: short enough to hit faults, without saturating the CPU. */
@@ -17,7 +17,7 @@ const THINK_MS = 10;
 /** Longer than a fail-over: a plain publish that takes longer has failed. */
 const CALL_MS = 8000;
 /** Longer than any fault of a test. */
-const PATIENCE_MS = 180_000;
+const TIMEOUT_MS = 180_000;
 const BATCH = 3;
 const GROUP = "load";
 /** The worker must handle every record, so none may be dead-lettered. */
@@ -51,7 +51,7 @@ export interface Ack {
 export type Publish = (values: readonly string[], key: string) => Promise<Place | null>;
 
 /** Classifies a failed publish as `fail` or `unknown`. */
-export type Judge = (error: unknown) => Exclude<Outcome, "ok">;
+export type Classifier = (error: unknown) => Exclude<Outcome, "ok">;
 
 const placeOf = ({ shard, offset }: PublishResult): Place | null =>
   offset === null ? null : { shard: shard ?? 0, offset: Number(offset) };
@@ -113,7 +113,7 @@ export class Load implements AsyncDisposable {
     try {
       await load.#findKeys();
       for (const [shard, key] of load.#keys) {
-        load.add(`plain-${shard}`, 1, load.#plain, judge, key);
+        load.add(`plain-${shard}`, 1, load.#plain, classify, key);
       }
       load.#publishing.push(load.#noted(load.#produce()));
       await load.flows();
@@ -125,7 +125,7 @@ export class Load implements AsyncDisposable {
   }
 
   /** Adds a client that publishes `count` records per call, to all shards unless `key` is given. */
-  add(name: string, count: number, publish: Publish, whatOf: Judge, key?: string): void {
+  add(name: string, count: number, publish: Publish, whatOf: Classifier, key?: string): void {
     this.#publishing.push(this.#noted(this.#publishAll(name, count, publish, whatOf, key)));
   }
 
@@ -200,7 +200,7 @@ export class Load implements AsyncDisposable {
     const { shards } = await this.#client.stream(this.#stream).routing();
     for (let at = 0; this.#keys.size < shards; at++) {
       const key = `key ${at}`;
-      const place = await this.#publishOnce("first", [`first/${at}`], this.#plain, judge, key);
+      const place = await this.#publishOnce("first", [`first/${at}`], this.#plain, classify, key);
       if (place !== null && !this.#keys.has(place.shard)) this.#keys.set(place.shard, key);
     }
   }
@@ -208,9 +208,9 @@ export class Load implements AsyncDisposable {
   async #produce(): Promise<void> {
     const producer = await this.#client.stream(this.#stream).producer();
     const publish: Publish = async (values, key) =>
-      placeOf(await producer.publishBatch(values, { key, timeoutMs: PATIENCE_MS }));
+      placeOf(await producer.publishBatch(values, { key, timeoutMs: TIMEOUT_MS }));
     // The producer retries until it gets a response, so any failure fails the test.
-    const fail: Judge = (error) => {
+    const fail: Classifier = (error) => {
       throw error;
     };
     await this.#publishAll("producer", BATCH, publish, fail);
@@ -220,7 +220,7 @@ export class Load implements AsyncDisposable {
     name: string,
     count: number,
     publish: Publish,
-    whatOf: Judge,
+    whatOf: Classifier,
     key?: string,
   ): Promise<void> {
     for (let next = 0; !this.#isOver; next += count) {
@@ -235,7 +235,7 @@ export class Load implements AsyncDisposable {
     client: string,
     values: readonly string[],
     publish: Publish,
-    whatOf: Judge,
+    whatOf: Classifier,
     key: string,
   ): Promise<Place | null> {
     const object = this.#stream;
@@ -275,14 +275,14 @@ export class Load implements AsyncDisposable {
   }
 
   async #read(): Promise<void> {
-    const start = { start: "earliest", resumeDeadlineMs: PATIENCE_MS } as const;
+    const start = { start: "earliest", resumeDeadlineMs: TIMEOUT_MS } as const;
     await using subscription = await this.#client.stream(this.#stream).subscribe(start);
     const { signal } = this.#stopReading;
     /** Shards whose first record the subscriber has received. */
     const begun = new Set<number>();
     while (!signal.aborted) {
       const invokedMs = performance.now();
-      const events = await subscription.readBatch(100, { signal, timeoutMs: PATIENCE_MS });
+      const events = await subscription.readBatch(100, { signal, timeoutMs: TIMEOUT_MS });
       const call = {
         client: "subscriber",
         object: this.#stream,
@@ -310,7 +310,7 @@ export class Load implements AsyncDisposable {
     for (const [shard, key] of this.#keys) {
       for (let at = 0; !ends.has(shard); at++) {
         const values = [`last/${shard}/${at}`];
-        const place = await this.#publishOnce("last", values, this.#plain, judge, key);
+        const place = await this.#publishOnce("last", values, this.#plain, classify, key);
         if (place !== null) ends.set(shard, place.offset);
       }
     }

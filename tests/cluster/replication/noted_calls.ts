@@ -9,7 +9,7 @@ import type { Recorder } from "../../history/recorder.ts";
 const SILENCE_MS = 20_000;
 
 /** A write definitely failed only if the broker reports that (spec/cluster-tests.md §4.2). */
-export function judge(error: unknown): "fail" | "unknown" {
+export function classify(error: unknown): "fail" | "unknown" {
   if (!(error instanceof FelixError)) throw error;
   const saysNothingWritten = ["retry", "retry_after", "redirect"].includes(error.retry ?? "");
   return saysNothingWritten ? "fail" : "unknown";

@@ -3,7 +3,7 @@
 
 import { base64, PublishedClientError, PythonDriver } from "../../interop/python_driver.ts";
 import { within } from "../../support/poll.ts";
-import type { Judge, Publish } from "./load.ts";
+import type { Classifier, Publish } from "./load.ts";
 import type { ReplicatedCluster } from "./replicated_cluster.ts";
 
 const FAILURES = 3;
@@ -41,7 +41,7 @@ export class PublishedClient implements AsyncDisposable {
   };
 
   /** Classifies a failure by the client's own error. */
-  readonly judge: Judge = (error) => {
+  readonly classify: Classifier = (error) => {
     const retry = error instanceof PublishedClientError ? error.retry : null;
     return ["retry", "retry_after", "redirect"].includes(retry ?? "") ? "fail" : "unknown";
   };

@@ -48,7 +48,7 @@ export async function killAtRandom(options: KillOptions): Promise<KillReport> {
   await cluster.createStream(STREAM, SHARDS);
   await using published = python === null ? null : new PublishedClient(python, cluster, STREAM);
   await using load = await Load.start(cluster, STREAM);
-  if (published !== null) load.add(PUBLISHED, 1, published.publish, published.judge);
+  if (published !== null) load.add(PUBLISHED, 1, published.publish, published.classify);
   const failoversMs: number[] = [];
   for (let kill = 1; kill <= kills; kill++) {
     await sleep(random.between(0, 500));

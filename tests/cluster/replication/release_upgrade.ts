@@ -7,7 +7,7 @@ import { assertEquals } from "@std/assert";
 import { poll } from "../../support/poll.ts";
 import { print } from "../../support/print.ts";
 import { CacheLoad } from "./cache_load.ts";
-import { PATIENT } from "./default_timing.ts";
+import { LONG_TIMEOUTS } from "./default_timing.ts";
 import { Load } from "./load.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
 import { isLedByAnother } from "./strike.ts";
@@ -17,7 +17,7 @@ if (root === undefined) throw new TypeError("name a checkout of the release to u
 await using cluster = await ReplicatedCluster.start({
   root,
   hasControlGroup: true,
-  settings: PATIENT,
+  settings: LONG_TIMEOUTS,
 });
 await cluster.createStream("quorum", 3);
 await cluster.ask("POST", "/v1/tenants/t1/namespaces/ns/streams", {

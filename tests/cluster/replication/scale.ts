@@ -12,7 +12,7 @@ import { ReplicatedCluster } from "./replicated_cluster.ts";
 const WIDTH = 250;
 const RECORDS = 64_000;
 /** A scrape visits every shard, so polling more often would distort the measurement. */
-const LOOK_MS = 1000;
+const POLL_MS = 1000;
 const IDLE_MS = 10_000;
 
 /** Seconds of processor time that a process has taken. */
@@ -68,7 +68,7 @@ async function manyShards(cluster: ReplicatedCluster, shards: number): Promise<v
   const total = names.length * WIDTH + 1;
   await poll(async () => await led() >= total, {
     deadlineMs: 900_000,
-    everyMs: LOOK_MS,
+    everyMs: POLL_MS,
     what: "leaders of all shards",
   });
   print(`${total} shards: served after ${seconds()}`);
@@ -82,7 +82,7 @@ async function manyShards(cluster: ReplicatedCluster, shards: number): Promise<v
   const before = others.map(cpuSeconds);
   await poll(async () => await led() >= total, {
     deadlineMs: 900_000,
-    everyMs: LOOK_MS,
+    everyMs: POLL_MS,
     what: "other leaders",
   });
   const took = others.map((pid, at) => `${(cpuSeconds(pid) - before[at]!).toFixed(1)} s`);

@@ -4,7 +4,7 @@
 import { assertEquals } from "@std/assert";
 import { poll } from "../../support/poll.ts";
 import type { ClusterBroker } from "./cluster_broker.ts";
-import { PATIENT } from "./default_timing.ts";
+import { LONG_TIMEOUTS } from "./default_timing.ts";
 import { Load } from "./load.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
 import { isLedByAnother } from "./strike.ts";
@@ -58,8 +58,8 @@ Deno.test("a mixed cluster forwards over TCP and over QUIC", async () => {
   await using cluster = await ReplicatedCluster.start({
     hasOneEntry: true,
     settings: {
-      ...PATIENT,
-      brokers: { ...PATIENT.brokers, ...LONG_HEAD_START, FELIX_INTERNAL_TRANSPORT: "tcp" },
+      ...LONG_TIMEOUTS,
+      brokers: { ...LONG_TIMEOUTS.brokers, ...LONG_HEAD_START, FELIX_INTERNAL_TRANSPORT: "tcp" },
     },
   });
   const [entry, , last] = cluster.brokers as [ClusterBroker, ClusterBroker, ClusterBroker];

@@ -8,7 +8,7 @@ import { expected, moveMembers, type StoredCluster, unpack } from "../../formats
 import { done, felixIn } from "../../support/felix_command.ts";
 import { poll } from "../../support/poll.ts";
 import { ServerFailed } from "../../support/server_process.ts";
-import { PATIENT } from "./default_timing.ts";
+import { LONG_TIMEOUTS } from "./default_timing.ts";
 import { Load } from "./load.ts";
 import { connectNewest, takesHeaders } from "./newest_client.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
@@ -26,8 +26,8 @@ function startStored(): Promise<ReplicatedCluster> {
     namespace: "made-up",
     ids: ["broker-1", "broker-2", "broker-3"],
     settings: {
-      ...PATIENT,
-      controlPlane: { ...PATIENT.controlPlane, FELIX_SHARD_MOVES_MAX_CONCURRENT: "4" },
+      ...LONG_TIMEOUTS,
+      controlPlane: { ...LONG_TIMEOUTS.controlPlane, FELIX_SHARD_MOVES_MAX_CONCURRENT: "4" },
     },
     stored: {
       async controlPlane(directory) {

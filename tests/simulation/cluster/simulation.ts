@@ -13,7 +13,7 @@ import { type Profile, profileOf } from "./profile.ts";
 import { anyFileOf, replicaDifference } from "./replicas.ts";
 import { type Scenario, SCENARIO_PROFILE, type ScenarioTask } from "./scenario.ts";
 import { type Period, Scheduler, SimulatedProcess } from "./scheduler.ts";
-import { judgeHistory, lossPeriods } from "./verdict.ts";
+import { checkHistory, lossPeriods } from "./verdict.ts";
 import { Workload } from "./workload/workload.ts";
 
 export interface Task {
@@ -69,7 +69,7 @@ export async function simulate(task: Task, print: (line: string) => void): Promi
 
   const history = workload.recorder.history();
   const losses = lossPeriods(profile, nemesis.rounds);
-  violations.push(...judgeHistory(history, [...changes, ...nemesis.rounds], losses, isDrained));
+  violations.push(...checkHistory(history, [...changes, ...nemesis.rounds], losses, isDrained));
   if (losses.length === 0) violations.push(...workload.signsOfLoss);
   // Kafka clients see only majority-replicated records, at any consistency level.
   if (lossPeriods({ ...profile, consistency: "Quorum" }, nemesis.rounds).length === 0) {

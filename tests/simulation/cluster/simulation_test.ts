@@ -7,7 +7,7 @@ import { type FaultName, FAULTS } from "./faults.ts";
 import { type Profile, profileOf } from "./profile.ts";
 import type { Outcome, Task } from "./simulation.ts";
 import { Simulator } from "./simulator.ts";
-import { judgeHistory, lossPeriods } from "./verdict.ts";
+import { checkHistory, lossPeriods } from "./verdict.ts";
 
 function task(seed: number): Task {
   const faults = Object.keys(FAULTS) as FaultName[];
@@ -47,7 +47,7 @@ Deno.test("a lost write is allowed only near a fault that the config cannot tole
     const safest = { replicas: 3, consistency: "Quorum", fsync: "on_commit" } as const;
     const rounds = [{ faults: [fault], startMs: 5000, endMs: 6000 }];
     const losses = lossPeriods(profileOf(1, { ...safest, ...fixed }), rounds);
-    return judgeHistory(history, rounds, losses, false).join();
+    return checkHistory(history, rounds, losses, false).join();
   };
   assertEquals(verdict({ consistency: "Leader" }, "crash", 4900), "");
   assertEquals(verdict({ fsync: "periodic" }, "blackout", 4900), "");

@@ -34,7 +34,7 @@ export function lossPeriods(profile: Profile, rounds: readonly Round[]): Period[
  * Returns the first violation of each rule. `changes` lists when leaders may have changed, `losses`
  * comes from `lossPeriods`, and `isDrained` says whether the consumers emptied the queue.
  */
-export function judgeHistory(
+export function checkHistory(
   history: History,
   changes: readonly Period[],
   losses: readonly Period[],

@@ -191,9 +191,9 @@ export class Member {
 
   #purge(): JournalRecord[] {
     const { before: [first], snapshot } = this.model;
-    const most = snapshot?.[0] ?? 0;
-    if (most <= first) return [];
-    const index = first + 1 + this.chance(most - first);
+    const snapshotIndex = snapshot?.[0] ?? 0;
+    if (snapshotIndex <= first) return [];
+    const index = first + 1 + this.chance(snapshotIndex - first);
     return [{ kind: "purge", upTo: { index, term: termAt(this.model, index)! } }];
   }
 }

@@ -7,7 +7,7 @@ import type { JournalRecord, MemberId, Restored, Snapshot } from "@felix/raft";
 import { CRASH_SHAPES, SimulatedDisk } from "@felix/storage";
 import type { Random } from "../random.ts";
 import type { Volume } from "./volume.ts";
-import { Breach } from "./witness.ts";
+import { Violation } from "./witness.ts";
 
 /** A power loss during a write happens within this many disk operations. */
 const MAX_OPERATIONS = 8;
@@ -50,7 +50,7 @@ export class JournalOnDisk {
     let written = 0;
     while (!holds(volume, restored)) {
       if (written === records.length) {
-        throw new Breach(`member ${this.id}: its journal is not what was written to it`);
+        throw new Violation(`member ${this.id}: its journal is not what was written to it`);
       }
       survived(records[written++]!);
     }

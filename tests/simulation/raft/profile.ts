@@ -3,7 +3,7 @@
 import { DEFAULT_TIMING } from "@felix/raft";
 import type { Timing } from "@felix/raft";
 
-export type Trouble =
+export type Fault =
   | "partition"
   | "crash"
   | "freeze"
@@ -21,7 +21,7 @@ export interface Profile {
   /** Fraction of messages that are delayed, and the maximum delay. */
   readonly late: number;
   readonly latestMs: number;
-  readonly troubles: readonly Trouble[];
+  readonly faults: readonly Fault[];
   /** Fraction of votes and acks after which the member loses its volume or freezes. */
   readonly struck: number;
   /** Maximum time between faults. */
@@ -44,7 +44,7 @@ const CALM: Profile = {
   doubled: 0,
   late: 0,
   latestMs: 3000,
-  troubles: [],
+  faults: [],
   struck: 0,
   pauseMs: 4000,
   restartMs: 5000,
@@ -71,28 +71,28 @@ const RIVALS: Profile = {
 export const PROFILES: readonly Profile[] = [
   CALM,
   { ...CALM, name: "lossy", lost: 0.2, doubled: 0.1, late: 0.03 },
-  { ...ROUGH, name: "partition", troubles: ["partition"], pauseMs: 2000 },
-  { ...ROUGH, name: "crash", troubles: ["crash"] },
-  { ...ROUGH, name: "disk", troubles: ["slow_disk", "crash"], journals: true },
-  { ...ROUGH, name: "freeze", troubles: ["freeze", "transfer"] },
-  { ...ROUGH, name: "membership", troubles: ["membership", "crash", "partition"], pauseMs: 1000 },
-  { ...ROUGH, name: "wipe", troubles: ["wipe", "crash", "freeze"] },
+  { ...ROUGH, name: "partition", faults: ["partition"], pauseMs: 2000 },
+  { ...ROUGH, name: "crash", faults: ["crash"] },
+  { ...ROUGH, name: "disk", faults: ["slow_disk", "crash"], journals: true },
+  { ...ROUGH, name: "freeze", faults: ["freeze", "transfer"] },
+  { ...ROUGH, name: "membership", faults: ["membership", "crash", "partition"], pauseMs: 1000 },
+  { ...ROUGH, name: "wipe", faults: ["wipe", "crash", "freeze"] },
   {
     ...ROUGH,
     name: "snapshots",
-    troubles: ["crash", "partition", "freeze"],
+    faults: ["crash", "partition", "freeze"],
     snapshotEvery: 20,
     snapshotKept: 5,
     journals: true,
   },
-  { ...RIVALS, name: "rivals", troubles: ["crash", "partition", "slow_disk"] },
+  { ...RIVALS, name: "rivals", faults: ["crash", "partition", "slow_disk"] },
   {
     ...RIVALS,
     name: "forgetful rivals",
     latestMs: 1500,
     lost: 0.1,
     pauseMs: 1000,
-    troubles: ["partition", "freeze", "transfer", "transfer"],
+    faults: ["partition", "freeze", "transfer", "transfer"],
     struck: 0.3,
   },
   {
@@ -101,13 +101,13 @@ export const PROFILES: readonly Profile[] = [
     batch: 1,
     pauseMs: 250,
     restartMs: 400,
-    troubles: ["crash", "partition"],
+    faults: ["crash", "partition"],
   },
   {
     ...ROUGH,
     name: "everything",
     lost: 0.05,
-    troubles: ["partition", "crash", "freeze", "wipe", "transfer", "slow_disk"],
+    faults: ["partition", "crash", "freeze", "wipe", "transfer", "slow_disk"],
     snapshotEvery: 50,
     snapshotKept: 20,
   },

@@ -3,13 +3,13 @@
 import type { Report } from "../report.ts";
 import { PROFILES } from "./profile.ts";
 import type { Profile } from "./profile.ts";
-import { makeTrouble, strikePromises } from "./trouble.ts";
+import { injectFaults, strikePromises } from "./faults.ts";
 import { CALM_END_MS, World } from "./world.ts";
 
-/** Simulates a group for `seconds`; throws a `Breach` when a property does not hold. */
+/** Simulates a group for `seconds`; throws a `Violation` when a property does not hold. */
 export function simulate(seed: number, seconds: number, profile?: Profile): Promise<Report> {
   const world = new World(seed, profile);
-  makeTrouble(world, seconds * 1000 - CALM_END_MS);
+  injectFaults(world, seconds * 1000 - CALM_END_MS);
   strikePromises(world);
   return world.run(seconds);
 }

@@ -26,7 +26,7 @@ export interface Surroundings {
   readonly healed: boolean;
   send(message: Message): void;
   /** Called once a member has persisted and acknowledged `record`. */
-  kept(member: SimulatedMember, record: JournalRecord): void;
+  persisted(member: SimulatedMember, record: JournalRecord): void;
   resolve(member: SimulatedMember, outcome: Outcome): void;
 }
 
@@ -182,7 +182,7 @@ export class SimulatedMember {
       if (this.#journal !== null) await this.#journal.write(write.records);
       this.#persist(write.records);
       this.feed((replica, nowMs) => replica.persisted(write.sequence, nowMs));
-      for (const record of write.records) this.world.kept(this, record);
+      for (const record of write.records) this.world.persisted(this, record);
     });
   }
 

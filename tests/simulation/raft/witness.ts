@@ -1,6 +1,6 @@
 // Checks safety from outside after every event: the five properties of Raft (§5.2, Figure 3), one
 // vote per term, byte-identical snapshots, every command applied once, and linearizable registers.
-// A violation throws a `Breach` with the number of the guarantee in raft/README.md.
+// A violation throws a `Violation` with the number of the guarantee in raft/README.md.
 
 import { assertEquals } from "@std/assert";
 import { decodeConfiguration, EntryKind } from "@felix/raft";
@@ -10,8 +10,8 @@ import { REGISTERS } from "./register_machine.ts";
 import type { Volume } from "./volume.ts";
 
 /** A violated safety property. */
-export class Breach extends Error {
-  override readonly name = "Breach";
+export class Violation extends Error {
+  override readonly name = "Violation";
 }
 
 /** The parts of a member that the safety checker reads. */
@@ -59,18 +59,18 @@ export class Witness {
     const known = this.#commits.get(replica) ?? 0;
     if (state.commit === known) return;
     if (state.commit < known) {
-      throw new Breach(`member ${member.id}: commit went back from ${known} to ${state.commit}`);
+      throw new Violation(`member ${member.id}: commit went back from ${known} to ${state.commit}`);
     }
     this.#commits.set(replica, state.commit);
     const { log } = state;
     for (let index = Math.max(known, log.before.index) + 1; index <= state.commit; index++) {
       if (index > this.committed) this.#commit(member, log.at(index));
       else if (log.termAt(index) !== (this.#terms[index] ?? log.termAt(index))) {
-        throw new Breach(`R3: member ${member.id} commits another entry ${index}`);
+        throw new Violation(`R3: member ${member.id} commits another entry ${index}`);
       }
     }
     if (state.commit > this.committed) {
-      throw new Breach(`R3: member ${member.id} has a snapshot of what nobody committed`);
+      throw new Violation(`R3: member ${member.id} has a snapshot of what nobody committed`);
     }
   }
 
@@ -78,13 +78,13 @@ export class Witness {
   persisting(id: MemberId, volume: Volume, record: JournalRecord): void {
     if (record.kind === "entry") this.#checkMatching(volume, record.entry);
     else if (record.kind === "truncate" && record.from <= volume.commitHint) {
-      throw new Breach(`R3: member ${id} cuts off committed entry ${record.from}`);
+      throw new Violation(`R3: member ${id} cuts off committed entry ${record.from}`);
     } else if (record.kind === "hard_state") {
       const key = `${volume.journalId} ${record.term}`;
       const vote = this.#votes.get(key) ?? 0;
-      if (record.term < volume.term) throw new Breach(`R4: the term of member ${id} went back`);
+      if (record.term < volume.term) throw new Violation(`R4: the term of member ${id} went back`);
       if (vote !== 0 && vote !== record.vote) {
-        throw new Breach(`R4: member ${id} votes twice in term ${record.term}`);
+        throw new Violation(`R4: member ${id} votes twice in term ${record.term}`);
       }
       this.#votes.set(key, record.vote);
     } else if (record.kind === "snapshot") {
@@ -103,7 +103,7 @@ export class Witness {
     const before = this.#applied.get(id);
     if (before === undefined) this.#applied.set(id, index);
     else if (before !== index) {
-      throw new Breach(`R5: operation ${id} was applied at ${before} and again at ${index}`);
+      throw new Violation(`R5: operation ${id} was applied at ${before} and again at ${index}`);
     }
   }
 
@@ -119,7 +119,9 @@ export class Witness {
   finished(register: number, begun: number, index: number, isWrite: boolean): void {
     if (index < begun || (isWrite && index === begun)) {
       const what = isWrite ? "a write came" : "a read saw";
-      throw new Breach(`R6: register ${register}: ${what} at ${index}, after ${begun} was shown`);
+      throw new Violation(
+        `R6: register ${register}: ${what} at ${index}, after ${begun} was shown`,
+      );
     }
     this.#shown[register] = Math.max(this.#shown[register]!, index);
     this.acknowledged++;
@@ -130,7 +132,7 @@ export class Witness {
     const { term, log } = replica!.core.state;
     const other = this.#leaders.get(term);
     if (other !== undefined) {
-      throw new Breach(`R1: members ${other} and ${id} both lead term ${term}`);
+      throw new Violation(`R1: members ${other} and ${id} both lead term ${term}`);
     }
     this.#leaders.set(term, id);
     this.elections++;
@@ -139,7 +141,7 @@ export class Witness {
       const known = this.#terms[index];
       const late = (this.#committedIn[index] ?? term) >= term;
       if (known === undefined || log.termAt(index) === known || late) continue;
-      throw new Breach(`R3: member ${id} leads term ${term} without committed entry ${index}`);
+      throw new Violation(`R3: member ${id} leads term ${term} without committed entry ${index}`);
     }
   }
 
@@ -153,7 +155,7 @@ export class Witness {
       return volume.voteWithheld || index <= volume.before.index || volume.termAt(index) === term;
     });
     if (holders.length * 2 <= configuration.voters.length) {
-      throw new Breach(`R3: member ${id} commits entry ${index} on ${holders.length} members`);
+      throw new Violation(`R3: member ${id} commits entry ${index} on ${holders.length} members`);
     }
     this.#terms[index] = term;
     this.#committedIn[index] = replica!.core.state.term;
@@ -166,7 +168,7 @@ export class Witness {
     const before = this.#voters ?? next;
     const changed = next.filter((id) => !before.includes(id)).length +
       before.filter((id) => !next.includes(id)).length;
-    if (changed > 1) throw new Breach(`R8: voters ${before} were followed by ${next}`);
+    if (changed > 1) throw new Violation(`R8: voters ${before} were followed by ${next}`);
     this.#voters = next;
   }
 
@@ -177,7 +179,9 @@ export class Witness {
     const other = this.#entries.get(key);
     if (other === undefined) this.#entries.set(key, { prevTerm, entry });
     else if (other.prevTerm !== prevTerm || other.entry.data !== entry.data) {
-      throw new Breach(`R2: entry ${entry.index} of term ${entry.term} is not the same everywhere`);
+      throw new Violation(
+        `R2: entry ${entry.index} of term ${entry.term} is not the same everywhere`,
+      );
     }
   }
 }

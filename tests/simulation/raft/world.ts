@@ -12,7 +12,7 @@ import { Random } from "../random.ts";
 import type { Report } from "../report.ts";
 import { SimulatedMember } from "./simulated_member.ts";
 import type { Surroundings } from "./simulated_member.ts";
-import { Breach, Witness } from "./witness.ts";
+import { Violation, Witness } from "./witness.ts";
 
 /** Number of clients that write and read. */
 const CLIENTS = 6;
@@ -29,7 +29,7 @@ export class World implements Surroundings {
   readonly network: Network;
   readonly #clients: Client[];
   /** Called for every record that a member has persisted and acknowledged. */
-  onKept: (member: SimulatedMember, record: JournalRecord) => void = () => {};
+  onPersisted: (member: SimulatedMember, record: JournalRecord) => void = () => {};
   #number = 0;
   #hash = 0x811C_9DC5;
 
@@ -92,8 +92,8 @@ export class World implements Surroundings {
     return this.network.healed;
   }
 
-  kept(member: SimulatedMember, record: JournalRecord): void {
-    this.onKept(member, record);
+  persisted(member: SimulatedMember, record: JournalRecord): void {
+    this.onPersisted(member, record);
   }
 
   send(message: Message): void {
@@ -133,15 +133,17 @@ export class World implements Surroundings {
   #checkEnd(): void {
     const running = [...this.members.values()];
     const leader = running.findLast(({ replica }) => replica!.core.role === "leader")?.replica;
-    if (leader === undefined) throw new Breach("nobody leads at the end");
-    if (this.#clients.some(({ busy }) => busy)) throw new Breach("an operation has no answer");
+    if (leader === undefined) throw new Violation("nobody leads at the end");
+    if (this.#clients.some(({ busy }) => busy)) throw new Violation("an operation has no answer");
     const { log } = leader!.core.state;
     for (const { id } of [...log.configuration.voters, ...log.configuration.learners]) {
       const { replica, volume } = this.members.get(id)!;
       if (replica!.applied !== log.last) {
-        throw new Breach(`member ${id} has applied ${replica!.applied} of ${log.last} at the end`);
+        throw new Violation(
+          `member ${id} has applied ${replica!.applied} of ${log.last} at the end`,
+        );
       }
-      if (volume.voteWithheld) throw new Breach(`member ${id} may not vote at the end`);
+      if (volume.voteWithheld) throw new Violation(`member ${id} may not vote at the end`);
     }
   }
 

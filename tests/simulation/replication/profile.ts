@@ -1,7 +1,7 @@
 // Named fault profiles. A profile sets the kinds and frequency of faults; the seed picks times and
 // targets.
 
-export type Trouble =
+export type Fault =
   | "kill"
   | "power"
   | "partition"
@@ -16,7 +16,7 @@ export type Trouble =
 /** The conditions of a run. Times are in milliseconds. */
 export interface Profile {
   readonly name: string;
-  readonly troubles: readonly Trouble[];
+  readonly faults: readonly Fault[];
   /** Maximum time between faults. */
   readonly pauseMs: number;
   /** Maximum downtime of a broker. */
@@ -32,14 +32,14 @@ export interface Profile {
   /** Initial replication factor, if different: the stream is then patched under load. */
   readonly firstCopies?: number;
   /** Size limit for retention; 0 disables it. */
-  readonly keptBytes: number;
+  readonly retentionBytes: number;
   /** If set, clients also write commits, trims and records with headers. */
   readonly hasAllForms?: true;
 }
 
 const ROUGH: Profile = {
   name: "lossy",
-  troubles: [],
+  faults: [],
   pauseMs: 1500,
   restartMs: 3000,
   lost: 0.05,
@@ -47,40 +47,40 @@ const ROUGH: Profile = {
   newsMs: 2,
   brokers: 3,
   copies: 3,
-  keptBytes: 0,
+  retentionBytes: 0,
 };
 
 /** All profiles; by default the seed selects one. */
 export const PROFILES: readonly Profile[] = [
   ROUGH,
-  { ...ROUGH, name: "kill", troubles: ["kill"] },
-  { ...ROUGH, name: "power", troubles: ["power"], pauseMs: 800 },
-  { ...ROUGH, name: "flicker", troubles: ["power", "slow_disk"], pauseMs: 400, restartMs: 300 },
-  { ...ROUGH, name: "partition", troubles: ["partition"] },
-  { ...ROUGH, name: "late news", troubles: ["partition"], lost: 0.2, newsMs: 3000, pauseMs: 700 },
-  { ...ROUGH, name: "freeze", troubles: ["freeze"] },
-  { ...ROUGH, name: "rivals", troubles: ["partition", "freeze", "power"], pauseMs: 400 },
-  { ...ROUGH, name: "disk", troubles: ["slow_disk", "full", "power", "damage"] },
+  { ...ROUGH, name: "kill", faults: ["kill"] },
+  { ...ROUGH, name: "power", faults: ["power"], pauseMs: 800 },
+  { ...ROUGH, name: "flicker", faults: ["power", "slow_disk"], pauseMs: 400, restartMs: 300 },
+  { ...ROUGH, name: "partition", faults: ["partition"] },
+  { ...ROUGH, name: "late news", faults: ["partition"], lost: 0.2, newsMs: 3000, pauseMs: 700 },
+  { ...ROUGH, name: "freeze", faults: ["freeze"] },
+  { ...ROUGH, name: "rivals", faults: ["partition", "freeze", "power"], pauseMs: 400 },
+  { ...ROUGH, name: "disk", faults: ["slow_disk", "full", "power", "damage"] },
   {
     ...ROUGH,
     name: "retention",
-    troubles: ["power", "partition"],
+    faults: ["power", "partition"],
     restartMs: 8000,
-    keptBytes: 300,
+    retentionBytes: 300,
   },
-  { ...ROUGH, name: "forms", troubles: ["power", "partition"], pauseMs: 700, hasAllForms: true },
-  { ...ROUGH, name: "spare", troubles: ["kill", "partition"], brokers: 4, restartMs: 8000 },
-  { ...ROUGH, name: "pair", troubles: ["power", "partition"], copies: 2 },
-  { ...ROUGH, name: "grow", troubles: ["power", "partition"], firstCopies: 1 },
-  { ...ROUGH, name: "resize", troubles: ["resize", "power"] },
-  { ...ROUGH, name: "wipe", troubles: ["wipe"], pauseMs: 6000 },
-  { ...ROUGH, name: "rot", troubles: ["rot"], pauseMs: 6000 },
-  { ...ROUGH, name: "wiped_pair", troubles: ["wipe"], pauseMs: 6000, copies: 2 },
+  { ...ROUGH, name: "forms", faults: ["power", "partition"], pauseMs: 700, hasAllForms: true },
+  { ...ROUGH, name: "spare", faults: ["kill", "partition"], brokers: 4, restartMs: 8000 },
+  { ...ROUGH, name: "pair", faults: ["power", "partition"], copies: 2 },
+  { ...ROUGH, name: "grow", faults: ["power", "partition"], firstCopies: 1 },
+  { ...ROUGH, name: "resize", faults: ["resize", "power"] },
+  { ...ROUGH, name: "wipe", faults: ["wipe"], pauseMs: 6000 },
+  { ...ROUGH, name: "rot", faults: ["rot"], pauseMs: 6000 },
+  { ...ROUGH, name: "wiped_pair", faults: ["wipe"], pauseMs: 6000, copies: 2 },
   {
     ...ROUGH,
     name: "everything",
-    troubles: ["kill", "power", "partition", "freeze", "slow_disk", "full"],
+    faults: ["kill", "power", "partition", "freeze", "slow_disk", "full"],
     brokers: 5,
-    keptBytes: 3000,
+    retentionBytes: 3000,
   },
 ];

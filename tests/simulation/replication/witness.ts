@@ -5,8 +5,8 @@ import type { SegmentLog } from "@felix/storage";
 import { readAll } from "../storage/history.ts";
 import { textOf } from "./records.ts";
 
-export class Breach extends Error {
-  override readonly name = "Breach";
+export class Violation extends Error {
+  override readonly name = "Violation";
 }
 
 /** Tracks acknowledged records and the leader of each generation. */
@@ -21,7 +21,7 @@ export class Witness {
   acked(offset: number, text: string): void {
     const known = this.acknowledged.get(offset);
     if (known !== undefined) {
-      throw new Breach(`I2: ${text} and ${known} were both acknowledged at offset ${offset}`);
+      throw new Violation(`I2: ${text} and ${known} were both acknowledged at offset ${offset}`);
     }
     this.acknowledged.set(offset, text);
   }
@@ -30,7 +30,7 @@ export class Witness {
   async opened(broker: string, generation: number, log: SegmentLog): Promise<void> {
     const other = this.#openedBy.get(generation);
     if (other !== undefined && other !== broker) {
-      throw new Breach(`I5: ${other} and ${broker} both opened generation ${generation}`);
+      throw new Violation(`I5: ${other} and ${broker} both opened generation ${generation}`);
     }
     this.#openedBy.set(generation, broker);
     if (generation < this.newest) return;
@@ -44,7 +44,9 @@ export class Witness {
    */
   confirmed(broker: string, generation: number, newest: number): void {
     if (newest <= generation) return;
-    throw new Breach(`I17: ${broker} spoke for generation ${generation} while ${newest} was open`);
+    throw new Violation(
+      `I17: ${broker} spoke for generation ${generation} while ${newest} was open`,
+    );
   }
 
   /** Checks that a log holds every acknowledged record that retention has not removed. */
@@ -57,7 +59,7 @@ export class Witness {
     for (const [offset, text] of acknowledged) {
       if (offset < log.base || held.get(offset) === text) continue;
       const instead = held.get(offset) ?? "nothing";
-      throw new Breach(
+      throw new Violation(
         `I1: ${broker} has ${instead} at offset ${offset}, acknowledged was ${text}`,
       );
     }

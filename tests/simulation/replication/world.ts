@@ -12,7 +12,7 @@ import { CONTROL_PLANE, Network } from "./network.ts";
 import type { Profile } from "./profile.ts";
 import { anyRecord, plainRecord, textOf } from "./records.ts";
 import { isCrash, SimulatedBroker } from "./simulated_broker.ts";
-import { Breach, textsOf, Witness } from "./witness.ts";
+import { textsOf, Violation, Witness } from "./witness.ts";
 import type { ShardRequest, Surroundings } from "./surroundings.ts";
 
 const CLIENTS = 3;
@@ -81,7 +81,7 @@ export class World implements Surroundings {
     if (!isCrash(error)) this.#failure ??= error;
   };
 
-  /** Runs for `seconds`, 20 or more; throws at the first breach. */
+  /** Runs for `seconds`, 20 or more; throws at the first violation. */
   async run(seconds: number): Promise<Report> {
     for (const broker of this.brokers.values()) this.start(broker);
     for (const broker of this.brokers.values()) this.#beat(broker);
@@ -128,7 +128,7 @@ export class World implements Surroundings {
   }
 
   #retain({ log }: SimulatedBroker): void {
-    const { keptBytes: maxBytes, hasAllForms } = this.profile;
+    const { retentionBytes: maxBytes, hasAllForms } = this.profile;
     if (maxBytes === 0 && !hasAllForms) return;
     if (log === null || log.failure !== null || this.random.chance(0.8)) return;
     log.retain(hasAllForms ? {} : { maxBytes }, this.queue.now * 1000).catch((error) => {
@@ -258,25 +258,27 @@ export class World implements Surroundings {
     const isWhole = replicas.length === this.profile.copies - 1 &&
       assignment!.joining === undefined;
     // A frozen broker may have resumed only just now.
-    if (!isWhole && !this.profile.troubles.includes("freeze")) {
-      throw new Breach(`the shard has not all its copies at the end: ${replicas}`);
+    if (!isWhole && !this.profile.faults.includes("freeze")) {
+      throw new Violation(`the shard has not all its copies at the end: ${replicas}`);
     }
     if (serves !== generation) {
-      throw new Breach(`${leader} does not serve generation ${generation} at the end`);
+      throw new Violation(`${leader} does not serve generation ${generation} at the end`);
     }
     if (lead!.state.mark !== log!.tail) {
-      throw new Breach(`a majority holds ${lead!.state.mark} of ${log!.tail} records at the end`);
+      throw new Violation(
+        `a majority holds ${lead!.state.mark} of ${log!.tail} records at the end`,
+      );
     }
     await this.witness.holdsAll(leader, log!);
     const texts = await textsOf(log!);
     for (const id of replicas) {
       const copy = this.brokers.get(id)!.log!;
       if (copy.tail !== log!.tail) {
-        throw new Breach(`${id} has ${copy.tail} of ${log!.tail} records at the end`);
+        throw new Violation(`${id} has ${copy.tail} of ${log!.tail} records at the end`);
       }
       for (const [offset, text] of await textsOf(copy)) {
         if (offset < log!.base || texts.get(offset) === text) continue;
-        throw new Breach(`offset ${offset} of ${id} is ${text}, not ${texts.get(offset)}`);
+        throw new Violation(`offset ${offset} of ${id} is ${text}, not ${texts.get(offset)}`);
       }
     }
     if (this.profile.hasAllForms) this.#checkLandmarks([leader, ...replicas]);
@@ -290,11 +292,13 @@ export class World implements Surroundings {
     const floor = trim?.before ?? 0;
     for (const id of ids) {
       const { landmarks, base } = this.brokers.get(id)!.log!;
-      if (base > floor) throw new Breach(`${id} begins at ${base}, hidden is all below ${floor}`);
+      if (base > floor) {
+        throw new Violation(`${id} begins at ${base}, hidden is all below ${floor}`);
+      }
       if (
         landmarks.trim?.offset !== trim?.offset || commit >= floor && landmarks.commit !== commit
       ) {
-        throw new Breach(`${id} takes another trim or commit for the newest than its leader`);
+        throw new Violation(`${id} takes another trim or commit for the newest than its leader`);
       }
     }
   }

@@ -160,7 +160,7 @@ async function checkRecovered(disk: SimulatedDisk, lived: World): Promise<void> 
   world.now = lived.now;
   await world.open(disk);
   if (world.cache.snapshots!.restoredKeys > 0) restores++;
-  for (let looks = 0; looks < 2; looks++) {
+  for (let round = 0; round < 2; round++) {
     for (const [key, history] of lived.keys) await checkKey(world, key, history);
     for (const [key, { sent, acked }] of lived.sums) {
       const sum = world.counters.get(key) ?? 0n;

@@ -17,7 +17,7 @@ import { KEY, logsOf } from "./simulated_log.ts";
 
 const { openLog, openStore } = logsOf(200);
 
-const KEPT = { names: "kept", data: "kept" } as const;
+const NO_LOSS = { names: "kept", data: "kept" } as const;
 
 /** The state that the log has acknowledged. */
 interface Promised {
@@ -213,15 +213,15 @@ async function closedLog(): Promise<{ disk: SimulatedDisk; path(name: string): s
 Deno.test("a damaged generation history is ignored, and does not affect reads", async () => {
   const { disk, path } = await closedLog();
   const good = disk.bytes(path("epochs"));
-  const records = await readAll(await openLog(disk.afterCrash(KEPT)));
+  const records = await readAll(await openLog(disk.afterCrash(NO_LOSS)));
   const damaged = Array.from(good, (byte, at) => good.with(at, byte ^ 0x15));
   for (let length = 0; length < good.length; length++) damaged.push(good.slice(0, length));
   for (const bytes of damaged) {
-    const image = disk.afterCrash(KEPT);
+    const image = disk.afterCrash(NO_LOSS);
     image.setBytes(path("epochs"), bytes);
     const log = await openLog(image);
     assertEquals([log.generations.history, log.generations.of(3)], [[], null]);
-    const again = await openLog(image.afterCrash(KEPT));
+    const again = await openLog(image.afterCrash(NO_LOSS));
     assertEquals([log.generations.isLost, again.generations.isLost], [true, true]);
     assertEquals(await readAll(log), records);
     assertEquals(await log.beginGeneration(9), log.tail - 1);
@@ -235,7 +235,7 @@ Deno.test("a damaged promises file fails every open, and is left unchanged", asy
   const damaged = Array.from(good, (byte, at) => good.with(at, byte ^ 0x15));
   for (let length = 0; length < good.length; length++) damaged.push(good.slice(0, length));
   for (const bytes of damaged) {
-    const image = disk.afterCrash(KEPT);
+    const image = disk.afterCrash(NO_LOSS);
     image.setBytes(path("replica"), bytes);
     const before = everyByte(image);
     const store = await openStore(image);
@@ -252,7 +252,7 @@ Deno.test("a damaged promises file fails every open, and is left unchanged", asy
 });
 
 Deno.test("a log that lacks committed records fails to open", async () => {
-  const disk = (await closedLog()).disk.afterCrash(KEPT);
+  const disk = (await closedLog()).disk.afterCrash(NO_LOSS);
   const segments = disk.paths().filter((path) => path.endsWith(".log"));
   for (const path of segments.slice(1).reverse()) disk.unlink(path);
   const store = await openStore(disk);
@@ -328,19 +328,22 @@ Deno.test("a generation start that fails on a full disk is not in the history", 
 
 Deno.test("a partly written generation start is undone, at every size", async () => {
   let refused = 0;
-  for (let room = 0; room < 200; room++) {
+  for (let freeBytes = 0; freeBytes < 200; freeBytes++) {
     const disk = new SimulatedDisk();
     const log = await openLog(disk);
     await append(1)(log, nothing());
     await log.generations.accept(2);
-    disk.capacityBytes = disk.paths().reduce((sum, path) => sum + disk.bytes(path).length, room);
+    disk.capacityBytes = disk.paths().reduce(
+      (sum, path) => sum + disk.bytes(path).length,
+      freeBytes,
+    );
     const failed = await log.beginGeneration(2).then(() => null, (error) => error);
     if (failed !== null) refused++;
     assertEquals([failed?.code ?? "full", log.failure], ["full", null]);
     disk.capacityBytes = Infinity;
     await append(1)(log, nothing());
     await check(log, { ...nothing(), generation: 2 }, false);
-    await check(await openLog(disk.afterCrash(KEPT)), { ...nothing(), generation: 2 }, false);
+    await check(await openLog(disk.afterCrash(NO_LOSS)), { ...nothing(), generation: 2 }, false);
   }
   assert(refused > 60 && refused < 200, `${refused}`);
 });
@@ -380,7 +383,7 @@ Deno.test("one leader is accepted per generation, also after a restart", async (
   const disk = new SimulatedDisk();
   const log = await openLog(disk);
   await log.generations.accept(3, "broker-a");
-  for (const { generations } of [log, await openLog(disk.afterCrash(KEPT))]) {
+  for (const { generations } of [log, await openLog(disk.afterCrash(NO_LOSS))]) {
     await generations.accept(3, "broker-a");
     await generations.accept(3);
     for (const [generation, leader] of [[3, "broker-b"], [2, "broker-a"]] as const) {

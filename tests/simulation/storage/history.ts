@@ -35,8 +35,8 @@ export class History {
   /** Records an upcoming truncation at `offset`; with `start`, the log will then begin there. */
   cut(offset: number, start = this.#newest.start): void {
     const { start: was, payloads } = this.#newest;
-    const kept = start === was ? payloads.slice(0, Math.max(0, offset - was)) : [];
-    this.#histories.push({ start, payloads: kept });
+    const retained = start === was ? payloads.slice(0, Math.max(0, offset - was)) : [];
+    this.#histories.push({ start, payloads: retained });
     this.acknowledged = Math.min(this.acknowledged, offset);
   }
 

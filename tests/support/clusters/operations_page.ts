@@ -10,7 +10,7 @@ import { REPOSITORY_ROOT } from "../repository.ts";
 import { installFelix, shellBlocks } from "./shell_page.ts";
 
 /** Polling options with the deadline for one procedure. */
-export const PATIENT = { everyMs: 300, deadlineMs: 120_000 };
+export const LONG_WAIT = { everyMs: 300, deadlineMs: 120_000 };
 
 /** The shell blocks of one section of the page, with loopback addresses. */
 export async function commandsOf(heading: string): Promise<string[]> {
@@ -28,7 +28,7 @@ export async function found(machines: Machines, flags = ""): Promise<void> {
   );
   await machines.shell.type((await commandsOf("Running a cluster"))[0]!);
   await boot(machines, 1, 2, 3);
-  await poll(() => felix(machines, "stream create orders"), PATIENT);
+  await poll(() => felix(machines, "stream create orders"), LONG_WAIT);
 }
 
 /** Starts machines on empty disks. */
@@ -57,11 +57,11 @@ export async function underLoad(
   records: string[],
   work: () => Promise<unknown>,
 ): Promise<void> {
-  const { deadlineMs } = PATIENT;
-  const patience = { reconnect: { attempts: 1000, deadlineMs }, requestTimeoutMs: deadlineMs };
+  const { deadlineMs } = LONG_WAIT;
+  const timeouts = { reconnect: { attempts: 1000, deadlineMs }, requestTimeoutMs: deadlineMs };
   await using client = await poll(
-    () => connect({ ...credentialsOf(machines), ...patience }),
-    PATIENT,
+    () => connect({ ...credentialsOf(machines), ...timeouts }),
+    LONG_WAIT,
   );
   const producer = await client.stream("orders").producer();
   const publish = async (): Promise<void> => {
@@ -95,5 +95,5 @@ export async function expectMembers(
     assertEquals(inSync.map(({ nodeId }) => nodeId).sort(), ids.map((id) => `node-${id}`));
     assertEquals(await admin.placement.moves(), []);
     return true;
-  }, PATIENT);
+  }, LONG_WAIT);
 }

@@ -5,7 +5,7 @@ import { REPOSITORY_ROOT } from "../repository.ts";
 import { cleanEnvironment, ServerFailed } from "../server_process.ts";
 
 /** Timeout of one command, generous enough for a busy machine. */
-const PATIENCE_MS = 180_000;
+const TIMEOUT_MS = 180_000;
 
 export interface Block {
   readonly code: string;
@@ -92,7 +92,7 @@ export class Shell {
       clearEnv: true,
       env: this.#env,
       stdin: "null",
-      ...(output === "piped" ? { signal: AbortSignal.timeout(PATIENCE_MS) } : {}),
+      ...(output === "piped" ? { signal: AbortSignal.timeout(TIMEOUT_MS) } : {}),
       stdout: output,
       stderr: output,
     });

@@ -13,7 +13,7 @@ export function resolveRelative(from: string, specifier: string): string {
 
 /** One message per import cycle; `imports` maps each path to the paths it imports. */
 export function importCircles(imports: ReadonlyMap<string, readonly string[]>): string[] {
-  return groupsOf(imports).map((group) => `import each other in a circle: ${group.join(", ")}`);
+  return groupsOf(imports).map((group) => `import cycle: ${group.join(", ")}`);
 }
 
 /** Strongly connected components of two or more nodes (Tarjan's algorithm). */

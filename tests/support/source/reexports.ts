@@ -19,8 +19,11 @@ function namesIn(list: string): Set<string> {
   return new Set(names.filter((name) => name !== ""));
 }
 
-/** Files and names that the entry point `door` exports; `files` maps paths to texts. */
-export function resolveReexports(door: string, files: ReadonlyMap<string, string>): PublicNames[] {
+/** Files and names that the entry point `entryPoint` exports; `files` maps paths to texts. */
+export function resolveReexports(
+  entryPoint: string,
+  files: ReadonlyMap<string, string>,
+): PublicNames[] {
   const found: PublicNames[] = [];
   const visit = (path: string, wanted: ReadonlySet<string> | "all", depth: number): void => {
     found.push({ path, names: wanted });
@@ -34,6 +37,6 @@ export function resolveReexports(door: string, files: ReadonlyMap<string, string
       }
     }
   };
-  visit(door, "all", 0);
+  visit(entryPoint, "all", 0);
   return found;
 }

@@ -28,7 +28,7 @@ async function areReached(scene: Scene, count: number): Promise<void> {
 }
 
 /** Fences the shard for a move to a follower that stalls before the leader learns of the move. */
-async function stopInVain(scene: Scene, stall: (broker: SimulatedBroker) => unknown) {
+async function fenceForStalledMove(scene: Scene, stall: (broker: SimulatedBroker) => unknown) {
   const { cluster, stream, leader, followers: [destination] } = scene;
   await areReached(scene, 3);
   const dropsAnswers = (from: string, to: string) => from === "controlplane" && to === leader.id;
@@ -58,19 +58,19 @@ const TO_A_FOLLOWER = underLoad({
     const ask = await connectRaw(cluster, leader);
     const ack = () => ask("group_ack", { stream, shard: 0, group: "load", offset: 0 });
     await poll(async () => await ack() === "cache_ok", { what: "a job that is done" });
-    await stopInVain(scene, hangDisk);
+    await fenceForStalledMove(scene, hangDisk);
     assertEquals(await ack(), "error shard_unavailable moving");
     assertEquals((await cancelMove(scene)).step, "retake");
     await load.flows();
     assertEquals(await ack(), "cache_ok");
   },
   "F41 the destination of a fenced shard is killed [MO8]": async (scene) => {
-    await stopInVain(scene, hangDisk);
+    await fenceForStalledMove(scene, hangDisk);
     scene.followers[0].kill();
     await scene.load.flows();
   },
   "F20 the destination of a fenced shard stores nothing": async (scene) => {
-    await stopInVain(scene, fill);
+    await fenceForStalledMove(scene, fill);
     await scene.load.flows();
   },
   "MO11 a move takes too long": async (scene) => {

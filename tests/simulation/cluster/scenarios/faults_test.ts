@@ -117,7 +117,7 @@ export const SCENARIOS = underLoad({
   "F22 the leader's disk fails to sync once": async ({ cluster, stream, leader, load }) => {
     const { disk } = leader.volume;
     const { beforeSync } = disk;
-    const isFelt = async () => {
+    const hasEffect = async () => {
       // The producer resends to the next leader, and reports no failure.
       if (load.failedSince(0).length > 0 || await cluster.leaderOf(stream) !== leader) return true;
       disk.beforeSync = () => {
@@ -126,7 +126,7 @@ export const SCENARIOS = underLoad({
       };
       return false;
     };
-    await poll(isFelt, { everyMs: 1000, what: "a write that fails" });
+    await poll(hasEffect, { everyMs: 1000, what: "a write that fails" });
     await load.flows();
   },
   "F26 a follower loses its volume": async ({ followers: [follower], load }) => {

@@ -5,7 +5,7 @@ import { OffsetMismatchError } from "@felix/client/errors";
 import { CACHE, CALL_MS, GROUP, QUEUE, recorded } from "../../../cluster/campaign/ground.ts";
 import type { Caller } from "../../../cluster/campaign/ground.ts";
 import { claimJobs } from "../../../cluster/campaign/queue_calls.ts";
-import { judge } from "../../../cluster/replication/noted_calls.ts";
+import { classify } from "../../../cluster/replication/noted_calls.ts";
 import { ignoreFailedCall } from "./liveness.ts";
 
 const timeoutMs = CALL_MS;
@@ -32,7 +32,7 @@ export async function appendIf(caller: Caller, list: string, value: string, end:
     { kind: "append", client: caller.name, object: list, shard: 0, value },
     () => caller.client.stream(list).publish(value, { expectedOffset, timeoutMs }),
     ({ offset }) => ({ offset: Number(offset) }),
-    (error) => error instanceof OffsetMismatchError ? "fail" : judge(error),
+    (error) => error instanceof OffsetMismatchError ? "fail" : classify(error),
   );
 }
 
@@ -42,7 +42,7 @@ export async function appendBatch({ name, client, recorder }: Caller, list: stri
   const sent = client.stream(list).publishBatch(values, { timeoutMs });
   await Promise.all(values.map((value) => {
     const call = { kind: "append", client: name, object: list, shard: 0, value } as const;
-    return recorded(recorder, call, () => sent, () => ({}), judge);
+    return recorded(recorder, call, () => sent, () => ({}), classify);
   }));
 }
 
@@ -54,7 +54,7 @@ export async function commit({ name, client, recorder }: Caller, list: string, v
     { kind: "append", client: name, object: list, shard: 0, value, stateKey: STATE_KEY },
     () => client.stream(list).commit(value, options),
     ({ offset }) => ({ offset: Number(offset) }),
-    judge,
+    classify,
   );
 }
 

@@ -45,19 +45,19 @@ export function isLapse(message: string | undefined): boolean {
 }
 
 /** Describes every rule that `jobs` have violated. */
-export function judgeJobs(jobs: readonly JobLife[], world: Circumstances): string[] {
+export function checkJobs(jobs: readonly JobLife[], world: Circumstances): string[] {
   const byShard = Map.groupBy(jobs, ({ info }) => info.ref?.split("@")[0]);
   return [...byShard.values()].flatMap((ofShard) => {
     const runs = ofShard.flatMap(({ runs }) => runs).sort((a, b) => a.startMs - b.startMs);
     return ofShard.flatMap((job) =>
-      [...judgeEnd(job), ...judgeRecord(job, world), ...judgeAttempts(job, world)]
-        .concat([...judgeHolders(job, runs, world)])
+      [...checkEnd(job), ...checkRecord(job, world), ...checkAttempts(job, world)]
+        .concat([...checkHolders(job, runs, world)])
         .map((problem) => `${job.data.name} (${job.info.ref}) ${problem}`)
     );
   });
 }
 
-function* judgeEnd({ runs, info, maxAttempts, cancelSentMs, cancelledMs }: JobLife) {
+function* checkEnd({ runs, info, maxAttempts, cancelSentMs, cancelledMs }: JobLife) {
   const { state, result, attempts } = info;
   if (runs.some(({ startMs }) => startMs > cancelledMs)) yield "started after it was cancelled";
   if (state === "cancelled") {
@@ -71,7 +71,7 @@ function* judgeEnd({ runs, info, maxAttempts, cancelSentMs, cancelledMs }: JobLi
   else if (attempts !== maxAttempts) yield `died after ${attempts} of ${maxAttempts} attempts`;
 }
 
-function* judgeRecord({ runs, info, addedMs }: JobLife, { epochMs }: Circumstances) {
+function* checkRecord({ runs, info, addedMs }: JobLife, { epochMs }: Circumstances) {
   const { state, attempts, errors = [], addedAt, startedAt, finishedAt } = info;
   for (const { attempt, message, stack } of errors) {
     const run = runs.find(({ label }) => message.endsWith(label));
@@ -96,7 +96,7 @@ function* judgeRecord({ runs, info, addedMs }: JobLife, { epochMs }: Circumstanc
   if (times.some((ms, at) => ms + 2 < (times[at - 1] ?? 0))) yield `has the times ${times}`;
 }
 
-function* judgeAttempts({ runs, info, addedMs }: JobLife, world: Circumstances) {
+function* checkAttempts({ runs, info, addedMs }: JobLife, world: Circumstances) {
   const { claimMs, epochMs, hosts, outages } = world;
   const hasRun = (attempt: number) => runs.some(({ job }) => job.attempts === attempt);
   // A start is reported before the handler runs only for a job whose previous worker was lost. Only
@@ -128,7 +128,7 @@ function* judgeAttempts({ runs, info, addedMs }: JobLife, world: Circumstances) 
 }
 
 /** Checks that a worker loses a job only after half a claim without deliveries from the shard. */
-function* judgeHolders({ runs }: JobLife, ofShard: readonly Run[], { claimMs }: Circumstances) {
+function* checkHolders({ runs }: JobLife, ofShard: readonly Run[], { claimMs }: Circumstances) {
   for (const [at, { host, startMs, abortedMs, outcome, label }] of runs.entries()) {
     const nextMs = outcome === "threw" ? Infinity : runs[at + 1]?.startMs ?? Infinity;
     const lostMs = Math.min(abortedMs, nextMs);

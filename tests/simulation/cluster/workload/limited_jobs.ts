@@ -86,7 +86,7 @@ export class LimitedJobs {
     for (const { offset } of this.#added) {
       this.#check(this.#ackSentMs.has(offset), `job ${offset} was lost`);
     }
-    for (const delivery of this.#deliveries) this.#judge(delivery);
+    for (const delivery of this.#deliveries) this.#checkDelivery(delivery);
   }
 
   async #settle(claim: Claim, askedMs: number, isDraining: boolean): Promise<void> {
@@ -109,19 +109,19 @@ export class LimitedJobs {
     if (!this.#ackedMs.has(offset)) this.#ackedMs.set(offset, performance.now());
   }
 
-  #judge({ offset, key, askedMs, answeredMs }: Delivery): void {
+  #checkDelivery({ offset, key, askedMs, answeredMs }: Delivery): void {
     const what = `job ${offset}, delivered at ${answeredMs.toFixed(1)},`;
-    const standing = this.#deliveries.filter((other) =>
+    const active = this.#deliveries.filter((other) =>
       other.answeredMs <= answeredMs && answeredMs < other.untilMs
     );
     const inWindow = this.#deliveries.filter((other) =>
       other.askedMs >= askedMs && other.answeredMs < askedMs + LIMITS.rate.perMs
     );
-    this.#check(standing.length <= LIMITS.concurrency, `${what} exceeds the concurrency`);
+    this.#check(active.length <= LIMITS.concurrency, `${what} exceeds the concurrency`);
     this.#check(inWindow.length <= LIMITS.rate.max, `${what} starts a burst above the rate`);
     this.#check(askedMs <= (this.#ackedMs.get(offset) ?? Infinity), `${what} was acknowledged`);
     if (key === undefined) return;
-    const together = standing.filter((other) => other.key === key);
+    const together = active.filter((other) => other.key === key);
     this.#check(together.length <= 1, `${what} shares its key with another claim`);
     const overtaken = this.#added.find((job) =>
       job.key === key && job.offset < offset &&

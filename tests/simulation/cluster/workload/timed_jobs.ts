@@ -101,8 +101,8 @@ export class TimedJobs {
       const mayBeLate = this.#cluster.scheduler.hasClockJumped;
       this.#check(!isOwed || mayBeLate || this.#handled.has(data), `${data} was never handled`);
     }
-    this.#judgeTicks(byData.get("cron") ?? [], null);
-    this.#judgeTicks(byData.get("every") ?? [], ticks);
+    this.#checkTicks(byData.get("cron") ?? [], null);
+    this.#checkTicks(byData.get("every") ?? [], ticks);
   }
 
   #work(client: FelixClient): void {
@@ -195,7 +195,7 @@ export class TimedJobs {
   }
 
   /** Checks a schedule's ticks. If `lastMs` is set, no tick up to that time may be missing. */
-  #judgeTicks(ticks: readonly Entered[], lastMs: number | null): void {
+  #checkTicks(ticks: readonly Entered[], lastMs: number | null): void {
     const isComplete = lastMs !== null && !this.#cluster.scheduler.hasClockJumped;
     ticks.forEach(({ data, tickMs, timeMs }, at) => {
       const gapMs = tickMs - (ticks[at - 1]?.tickMs ?? tickMs - EVERY_MS);

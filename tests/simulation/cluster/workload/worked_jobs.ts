@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from "node:util";
 import { CALL_MS } from "../../../cluster/campaign/ground.ts";
 import { sleep } from "../../../support/poll.ts";
 import { type SimulatedCluster, WORKED } from "../cluster.ts";
-import { type Info, isLapse, type JobLife, judgeJobs, overlaps } from "./job_rules.ts";
+import { checkJobs, type Info, isLapse, type JobLife, overlaps } from "./job_rules.ts";
 import { type JobData, type JobKind, JobWorkers } from "./job_workers.ts";
 import { eventually, ignoreFailedCall } from "./liveness.ts";
 import type { Period } from "../scheduler.ts";
@@ -154,7 +154,7 @@ export class WorkedJobs {
       const isLate = info?.state === "delayed" && this.#cluster.scheduler.hasClockJumped;
       if (info !== null && !isLate) lives.push({ ...job, runs: [...runs], info });
     }
-    this.#judge(lives);
+    this.#checkLives(lives);
     await this.#retry(this.#added.filter(({ ended }) => ended?.state === "dead"));
   }
 
@@ -185,14 +185,14 @@ export class WorkedJobs {
 
   async #awaitResult(job: Added | undefined): Promise<void> {
     if (job === undefined) return;
-    const said = await job.handle.result({ timeoutMs: SLOW_MS / 2 })
+    const outcome = await job.handle.result({ timeoutMs: SLOW_MS / 2 })
       .catch((error) => error instanceof JobError ? error.code : ignoreFailedCall(error));
-    if (said === null) return;
+    if (outcome === null) return;
     const info = await this.inspect(job);
     // A job reported as dead may have changed state since; `inspect` validates that transition.
-    const isSame = said === (info?.result ?? `job_${info?.state}`) ||
-      (said === "job_dead" && job.ended !== null && info?.errors !== undefined);
-    this.#check(isSame, `the result of ${job.data.name} is ${said}, but it is ${info?.state}`);
+    const isSame = outcome === (info?.result ?? `job_${info?.state}`) ||
+      (outcome === "job_dead" && job.ended !== null && info?.errors !== undefined);
+    this.#check(isSame, `the result of ${job.data.name} is ${outcome}, but it is ${info?.state}`);
   }
 
   /** Runs calls, and notes an outage if they fail or are slow. */
@@ -230,12 +230,12 @@ export class WorkedJobs {
     return infos;
   }
 
-  #judge(lives: readonly JobLife[]): void {
+  #checkLives(lives: readonly JobLife[]): void {
     const { scheduler, profile: { claimMs, latencyMs } } = this.#cluster;
     const { hosts, runs } = this.workers;
     const epochMs = scheduler.hasClockJumped ? null : scheduler.startMs;
     const outages = this.#outages;
-    for (const problem of judgeJobs(lives, { claimMs, epochMs, hosts, outages })) {
+    for (const problem of checkJobs(lives, { claimMs, epochMs, hosts, outages })) {
       this.#check(false, problem);
     }
     for (const name of this.#duplicates) this.#check(!runs.has(name), `the duplicate ${name} ran`);

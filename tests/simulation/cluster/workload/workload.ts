@@ -8,7 +8,7 @@ import { CACHE, CALL_MS, GROUP, LISTS, QUEUE, recorded } from "../../../cluster/
 import type { Caller } from "../../../cluster/campaign/ground.ts";
 import { append, Follower, Producers, read } from "../../../cluster/campaign/list_calls.ts";
 import * as queue from "../../../cluster/campaign/queue_calls.ts";
-import { judge, noteFinalLog } from "../../../cluster/replication/noted_calls.ts";
+import { classify, noteFinalLog } from "../../../cluster/replication/noted_calls.ts";
 import { Recorder } from "../../../history/recorder.ts";
 import { poll, sleep, within } from "../../../support/poll.ts";
 import * as calls from "./calls.ts";
@@ -244,7 +244,7 @@ export class Workload {
     await recorded(this.recorder, call, () => sent, ({ offset }) => {
       this.#ends.set(object, Number(offset) + 1);
       return { offset: Number(offset) };
-    }, judge);
+    }, classify);
     return await sent.then(() => null, (error) => `publish to ${object}: ${error.message}`);
   }
 

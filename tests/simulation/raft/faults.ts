@@ -2,18 +2,18 @@
 // what the group must tolerate: at most one volume is lost at a time.
 
 import type { MemberId, MembershipChange } from "@felix/raft";
-import type { Trouble } from "./profile.ts";
+import type { Fault } from "./profile.ts";
 import type { SimulatedMember } from "./simulated_member.ts";
 import type { World } from "./world.ts";
 
 /** Injects faults until `untilMs`. */
-export function makeTrouble(world: World, untilMs: number): void {
+export function injectFaults(world: World, untilMs: number): void {
   const { queue, random, profile } = world;
-  if (profile.troubles.length === 0) return;
+  if (profile.faults.length === 0) return;
   queue.after(random.between(20, profile.pauseMs), () => {
     if (queue.now >= untilMs) return;
-    makeTrouble(world, untilMs);
-    return TROUBLES[random.pick(profile.troubles)](world);
+    injectFaults(world, untilMs);
+    return FAULTS[random.pick(profile.faults)](world);
   });
 }
 
@@ -23,7 +23,7 @@ export function makeTrouble(world: World, untilMs: number): void {
  */
 export function strikePromises(world: World): void {
   const { queue, random, profile } = world;
-  world.onKept = (member, record) => {
+  world.onPersisted = (member, record) => {
     if (world.healed || !random.chance(profile.struck)) return;
     if (record.kind === "hard_state" && record.vote === member.id) {
       member.freeze(random.between(100, 3000));
@@ -33,7 +33,7 @@ export function strikePromises(world: World): void {
   };
 }
 
-const TROUBLES: Readonly<Record<Trouble, (world: World) => void | Promise<void>>> = {
+const FAULTS: Readonly<Record<Fault, (world: World) => void | Promise<void>>> = {
   partition,
   crash,
   freeze: (world) => anyMember(world).freeze(world.random.between(100, 10_000)),

@@ -3,22 +3,22 @@
 
 import { CRASH_SHAPES } from "@felix/storage";
 import { CONTROL_PLANE } from "./network.ts";
-import type { Trouble } from "./profile.ts";
+import type { Fault } from "./profile.ts";
 import type { SimulatedBroker } from "./simulated_broker.ts";
 import type { World } from "./world.ts";
 
 /** Injects faults until `untilMs`. */
-export function makeTrouble(world: World, untilMs: number): void {
+export function injectFaults(world: World, untilMs: number): void {
   const { queue, random, profile } = world;
-  if (profile.troubles.length === 0) return;
+  if (profile.faults.length === 0) return;
   world.after(random.between(20, profile.pauseMs), () => {
     if (queue.now >= untilMs) return;
-    makeTrouble(world, untilMs);
-    TROUBLES[random.pick(profile.troubles)](world, anyBroker(world));
+    injectFaults(world, untilMs);
+    FAULTS[random.pick(profile.faults)](world, anyBroker(world));
   });
 }
 
-const TROUBLES: Readonly<Record<Trouble, (world: World, broker: SimulatedBroker) => void>> = {
+const FAULTS: Readonly<Record<Fault, (world: World, broker: SimulatedBroker) => void>> = {
   kill: (world, broker) => {
     broker.crash({ names: "kept", data: "kept" });
     startLater(world, broker);

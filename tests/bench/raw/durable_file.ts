@@ -4,7 +4,7 @@
 import { openSync, promises, writeSync } from "node:fs";
 
 /** An append-only file with group commit. */
-export class KeptBytes {
+export class DurableFile {
   readonly #descriptor: number;
   readonly #file: Promise<promises.FileHandle>;
   #running: Promise<void> = Promise.resolve();
