@@ -156,7 +156,7 @@ Deno.test("shards and traffic survive control plane leader faults [QU51]", async
           await struck;
         }
         const agree = async () => new Set((await streamsOfEach(cluster)).map(String)).size === 1;
-        await poll(agree, { deadlineMs: 60_000, what: "equal control planes" });
+        await poll(agree, { deadlineMs: 60_000, what: "control planes that agree" });
       },
     });
   }

@@ -37,5 +37,5 @@ Deno.test("a broker refuses to serve its shards until its missing volume is back
     await Deno.rename(`${data}.away`, data);
   });
   const { offset } = await stream.publish("after", { key: key! });
-  assertEquals(offset, 1n, "behind what was there before");
+  assertEquals(offset, 1n, "after the earlier records");
 });

@@ -54,7 +54,7 @@ Deno.test("a development cluster serves clients, and stops when its launcher sto
     await using client = await connectToCluster(dev);
     // Brokers learn of a new stream shortly after its creation.
     const width = async () => (await client.stream("wide").routing()).shards;
-    assertEquals(await poll(width, { what: "the stream's width" }), 8);
+    assertEquals(await poll(width, { what: "the stream's shard count" }), 8);
     const shards = new Set<number | null>();
     for (let at = 0; at < 32; at++) {
       shards.add((await client.stream("wide").publish("x", { key: `k${at}` })).shard);

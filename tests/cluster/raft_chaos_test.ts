@@ -98,7 +98,7 @@ Deno.test("a member without its volume joins again, and votes once it has caught
   assertEquals((await wiped!.status()).voteWithheld, false);
   // Kill another member, so that a majority needs the wiped member's vote.
   await members[1]!.kill();
-  await poll(async () => await wiped!.put("after", "it") !== null, { what: "a write by two" });
+  await poll(async () => await wiped!.put("after", "it") !== null, { what: "a majority write" });
 });
 
 Deno.test("raft bug 29: a frozen leader delays writes only briefly", async () => {

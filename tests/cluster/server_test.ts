@@ -73,7 +73,7 @@ Deno.test("one machine grows to three, keeps its data and bootstraps only once",
   await machines.kill(1);
   await machines.install(1, "original");
   machines.start(1);
-  await poll(() => machines.log(1).includes("group_exists"), { what: "the refusal to found" });
+  await poll(() => machines.log(1).includes("group_exists"), { what: "a group_exists error" });
   assert(!machines.log(1).includes("group_founded"));
   await machines.expectRecords(["alone"]);
   assertEquals(await machines.stop(1), 0);

@@ -64,7 +64,7 @@ const flags: BadInputRow[] = [
     then: "ends",
   })),
   {
-    name: "modifier without its base",
+    name: "modifier flag without its base flag",
     offer: FULL_OFFER,
     send: frame(0x0008, uint(0, 8)),
     answers: [invalid],
@@ -124,7 +124,7 @@ const malformed: BadInputRow[] = [
   ["empty payload", ""],
   ["an array", '["topology"]'],
   ["no type", '{"tenant_id":"t1"}'],
-  ["type is no string", '{"type":7}'],
+  ["type is not a string", '{"type":7}'],
   ["bytes after the object", '{"type":"topology"} x'],
   ["missing member", '{"type":"stream_shards","tenant_id":"t1"}'],
   [
@@ -148,7 +148,7 @@ const malformed: BadInputRow[] = [
     `{"type":"stream_shards",${scope},"request_id":-1}`,
   ],
   [
-    "word outside its list",
+    "unknown enum value",
     '{"type":"subscribe","tenant_id":"t1","namespace":"default","stream":"events","start":"soon"}',
   ],
   ["128 levels of nesting", `{"type":"topology","x":${"[".repeat(127)}${"]".repeat(127)}}`],

@@ -16,7 +16,7 @@ const unknown: BadInputRow[] = [
     then: "continues",
   },
   {
-    name: "unknown type, request id that is no u64 reads as absent",
+    name: "unknown type, a non-u64 request id is treated as absent",
     offer: FULL_OFFER,
     send: json({ type: "stream_fork", request_id: -1 }),
     answers: [{
@@ -67,7 +67,7 @@ const unknown: BadInputRow[] = [
     then: "continues",
   },
   {
-    name: "request of a feature not served, UNSUPPORTED offered",
+    name: "request for a disabled feature, UNSUPPORTED offered",
     offer: FULL_OFFER,
     send: json({
       type: "group_describe",
@@ -81,7 +81,7 @@ const unknown: BadInputRow[] = [
     then: "continues",
   },
   {
-    name: "request of a feature not served, UNSUPPORTED not offered",
+    name: "request for a disabled feature, UNSUPPORTED not offered",
     offer: NO_OFFER,
     send: json({
       type: "group_describe",

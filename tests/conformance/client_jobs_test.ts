@@ -242,7 +242,7 @@ testsOnOneBroker("job queues", { durable: true }, {
     ]]);
   }),
 
-  "a trim spares unfinished jobs": onQueue(async (queue, client) => {
+  "a trim retains unfinished jobs": onQueue(async (queue, client) => {
     const [first] = await queue.addMany([{ data: 0 }, { data: 1 }]);
     const trim = () => client.stream("events").trim(1n, { expectedOffset: 2n });
     await assertRejects(trim, FelixError, "unfinished or dead job at offset 0");
@@ -251,7 +251,7 @@ testsOnOneBroker("job queues", { durable: true }, {
     assertEquals(await dataIn(queue, "waiting"), [1]);
   }),
 
-  "lists continue over pages": onQueue(async (queue) => {
+  "job lists are paginated": onQueue(async (queue) => {
     const numbers = Array.from({ length: 250 }, (_, n) => n);
     await queue.addMany(numbers.map((data) => ({ data })));
     await queue.addMany(numbers.map((data) => ({ data, at: Date.UTC(2100, 0) + (data >> 3) })));

@@ -44,8 +44,8 @@ testsOnOneBroker("records", { durable: true, env: { FELIX_RECORD_PUBLISHERS: "tr
     }
   },
 
-  "keys and headers go to any shard, with a condition too, and pages return them":
-    needingPermissions(async (broker) => {
+  "keys and headers work with explicit shards, conditional publishes and reads": needingPermissions(
+    async (broker) => {
       await using client = await connectTo(broker);
       const wide = client.stream("wide");
       const fields = (text: string) => ({ shard: 5, recordKey: text, headers: { h: text } });
@@ -61,7 +61,8 @@ testsOnOneBroker("records", { durable: true, env: { FELIX_RECORD_PUBLISHERS: "tr
       );
       assertEquals(records[0]!.header("h"), "a");
       assertEquals((await wide.read({ shard: 5, maxBytes: 10 })).records.length, 1);
-    }),
+    },
+  ),
 
   "records go to the requested shard": needingPermissions(async (broker) => {
     await using client = await connectTo(broker);
@@ -75,7 +76,7 @@ testsOnOneBroker("records", { durable: true, env: { FELIX_RECORD_PUBLISHERS: "tr
     assertEquals(await codeOf(wide.publish("e", { shard: 999 })), "invalid_request");
   }),
 
-  "records are committed with state": async (broker, namespace) => {
+  "a commit stores records and state together": async (broker, namespace) => {
     await using client = await connectTo(broker, { namespace });
     const events = client.stream("events");
     await events.commit("made", { key: "e", changes: { a: "1", b: "2" } });

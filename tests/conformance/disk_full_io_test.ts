@@ -54,9 +54,9 @@ async function fillAndFree(broker: DevBroker, data: string): Promise<void> {
   }
   assert(acked > 10 && acked < 1000, `${acked} acknowledged`);
   assert(String(refusal).includes("full"), String(refusal));
-  assert(!String(refusal).includes(data), "a client is told no path");
+  assert(!String(refusal).includes(data), "the error leaks a path");
   await poll(() => Promise.resolve(broker.stdout.includes("ENOSPC") || null), {
-    what: "a line for the operator",
+    what: "a logged ENOSPC",
   });
   assertEquals((refusal as { code?: string }).code, "storage");
   assert(await broker.metric("felix_storage_full_total") > 0);

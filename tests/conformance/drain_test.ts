@@ -120,7 +120,7 @@ Deno.test({
     // Allow the drain budget plus the time that a busy machine needs to end a process.
     assert(performance.now() - started < budgetMs + 20_000, "the drain overran its budget");
     const answered = [...load.acked, ...load.refused];
-    assertEquals(answered, answered.map((_, index) => index + 1), "from some point on refused");
+    assertEquals(answered, answered.map((_, index) => index + 1), "refusals follow all acks");
     assert(answered.length >= sentBefore, `${answered.length} of ${sentBefore} answered`);
     const seen = new Set(subscriber.seen);
     assertEquals(load.acked.filter((id) => !seen.has(`e${id}`)), []);

@@ -94,7 +94,7 @@ test("values, TTLs and deletes survive a restart and a kill [CA4, CA5, CA9]", as
       assertEquals(await valueOf(stream, "kept"), `round ${round - 1}`);
       assertEquals(await valueOf(stream, "long"), "v");
       assertEquals(await valueOf(stream, "deleted"), null);
-      assertEquals(await valueOf(stream, "short"), null, "a restart does not restart a life");
+      assertEquals(await valueOf(stream, "short"), null, "a restart does not reset the TTL");
     }
     await store(stream, "kept", `round ${round}`);
     await store(stream, "long", "v", { ttl_ms: 3_600_000 });

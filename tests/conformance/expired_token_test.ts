@@ -81,7 +81,7 @@ Deno.test("a client with a renewed token is unaffected by the expiry", async () 
     await felix.cache("sessions").put("a", `${published}`);
     await sleep(1);
   }
-  assert(asked > first, "it went on with the newer one");
+  assert(asked > first, "it continued with the newer token");
   for (let seen = 0; seen < published;) {
     for (const event of await events.readBatch(published - seen)) {
       assertEquals(event.text(), `${seen++}`);

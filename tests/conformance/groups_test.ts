@@ -159,7 +159,7 @@ const pollsWait = own(async (broker) => {
   const half = await publisher.stream();
   const longPoll = ask(half, "poll", { wait_ms: 30_000 });
   await half.finish();
-  assertEquals(await longPoll, "", "who asks nothing more does not wait");
+  assertEquals(await longPoll, "", "a poll on a half-closed stream returns at once");
   assertEquals(await metric(broker, "felix_group_in_flight"), 2);
 });
 

@@ -230,16 +230,16 @@ const keepsOrder = connected(async (world) => {
 });
 
 testsOnOneBroker("idempotent producers on durable streams", { durable: true }, {
-  "the scenarios of one producer [ID1 to ID6]": scenarios(true),
+  "sequence checks for a single producer [ID1 to ID6]": scenarios(true),
   "the broker offers idempotent producers": offered,
   "reused sequences are reported as the client negotiated": reusedSequences,
   "refusals are reported as the client negotiated": refusals,
   "an unwritten batch gets a JSON response, and the stream continues": notWritten,
-  "answers keep the order of the stream's other publishes": keepsOrder,
+  "responses stay in order with the stream's other publishes": keepsOrder,
 });
 
 testsOnOneBroker("idempotent producers in memory", {}, {
-  "the scenarios of one producer [ID1 to ID6]": scenarios(false),
+  "sequence checks for a single producer [ID1 to ID6]": scenarios(false),
   "the broker offers idempotent producers": offered,
   "producer ids are random and below 2^53": randomIds,
 });

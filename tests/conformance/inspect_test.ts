@@ -109,7 +109,7 @@ async function clients(broker: DevBroker, namespace: string): Promise<void> {
 
 for (const durable of [false, true]) {
   testsOnOneBroker(`inspection ${durable ? "with logs" : "in memory"}`, { durable }, {
-    "a shard is led and active, and refusals leave the stream open": shards,
+    "a shard shows as leader and active; refusals leave the stream open": shards,
     "inspection is refused with any other permission": strangers,
     "the broker's statistics count its traffic": figures,
     "subscriptions come in order, filtered and in pages": pages,

@@ -73,7 +73,7 @@ testsOnOneBroker("job control", { durable: true }, {
     ]);
   }),
 
-  "a log retains its last hundred lines that fit": onQueue(async (queue) => {
+  "a job's log retains at most its last hundred lines": onQueue(async (queue) => {
     await using _ = queue.work((job) => {
       for (let at = 0; at < 300; at++) void job.log(`${at}`.padEnd(job.data as number, "é"));
     });
@@ -121,7 +121,7 @@ testsOnOneBroker("job control", { durable: true }, {
     assertEquals(runs, ["a1#1", "b1#1", "a1#1", "a2#1"]);
   }),
 
-  "a rate per key limits no other key": onQueue(async (queue) => {
+  "a per-key rate limit does not affect other keys": onQueue(async (queue) => {
     const keyRate = { max: 2, perMs: HOUR_MS };
     assertEquals((await queue.configure({ keyRate })).keyRate, keyRate);
     const jobs = await queue.addMany([..."aaaab"].map((key) => ({ key, data: key })));
@@ -133,7 +133,7 @@ testsOnOneBroker("job control", { durable: true }, {
     await jobs[3]!.result(SOON);
   }),
 
-  "the back-off is the job's, else the worker's, else the queue's": onQueue(async (queue) => {
+  "back-off precedence is job, then worker, then queue": onQueue(async (queue) => {
     assertEquals((await queue.configure({ backoff: YEAR })).backoff?.maxMs, YEAR.baseMs);
     const fail = () => Promise.reject(new Error("no"));
     const isLong = async (options: object, retry = {}) => {

@@ -11,7 +11,7 @@ import { RawConnection } from "./raw_client.ts";
 const WAIT = { timeoutMs: 30_000 };
 
 testsOnOneBroker("job inputs", { durable: true }, {
-  "an integer id or key is the same as its digits": async (broker, namespace) => {
+  "an integer id or key equals its decimal string": async (broker, namespace) => {
     await using client = await connectTo(broker, { namespace });
     const queue = client.queue("events");
     assertEquals((await queue.add("a", { id: 42, key: 0 })).id, "42");
@@ -35,7 +35,7 @@ testsOnOneBroker("job inputs", { durable: true }, {
     assertEquals(await replacing.result(WAIT), 3);
   },
 
-  "the cron form of AWS is refused by client and broker": async (broker, namespace) => {
+  "AWS cron syntax is refused by client and broker": async (broker, namespace) => {
     await using client = await connectTo(broker, { namespace });
     await using connection = await RawConnection.connect(broker);
     const queue = client.queue("events");

@@ -26,7 +26,7 @@ const untilState = (job: ReturnType<QueueHandle["job"]>, state: string) =>
 
 const env = { FELIX_DURABLE_RETENTION_INTERVAL_SECONDS: "1" };
 
-testsOnOneBroker("the life of a job", { durable: true, env }, {
+testsOnOneBroker("job lifecycle", { durable: true, env }, {
   "a slow worker releases its prefetched jobs to an idle one": onQueue(async (queue) => {
     const jobs = await queue.addMany(numbers(1000));
     const gate = Promise.withResolvers<void>();
@@ -56,7 +56,7 @@ testsOnOneBroker("the life of a job", { durable: true, env }, {
     },
   ),
 
-  "a job that a deploy interrupts keeps its attempt": onQueue(async (queue) => {
+  "a job interrupted by a deploy uses no attempt": onQueue(async (queue) => {
     const job = await queue.add("report", { attempts: 1 });
     let signal: AbortSignal | undefined;
     const old = queue.work((job) => new Promise(() => signal = job.signal), { drainMs: 0 });
@@ -67,7 +67,7 @@ testsOnOneBroker("the life of a job", { durable: true, env }, {
     assertEquals(await job.result(WAIT), 1);
   }),
 
-  "the signal fires before a claim lapses; an unaware handler still counts": onQueue(
+  "claim expiry fires the signal; a job that never reads it can finish": onQueue(
     async (queue) => {
       await queue.configure({ attempts: 1 });
       const [aware, unaware] = await queue.addMany(numbers(2));
@@ -115,7 +115,7 @@ testsOnOneBroker("the life of a job", { durable: true, env }, {
     }
   }),
 
-  "a handle keeps naming one job after its id is reused": onQueue(async (queue) => {
+  "a handle refers to the same job after its id is reused": onQueue(async (queue) => {
     const later = { id: "a", delayMs: DAY_MS };
     const first = await queue.add("first", later);
     const [listed] = await Array.fromAsync(queue.jobs("delayed"));
@@ -132,7 +132,7 @@ testsOnOneBroker("the life of a job", { durable: true, env }, {
     assertEquals((await queue.job("a").info())!.data, "third");
   }),
 
-  "a drain cancels, and lists can start at the newest": onQueue(async (queue) => {
+  "a drain cancels waiting jobs; lists can be newest first": onQueue(async (queue) => {
     const jobs = await queue.addMany(numbers(250));
     await queue.addMany([1, 2].map((data) => ({ data, delayMs: data * DAY_MS })));
     const newest = (state: "cancelled" | "delayed") =>

@@ -74,7 +74,7 @@ const TESTS: Record<string, Test> = {
     ]);
   },
 
-  "a job parks only after the steps beside its wait are stored": async (queue) => {
+  "a job is suspended only after its concurrent steps are stored": async (queue) => {
     let runs = 0;
     const slow = () => new Promise((resolve) => setTimeout(resolve, 100, ++runs));
     await using _ = queue.work((job) =>
@@ -114,7 +114,7 @@ const TESTS: Record<string, Test> = {
     assertEquals((await tooMany.info())!.attempts, 1);
   },
 
-  "a dead child kills its parent, and a retry revives both": async (parents, children) => {
+  "a dead child fails its parent, and a retry reruns both": async (parents, children) => {
     const runs: unknown[] = [];
     let isBroken = true;
     await using _child = children.work(({ data }) => {
@@ -167,7 +167,7 @@ const TESTS: Record<string, Test> = {
     assertEquals((await Array.fromAsync(children.jobs("cancelled"))).length, 4);
   },
 
-  "a wait within a step parks the job": async (parents, children) => {
+  "a wait within a step suspends the job": async (parents, children) => {
     await using _child = children.work(() => "child");
     let runs = 0;
     await using _parent = parents.work((job) =>

@@ -75,7 +75,7 @@ const rows: readonly Row[] = [
   { name: "unknown type", send: json({ type: "stream_fork", request_id: 1 }), then: "ends" },
   { name: "extension", send: json({ type: "extension", name: "acme.x" }), then: "ends" },
   { name: "broker-only type", send: json({ type: "ok" }), then: "ends" },
-  { name: "request that is no publish", send: json({ type: "topology" }), then: "ends" },
+  { name: "request other than a publish", send: json({ type: "topology" }), then: "ends" },
   {
     name: "acked binary publish",
     send: publish({ payloads: ["x"], requestId: 1, tenant: "t2" }),

@@ -85,7 +85,7 @@ const refusals = connected(async ({ stream, publish }) => {
 
 testsOnOneBroker("conditional publishes to a durable stream", { durable: true }, {
   "a batch is written as a whole, or not at all": allOrNothing,
-  "of several writers one gets the offset [ID11]": racing,
+  "only one concurrent writer wins the offset [ID11]": racing,
   "invalid conditional publishes are refused or end the stream": refusals,
   "conditional publishes are offered": connected(async ({ connection }) => {
     const { answer, stream } = await connection.authenticated(FULL_OFFER);
@@ -95,7 +95,7 @@ testsOnOneBroker("conditional publishes to a durable stream", { durable: true },
 });
 
 testsOnOneBroker("conditional publishes without storage", {}, {
-  "are not offered, and refused as not served": connected(async ({ connection, publish }) => {
+  "are not offered, and are refused as unsupported": connected(async ({ connection, publish }) => {
     const { answer, stream } = await connection.authenticated(FULL_OFFER);
     assertEquals(Number(answer["server_features"]) & PUBLISH_CONDITIONAL, 0);
     await stream.finish();

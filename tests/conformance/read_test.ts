@@ -124,9 +124,9 @@ const order = connected(async ({ stream, publish }) => {
 testsOnOneBroker("reads of a durable stream", { durable: true }, {
   "pages end at their bounds": pages,
   "a page holds 4 MiB, or one record that is larger": large,
-  "a time finds an offset": times,
+  "an offset can be looked up by timestamp": times,
   "invalid reads are refused or end the stream": refusals,
-  "answers keep the order of the requests": order,
+  "responses stay in request order": order,
   "reads are offered": connected(async ({ connection }) => {
     const { answer, stream } = await connection.authenticated(FULL_OFFER);
     assert((Number(answer["server_features"]) & STREAM_READ) !== 0);
@@ -135,7 +135,7 @@ testsOnOneBroker("reads of a durable stream", { durable: true }, {
 });
 
 testsOnOneBroker("reads without storage", {}, {
-  "are not offered, and refused as not served": connected(async ({ connection, ask }) => {
+  "are not offered, and are refused as unsupported": connected(async ({ connection, ask }) => {
     const { answer, stream } = await connection.authenticated(FULL_OFFER);
     assertEquals(Number(answer["server_features"]) & STREAM_READ, 0);
     await stream.finish();

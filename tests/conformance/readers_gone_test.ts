@@ -58,7 +58,9 @@ Deno.test({
       await dev.metric("felix_sub_connection_subscribers"),
       await dev.metric("felix_cache_watches"),
     ];
-    await poll(async () => (await left()).every((count) => count === 1), { what: "one of each" });
+    await poll(async () => (await left()).every((count) => count === 1), {
+      what: "one reader left",
+    });
     const stream = await connection.stream();
     await stream.send(publish({ payloads: ["news"], requestId: 1 }));
     await stream.frame();
@@ -67,7 +69,7 @@ Deno.test({
     await stream.finish();
     const [frame, empty] = await nextEvent(waiting.events);
     assertEquals(readEvents(frame).payloads.map(textOf), ["news"]);
-    assertEquals(empty > 0, true, "the waiting reader was looked after too");
+    assertEquals(empty > 0, true, "the waiting reader was checked too");
     assertEquals((await waiting.watch.message())["type"], "cache_event");
     assertEquals(await left(), [1, 1]);
   },

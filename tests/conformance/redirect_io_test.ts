@@ -28,7 +28,7 @@ Deno.test("a request to a non-leader is redirected to the shard's leader", async
   const question = { type: "shard_owners", ...NAMES, kind: "stream", name: "wide", request_id: 1 };
   const { owners } = await stream.ask(question) as unknown as { owners: readonly Owner[] };
   const other = owners.find(({ addr }) => !addr.endsWith(`:${broker.port}`));
-  assert(other !== undefined, "the shards lie on both");
+  assert(other !== undefined, "both brokers have shards");
   const { shard, node_id, addr } = other;
   const { client_features = 0, ...rest } = FULL_OFFER;
   const plain = await connection.stream({

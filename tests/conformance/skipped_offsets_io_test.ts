@@ -77,7 +77,7 @@ Deno.test("a skipped offset is reported, live and in history", async () => {
       assertEquals(seen(await subscription.next()), [2n, 1n, "after"]);
     }
     await using resumed = await events.subscribe({ start: 1n, onGap: "throw" });
-    assertEquals(seen(await resumed.next()), [2n, 1n, "after"], "where it goes on is no loss");
+    assertEquals(seen(await resumed.next()), [2n, 1n, "after"], "a skip is not a gap");
   } finally {
     await stop();
   }

@@ -164,7 +164,7 @@ Deno.test({
       await poll(async () => {
         await publisher.send(publish({ payloads: [new Uint8Array(1)], requestId: 0 }));
         return readAck(await publisher.frame()).ok;
-      }, { what: "room again" });
+      }, { what: "free capacity" });
       await reading;
       const certain = acks.filter((ack) => ack.ok).map((ack) => ack.requestId);
       const unknown = new Set(refused.filter((ack) => ack.code === 9).map((ack) => ack.requestId));
@@ -192,7 +192,7 @@ Deno.test({
         unchanged = records > 0 && records === before ? unchanged + 1 : 0;
         before = records;
         return unchanged === 20;
-      }, { everyMs: 50, what: "a shard that is held up" });
+      }, { everyMs: 50, what: "a blocked shard" });
       const waiting = await broker.metric("felix_broker_ingress_queue_depth");
       assert(waiting <= 18, `${waiting} records of 64 KiB wait for the shard`);
       // The transport buffers 10 MiB for an unread stream, and 1.25 MiB are in flight.

@@ -114,7 +114,7 @@ const offered = connected(async ({ connection }) => {
   assert((Number(answer["server_features_hi"]) & SUBSCRIBE_END) !== 0);
 });
 
-testsOnOneBroker("subscriptions with an end", {
+testsOnOneBroker("bounded subscriptions", {
   durable: true,
   env: { FELIX_STREAM_RING_RECORDS: "64", FELIX_SUB_QUEUE_POLICY: "drop_new" },
 }, {
@@ -126,7 +126,7 @@ testsOnOneBroker("subscriptions with an end", {
   "bounded subscriptions are offered": offered,
 });
 
-testsOnOneBroker("subscriptions with an end, without storage", {}, {
+testsOnOneBroker("bounded subscriptions, without storage", {}, {
   "are not offered": connected(async ({ connection }) => {
     const { answer } = await connection.authenticated();
     assertEquals(Number(answer["server_features_hi"]) & SUBSCRIBE_END, 0);

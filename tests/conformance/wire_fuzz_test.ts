@@ -199,7 +199,7 @@ function checkAgain(frame: Frame, encode: (out: ByteWriter) => void): void {
   const first = new ByteWriter(256);
   encode(first);
   // Re-encoding may grow a frame: it adds default members, and expands `1e20` to 21 digits.
-  assert(first.length <= 6 * frame.payload.length + 128, "more bytes than came in explain");
+  assert(first.length <= 6 * frame.payload.length + 128, "more bytes than the input accounts for");
   const second = new ByteWriter(256);
   decode(readWhole(first.written()))(second);
   assertEquals(second.written().toHex(), first.written().toHex());
@@ -214,7 +214,7 @@ function feed(bytes: Uint8Array, chance: Chance): number {
     const went = unlessRefused(() => reader.push(bytes.subarray(at, end)) ?? true);
     if (went === null) return read;
     at = end;
-    assert(reader.bufferBytes <= 2 * at + 65536, "the reader holds more than came in explains");
+    assert(reader.bufferBytes <= 2 * at + 65536, "the buffer is too large for the bytes received");
     for (;;) {
       const frame = unlessRefused(() => reader.next() ?? undefined);
       if (frame === null) return read;

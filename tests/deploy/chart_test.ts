@@ -44,7 +44,7 @@ function variables(resources: readonly Resource[], name: string): Record<string,
   return Object.fromEntries(env!.map(({ name, value }) => [name, value]));
 }
 
-testWith("helm", "helm finds nothing to say about the chart", async () => {
+testWith("helm", "the chart passes helm lint", async () => {
   const output = await succeed("helm", ["lint", "--strict", CHART]);
   assertStringIncludes(output, "0 chart(s) failed");
 });
@@ -71,7 +71,7 @@ testWith("helm", "the chart has three of each server, with settings that they kn
   assertEquals(controlPlane["FELIX_BOOTSTRAP_ENABLED"], "false");
 });
 
-testWith("helm", "a first installation founds the group and opens the door", async () => {
+testWith("helm", "a first installation creates the Raft group and enables bootstrap", async () => {
   const controlPlane = variables(await render("--set", "found=true"), "felix-controlplane");
   assertEquals(controlPlane["FELIX_RAFT_INITIAL_CLUSTER_STATE"], "new");
   assertEquals(controlPlane["FELIX_BOOTSTRAP_ENABLED"], "true");

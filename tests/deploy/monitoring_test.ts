@@ -108,7 +108,7 @@ Deno.test("alerts and dashboard query only metrics that a cluster reports", asyn
   assertEquals(await launcher.stop(), 0);
 });
 
-testWith("promtool", "promtool takes the alerts", async () => {
+testWith("promtool", "promtool accepts the alert rules", async () => {
   const output = await succeed("promtool", ["check", "rules", ALERTS.pathname]);
   assertEquals(output.includes(`${rules().length} rules found`), true, output);
 });

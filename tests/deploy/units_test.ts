@@ -23,7 +23,7 @@ Deno.test("units start the commands of docs/cluster-manual.md with its settings"
   }
 });
 
-testWith("systemd-analyze", "systemd takes the units", async () => {
+testWith("systemd-analyze", "systemd accepts the unit files", async () => {
   await using folder = await temporaryFolder();
   const units = [...SERVERS, "server"];
   const paths = units.map((server) => `${folder.path}/felix-${server}.service`);

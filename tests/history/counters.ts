@@ -48,12 +48,12 @@ function* outOfBounds(adds: readonly Add[], sums: readonly ObservedSum[]): Gener
     const own = call.kind === "add" ? 1 : 0;
     const lowerBound = countBelow(ends, invokedMs) + own;
     const upperBound = countUpTo(begun, completedMs);
-    const what = `${call.client} was told ${sum} for ${call.key} of ${call.object}`;
+    const what = `${call.client} read ${sum} for ${call.key} of ${call.object}`;
     if (sum < lowerBound) {
       const piece = [...acked.slice(0, sum + 1 - own), call];
-      yield { rule: "counter", what: `${what}, with more acknowledged before`, piece };
+      yield { rule: "counter", what: `${what}, below the acknowledged additions`, piece };
     } else if (sum > upperBound) {
-      yield { rule: "counter", what: `${what}, with fewer begun in all`, piece: [call] };
+      yield { rule: "counter", what: `${what}, above the attempted additions`, piece: [call] };
     }
   }
 }

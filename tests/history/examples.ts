@@ -181,7 +181,7 @@ export function assertBreaks(rule: Rule, ...history: Entry[]): void {
   for (const { what, piece } of violations) {
     const isShownBy = (part: readonly Entry[]) =>
       violationsOf(part).some((found) => found.rule === rule && found.what === what);
-    assertEquals(isShownBy(piece), true, `not shown by its piece: ${what}`);
+    assertEquals(isShownBy(piece), true, `not reproduced by its evidence: ${what}`);
     const needless = piece.filter((entry) => isShownBy(piece.filter((other) => other !== entry)));
     assertEquals(needless, [], `needless for: ${what}`);
   }

@@ -106,63 +106,63 @@ const after = <Call extends Operation>(history: readonly Entry[], call: Call): C
 
 /** All mutations, by description. */
 export const MUTATIONS: Readonly<Record<string, Mutation>> = {
-  "an acknowledged record that is gone": change("R1", "record", (record, history) => {
+  "a lost acknowledged record": change("R1", "record", (record, history) => {
     const { outcome, offset } = appendOf(history, record);
     return record.object !== "short" && outcome === "ok" && offset !== undefined ? [] : null;
   }),
-  "a record that is there again at the end": change("R2", "record", (record) => {
+  "a record duplicated at the end of the log": change("R2", "record", (record) => {
     return [record, { ...record, offset: 1_000_000 }];
   }),
-  "a read of another value": change("R3", "read", (read) => {
+  "a read that disagrees with the log": change("R3", "read", (read) => {
     const [first, ...others] = read.records;
     if (first === undefined) return null;
     return [read, { ...read, records: [{ ...first, value: "other" }, ...others] }];
   }),
-  "an acknowledged record behind a later one": swap("R4", (first, last) => {
+  "an acknowledged record stored after a later one": swap("R4", (first, last) => {
     return first.outcome === "ok" && first.completedMs < last.invokedMs;
   }),
-  "a record without a writer": change("R5", "append", (append, history) => {
+  "a record that nobody appended": change("R5", "append", (append, history) => {
     const isRead = history.some((entry) => entry.kind === "record" && entry.value === append.value);
     return isRead ? [] : null;
   }),
-  "a refused record that is there": change("R6", "append", (append, history) => {
+  "a refused record in the log": change("R6", "append", (append, history) => {
     const isRead = history.some((entry) => entry.kind === "record" && entry.value === append.value);
     return isRead ? [{ ...append, outcome: "fail" }] : null;
   }),
-  "a value that had been replaced": change("R7", "put", (put, history) => {
+  "a stale read of an overwritten value": change("R7", "put", (put, history) => {
     const isReplaced = history.some((entry) =>
       entry.kind === "put" && entry.object === put.object && entry.key === put.key &&
       entry.outcome === "ok" && put.outcome === "ok" && entry.invokedMs > put.completedMs
     );
     return isReplaced ? [put, after(history, { ...put, kind: "get" })] : null;
   }),
-  "a state of another version": change("R8", "state", (state) => {
+  "a state with the wrong version": change("R8", "state", (state) => {
     if (state.version === null || state.object === "short") return null;
     return [{ ...state, version: state.version + 1 }];
   }),
-  "records of a producer that changed places": swap("R9", (first, last) => {
+  "reordered records of one producer": swap("R9", (first, last) => {
     return first.sequence !== undefined && last.sequence !== undefined &&
       first.client === last.client;
   }),
-  "an offset without a record": change("R10", "record", () => []),
-  "a delivery that came twice": change("R11", "handed", (handed) => [handed, handed]),
-  "an addition that was forgotten": change("counter", "add", (add, history) => {
+  "a gap in the offsets": change("R10", "record", () => []),
+  "a duplicate delivery": change("R11", "handed", (handed) => [handed, handed]),
+  "a lost counter addition": change("counter", "add", (add, history) => {
     return add.outcome === "ok" ? [add, after(history, { ...add, kind: "count", sum: 0 })] : null;
   }),
-  "a record with two consumers": change("Q1", "poll", (poll, history) => {
+  "a record claimed by two consumers": change("Q1", "poll", (poll, history) => {
     const claim = poll.claims.find(({ offset }) => !isNacked(history, offset));
     const next = claim && again(history, poll, claim.offset, claim.attempt! + 1);
     return next ? [poll, next] : null;
   }),
-  "an answer of somebody who did not lead": change("Q2", "poll", (poll) => {
+  "a poll answered by a non-leader": change("Q2", "poll", (poll) => {
     return poll.claims.length > 0 ? [{ ...poll, broker: "nobody" }] : null;
   }),
-  "a delivery that was not counted": change("Q3", "poll", (poll, history) => {
+  "a redelivery with the same attempt number": change("Q3", "poll", (poll, history) => {
     const [claim] = poll.claims;
     const next = claim && again(history, poll, claim.offset, claim.attempt!);
     return next ? [poll, next] : null;
   }),
-  "an acknowledged record that came back": change("Q4", "settle", (settle, history) => {
+  "a redelivery after an ack": change("Q4", "settle", (settle, history) => {
     if (settle.how !== "ack" || settle.outcome !== "ok") return null;
     const next = again(history, settle, settle.offset, 9);
     return next && [settle, next];
@@ -176,7 +176,7 @@ export const MUTATIONS: Readonly<Record<string, Mutation>> = {
       ? [{ ...list, offsets: [...list.offsets, ...list.offsets] }]
       : null;
   }),
-  "a cursor that fell": change("Q7", "describe", (describe, history) => {
+  "a cursor that moved backwards": change("Q7", "describe", (describe, history) => {
     const high = after(history, { ...describe, cursor: 2 });
     return [describe, high, after([high], { ...describe, cursor: 1 })];
   }),

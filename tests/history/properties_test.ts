@@ -43,6 +43,6 @@ for (const [name, { rule, plant }] of Object.entries(MUTATIONS)) {
       }),
       { numRuns: 20 },
     );
-    assert(planted > 0, "no history had a place for it");
+    assert(planted > 0, "the mutation applied to no history");
   });
 }

@@ -123,7 +123,7 @@ export function* disorderedDeliveries(group: Group): Generator<Violation> {
   const inOrder = [...deliveries.values()].map(([delivery]) => delivery!);
   for (const delivery of inOrder) {
     if (last !== null && delivery.offset < last.offset) {
-      const what = `${delivery.offset} of ${name} came behind ${last.offset}`;
+      const what = `${delivery.offset} of ${name} was delivered after ${last.offset}`;
       const piece = delivery.poll === last.poll
         ? [pollOf(last, delivery)]
         : [pollOf(last), pollOf(delivery)];

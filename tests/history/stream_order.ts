@@ -37,7 +37,7 @@ export function* disorderedRecords(streams: Streams): Generator<Violation> {
         for (const [before, after] of pairs) {
           const what =
             `${after.append.value} was acknowledged before ${before.append.value} began` +
-            `, and lies behind it in ${stream.object}: ${placeOf(after.record)} and ` +
+            `, but is stored after it in ${stream.object}: ${placeOf(after.record)} and ` +
             placeOf(before.record);
           const records = [before.record, after.record];
           const piece = pieceOf(after.append, before.append, log.facts, ...records);
@@ -59,7 +59,7 @@ export function* disorderedProducers(streams: Streams): Generator<Violation> {
         for (let at = 1; at < ofOne.length; at++) {
           const [before, after] = [ofOne[at - 1]!, ofOne[at]!];
           if (before.append.sequence! < after.append.sequence!) continue;
-          const what = `${after.append.value} of ${after.append.client} lies behind ` +
+          const what = `${after.append.value} of ${after.append.client} is stored after ` +
             `${before.append.value}, which was sent after it`;
           const records = [before.record, after.record];
           const piece = pieceOf(after.append, before.append, log.facts, ...records);
@@ -104,8 +104,9 @@ export function* holes({ all }: Streams): Generator<Violation> {
       for (const record of records) {
         const { offset, skippedBefore = 0 } = record;
         if (offset !== next + skippedBefore) {
-          const what = `${placeOf(record)} of ${object} follows where ${next} was next, with ` +
-            `${skippedBefore} said to be skipped`;
+          const what =
+            `${placeOf(record)} of ${object} appears where offset ${next} was expected, with ` +
+            `${skippedBefore} reported as skipped`;
           yield { rule: "R10", what, piece: pieceOf(cut(facts, last, record), last, record) };
         }
         next = offset + 1;

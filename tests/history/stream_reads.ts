@@ -24,7 +24,7 @@ function* descents(read: Observation): Generator<Violation> {
   for (let at = 1; at < read.records.length; at++) {
     const [before, record] = [read.records[at - 1]!, read.records[at]!];
     if (before.offset < record.offset) continue;
-    const what = `${read.client} read offset ${record.offset} behind ${before.offset}`;
+    const what = `${read.client} read offset ${record.offset} after ${before.offset}`;
     yield { rule: "R3", what, piece: [only(read, before, record)] };
   }
 }
@@ -66,7 +66,7 @@ function* differences(
       const logged = before === undefined ? log?.at(offset) : undefined;
       const found = (before?.[1] ?? logged)?.value;
       if (found === value) continue;
-      const what = `${client} read ${value} at ${shard}/${offset} of ${object}; there is ` +
+      const what = `${client} read ${value} at ${shard}/${offset} of ${object}; the log has ` +
         `${found ?? "nothing"}`;
       const other = before === undefined ? [log?.facts, logged] : [only(...before)];
       yield { rule: "R3", what, piece: pieceOf(...other, only(observation, record)) };
@@ -97,7 +97,7 @@ function* brokenSession(session: readonly Delivered[]): Generator<Violation> {
       const isNext = next === null || offset === next + skippedBefore ||
         isLagged && offset >= next;
       if (!isNext) {
-        const what = `${client} was handed ${shard}/${offset} of ${object} where ${next} was next`;
+        const what = `${client} received ${shard}/${offset} of ${object} instead of ${next}`;
         const here = last === null ? { ...delivery, records: [record] } : later(delivery, record);
         yield { rule: "R11", what, piece: pieceOf(last && later(...last), here) };
       }

@@ -107,7 +107,7 @@ const STEPS: readonly Step[] = [
   ["expires entries", expires],
   ["shares a cache with our client", sharesACacheWithOurs],
   ["serves many threads", manyThreads],
-  ["names an unknown cache", unknownCache],
+  ["reports an unknown cache", unknownCache],
   ["refuses operations that need storage, and continues", refusesWhatNeedsStorage],
 ];
 

@@ -120,7 +120,7 @@ async function publishesAtLeastOnce(world: World): Promise<void> {
 }
 
 const STEPS: readonly Step[] = [
-  ["watches a key, a prefix, retained values and the past", watches],
+  ["watches a key, a prefix, retained values and history", watches],
   ["counts", counts],
   ["finds all data after a kill", keepsAllOfIt],
   ["publishes at least once", publishesAtLeastOnce],

@@ -100,14 +100,14 @@ export async function tryMutants(
     await prepare(folder);
     for (const profile of controls) {
       if (!await isNoticed(subject, profile, folder, 10)) continue;
-      throw new Error(`${profile ?? "a scenario"} fails though nothing was taken away`);
+      throw new Error(`${profile ?? "a scenario"} fails without any mutation`);
     }
     let survivors = 0;
     for (const mutant of mutants) {
       using _change = change(subject, mutant, folder);
       const noticed = await isNoticed(subject, mutant.profile, folder);
       if (!noticed) survivors++;
-      print(`${noticed ? "noticed " : "SURVIVED"}  ${mutant.name}`);
+      print(`${noticed ? "killed  " : "SURVIVED"}  ${mutant.name}`);
     }
     print(`${survivors} of ${mutants.length} mutants survived`);
     return survivors === 0;

@@ -25,7 +25,10 @@ async function run({ subject, seed, seconds, twice, profile }: Task): Promise<Ta
     const report = await simulate(seed, seconds, profile);
     const again = twice ? await simulate(seed, seconds, profile) : report;
     if (again.hash === report.hash) return { seed, report };
-    return { seed, failure: `the same seed took two courses: ${report.hash} and ${again.hash}` };
+    return {
+      seed,
+      failure: `the same seed gave two different runs: ${report.hash} and ${again.hash}`,
+    };
   } catch (error) {
     const failure = error instanceof Error ? error.stack ?? error.message : String(error);
     return { seed, failure };

@@ -23,7 +23,7 @@ export function testCertificates(): Promise<TestCertificates> {
 
 async function readCached(): Promise<TestCertificates> {
   const { mtime } = await Deno.stat(FILE);
-  if (Date.now() - Number(mtime) > DAY_MS) throw new Deno.errors.NotFound("they are old");
+  if (Date.now() - Number(mtime) > DAY_MS) throw new Deno.errors.NotFound("the cache is stale");
   return JSON.parse(await Deno.readTextFile(FILE)) as TestCertificates;
 }
 

@@ -18,10 +18,10 @@ export async function startBare(resources: AsyncDisposableStack): Promise<Conten
   const leaders = [
     {
       name: "bare",
-      durability: "synced by two processes of three",
+      durability: "fsynced by two processes of three",
       ...await start("c", ...followers),
     },
-    { name: "bare, one copy", durability: "synced by the one process", ...await start("d") },
+    { name: "bare, one copy", durability: "fsynced by the one process", ...await start("d") },
   ];
   return leaders.map(({ name, durability, port, pid }) => ({
     name,

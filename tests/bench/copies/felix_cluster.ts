@@ -33,8 +33,8 @@ export async function startFelix(
   const settings = { ...LONG_TIMEOUTS, brokers };
   const cluster = resources.use(await ReplicatedCluster.start({ settings }));
   const streams = [
-    { name: "felix", stream: "copied", copies: 3, durability: "synced by two brokers of three" },
-    { name: "felix, one copy", stream: "alone", copies: 1, durability: "synced by the one broker" },
+    { name: "felix", stream: "copied", copies: 3, durability: "fsynced by two brokers of three" },
+    { name: "felix, one copy", stream: "alone", copies: 1, durability: "fsynced by the broker" },
   ];
   const contenders: Contender[] = [];
   for (const { name, stream, copies, durability } of streams) {

@@ -75,8 +75,8 @@ export async function startJetStream(
   const contender: Contender = {
     name: always ? "jetstream, synced" : "jetstream",
     durability: always
-      ? "synced by two servers of three (sync_interval: always)"
-      : "written by two servers of three, synced within two minutes (sync_interval: 2m)",
+      ? "fsynced by two servers of three (sync_interval: always)"
+      : "written by two servers of three, fsynced within two minutes (sync_interval: 2m)",
     load: "load/jetstream_load.ts",
     async target() {
       return { hostname: "127.0.0.1", port: ports[await leader()]!, caFile, stream };

@@ -16,15 +16,15 @@ const TOPICS = [
     name: "kafka",
     replicas: BROKERS,
     fsync: false,
-    durability: "written by all three, never synced",
+    durability: "written by all three, never fsynced",
   },
   {
     name: "kafka, synced",
     replicas: BROKERS,
     fsync: true,
-    durability: "synced by all three brokers",
+    durability: "fsynced by all three",
   },
-  { name: "kafka, one copy", replicas: [0], fsync: true, durability: "synced by the one broker" },
+  { name: "kafka, one copy", replicas: [0], fsync: true, durability: "fsynced by the broker" },
 ];
 
 /** Starts the brokers, owned by `resources`. Returns `null` if Kafka or Java is missing. */

@@ -77,7 +77,7 @@ export function copiesTableRow(results: readonly CopiesResult[]): string {
       middle(result, leaderOf)?.toFixed(2) ?? "-",
     ]);
   });
-  const text = `leader's CPU for a record with copies / without: ${copying(results, "felix")}` +
+  const text = `leader's CPU per record, replicated / unreplicated: ${copying(results, "felix")}` +
     ` (bare: ${copying(results, "bare")})`;
   return [...lines, `${" ".repeat(ROW_WIDTH + 1)}${text}`].join("\n");
 }

@@ -30,7 +30,7 @@ export function queueTableRow(results: readonly QueueResult[]): string {
   return results.map((result, index) => {
     const start = [index === 0 ? result.row : "", result.queue];
     if (result.void !== undefined) return `${line(start)} ${result.void}`;
-    const repeated = result.repeated === 0 ? "" : `  ${result.repeated} worked on again`;
+    const repeated = result.repeated === 0 ? "" : `  ${result.repeated} redelivered`;
     return line([
       ...start,
       result.jobs.toLocaleString("en-US"),

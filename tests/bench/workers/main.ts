@@ -77,7 +77,7 @@ for (const durable of [false, true]) {
     }
     const middle = (pick: (run: Figures) => number) => median(runs.map(pick)) ?? 0;
     console.log([
-      (durable ? "on the device" : "in memory").padEnd(13),
+      (durable ? "fsynced" : "in memory").padEnd(13),
       String(workers).padStart(6),
       Math.round(middle(({ rate }) => rate)).toLocaleString("en").padStart(10),
       middle((run) => run.brokerMicroseconds).toFixed(2).padStart(14),

@@ -78,7 +78,7 @@ async function partition(scene: Scene): Promise<void> {
     const connections = await target.metric(PEER_CONNECTIONS);
     return connections < before || connections <= others.length;
   };
-  await poll(hasEffect, { deadlineMs: EFFECT_MS, what: `${target.id} turns others away` });
+  await poll(hasEffect, { deadlineMs: EFFECT_MS, what: `${target.id} rejects its peers` });
 }
 
 /** Delays or drops the target's traffic to its peers. */

@@ -60,9 +60,9 @@ export function describeStrike(strike: Strike): string {
   const { fault, target, led, beganMs, healedMs, recoveryMs, noEffect } = strike;
   const leads = led.length === 0 ? "leads nothing" : `leads ${led.join(", ")}`;
   const subject = target === null ? "" : ` of ${target}, which ${leads}`;
-  const effect = noEffect === null ? "" : `; not felt: ${noEffect}`;
+  const effect = noEffect === null ? "" : `; no effect: ${noEffect}`;
   return `${seconds(beganMs)} ${fault}${subject}; healed after ` +
-    `${seconds(healedMs - beganMs)}, all well ${seconds(recoveryMs)} later${effect}`;
+    `${seconds(healedMs - beganMs)}, recovered ${seconds(recoveryMs)} later${effect}`;
 }
 
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
@@ -86,8 +86,8 @@ export function describeCampaign(campaign: Campaign): string {
     `${options.nemesis}, seed ${options.seed}: ${calls} operations, ${strikes.length} faults, ` +
     `longest outage ${seconds(ms)} of ${list}`,
     ...isGood(campaign) ? [] : [describeHistory(history), ...strikes.map(describeStrike)],
-    ...lacking.map((what) => `proves nothing: ${what}`),
-    ...failure === null ? [] : [`not well again: ${failure}`],
+    ...lacking.map((what) => `inconclusive: ${what}`),
+    ...failure === null ? [] : [`did not recover: ${failure}`],
     ...failure === null || violations.length > 0 ? [describeViolations(violations)] : [],
   ].join("\n");
 }

@@ -43,6 +43,6 @@ Deno.test("the longest outage is per list and ignores unacknowledged appends", (
 });
 
 Deno.test("the timeline shows each fault's target and duration", () => {
-  const line = "1.0 s Kill of b1, which leads history-0; healed after 2.5 s, all well 1.2 s later";
+  const line = "1.0 s Kill of b1, which leads history-0; healed after 2.5 s, recovered 1.2 s later";
   assertEquals(describeStrike(strike), line);
 });

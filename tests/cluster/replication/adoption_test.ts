@@ -34,7 +34,9 @@ Deno.test("a broker with a new id adopts a data directory and all its shards", a
 
   await old!.kill();
   await heir!.kill();
-  await poll(async () => (await cluster.members()).length === 1, { what: "two brokers missed" });
+  await poll(async () => (await cluster.members()).length === 1, {
+    what: "two brokers marked down",
+  });
   await done(felix, "node deregister old --yes");
   await heir!.wipe();
   await Deno.rename(old!.directory, heir!.directory);

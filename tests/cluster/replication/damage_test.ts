@@ -24,7 +24,7 @@ Deno.test("a damaged sole replica is listed as halted and is not moved", async (
   const stopped = JSON.stringify([{ node_id: leader.id, halted: "needs_bootstrap" }]);
   await poll(async () => await listed() === stopped, {
     deadlineMs: 60_000,
-    what: "a stopped copy",
+    what: "a halted replica",
   });
   const { phase } = await client.inspect.shard("stream", "ledger", 0, { broker: leader.address });
   assertEquals(phase, "failed");

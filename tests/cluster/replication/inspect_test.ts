@@ -23,7 +23,7 @@ Deno.test("inspection shows the leader, followers and a lagging replica", async 
   const led = await poll(async () => {
     const view = await at(leader.id);
     return view.copies.filter(({ lag }) => lag === 0n).length === 2 && view;
-  }, { what: "two level copies" });
+  }, { what: "two in-sync replicas" });
   assertEquals([led.nodeId, led.role, led.serving], [leader.id, "leader", true]);
   assertEquals(led.committed, led.tail);
   const { role, serving, leader: named, tail } = await at(follower!.id);
@@ -33,5 +33,5 @@ Deno.test("inspection shows the leader, followers and a lagging replica", async 
   await poll(async () => {
     const copy = (await at(leader.id)).copies.find(({ nodeId }) => nodeId === follower!.id);
     return copy?.state === "stalled" && copy.lag! > 0n;
-  }, { deadlineMs: 60_000, what: "a stalled copy" });
+  }, { deadlineMs: 60_000, what: "a stalled replica" });
 });

@@ -34,7 +34,7 @@ Deno.test("every kind of record survives a failover", async () => {
   const [follower] = await cluster.followersOf("orders");
   await using entry = await connectNewest(cluster, follower!, "orders");
   const { offset, owner } = await entry.publish(["hidden", H], ["a", K], ["b", ""]);
-  assertEquals(owner !== undefined, true, "it was handed on");
+  assertEquals(owner !== undefined, true, "it was forwarded");
   const trim = { before: offset! + 1, expected_offset: offset! + 3, headers: btoa("why") };
   for (const type of ["commit", "state_get", "trim_before"]) {
     assertEquals(await entry.refusal(type, { ...trim, event: "", key: "" }), "not_leader", type);

@@ -363,7 +363,7 @@ export class ReplicatedCluster implements AsyncDisposable {
     for (const shard of await this.copies()) {
       const isShort = shard.current_replicas < shard.desired_replicas;
       const isWhole = shard.unavailable === undefined && shard.halted === undefined && !isShort;
-      if (!isWhole) return `a shard lacks copies: ${JSON.stringify(shard)}`;
+      if (!isWhole) return `a shard is under-replicated: ${JSON.stringify(shard)}`;
     }
     for (const broker of this.brokers) {
       if (!await broker.isReady()) return `${broker.id} is not ready`;

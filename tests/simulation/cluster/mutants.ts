@@ -35,21 +35,21 @@ export const MUTANTS: readonly Mutant[] = [
   },
   // Read leases.
   {
-    name: "a follower votes for another leader while its grant lasts",
+    name: "a follower votes for another leader before its lease grant expires",
     file: "replication/replica.ts",
     from: "if (!this.#grants?.blocks(this.shard, sender.node)) return fenced;",
     to: "if (true) return fenced;",
     profile: "no stale read",
   },
   {
-    name: "a candidate ignores its own grant",
+    name: "a candidate ignores the lease that it granted",
     file: "replication/replica.ts",
     from: "this.#hasPeers && this.#grants?.blocks(this.shard, self)",
     to: "false",
     profile: "no stale read",
   },
   {
-    name: "a restarted follower forgets its grants",
+    name: "a restarted follower forgets the leases that it granted",
     file: "replication/lease_grants.ts",
     from: "this.#unknownUntilMs = nowMs() + GRANT_MS;",
     to: "this.#unknownUntilMs = 0;",
@@ -79,14 +79,14 @@ export const MUTANTS: readonly Mutant[] = [
   },
   // Replication of a shard's group logs.
   {
-    name: "a new leader does not fetch the furthest journal",
+    name: "a new leader does not fetch the most up-to-date group journal",
     file: "replication/election.ts",
     from: "takeLead(copy, leadership, voters,",
     to: "takeLead(copy, leadership, isGroupLog(name) ? [] : voters,",
     profile: "a group keeps progress",
   },
   {
-    name: "a group's change is answered before a majority has it",
+    name: "a consumer group update is acknowledged before a majority has it",
     file: "replication/leading/leader.ts",
     from: "if (this.isQuorum) await waiters.wait(next);",
     to: 'if (this.isQuorum && name !== "group_cursors") await waiters.wait(next);',
@@ -101,7 +101,7 @@ export const MUTANTS: readonly Mutant[] = [
     profile: "a restored replica",
   },
   {
-    name: "the base of a log is not checked",
+    name: "a log's start offset is not checked for lost segments",
     file: "replication/shard_logs.ts",
     from: "store.replicas.checkBase(directory, log.base)",
     to: "",
@@ -124,7 +124,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   // Jobs.
   {
-    name: "a new leader does not apply the stamps that its journal lacks",
+    name: "a new leader does not replay job records that its journal is missing",
     file: "core/queue/jobs/job_ledger.ts",
     from: "if (stamp === null) continue;",
     to: "if (true) continue;",
@@ -152,7 +152,7 @@ export const MUTANTS: readonly Mutant[] = [
     profile: "kills its workers",
   },
   {
-    name: "a step overwrites the job's previous one",
+    name: "a job step's result overwrites that of the previous step",
     file: "core/queue/jobs/job_steps.ts",
     from: "Math.max(sizes.length, PROGRESS_SLOT + 1)",
     to: "PROGRESS_SLOT + 1",

@@ -70,7 +70,7 @@ export class Witness {
       }
     }
     if (state.commit > this.committed) {
-      throw new Violation(`R3: member ${member.id} has a snapshot of what nobody committed`);
+      throw new Violation(`R3: member ${member.id} has a snapshot of uncommitted entries`);
     }
   }
 
@@ -78,7 +78,7 @@ export class Witness {
   persisting(id: MemberId, volume: Volume, record: JournalRecord): void {
     if (record.kind === "entry") this.#checkMatching(volume, record.entry);
     else if (record.kind === "truncate" && record.from <= volume.commitHint) {
-      throw new Violation(`R3: member ${id} cuts off committed entry ${record.from}`);
+      throw new Violation(`R3: member ${id} truncates committed entry ${record.from}`);
     } else if (record.kind === "hard_state") {
       const key = `${volume.journalId} ${record.term}`;
       const vote = this.#votes.get(key) ?? 0;

@@ -191,7 +191,7 @@ export class SimulatedBroker {
   /** Handles a request from another broker. */
   async answer(sender: Leadership, request: ShardRequest): Promise<LogAnswer> {
     const driver = this.#process?.driver ?? null;
-    if (driver === null) return refusal("unavailable", "this broker has just begun");
+    if (driver === null) return refusal("unavailable", "this broker is still starting");
     return await driver.answer(sender, KEY, request, request.log);
   }
 

@@ -45,7 +45,7 @@ export class Witness {
   confirmed(broker: string, generation: number, newest: number): void {
     if (newest <= generation) return;
     throw new Violation(
-      `I17: ${broker} spoke for generation ${generation} while ${newest} was open`,
+      `I17: ${broker} confirmed generation ${generation} after ${newest} had accepted writes`,
     );
   }
 

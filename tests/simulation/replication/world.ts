@@ -259,7 +259,7 @@ export class World implements Surroundings {
       assignment!.joining === undefined;
     // A frozen broker may have resumed only just now.
     if (!isWhole && !this.profile.faults.includes("freeze")) {
-      throw new Violation(`the shard has not all its copies at the end: ${replicas}`);
+      throw new Violation(`the shard is under-replicated at the end: ${replicas}`);
     }
     if (serves !== generation) {
       throw new Violation(`${leader} does not serve generation ${generation} at the end`);
@@ -293,12 +293,12 @@ export class World implements Surroundings {
     for (const id of ids) {
       const { landmarks, base } = this.brokers.get(id)!.log!;
       if (base > floor) {
-        throw new Violation(`${id} begins at ${base}, hidden is all below ${floor}`);
+        throw new Violation(`${id} begins at ${base}, after the trim offset ${floor}`);
       }
       if (
         landmarks.trim?.offset !== trim?.offset || commit >= floor && landmarks.commit !== commit
       ) {
-        throw new Violation(`${id} takes another trim or commit for the newest than its leader`);
+        throw new Violation(`${id} disagrees with its leader on the latest trim or commit`);
       }
     }
   }

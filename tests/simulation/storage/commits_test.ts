@@ -66,7 +66,7 @@ async function check(log: SegmentLog): Promise<void> {
   const [offset, version] = [newest(RecordKind.trim), newest(RecordKind.commit)];
   const floor = offset === null ? null : { offset, before: offset - 1, headers: bytes(offset) };
   assertEquals([log.landmarks.trim, log.landmarks.commit], [floor, version ?? -1]);
-  assert(floor === null || log.base <= floor.before, "nothing went that is not hidden");
+  assert(floor === null || log.base <= floor.before, "only trimmed records were removed");
   const state = new CommitState(log);
   const held = { value: version === null ? null : bytes(version), version, asOf: version };
   assertEquals(await Promise.all(["a", "b"].map((key) => state.get(key, log.tail))), [held, held]);
@@ -98,7 +98,7 @@ for (const [name, steps] of Object.entries(SCENARIOS)) {
       recover: (disk) => openLog(disk),
       async check(disk) {
         const log = await openLog(disk);
-        assert(name === "cuts" || log.tail >= promised, "what was promised is there");
+        assert(name === "cuts" || log.tail >= promised, "acknowledged records survive");
         await check(log);
         for (const step of [plain, plain, roll]) await step(log);
         await check(await openLog(disk.afterCrash(LOST)));

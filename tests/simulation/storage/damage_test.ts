@@ -118,7 +118,7 @@ Deno.test("a last segment truncated at any byte is read up to its last whole rec
         const lost = written.records.slice(records.length);
         const bytes = lost.reduce((sum, { payload }) => sum + 28 + payload.length, 0);
         const left = good.length - bytes;
-        assert(left <= length, `kept more than is there at ${length}`);
+        assert(left <= length, `recovered more than the file holds at ${length}`);
         const next = left + 28 + lost[0]!.payload.length;
         assert(next > length, `lost a whole record at ${length}`);
       }
@@ -186,5 +186,5 @@ Deno.test("a log that would fail to open is detected without opening it", async 
   assertEquals(others, []);
   assertEquals(refusal!.directory, written.directory);
   assert(refusal!.error instanceof CorruptionError);
-  assertEquals(disk.operations, before, "looking changes nothing");
+  assertEquals(disk.operations, before, "inspection changes nothing");
 });

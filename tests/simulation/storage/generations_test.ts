@@ -158,7 +158,7 @@ async function check(log: SegmentLog, promised: Promised, mayForget: boolean): P
   }
   if (promised.holds) {
     assert(generations.floor <= tail);
-    assert(base === 0 || base <= generations.floor, "nothing that is not committed went");
+    assert(base === 0 || base <= generations.floor, "no uncommitted record was removed");
   }
 }
 
@@ -180,7 +180,7 @@ async function checkRecovered(
   if (log.generations.commit > log.base) {
     const error = await assertRejects(() => log.truncate(log.generations.commit - 1), StorageError);
     assertEquals(error.code, "below_commit");
-    assertEquals(everyByte(again), after, "a refused cut changes nothing");
+    assertEquals(everyByte(again), after, "a refused truncation changes nothing");
   }
   const next = log.generations.accepted + 1;
   assertEquals(await log.beginGeneration(next), log.tail - 1);

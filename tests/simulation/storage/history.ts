@@ -73,7 +73,7 @@ export async function readAll(log: SegmentLog): Promise<LogRecord[]> {
   const records: LogRecord[] = [];
   for (let next = log.base; next < log.readable;) {
     const page = await log.read(next, { maxBytes: 100 });
-    assert(page.next > next, "a page moves on");
+    assert(page.next > next, "each page advances");
     records.push(...page.records);
     next = page.next;
   }

@@ -139,7 +139,7 @@ const SCRIPTS: Record<string, (cluster: Cluster) => Promise<void>> = {
     });
   },
 
-  async "calls and readers leave a leader that is cut off from its cluster"(cluster) {
+  async "calls and readers move away from a partitioned leader"(cluster) {
     const leader = await oneLeader(cluster);
     const connect = () => cluster.connect({ addresses: leader.address });
     const subscription = await (await connect()).stream(QUEUE).subscribe();
@@ -199,7 +199,7 @@ const SCRIPTS: Record<string, (cluster: Cluster) => Promise<void>> = {
     await assertRejects(() => claim!.ack(), StaleClaimError, "recreated");
   },
 
-  async "a change of leader is not a record"(cluster) {
+  async "a leader change is not visible as a record"(cluster) {
     const leader = await oneLeader(cluster);
     const client = await cluster.connect();
     const stream = client.stream(QUEUE);
@@ -212,7 +212,7 @@ const SCRIPTS: Record<string, (cluster: Cluster) => Promise<void>> = {
     assertEquals((await stream.publish("y")).offset, await stream.offsetAt(later));
   },
 
-  async "any result acks, an unstarted job uses no attempt, and deadlines are the broker's"(
+  async "any handler result acks, a prefetch uses no attempt, the broker sets deadlines"(
     cluster,
   ) {
     const stream = (await cluster.connect()).stream(QUEUE);
@@ -241,7 +241,7 @@ const SCRIPTS: Record<string, (cluster: Cluster) => Promise<void>> = {
     await callAll();
   },
 
-  async "a write in flight when its stream's first token runs out succeeds"(cluster) {
+  async "a write in flight when its stream's first token expires succeeds"(cluster) {
     const client = await cluster.connect({ token: () => shortToken(cluster) });
     // Brokers accept a token for 60 s after it has expired.
     for (const [pauseMs, busyMs] of [[0, 0], [67_000, 4500]] as const) {
@@ -310,7 +310,7 @@ const SCRIPTS: Record<string, (cluster: Cluster) => Promise<void>> = {
     await Promise.all(loops);
     assertEquals(failures, []);
   },
-  async "a worker outlasts a token that has expired by the broker's clock alone"(cluster) {
+  async "a worker survives a token that only the broker's clock sees as expired"(cluster) {
     currentProcess()!.wallOffsetMs = -3_600_000;
     let token = await cluster.plane.userToken(NAMESPACE, 5);
     await using client = await cluster.connect({ token: () => Promise.resolve(token) });

@@ -266,8 +266,8 @@ export const SCENARIOS: Scenarios = {
     profile: { consistency: "Leader" },
     run: failOverInTime,
   },
-  "clients leave a leader that is cut off from its cluster": { run: leaveCutOffLeader },
-  "a job that is committed needs no leadership round": { run: addWithoutRounds },
+  "clients move away from a partitioned leader": { run: leaveCutOffLeader },
+  "a committed job add needs no extra leadership check": { run: addWithoutRounds },
   "a deposed leader answers nothing from its own state": { run: askDeposedLeader },
   "a group keeps progress that the first follower missed": {
     run: (cluster) => electStaleJournal(cluster, 0),
@@ -276,7 +276,7 @@ export const SCENARIOS: Scenarios = {
     run: (cluster) => electStaleJournal(cluster, 1),
   },
   "an answered seek, redrive, discard or delay outlives the leader": { run: keepGroupChanges },
-  "a segment that one cache replica lost costs no key": { run: loseCacheSegment },
+  "a segment that one cache replica lost causes no key loss": { run: loseCacheSegment },
   "a restored replica decides no election": { run: restoreOnlyWitness },
   "a restarted leader starts a new generation": {
     profile: { fsync: "periodic" },

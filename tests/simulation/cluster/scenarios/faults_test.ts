@@ -152,7 +152,7 @@ export const SCENARIOS = underLoad({
     reconnect();
     await isWithoutMajority(scene);
   },
-  "F29 the leader's clocks race, crawl and step": async ({ leader: { process }, load }) => {
+  "F29 the leader's clocks run fast, run slow and jump": async ({ leader: { process }, load }) => {
     for (const [rate, offsetMs] of [[20, 0], [0.5, 0], [1, 15_000], [1, 0]] as const) {
       process.setClockRate(rate);
       process.wallOffsetMs = offsetMs;
@@ -217,7 +217,7 @@ export const SCENARIOS = underLoad({
     await isLedByAnother(scene);
     assertEquals((await cluster.assignment("other", shard)).leader, otherLeader);
   },
-  "F39 the next leader is killed as soon as it is named [FO4]": async (scene) => {
+  "F39 the next leader is killed as soon as it is assigned [FO4]": async (scene) => {
     scene.leader.kill();
     (await nextLeader(scene.cluster, scene.stream, scene.leader)).kill();
   },
@@ -229,7 +229,7 @@ export const SCENARIOS = underLoad({
     await isLedByAnother(scene);
     reconnect();
     const isDeposed = async () => await leader.metric("felix_broker_shard_phase", "active") === 0;
-    await poll(isDeposed, { everyMs: 200, what: "followers that obey another leader" });
+    await poll(isDeposed, { everyMs: 200, what: "followers of another leader" });
     await load.flows();
     leader.process.setClockRate(1);
   },

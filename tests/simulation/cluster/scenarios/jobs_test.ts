@@ -85,7 +85,7 @@ function withWorkers(
 const HOURLY = ["00:30", "01:30", "02:30"];
 
 export const SCENARIOS: Scenarios = {
-  "timers and ids through failovers": {
+  "job timers and ids survive failovers": {
     async run(cluster) {
       await create(cluster, "stream", TIMED);
       const jobs = new TimedJobs(cluster, await cluster.connect({ times: true }));
@@ -95,7 +95,7 @@ export const SCENARIOS: Scenarios = {
       assertEquals(jobs.problems, []);
     },
   },
-  "limits and key order through failovers": {
+  "limits and key order hold across failovers": {
     async run(cluster) {
       await create(cluster, "stream", LIMITED);
       const client = await cluster.connect();
@@ -133,7 +133,7 @@ export const SCENARIOS: Scenarios = {
       );
     },
   ),
-  "a stopped worker gives back the last attempt of a running job": withWorkers(async (_, jobs) => {
+  "stopping a worker does not use up a running job's last attempt": withWorkers(async (_, jobs) => {
     const job = await jobs.add("stuck", 0, { attempts: 1 });
     const runs = await poll(() => jobs.workers.runs.get(job!.data.name));
     await jobs.workers.stop(runs[0]!.host);
@@ -158,7 +158,7 @@ export const SCENARIOS: Scenarios = {
       assertEquals((await jobs.inspect(stuck))?.state, "active");
     }
   }),
-  "a handle of a deleted queue names no job of its successor": {
+  "a job handle from a deleted queue matches no job in the recreated queue": {
     async run(cluster) {
       await create(cluster, "stream", "mail");
       await using client = await cluster.connect();
@@ -172,7 +172,7 @@ export const SCENARIOS: Scenarios = {
       assertEquals(await old.result().catch(({ code }) => code), "job_unknown");
     },
   },
-  "steps and children through failovers and faults of workers": {
+  "steps and children survive failovers and worker faults": {
     async run(cluster) {
       for (const stream of [FLOWS, WORKED]) await create(cluster, "stream", stream);
       const flows = new FlowJobs(cluster, await cluster.connect());
@@ -186,11 +186,11 @@ export const SCENARIOS: Scenarios = {
       assertEquals(flows.problems, []);
     },
   },
-  "schedules when summer time begins": acrossChange("2025-03-30", {
+  "schedules fire correctly when daylight saving time begins": acrossChange("2025-03-30", {
     "30 2 * * *": ["01:00"],
     "30 * * * *": HOURLY,
   }),
-  "schedules when summer time ends": acrossChange("2025-10-26", {
+  "schedules fire correctly when daylight saving time ends": acrossChange("2025-10-26", {
     "30 2 * * *": ["00:30"],
     "30 * * * *": HOURLY,
   }),

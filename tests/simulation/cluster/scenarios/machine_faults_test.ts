@@ -273,17 +273,22 @@ export const SCENARIOS: Scenarios = {
   "full disks refuse data, serve acks, deletes and elections, and a trim frees them": {
     run: fillAllDisks,
   },
-  "one full disk hands over its shards, and catches up when it has space": { run: fillOneDisk },
+  "a broker with a full disk hands over its shards, and later catches up": { run: fillOneDisk },
   "a leader refuses writes that its full followers cannot store": { run: fillFollowers },
   "a control plane whose clock jumps a year stays on the cluster's time": { run: jumpControlPlane },
-  "a healthy cluster under load has no finding": { run: stayWell },
-  "a clock an hour ahead expires nothing, and hands over its shards": { run: jump(HOUR_MS) },
-  "a clock an hour behind hands over its shards": { run: jump(-HOUR_MS) },
+  "a healthy cluster under load reports no problem": { run: stayWell },
+  "a broker an hour ahead expires nothing and hands over its shards": { run: jump(HOUR_MS) },
+  "a broker whose clock is an hour behind hands over its shards": { run: jump(-HOUR_MS) },
   "a wrong clock that the control plane shares is outvoted": { run: jump(48 * HOUR_MS, true) },
-  "a wrong clock hands over shards with one replica": { profile: SINGLE, run: jump(HOUR_MS) },
-  "a wrong clock that keeps its shard fires no timer until it is right": { run: holdTimers },
-  "a follower with a wrong clock removes nothing by age until it is right": { run: holdRetention },
-  "a start before the control plane refuses what is unknown as transient": {
+  "a broker with a wrong clock hands over single-replica shards": {
+    profile: SINGLE,
+    run: jump(HOUR_MS),
+  },
+  "a leader with a wrong clock fires no timer until the clock is fixed": { run: holdTimers },
+  "a follower with a wrong clock pauses age-based retention until it is fixed": {
+    run: holdRetention,
+  },
+  "a broker started before the control plane refuses unknown streams as retryable": {
     profile: SINGLE,
     run: startFirst,
   },

@@ -198,7 +198,10 @@ export const SCENARIOS: Scenarios = {
   "a stream with three replicas moves [MO1-MO6]": { run: moveStream },
   "a queue with three replicas moves": { run: moveQueue },
   "a cache with three replicas moves": { run: moveCache },
-  "a drained broker leads nothing, and stops unnoticed": { profile: SINGLE, run: drain },
+  "a drained broker leads nothing, and stops without affecting clients": {
+    profile: SINGLE,
+    run: drain,
+  },
   "the leader of a cache shuts down, and no call fails": { run: restartCacheLeader },
   "a Leader stream with lagging followers loses nothing at a shutdown": {
     profile: { consistency: "Leader" },

@@ -145,14 +145,14 @@ async function countReads(cluster: SimulatedCluster): Promise<number[]> {
 const isError = (answer: string): boolean => answer.includes("error");
 
 export const SCENARIOS: Scenarios = {
-  "of steady reads only the first waits for a round": {
+  "under steady reads, only the first waits for a quorum round trip": {
     run: async (cluster) => assertEquals(await countReads(cluster), [99, 1]),
   },
-  "FELIX_CACHE_READ_MODE=round keeps the round on every read": {
+  "FELIX_CACHE_READ_MODE=round confirms leadership on every read": {
     settings: { brokers: { FELIX_CACHE_READ_MODE: "round" } },
     run: async (cluster) => assertEquals(await countReads(cluster), [0, 100]),
   },
-  "a pair of replicas keeps the round on every read": {
+  "a pair of replicas confirms leadership on every read": {
     profile: { replicas: 2 },
     run: async (cluster) => assertEquals(await countReads(cluster), [0, 100]),
   },

@@ -164,7 +164,7 @@ export class TimedJobs {
     const mayBeExpired = state === "expired" && scheduler.hasClockJumped;
     this.#check(
       mayBeExpired || isCancelled === (state === "cancelled"),
-      `${data} is ${state} after a cancel that said ${isCancelled}; handled: ${wasHandled}`,
+      `${data} is ${state} after a cancel returned ${isCancelled}; handled: ${wasHandled}`,
     );
   }
 
