@@ -3,11 +3,11 @@
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { Random } from "../simulation/random.ts";
-import { violationsOf } from "./checker.ts";
+import { Random } from "../../simulation/random.ts";
+import { violationsOf } from "../checker.ts";
 import { modelHistory } from "./model.ts";
 import { MUTATIONS } from "./mutations.ts";
-import { lineOf, parseHistory } from "./text.ts";
+import { lineOf, parseHistory } from "../text.ts";
 
 const seeds = fc.integer();
 const sizes = fc.integer({ min: 0, max: 600 });

@@ -1,7 +1,7 @@
 // The model broker's consumer group: expiring claims, attempt counts and dead letters. A new leader
 // loses claims and its predecessor's latest acknowledgements.
 
-import type { GroupCall, Outcome } from "./entry.ts";
+import type { GroupCall, Outcome } from "../entry.ts";
 import type { ModelCalls, ModelLog } from "./model_calls.ts";
 
 const VISIBILITY_MS = 200;

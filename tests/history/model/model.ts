@@ -2,8 +2,8 @@
 // between its start and end or, if its outcome is unknown, later or never. The same seed gives the
 // same history.
 
-import type { Random } from "../simulation/random.ts";
-import type { Entry, SeenRecord } from "./entry.ts";
+import type { Random } from "../../simulation/random.ts";
+import type { Entry, SeenRecord } from "../entry.ts";
 import { ModelCalls, type ModelLog, SLOWEST_MS } from "./model_calls.ts";
 import { ModelQueue } from "./model_queue.ts";
 

@@ -1,10 +1,10 @@
 // Mutations that each make a valid history violate at least one rule. A mutation that does not
 // apply returns `null`, never a history that is still valid.
 
-import type { Random } from "../simulation/random.ts";
-import type { Entry, FinalRecord, Operation, Poll, Settle } from "./entry.ts";
-import { Epochs, whenInEffect } from "./real_time.ts";
-import type { Rule } from "./violation.ts";
+import type { Random } from "../../simulation/random.ts";
+import type { Entry, FinalRecord, Operation, Poll, Settle } from "../entry.ts";
+import { Epochs, whenInEffect } from "../real_time.ts";
+import type { Rule } from "../violation.ts";
 
 /** Corrupts a history. */
 export interface Mutation {

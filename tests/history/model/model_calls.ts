@@ -1,7 +1,7 @@
 // Seeded timing and outcomes for calls to the model broker, and the log they work on.
 
-import type { Random } from "../simulation/random.ts";
-import type { Call, Entry, Outcome } from "./entry.ts";
+import type { Random } from "../../simulation/random.ts";
+import type { Call, Entry, Outcome } from "../entry.ts";
 
 /** Maximum time between a call's effect and its start or end, in milliseconds. */
 export const SLOWEST_MS = 20;
