@@ -39,12 +39,12 @@ export function healthReport(sources: HealthSources, wallMs: number): object {
 }
 
 /**
- * Watches the clock and the disk until `signal` is aborted, and calls `abortWaits` whenever a
+ * Watches the clock and the disk until `signal` is aborted, and calls `sendHeartbeat` whenever a
  * heartbeat should be sent immediately.
  */
 export async function watchHealth(
   { clock, disk }: HealthSources,
-  abortWaits: () => void,
+  sendHeartbeat: () => void,
   sleep: (ms: number, signal: AbortSignal) => Promise<void>,
   signal: AbortSignal,
 ): Promise<void> {
@@ -52,7 +52,7 @@ export async function watchHealth(
   for (let reported = ""; !signal.aborted; await sleep(WATCH_MS, signal)) {
     clock.check();
     const current = `${clock.state} ${disk()?.isLow}`;
-    if (current !== reported || clock.state === "doubted") abortWaits();
+    if (current !== reported || clock.state === "doubted") sendHeartbeat();
     reported = current;
   }
 }

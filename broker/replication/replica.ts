@@ -261,8 +261,8 @@ export class Replica {
     if (problem !== null) {
       this.#noteFault(problem);
       // Resign only if replaceable: otherwise reads still work, and retention may free the disk.
-      const isStuck = state.kind === "leader" ? state.leader.isReplaceable : this.#isNamedLeader;
-      if (isStuck && this.#hasPeers) this.#resign(logs);
+      const mayYield = state.kind === "leader" ? state.leader.isReplaceable : this.#isNamedLeader;
+      if (mayYield && this.#hasPeers) this.#resign(logs);
     }
     if (this.#state.kind === "follower" && this.shard.kind === "cache") {
       this.#setup.server.follow(this.shard, logs.main.log, this.logOf("counters")!);

@@ -51,5 +51,5 @@ Deno.test("a context is used when there is no development broker", () => {
 
 Deno.test("the error names a missing setting", () => {
   assertThrows(() => options({}, {}, null), InvalidArgumentError, "--brokers");
-  assertThrows(() => options({}, {}, "{}"), InvalidArgumentError, "deno task dev");
+  assertThrows(() => options({}, {}, "{}"), InvalidArgumentError, "felix dev");
 });

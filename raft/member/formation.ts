@@ -20,20 +20,20 @@ export type InitialState = "new" | "existing";
 
 /**
  * Decides an empty member's next step. `conditions` holds the peers' responses, `null` for none.
- * With `patient`, creating the group requires all members, so that none has to join right
+ * With `waitsForAll`, creating the group requires all members, so that none has to join right
  * afterwards; otherwise a majority is enough.
  */
 export function classifyMembers(
   conditions: readonly (MemberCondition | null)[],
   initial: InitialState,
-  patient: boolean,
+  waitsForAll: boolean,
 ): "join" | "found" | "wait" {
   const answers = conditions.filter((condition) => condition !== null);
   const lives = ({ lastIndex, leader }: MemberCondition) =>
     lastIndex !== null && (lastIndex >= 2 || leader !== 0);
   if (answers.some(lives)) return "join";
   const members = conditions.length + 1;
-  const enough = patient ? members : (members >> 1) + 1;
+  const enough = waitsForAll ? members : (members >> 1) + 1;
   return initial === "new" && answers.length + 1 >= enough ? "found" : "wait";
 }
 

@@ -14,8 +14,8 @@ for (
 ) {
   Deno.test(`raft listener: memory stays bounded under a large body of ${name}`, async () => {
     const fixture = import.meta.resolve("./testing/peers_fixture.ts");
-    const source = `const { Hearer } = await import("${fixture}");
-      const listener = await new Hearer().listen(0, ${JSON.stringify(MEMBER_TLS)});`;
+    const source = `const { Receiver } = await import("${fixture}");
+      const listener = await new Receiver().listen(0, ${JSON.stringify(MEMBER_TLS)});`;
     const lines = Object.entries({ ...headers, host: "a", "content-length": 2 ** 29 })
       .map(([name, value]) => `${name}: ${value}\r\n`);
     const head = `POST /internal/raft/status HTTP/1.1\r\n${lines.join("")}\r\n`;

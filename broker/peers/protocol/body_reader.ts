@@ -105,10 +105,10 @@ export class BodyReader {
     return text;
   }
 
-  /** Reads a count of at most `maxBytes` items, each taking at least `bytes` bytes. */
-  count(maxBytes: number, bytes: number): number {
+  /** Reads a count of at most `max` items, each taking at least `bytes` bytes. */
+  count(max: number, bytes: number): number {
     const count = this.u32();
-    if (count > maxBytes || count * bytes > this.left) {
+    if (count > max || count * bytes > this.left) {
       throw malformed(`invalid item count ${count}`);
     }
     return count;
