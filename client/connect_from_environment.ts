@@ -63,7 +63,10 @@ const ALIASES: Partial<Record<Variable, string>> = {
   FELIX_PUB_SHARDING: "FELIX_PUBLISH_SHARDING",
 };
 
-/** Variables that are validated but ignored: the event windows apply to all connections. */
+/**
+ * Variables that are validated but ignored. The flow control windows that are set for event
+ * connections apply to cache connections too.
+ */
 const WITHOUT_EFFECT: readonly Variable[] = [
   "FELIX_PUBLISH_CHUNK_BYTES",
   "FELIX_CACHE_CONN_RECV_WINDOW",

@@ -23,7 +23,8 @@ const IDLE_MS = { token: 60_000, credential: 600_000 };
 /** Maximum bytes of request bodies and unsent responses per caller. */
 const MAX_HELD_BYTES = 64 * 1024 * 1024;
 /**
- * A client caches every resource name that it has used, so it is replaced after this many names.
+ * A client caches every resource name that it has used, so it is replaced once its caller has used
+ * this many streams, caches and queues.
  */
 const MAX_VIEWS = 1000;
 const MAX_IDLE = 256;
@@ -42,7 +43,7 @@ export interface Caller extends Budget {
   /** Number of requests in progress. */
   requests: number;
   usedMs: number;
-  /** Cached views, by the namespace, resource name and group that requests have used. */
+  /** The client's namespace views, cached per combination of namespace, resource name and group. */
   readonly views: Map<string, NamespaceView>;
 }
 
@@ -65,7 +66,10 @@ export class Callers {
     return caller;
   }
 
-  /** Returns a connected caller's view for one stream, cache, or queue and group. */
+  /**
+   * Returns the namespace view through which a connected caller accesses one stream, cache, or
+   * queue and group.
+   */
   viewOf(
     caller: Caller,
     name: string,

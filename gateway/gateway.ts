@@ -145,7 +145,8 @@ export class Gateway {
         reply = await this.#handle(exchange, match, caller);
       }
       const bytes = (reply.body as string | Uint8Array | undefined)?.length ?? 0;
-      // A write has been applied by now, so only a read can still be refused.
+      // Count the response towards the memory budget. Only a read may be refused for exceeding it,
+      // because a write has already been applied.
       if (!exchange.hold(bytes, bytes === 0 || request.method !== "GET")) throw overloaded();
     } catch (error) {
       reply = this.#replyTo(error, exchange, route);

@@ -14,7 +14,10 @@ import type { GatewayOptions } from "./options.ts";
 const IDLE_MS = 75_000;
 /** Timeout for receiving a request's body, and for the peer to accept one write. */
 const TRANSFER_MS = 60_000;
-/** Limits on discarding input after the last response, so that the peer reads it before a reset. */
+/**
+ * After its last response, a connection discards input for up to this time and size, so that the
+ * peer can read the response before a TCP reset.
+ */
 const LINGER = { ms: 2000, bytes: 32 * 1024 * 1024 };
 const WRITE_BYTES = 256 * 1024;
 const MAX_UNPARSED_BYTES = 1024 * 1024;
@@ -60,7 +63,7 @@ export class Link extends Duplex {
     if (nowMs > Math.min(this.readDueMs, this.#writeDueMs)) this.destroy();
   }
 
-  /** Ends this stream, and leaves the socket open. */
+  /** Ends this stream but leaves the socket open, so that the caller can take it over. */
   detach(): void {
     this.#socket?.off("data", this.#onData).off("end", this.#onEnd).off("close", this.#onEnd);
     this.#socket = null;
@@ -187,7 +190,7 @@ function parse(link: Link, onRequest: OnRequest): void {
   const server = createServer(SERVER_OPTIONS);
   // Deno closes a connection after one response unless the server claims to be listening.
   Object.defineProperty(server, "listening", { value: true });
-  // This only sets the `Keep-Alive` header.
+  // This only sets the `Keep-Alive` header; `expire` enforces the timeout.
   server.keepAliveTimeout = IDLE_MS;
   server.on("request", (request, response) => {
     if (++link.requests > MAX_PIPELINED) return void link.destroy();

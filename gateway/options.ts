@@ -20,7 +20,7 @@ export interface GatewayOptions {
   connectLocally(clientAddress: string): Connection;
   /**
    * The broker's current certificate chain and key, in PEM. Other brokers' certificates are assumed
-   * to have the same CA and shared name.
+   * to have the same CA and to share a server name with this one.
    */
   certificate(): { readonly cert: string; readonly key: string };
   /** Additional CAs to trust for other brokers' certificates, in PEM. */

@@ -49,7 +49,7 @@ export interface Route<Query = unknown, Body = unknown> {
 /** Schema of a raw body, which is not parsed. */
 export const BYTES: z.ZodType<Uint8Array> = z.instanceof(Uint8Array);
 
-/** A duration or count in a body. */
+/** Schema of a non-negative integer in a request body, such as a duration or count. */
 export const WHOLE: z.ZodInt = z.int().min(0);
 
 /** How long a request may wait. */

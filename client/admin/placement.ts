@@ -5,7 +5,10 @@ import type { ShardAssignment, ShardKey } from "./shards.ts";
 
 /** A step that placement would take next. */
 export interface PlanEntry extends ShardKey {
-  /** `place`, `waiting`, `unplaceable` or a step of a move. */
+  /**
+   * The kind of step: `place` (a first assignment), `waiting`, `unplaceable`, or a step of a move
+   * (spec/controlplane.md §9).
+   */
   readonly action: string;
   /** The shard's assignment after this step. */
   readonly assignment?: ShardAssignment;

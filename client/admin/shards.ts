@@ -84,7 +84,11 @@ export interface ShardChange {
 
 /** The result of an operator's move request. */
 export interface MoveStep {
-  /** `stage`, `fence`, `cancel`, `retake`, `discard` or `keep`. */
+  /**
+   * The step taken. `move` returns `stage` (copying began) or `fence` (the handover began);
+   * `cancelMove` returns `cancel`, or `retake` if the handover had begun; `abandon` results in
+   * `discard`, and `keep` in `keep`.
+   */
   readonly step: string;
   /** The shard's assignment after this step. */
   readonly assignment: ShardAssignment;
@@ -94,7 +98,7 @@ export interface MoveStep {
   readonly zonesBefore?: number;
   /** Number of zones with a replica after the step. */
   readonly zonesAfter?: number;
-  /** One past the last record that the surviving replica was known to hold. */
+  /** After `keep`: one past the last record that the surviving replica was known to hold. */
   readonly keptBelow?: number;
 }
 

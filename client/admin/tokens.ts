@@ -31,7 +31,7 @@ export interface ExchangeOptions {
   readonly permissions?: readonly string[];
   /** Default `felix-broker`. */
   readonly audience?: Audience;
-  /** The control plane token of a gateway that may `delegate` the new token. */
+  /** A gateway's control plane token. That gateway may then pass the new token to `delegate`. */
   readonly actorToken?: string;
 }
 

@@ -50,7 +50,7 @@ export type CacheCall = PendingCall<CacheRequest, CacheAnswer>;
 export class CacheRequest implements CallWork {
   readonly idempotent: boolean;
   readonly retrySafe = true;
-  /** Offset at which the key ends in a `cache_value` response. */
+  /** Byte offset at which the key is expected to end in this request's `cache_value` response. */
   keyEnd = 0;
   /** Whether the request was sent to the shard's owner according to the routing cache. */
   viaOwner = false;

@@ -147,7 +147,7 @@ function matches(bytes: Uint8Array, at: number, wanted: Uint8Array): boolean {
   return true;
 }
 
-/** A response's kind and request id; `position` is the offset of the id field. */
+/** A response's kind and request id; `position` is the byte offset of the id field. */
 export interface QuickAnswer {
   kind: "ok" | "value" | "raw" | "other";
   id: number;

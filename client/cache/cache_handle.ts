@@ -287,7 +287,7 @@ export class FelixCache implements CacheHandle {
   async mirror(options: { readonly prefix: string } & CallOptions): Promise<CacheMirror> {
     this.#core.hooks.optionNames.check("cache.mirror", options, known.MIRROR);
     const passes = (item: FeedItem): item is FeedItem => item !== null;
-    // A temporarily stale mirror is more useful than a failed one.
+    // Resume without a deadline: a temporarily stale mirror is more useful than a failed one.
     const purpose = { passes, resumeDeadlineMs: Infinity };
     const resolved = resolveWatch({ prefix: options.prefix, retained: true });
     const watch = await this.#watches.open(this.#scope.route, resolved, purpose, options);

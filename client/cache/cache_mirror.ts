@@ -143,7 +143,7 @@ export class LiveMirror implements CacheMirror {
       case "stateComplete":
         return this.#resolveReady();
       case "shardClosed":
-        // A mirror that misses a shard is no longer valid.
+        // End the whole mirror: without this shard's changes it would be silently out of date.
         this.#end(item.error);
         return void this.#source.close();
       case "lagged":

@@ -1,5 +1,5 @@
-// A change yielded by a watch. Its method is on the prototype, so an item can be cloned and sent to
-// a worker.
+// The item that a watch yields for a changed key. Its `text` method is on the prototype, so the
+// item can be cloned and sent to a Web Worker.
 
 import type { CacheEventMessage } from "@felix/wire";
 import { fromUtf8 } from "../internal/bytes.ts";

@@ -78,7 +78,7 @@ export interface CounterHandle {
    * @throws {UnsupportedError} the broker or the cluster cannot delete counters
    */
   delete(key: string, options?: CallOptions): Promise<bigint | null>;
-  /** The sum; `null` if the counter is absent or expired. @throws {UnsupportedError} */
+  /** The counter's value; `null` if it is absent or expired. @throws {UnsupportedError} */
   get(key: string, options?: CallOptions): Promise<bigint | null>;
 }
 

@@ -38,7 +38,7 @@ export interface ShardWatchSetup extends WatchTarget {
 interface Queued {
   readonly item: FeedItem;
   readonly bytes: number;
-  /** Resume offset once this item is delivered. */
+  /** The offset at which the watch resumes once this item has been delivered. */
   readonly resume: bigint | null;
 }
 
@@ -61,7 +61,7 @@ export class ShardWatch implements FrameReceiver {
   #open: OpenWatch | null = null;
   #resuming: CallGuard | null = null;
   #resumeReading: (() => void) | null = null;
-  /** Consecutive reopens that delivered no change. */
+  /** Number of consecutive times that the watch was reopened without delivering a change. */
   #failedResumes = 0;
   /** Whether a change was ever put into the buffer. */
   #changed = false;

@@ -111,7 +111,8 @@ async function getOrLoad(
     await unlessAborted(new Promise((resolve) => setTimeout(resolve, delayMs)), signal);
   }
   try {
-    // The previous holder may have stored its value just before it released the lock.
+    // Check the cache again: the lock's previous holder may have stored a value just before it
+    // released the lock.
     const cached = await cache.get(key);
     if (cached !== null) return cached;
     signal.throwIfAborted();

@@ -22,10 +22,13 @@ export class WatchPosition {
   readonly #first: WatchStart;
   /** Snapshot values still to arrive. */
   #remaining = 0n;
-  /** During a resnapshot: its end offset. `#since` is the offset that was requested. */
+  /**
+   * The end offset of a snapshot that the broker sent in place of compacted history (a resnapshot);
+   * otherwise `null`. `#since` is the offset that the watch had requested.
+   */
   #until: bigint | null = null;
   #since = 0n;
-  /** First offset not seen; `null` until a watch was accepted. */
+  /** The first offset not received yet; `null` while the start offset is unknown. */
   #next: bigint | null = null;
 
   /** Creates the position of a watch that the broker has not accepted yet. */
@@ -40,7 +43,7 @@ export class WatchPosition {
     return this.#until === null ? this.#next : this.#since;
   }
 
-  /** The start to request when reopening. */
+  /** The start position to request when the watch is reopened. */
   get start(): WatchStart {
     const { resume } = this;
     if (resume !== null) return { kind: "from", offset: resume };

@@ -48,7 +48,10 @@ export function resolvePolicy(policy: ReconnectPolicy = {}): ResolvedPolicy {
   };
 }
 
-/** `not_found` is retried only while a broker's metadata may still be catching up (trap 6). */
+/**
+ * How long `not_found` is retried, because a broker's metadata may still be catching up
+ * (spec/client.md §23, trap 6).
+ */
 export const NOT_FOUND_RETRY_MS = 5000;
 /** Minimum time that must remain before the timeout for a retry after `not_found` to be sent. */
 const ANSWER_MARGIN_MS = 250;

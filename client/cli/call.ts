@@ -101,7 +101,10 @@ export class Call {
     this.host.out(this.json ? jsonLine(object) : text);
   }
 
-  /** Prints a record: `members` and the bytes as JSON, or `label`, a tab and the bytes. */
+  /**
+   * Prints a record. In JSON, it is `members` plus the bytes in the field `name`; as text, it is
+   * `label` and a tab (unless `label` is `null`), then the bytes.
+   */
   printRecord(members: object, name: string, bytes: Uint8Array, label: string | null): void {
     if (this.json) return this.host.out(jsonLine({ ...members, ...bytesMember(name, bytes) }));
     const shown = this.host.isOutputTerminal ? printable(bytes, label !== null) : bytes;

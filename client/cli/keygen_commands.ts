@@ -84,7 +84,7 @@ function readSigningKey(text: string): SigningKey {
     const { kid, x, d } = JSON.parse(text);
     if ([kid, x, d].every((part) => typeof part === "string")) return { kid, x, d };
   } catch {
-    // Reported below.
+    // A malformed key file is reported below.
   }
   return usageError(`${SIGNING_KEY} is not a key from \`felix keygen token\``);
 }

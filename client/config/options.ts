@@ -55,8 +55,8 @@ export interface FlowLimits {
   /** Maximum cache requests in flight; further requests wait. Default 1024. */
   readonly cacheInflight?: number;
   /**
-   * Maximum event streams per connection not yet matched to their subscription, and vice versa;
-   * default 16384.
+   * Per connection, the maximum number of event streams that await their subscribe response, and of
+   * responses that await their event stream; default 16384.
    */
   readonly eventRouterMaxPending?: number;
 }

@@ -193,10 +193,13 @@ async function authenticateWithRenewal(
   }
 }
 
-/** Whether the token expired although its provider can renew it: late renewal or clock skew. */
+/**
+ * Whether a token was refused as expired although its provider can renew it, which points to a late
+ * renewal or clock skew.
+ */
 function isOverdue({ tokens }: ClientCore, token: string, refusal: AuthError): boolean {
   if (tokens.invalidate === undefined) return false;
-  // Older brokers give no reason.
+  // Older brokers give no reason for a refusal, so also check the token's own expiry.
   return refusal.detail?.reason === "token_expired" ||
     (tokenLife(token)?.expiresMs ?? Infinity) < Date.now();
 }

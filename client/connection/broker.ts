@@ -45,7 +45,10 @@ export class Broker {
   replacedMs = -Infinity;
   /** Why the last connection attempt failed; `null` after a success or before the first attempt. */
   lastError: string | null = null;
-  /** Whether this broker was never connected, and a dial failed while another one was connected. */
+  /**
+   * True if this broker was never reached, and a dial to it failed while the client was connected
+   * to another broker.
+   */
   isUnreached = false;
   readonly #core: ClientCore;
   readonly #isUnproven: () => boolean;
@@ -148,7 +151,10 @@ export class Broker {
     return new ConnectionError("dial", { message, operation: "connect", broker });
   }
 
-  /** Dials a never-reached broker in the background, at least `pauseMs` after the last failure. */
+  /**
+   * Dials in the background to test whether a never-reached broker has become reachable. Does
+   * nothing during another dial, or within `pauseMs` of the last failure.
+   */
   probe(pauseMs: number): void {
     if (this.#core.closed || this.#dials.size > 0) return;
     if (monotonicMs() - this.#dialFailedMs < pauseMs) return;

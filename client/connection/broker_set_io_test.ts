@@ -96,7 +96,7 @@ networkTest("brokers are discovered from one seed [reconnect.discovers_brokers]"
   assertEquals((await client.stream("orders").publish("x")).broker, other.address);
 });
 
-networkTest("a broker without topology is not asked for it (trap: unknown requests)", async () => {
+networkTest("topology requests are not sent to a broker that does not support them", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   await assertRejects(() => client.refreshTopology(), UnsupportedError);
@@ -222,7 +222,7 @@ networkTest("endless or unusable redirects fail with NotLeaderError", async () =
   assertEquals(broker.of("subscribe").length, 4, "two attempts each, and no hop in a loop");
 });
 
-networkTest("a redirect to a host name works like one to an IP (trap 13)", async () => {
+networkTest("a redirect to a host name works like one to an IP address", async () => {
   const memory = new MemoryBroker();
   await using owner = await ScriptedBroker.start({}, { memory });
   await using entry = await ScriptedBroker.start({

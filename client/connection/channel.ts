@@ -45,7 +45,7 @@ export class Channel {
   isSuperseded = false;
   /** Address of the broker. */
   readonly broker: string;
-  /** Call after a missing or invalid response; retires the connection. */
+  /** Call after a missing or invalid response; the connection then opens no new streams. */
   readonly distrust: () => void;
   /** Resolves once the channel has ended. */
   readonly whenEnded: Promise<void>;

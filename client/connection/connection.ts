@@ -19,7 +19,10 @@ import { EventRouter } from "./event_router.ts";
 import { endpointFor } from "./endpoint.ts";
 import { hedgedDial, isUnreachable, staggerAfter } from "./hedged_dial.ts";
 
-/** Streams that a broker may open towards us at once: one per subscription (trap 1). */
+/**
+ * Maximum concurrent streams that a broker may open to the client. Each subscription needs one, so
+ * Deno's default of 100 is too low (spec/client.md §23, trap 1).
+ */
 const MAX_EVENT_STREAMS = 4096;
 /** Half of a broker's default idle timeout for TCP clients. */
 const TCP_STALL_MS = 30_000;
@@ -57,7 +60,7 @@ export class Link {
   #state: ConnectionInfo["state"] = "open";
   #opening = 0;
 
-  /** Use `dial`. */
+  /** Wraps an established connection; callers use `dial` instead. */
   constructor(options: {
     core: ClientCore;
     broker: string;
@@ -161,7 +164,7 @@ export class Link {
     this.#closeIfIdle();
   }
 
-  /** Retires a redundant connection unless another caller has started to use it. */
+  /** Closes a redundant connection gracefully, unless another caller has started to use it. */
   retireUnused(): void {
     // Defer the check: other callers waiting for this connection start in the current turn.
     setTimeout(() => {
@@ -277,7 +280,8 @@ async function connectTransport(
   return await settings.transport.connect({
     hostname: host,
     port: dialledPort,
-    // A port-forward or TCP proxy passes on the broker's own certificate.
+    // Verify the broker's name, not the dialled host: a port-forward or TCP proxy passes on the
+    // broker's own certificate. Only WebSocket verifies the URL's host.
     serverName: serverNameFor(core, webSocket === undefined ? address.host : host),
     ...(webSocket === undefined ? {} : { webSocket }),
     ...settings.windows,

@@ -11,7 +11,7 @@ import type { Channel, ChannelUser } from "./channel.ts";
 import type { Link } from "./connection.ts";
 import { refusalOf } from "./refusal.ts";
 
-/** Error context of a request. */
+/** The operation and resource that a request's errors name. */
 export type OneShotContext = Omit<FailureContext, "broker">;
 
 class OneShot implements ChannelUser {

@@ -19,7 +19,8 @@ export function creatingHandle<Handle extends object>(handle: Handle, route: Cre
   if (route.isEnsured) return handle;
   let waiting = 0;
   const later = async (name: string, method: Method, args: unknown[]): Promise<unknown> => {
-    // Options are the first parameter with a default value.
+    // The method's options are its first parameter with a default value, whose index is
+    // `method.length`.
     const guard = new CallGuard(name, (args[method.length] ?? {}) as CallOptions, Infinity);
     waiting++;
     try {

@@ -41,7 +41,10 @@ export class Creator {
     this.#once(route, (guard) => this.#ensure(route, guard));
   }
 
-  /** The creation of `route`, followed by `setUp`. Calls with the same `key` share it. */
+  /**
+   * Returns a one-time step that creates the stream or cache of `route` and then runs `setUp`.
+   * Calls with the same `key` share the step.
+   */
   withSetUp(route: Route, key: string, setUp: () => Promise<void>): Creation {
     this.enable(route);
     const known = this.#setUps.get(route) ?? new Map<string, Creation>();

@@ -60,7 +60,10 @@ export interface ClaimControl {
 export interface HeldClaim extends Claim {
   /** Expiry time, on the monotonic clock. */
   readonly lapsesMs: number;
-  /** Whether the group has limits or priorities, in which case a worker should not prefetch. */
+  /**
+   * Whether the group has concurrency or rate limits or priorities; a worker then does not
+   * prefetch.
+   */
   readonly isLimited?: boolean;
   /** Fencing token of the claim, if the broker supports workers (spec/jobs.md §4). */
   readonly token?: number | undefined;

@@ -43,7 +43,10 @@ const ROUND_MS = 500;
 /** No retries: a worker schedules its own. */
 const ONCE: ResolvedPolicy = { attempts: 1, backoffMs: 0, maxBackoffMs: 0, deadlineMs: Infinity };
 
-/** Timeout of the check for a deleted group; polled records are held back until it finishes. */
+/**
+ * Timeout of a worker's check whether its group was deleted; polled records are held back until the
+ * check finishes.
+ */
 const POLL_MS = 5000;
 const DESCRIBE: GroupRequest<"group_info"> = {
   operation: "group.describe",
@@ -158,7 +161,7 @@ export class FelixGroup implements GroupHandle {
     return this.claimOf({ shard, offset, attempts });
   }
 
-  /** Builds a claim for a delivery that another client may have received. */
+  /** Builds a claim object from a delivery's identifiers; another client may have claimed it. */
   claimOf({ shard, offset, attempts, logId, token }: Delivery): FelixClaim {
     // Only the broker knows whether the claim is still valid.
     const lapsesMs = Infinity;
@@ -256,7 +259,8 @@ export class FelixGroup implements GroupHandle {
   }
 
   consume(handler: ClaimHandler, options: GroupWorkerOptions = {}): GroupWorker {
-    // The application gets a plain object, with a signal that is created on demand.
+    // Pass the handler a plain context object instead of the internal job. The getter creates the
+    // abort signal only on demand.
     const run: WorkerHandler = (claim, job) =>
       handler(claim, {
         get signal() {
@@ -373,7 +377,7 @@ export class FelixGroup implements GroupHandle {
 
   async #allShards(options: CallOptions & { policy?: ResolvedPolicy }): Promise<number[]> {
     const { context: { core }, queries } = this.#groups;
-    // The cached shard count may belong to a stream that has since been deleted.
+    // Fetch the shard count again: the cached one may belong to a stream that was since deleted.
     if (this.#shards === "all") {
       await askRouting({ core, queries }, this.#scope.route, options);
     }

@@ -16,7 +16,10 @@ export interface GroupScope {
   readonly group: string;
   /** Routing of the group's stream. */
   readonly route: Route;
-  /** Set for a queue with `create`: the creation of its stream, and its settings. */
+  /**
+   * For a queue with the `create` option: the step that creates its stream and applies its
+   * settings.
+   */
   readonly creation?: Creation;
 }
 

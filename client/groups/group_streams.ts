@@ -28,11 +28,13 @@ interface BrokerStream {
 
 type Target = Pick<StreamRequest, "scope" | "shard">;
 
-/** One stream for each shard and broker. */
+/**
+ * A client's streams for group requests: one per broker and shard, up to `MAX_LANES` per broker.
+ */
 export class GroupStreams {
   readonly #context: LeaderContext;
   readonly #streams = new Map<Broker, BrokerStream[]>();
-  /** Which of a broker's streams each shard uses. */
+  /** For each route, the index (lane) of the broker stream that each shard uses. */
   readonly #lanes = new WeakMap<Route, number[]>();
   #shards = 0;
   /** All open streams, including those that have been replaced. */

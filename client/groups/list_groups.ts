@@ -48,7 +48,7 @@ export async function listGroups(
         after = page.next;
       }
     }
-    // The leader of a shard does not know a group that has read only other shards.
+    // A shard's leader does not list a group that has read only other shards, so add those entries.
     for (const group of new Set(found.values().map(({ group }) => group))) {
       for (const [shard, tail] of tails) {
         const key = `${shard} ${group}`;

@@ -77,8 +77,8 @@ export class Polls {
   /** Whether the last poll of a shard returned records; absent before its first response. */
   readonly #hadRecords = new WeakMap<GroupScope, Map<number, boolean>>();
   /**
-   * Polls that are not overdue yet. They are swept, because a timer per poll would add a tenth to
-   * its cost.
+   * Polls that are not overdue yet. `sweep` checks them periodically, because a timer per poll
+   * would add a tenth to a poll's cost.
    */
   readonly #awaited = new Set<{ readonly dueMs: number; late(): void }>();
   /**
@@ -87,7 +87,7 @@ export class Polls {
    */
   #toleranceMs = OVERDUE_MS.least;
 
-  /** Records that arrive too late are released through `settles`. */
+  /** `settles` is used to release the records that arrive for an abandoned poll. */
   constructor(context: LeaderContext, settles: Settles, shared: GroupStreams) {
     this.#context = context;
     this.#settles = settles;

@@ -31,7 +31,10 @@ export interface InspectedReplica {
   readonly nodeId: string;
   /** `follower`, or `learner` if it does not count towards a quorum. */
   readonly role: string;
-  /** `shipping`, `copying`, `stalled` or `halted`. */
+  /**
+   * `shipping` (a follower is replicating), `copying` (a learner is replicating), `stalled` (behind
+   * and unreachable) or `halted` (see `halted`).
+   */
   readonly state: string;
   /** Number of records by which the replica trails the leader. */
   readonly lag: bigint | null;

@@ -19,7 +19,7 @@ export interface StoredBlock extends RecordBlock {
   readonly isNull?: boolean;
 }
 
-/** Decodes a record's block, if it has one. */
+/** Decodes a record's encoded key and headers (its block), if it has any. */
 export function storedBlock(bytes: Uint8Array | undefined): StoredBlock {
   if (bytes === undefined) return { headers: [] };
   const block = decodeRecordBlock(bytes);

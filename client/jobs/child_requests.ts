@@ -12,7 +12,10 @@ import { childId, type ChildSet, decodeSteps } from "./step_format.ts";
 
 /** Maximum concurrent requests per call. */
 const IN_FLIGHT = 16;
-/** Released child ids stay reserved for this long, which outlasts every retry of their add. */
+/**
+ * Once a parent releases its children's ids, they stay reserved for this long, which outlasts every
+ * retry of the request that added them.
+ */
 const RELEASED_MS = 300_000;
 
 /** A wake-up count large enough to end any parent's wait for its children. */

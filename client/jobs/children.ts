@@ -18,7 +18,10 @@ import type { ChildOptions } from "./queue_types.ts";
 
 const OPERATION = "job.children";
 const DAY_MS = 86_400_000;
-/** How long the children's ids and outcomes are retained, and when a waiting parent renews that. */
+/**
+ * How long brokers retain the children's ids and outcomes, and after how long a waiting parent
+ * renews that period.
+ */
 const HOLD = { forMs: 30 * DAY_MS, renewAfterMs: 7 * DAY_MS };
 /** A parent checks for lost wake-ups after a quarter of its wait so far, within these bounds. */
 const RECHECK_MS = { min: 15_000, max: 3_600_000 };
@@ -52,7 +55,10 @@ export interface ChildrenCall {
   jobs(): Promise<RoutedJob[]>;
 }
 
-/** The encoded results, the first failure, or the wait for unfinished children. */
+/**
+ * The state of a `children` call: the encoded results, the first failure, or how long to wait for
+ * unfinished children.
+ */
 export type ChildrenState =
   | { readonly results: Uint8Array[] }
   | { readonly failure: ChildFailure; readonly set: ChildSet }
@@ -102,8 +108,8 @@ export async function runChildren(call: ChildrenCall): Promise<ChildrenState> {
 }
 
 /**
- * Adds the children. Returns `all` if no earlier run added any, so that every child's wake-up is
- * still to come.
+ * Adds the children. Returns `all` if no earlier run of the parent added any, so that every child
+ * is yet to wake the parent; otherwise `some`.
  */
 async function add(call: ChildrenCall, planned: ChildSet | undefined): Promise<"all" | "some"> {
   const { name, store, link, link: { scope }, parent } = call;
@@ -121,7 +127,8 @@ async function add(call: ChildrenCall, planned: ChildSet | undefined): Promise<"
         bytes += 256 + job.payload.length;
       }
       await store.retrying(async () => {
-        // A worker that has stalled must not add children after their ids were released.
+        // Confirm the claim first: a stalled worker must not add children after their ids were
+        // released.
         await store.load();
         await link.jobs.add(scope, batch, OPERATION, {});
       });

@@ -25,7 +25,7 @@ const RETRY_MS = 250;
  * `follow` sees progress and the job's end immediately, and other state changes within this time.
  */
 const FOLLOW_MS = 1000;
-/** The `ref` of a job that has no offset: shard, nonce and id. */
+/** Matches the `ref` of a delayed job, which has no offset yet: `SHARD@~NONCE~ID`. */
 const TIMER_REF = /^(\d{1,4})@~([0-9a-f]{8})~(.+)$/s;
 const NO_RESULT = {
   dead: "failed",
@@ -34,7 +34,7 @@ const NO_RESULT = {
   unknown: "is unknown",
 } as const;
 
-/** The id of a job that was added without one. */
+/** The id of a job that was added without one: `SHARD@OFFSET`. */
 export function positionId(shard: number, offset: bigint): string {
   return `${shard}@${offset}`;
 }
@@ -145,8 +145,8 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result> {
   readonly #followsId: boolean;
 
   /**
-   * Requires `id` (an id or a `ref`), `placed`, or both. With `followsId`, a job that replaces this
-   * one under the same id counts as the same job.
+   * Identifies the job by `id` (an id or a `ref`), by `placed` (the result of adding it), or by
+   * both. With `followsId`, a job that replaces this one under the same id counts as the same job.
    */
   constructor(link: QueueLink, id: string | undefined, placed?: PlacedJob, followsId = false) {
     const parsed = placed === undefined ? POSITION_ID.exec(id!) ?? TIMER_REF.exec(id!) : null;

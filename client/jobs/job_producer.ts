@@ -135,8 +135,8 @@ export class JobProducer {
         answer: "deno.job_added",
         notApplied: () => sent.count--,
         refusedAsFull: () => {
-          // The broker writes delayed jobs separately, so a batch that has some may be partly
-          // added.
+          // The broker writes delayed jobs separately, so on a full disk a batch that has some may
+          // have been partly added. Any other batch was not applied.
           const isPlain = jobs.every((job) =>
             job.delay_ms === undefined && job.at_ms === undefined
           );

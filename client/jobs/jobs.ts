@@ -21,7 +21,7 @@ export interface RoutedJob {
   readonly to: number | Uint8Array | null;
 }
 
-/** The shard and receipt of an added job. */
+/** The shard that a job was added to, and the broker's acknowledgement (receipt) of it. */
 export interface PlacedJob {
   readonly shard: number;
   readonly receipt: JobReceipt;

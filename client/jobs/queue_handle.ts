@@ -343,7 +343,7 @@ export class FelixQueue<Data, Result, Input = Data>
       const { jobs, next } = page;
       if (order && !page.descending) throw tooOld("newestFirst", "job.list");
       for (const job of jobs) {
-        // An older broker lists retrying jobs instead of parked ones.
+        // Asked for parked jobs, an older broker lists the retrying ones, so filter them.
         if (state !== "parked" || job.parked) yield infoOf(this.#link.codec, shard, job);
       }
       from = next === undefined ? null : { after: next };

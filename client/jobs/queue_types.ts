@@ -465,9 +465,15 @@ export interface QueueSettings extends QueueRetention {
   readonly attempts: number | null;
   /** How long a finished job's state and result are retained; default `retentionMs`, or an hour. */
   readonly resultTtlMs: number | null;
-  /** `durable`: claims of plain group consumers survive a failover too. Every limit implies it. */
+  /**
+   * Whether the claims of plain group consumers survive a failover (`durable`) or not (`leader`).
+   * Setting any limit implies `durable`.
+   */
   readonly claims: "leader" | "durable";
-  /** Whether retention skips unfinished and dead jobs. Set for the first group that adds a job. */
+  /**
+   * Whether retention spares unfinished and dead jobs. It is turned on for the first group through
+   * which a job is added.
+   */
   readonly keep: boolean;
   /** No job is delivered; jobs are still added, and active ones finish. */
   readonly paused: boolean;

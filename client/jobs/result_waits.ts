@@ -18,7 +18,10 @@ const MAX_REQUESTS = 256;
 const WAIT_MS = { alone: 5000, crowded: 200 };
 /** Time allowed for a response beyond its wait. */
 const ANSWER_MS = 10_000;
-/** How long requests are not shared after a broker has answered `unsupported`. */
+/**
+ * How long each job is waited for with its own request after a broker has rejected a batched wait
+ * as `unsupported`.
+ */
 const UNSUPPORTED_MS = 600_000;
 
 /** How a request names a job. */
@@ -57,8 +60,8 @@ interface ShardWaits {
   /** Waiters that are not part of any request in flight. */
   unsent: Waiter[];
   /**
-   * Ends the long poll of the one request that is not full, so that it can be resent with more
-   * waiters.
+   * Aborts the long poll of the one batched request that still has capacity, so that it can be
+   * resent with more waiters.
    */
   partial: AbortController | null;
   requests: number;

@@ -31,12 +31,12 @@ const MAX_LINE_LENGTH = 1000;
 
 interface Wait {
   readonly untilMs: number;
-  /** Number of child wake-ups that end the wait; absent for a `retryAfter`. */
+  /** Number of wake-ups from finished children that end the wait; absent for a `retryAfter`. */
   readonly wakes?: number;
   readonly wholeKey?: boolean;
 }
 
-/** The state of a run whose handler uses steps; most never do. */
+/** The state of one execution (run) of a handler that uses steps; most handlers never do. */
 interface Steps {
   readonly store: StepStore;
   readonly names: Set<string>;
@@ -129,7 +129,8 @@ export class RunningJob<Data> implements types.Job<Data> {
       const data = stored?.data ??
         encodeResult(codec, name, await (currentStep ??= asyncContext()).run(call, run));
       if (stored === undefined) await store.save({ kind: "step", name, data });
-      // Decoded also in the first run, so that every run sees the same value.
+      // Return the decoded result even if the step has just run, so that every run of the handler
+      // sees the same value.
       return { value: (data.length === 0 ? undefined : codec.decode(data)) as Value };
     });
   }
@@ -220,8 +221,8 @@ export class RunningJob<Data> implements types.Job<Data> {
   }
 
   /**
-   * Finishes the pending writes of a run that has ended; `null` if there are none. With a `reason`,
-   * the signal fires. Never rejects.
+   * Waits for the pending writes after the handler has returned, failed or parked; `null` if it
+   * used no steps. With a `reason`, the job's signal fires. Never rejects.
    */
   finish(
     outcome: "returned" | "parked" | { error: unknown },
@@ -257,7 +258,10 @@ export class RunningJob<Data> implements types.Job<Data> {
     };
   }
 
-  /** Runs one call of the handler; `stored` is the first entry of `name`, if it has one. */
+  /**
+   * Runs one `step`, `sleep` or similar call that the handler makes. `run` receives the first entry
+   * that an earlier run stored under `name`, if any.
+   */
   async #call<Value>(
     name: string | null,
     kind: StepEntry["kind"],
@@ -286,7 +290,7 @@ export class RunningJob<Data> implements types.Job<Data> {
         const state = await run(steps, stored, call);
         if (!("value" in state)) {
           steps.waits.push(state);
-          // The enclosing steps cannot finish in this run.
+          // This call has to wait, so the steps that enclose it cannot finish in this run.
           for (let { outer } = call; outer !== undefined; { outer } = outer) {
             steps.busy.delete(outer);
           }

@@ -49,7 +49,8 @@ export class StepStore {
   #clockOffsetMs = 0;
   #unsent: Uint8Array[] = [];
   /**
-   * `#next` is the request that has not started yet; `#last` resolves when the latest request ends.
+   * The save request that is queued and has not started yet. `#last` resolves when the latest
+   * request ends.
    */
   #next: Promise<void> | null = null;
   #last: Promise<unknown> = Promise.resolve();

@@ -226,7 +226,8 @@ export function batcherWritable(batcher: RecordBatcher): WritableStream<Writable
       await batcher[Symbol.asyncDispose]();
     },
   }, {
-    // The only callback that runs inside the caller's `write()`, while its span is active.
+    // Capture the trace context here: `size` is the only callback that runs inside the caller's
+    // `write()`, while its span is active.
     size() {
       contexts.push(captureContext());
       return 1;

@@ -51,7 +51,9 @@ export class BrokerWriters {
     return this.#writers;
   }
 
-  /** The stream for a lane. @throws {FelixError} no stream could be opened */
+  /**
+   * The stream for one shard's publish queue (lane). @throws {FelixError} no stream could be opened
+   */
   async writerFor(lane: PublishLane): Promise<PublishWriter> {
     const { roundRobin, shardStreams, publishStreams } = this.#pools;
     const own = !roundRobin && lane.shard !== null &&

@@ -152,7 +152,7 @@ export class ProducerShard implements RetryState {
       if (shedTrace(batch.content, refusal)) return this.#pump();
       const error = errorFromRefusal(refusal, init);
       if (refusal.code === "stale_width") {
-        // Sequence numbers are per shard, and the shards have changed.
+        // Stop the producer: its sequence numbers are per shard, and the shard count has changed.
         const message = "the stream's shard count has changed since the producer started";
         return this.#host.stop(new ProducerError("producer_stopped", { ...init, message }));
       }
@@ -193,7 +193,8 @@ export class ProducerShard implements RetryState {
     }
     const once = this.#numbered.every((batch) => batch.attempts <= 1);
     if (reason === "unknown_producer" && this.#host.reinitialises && once) {
-      // Safe: the broker wrote none of these batches, and accepts only sequence 0 for the old id.
+      // A new producer id is safe: the broker wrote none of these batches. The old id is unusable,
+      // because the broker now accepts only sequence 0 for it.
       return void this.#reinitialise();
     }
     this.#host.stop(new ProducerError(reason, init));

@@ -17,13 +17,13 @@ export interface CallLane {
   readonly scope: PublishScope;
   /** `null` if the stream's shard count is unknown. */
   readonly shard: number | null;
-  /** Whether the lane's writer is connected to a cached shard owner. */
+  /** Whether these publishes go to the shard's cached owner rather than to the entry broker. */
   readonly viaOwner: boolean;
-  /** Calls that wait for a writer. */
+  /** Publishes that wait for a stream (writer) to send them on. */
   readonly waiting: Iterable<PublishCall>;
   /** Sends a call, or queues it until there is a writer. */
   enqueue(call: PublishCall): void;
-  /** Takes back calls that a writer never sent, in order. */
+  /** Puts publishes that a writer never sent back at the front of the queue, in order. */
   requeue(calls: readonly PublishCall[]): void;
   /** Called when a writer has settled or returned a call. */
   released(): void;
@@ -32,7 +32,7 @@ export interface CallLane {
   close(error: FelixError): void;
 }
 
-/** Per-stream state shared by calls and lanes. */
+/** Per-stream state shared by publishes and their per-shard queues (lanes). */
 export type PublishScope = StreamScope<PublishCall, CallLane>;
 
 export type PublishCall = PendingCall<PublishWork, PublishResult>;
@@ -57,7 +57,7 @@ export class PublishWork implements CallWork, BudgetWaiter {
   readonly reads = false;
   readonly idempotent: boolean;
   readonly retrySafe: boolean;
-  /** The publish's lane; set once its shard is known. */
+  /** The shard's publish queue (lane) that holds this publish; set once the shard is known. */
   lane: CallLane | null = null;
   /** Whether the publish currently holds its share of the byte budget. */
   holdsBytes = false;

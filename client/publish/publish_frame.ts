@@ -67,7 +67,10 @@ export function blocksFor(
   return isSafe ? blocks.each : undefined;
 }
 
-/** Removes the trace context if it alone caused the rejection; returns whether it did. */
+/**
+ * Removes the automatic trace headers if they alone caused the broker to reject the publish;
+ * returns whether it did.
+ */
 export function shedTrace(content: FrameContent, { reason }: BrokerRefusal): boolean {
   if (reason !== "record_headers" || !content.blocks?.isTraceOnly) return false;
   content.blocks = null;
@@ -92,7 +95,10 @@ export function appendPublish(channel: Channel, content: FrameContent, requestId
   }, channel.out);
 }
 
-/** The last shard count declared on a stream; brokers remember only one (spec/wire.md §4.4). */
+/**
+ * The shard count last declared on a publish stream, so that the broker can detect stale routing. A
+ * broker remembers only one per stream (spec/wire.md §4.4).
+ */
 export class DeclaredShardCount {
   #scope: Scope | null = null;
   #shardCount = 0;

@@ -1,5 +1,6 @@
-// A lane: this client's publishes to one shard. To preserve order, they use one writer at a time,
-// and the writer changes only when it has no unacknowledged publishes (spec/client.md §13.2).
+// A lane is the ordered queue of this client's publishes to one shard, and a writer is the stream
+// that sends them. To preserve order, a lane uses one writer at a time, and changes it only when it
+// has no unacknowledged publishes (spec/client.md §13.2).
 
 import { Deque } from "../internal/deque.ts";
 import type { FelixError } from "../errors/felix_error.ts";
@@ -27,7 +28,7 @@ export class PublishLane implements CallLane {
   readonly shard: number | null;
   /** Which of several writers to use when publishes go round robin. */
   readonly turn: number;
-  /** Whether the lane's writer is connected to a cached shard owner. */
+  /** Whether these publishes go to the shard's cached owner rather than to the entry broker. */
   viaOwner = false;
   /** Number of calls handed to the writer that it has not settled yet. */
   outstanding = 0;

@@ -1,6 +1,6 @@
 // One stream that carries publishes, in order, with at most the granted window unacknowledged. When
-// the stream ends, appended frames have an unknown outcome and queued ones return to their lanes
-// (spec/client.md §5.2).
+// the stream ends, appended frames have an unknown outcome and queued ones return to their shards'
+// publish queues, called lanes (spec/client.md §5.2).
 
 import { Deque } from "../internal/deque.ts";
 import { ConnectionError, ProtocolError } from "../errors/classes.ts";
@@ -46,7 +46,7 @@ export interface WriterHost {
 export class PublishWriter implements ChannelUser {
   /** Address of the stream's broker. */
   readonly broker: string;
-  /** The lanes that use this writer. */
+  /** The per-shard publish queues (lanes) that send through this writer. */
   readonly lanes: Set<CallLane> = new Set();
   readonly #host: WriterHost;
   readonly #link: Link;
@@ -104,8 +104,8 @@ export class PublishWriter implements ChannelUser {
   }
 
   /**
-   * Resolves once a replacement stream with a newer token can no longer overtake this stream's
-   * unacked publishes.
+   * If this idle stream's token was replaced, closes it and waits until the broker has read
+   * everything, so that its replacement cannot overtake publishes with ack `none`.
    */
   async handOver(): Promise<void> {
     if (this.#channel.isSuperseded && this.#link.open && this.#isIdle) await this.finish();

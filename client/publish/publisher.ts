@@ -1,6 +1,6 @@
 // All publishes of one client. A call resolves its route (once per stream), waits for byte budget,
-// and passes through its shard's lane to a writer. A frame whose outcome is unknown is resent only
-// with `atLeastOnce` (spec/client.md §5).
+// and passes through its shard's queue (lane) to a publish stream (writer). A frame whose outcome
+// is unknown is resent only with `atLeastOnce` (spec/client.md §5).
 
 import { ByteBudget } from "../internal/byte_budget.ts";
 import { errorFromRefusal } from "../errors/broker_failure.ts";
@@ -260,7 +260,7 @@ export class Publisher implements LaneHost, WriterHost {
   }
 
   #startWaiting(scope: PublishScope): void {
-    // Proceed even if the lookup failed; do not wait for another.
+    // Proceed even if the route lookup failed, instead of waiting for another lookup.
     for (const call of scope.starting.takeAll()) if (call.state !== "done") this.#acquire(call);
   }
 

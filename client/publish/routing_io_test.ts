@@ -205,7 +205,7 @@ networkTest("a per-connection publish window is shared by all its streams", asyn
   await Promise.all(sent);
 });
 
-networkTest("a lane changes writers only when the old one has no pending acks", async () => {
+networkTest("a shard's publishes change streams only when no ack is pending", async () => {
   const memory = new MemoryBroker();
   const order: string[] = [];
   await using owner = await ScriptedBroker.start({

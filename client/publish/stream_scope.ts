@@ -1,5 +1,5 @@
-// Per-stream publish state: encoded names, route and lanes. Publishes wait here, in order, for the
-// route.
+// Per-stream publish state: encoded names, route and per-shard publish queues (lanes). Publishes
+// wait here, in order, until the route is known.
 
 import { ByteWriter, encodeScope } from "@felix/wire";
 import { Deque } from "../internal/deque.ts";
@@ -33,7 +33,10 @@ export class StreamScope<Call, Lane> {
     this.route = route;
   }
 
-  /** The lane for a shard (`null` if unknown) and a round-robin index `turn` (otherwise 0). */
+  /**
+   * The publish queue (lane) for a shard, which is `null` if unknown. `turn` is the round-robin
+   * index, or 0 without round robin.
+   */
   lane(shard: number | null, turn: number, make: () => Lane): Lane {
     const key = turn * 2 ** 32 + (shard ?? -1) + 1;
     let lane = this.#lanes.get(key);

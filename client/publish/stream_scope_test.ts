@@ -1,4 +1,4 @@
-// The lanes of one stream: one for each shard and round-robin index.
+// The publish queues (lanes) of one stream: one for each shard and round-robin index.
 
 import { assertEquals } from "@std/assert";
 import type { Route } from "../routing/route.ts";

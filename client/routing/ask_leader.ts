@@ -27,7 +27,7 @@ export interface LeaderContext {
 export class Redirect {
   /** The broker's response. */
   readonly message: NotLeaderMessage;
-  /** Wraps the answer. */
+  /** Creates the redirect from a `not_leader` response. */
   constructor(message: NotLeaderMessage) {
     this.message = message;
   }

@@ -122,7 +122,8 @@ export class Queries {
   ): Promise<GroupListAnswer> {
     const context = { operation: "groups", resource: `${namespace}/${stream}` };
     const { request_id, ...names } = this.#names(namespace);
-    // Extensions are not advertised; support shows only in the response.
+    // Brokers do not advertise extensions, so only the response shows whether this one is
+    // supported.
     const { body } = await this.ask("unsupported", "extension", context, {
       type: "extension",
       name: GROUP_LIST,

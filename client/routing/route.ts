@@ -114,7 +114,7 @@ export class Route {
 
   /**
    * Forces a new lookup after a broker reported a shard as unavailable. The cached owners count as
-   * freshly reported.
+   * freshly reported, so that one whose connection was lost is tried again.
    */
   askAgain(): void {
     const reportedMs = monotonicMs();

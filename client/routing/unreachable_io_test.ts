@@ -11,7 +11,10 @@ const features = (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS | FEATURE_TOPOLOGY) >>
 const ADVERTISED = "127.0.0.1:1";
 const REPLAY = { start: "earliest" } as const;
 
-/** Names `ADVERTISED` as the leader, forwards publishes and redirects replays. */
+/**
+ * Starts an entry broker that names `ADVERTISED` as the leader, acknowledges publishes as
+ * forwarded, and redirects subscriptions that ask for history.
+ */
 function startEntry(): Promise<ScriptedBroker> {
   const leader = { node_id: "n2", addr: ADVERTISED, generation: 1n };
   return ScriptedBroker.start({

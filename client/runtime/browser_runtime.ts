@@ -53,7 +53,10 @@ export function backgroundInterval(run: () => void, periodMs: number): () => voi
   return () => clearInterval(id);
 }
 
-/** Calls `run` in a microtask; waiting for an event loop turn is too slow in browsers. */
+/**
+ * Runs `run` after the current writes. It uses a microtask, because waiting for an event loop turn
+ * is too slow in browsers.
+ */
 export function afterWrites(run: () => void): void {
   microtask(run);
 }

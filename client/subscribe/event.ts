@@ -45,7 +45,7 @@ export interface FelixEvent {
   json<T = unknown>(): T;
 }
 
-/** Where events come from. */
+/** The stream and shard that events belong to. */
 export interface EventOrigin {
   readonly tenant: string;
   readonly namespace: string;
@@ -76,7 +76,7 @@ export interface QueuedBatch {
   readonly publisher: string | undefined;
   /** Index of the next event. */
   next: number;
-  /** Byte offset of the next event in the run. */
+  /** Byte offset of the next event in the batch's buffer. */
   at: number;
 }
 
@@ -87,7 +87,7 @@ export function eventBytes({ records, prefixBytes }: EventRun, at: number): numb
     records[end - 1]!) >>> 0;
 }
 
-/** Where event `index` begins in its run. */
+/** The byte offset at which event `index` begins in the batch's buffer. */
 export function placeOf(run: EventRun, index: number): number {
   let at = 0;
   for (let passed = 0; passed < index; passed++) at += run.prefixBytes + eventBytes(run, at);
@@ -99,11 +99,11 @@ export class ReceivedEvent implements FelixEvent {
   readonly #origin: EventOrigin;
   readonly #batch: QueuedBatch;
   readonly #index: number;
-  /** Byte offset of this event's prefix in the batch's run. */
+  /** Byte offset of this event's prefix in the batch's buffer. */
   readonly #at: number;
   #payload: Uint8Array | null = null;
 
-  /** Event `index` of `batch`, at `at` in its run. */
+  /** Creates a view of event `index` of `batch`, which begins at byte offset `at` of its buffer. */
   constructor(origin: EventOrigin, batch: QueuedBatch, index: number, at: number) {
     this.#origin = origin;
     this.#batch = batch;

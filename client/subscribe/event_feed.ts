@@ -111,7 +111,10 @@ export class EventFeed implements EventSink {
     void this.#run(open);
   }
 
-  /** The feed's failure, or `null`. `take` clears it, so that it is reported once. */
+  /**
+   * The error that ended the feed, or `null`. If `take` is true, the error is cleared, so that it
+   * is reported once.
+   */
   takeFailure(take: boolean): unknown {
     const failure = this.#failure;
     if (take) this.#failure = null;

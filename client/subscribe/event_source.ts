@@ -73,7 +73,10 @@ export class EventSource {
     return undefined;
   }
 
-  /** The first feed failure, or `null`. `take` clears it, so that it is reported once. */
+  /**
+   * The first error that ended a feed, or `null`. If `take` is true, the error is cleared, so that
+   * it is reported once.
+   */
   takeFailure(take: boolean): unknown {
     for (const feed of this.#feeds) {
       const failure = feed.takeFailure(take);

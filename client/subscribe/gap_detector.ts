@@ -44,7 +44,10 @@ export class GapDetector {
     this.#floor = next;
   }
 
-  /** Returns and resets the number of offsets that resumes jumped over. */
+  /**
+   * Returns and resets the number of offsets that were missed because `resume` started past the
+   * next expected offset.
+   */
   takePassed(): bigint {
     const passed = this.#passed;
     this.#passed = 0n;

@@ -19,13 +19,13 @@ import { askLeader, Redirect } from "../routing/ask_leader.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import type { Route } from "../routing/route.ts";
 
-/** The messages that accept a request for an event stream. */
+/** The responses with which a broker accepts a subscription or a watch, by message type. */
 export interface StartedMessages {
   readonly subscribed: SubscribedMessage;
   readonly cache_watch_started: CacheWatchStartedMessage;
 }
 
-/** The types of `StartedMessages`. */
+/** The type of a response that accepts a subscription or a watch. */
 export type StartedType = keyof StartedMessages;
 
 export interface OpenEventStream<T extends StartedType> {

@@ -157,7 +157,7 @@ networkTest(
 );
 
 networkTest(
-  "a lag resumes after the last event, not at resume_from (trap 5)",
+  "a lag resumes after the last event received, not at resume_from",
   async () => {
     const { broker, starts } = await scripted((events) => {
       events.texts(["a", "b"], 0);

@@ -54,7 +54,7 @@ networkTest("a subset of shards can be read, and as plain events", async () => {
   await assertRejects(none, InvalidArgumentError, "must not be empty");
 });
 
-networkTest("an unknown stream is not treated as having one shard (trap 9)", async () => {
+networkTest("an unknown stream is not treated as having one shard", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker, { reconnect: { attempts: 1 } });
   await assertRejects(() => client.stream("none").subscribeSharded(), NotFoundError);

@@ -256,7 +256,7 @@ networkTest("history is never dropped, whatever the policy", async () => {
   }
 });
 
-networkTest("150 subscriptions on one connection all deliver (trap 1)", async () => {
+networkTest("150 subscriptions on one connection all deliver", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker, { pools: { event: { connections: 1 } } });
   const orders = client.stream("orders");

@@ -76,7 +76,10 @@ export class EventSubscription implements Subscription {
   readonly #waiters: Deque<Waiter> = new Deque();
   #last: ReceivedEvent | null = null;
   #delivered = 0;
-  /** End offset of each shard's undelivered history; `null` once caught up. */
+  /**
+   * For each shard with undelivered history, the offset at which that history ends; `null` once the
+   * subscription has caught up.
+   */
   #behind: Map<number, bigint> | null;
   #resolveCaughtUp!: () => void;
   #rejectCaughtUp!: (error: unknown) => void;
@@ -244,7 +247,8 @@ export class EventSubscription implements Subscription {
     }
     if (!source.ended) return;
     const failure = source.takeFailure(this.#waiters.size > 0 && source.size === 0);
-    // A subscription that reached its `end` still catches up by delivering its buffer.
+    // Do not reject `caughtUp` yet if the subscription reached its `end` cleanly: it can still
+    // catch up by delivering its buffer.
     const isCatchingUp = source.end !== undefined && failure === null && source.size > 0;
     if (this.#behind !== null && !isCatchingUp) {
       this.#behind = null;

@@ -22,7 +22,7 @@ export interface WatchTurn {
 /** Returns the script for the watch with this index; `undefined` refuses it. */
 export type WatchPlayer = (message: CacheWatchMessage, index: number) => WatchTurn | undefined;
 
-/** Plays the given turns in order, one per watch. */
+/** Returns a player that answers successive watches with the given scripts (turns), in order. */
 export function inTurn(...turns: WatchTurn[]): WatchPlayer {
   return (_message, index) => turns[index];
 }

@@ -106,7 +106,10 @@ function useRoute(defaultNamespace: string): Route {
   return parseRoute(hash, defaultNamespace);
 }
 
-/** Checks that a broker is reachable. `UnsupportedError` means connected to a single broker. */
+/**
+ * Checks that a broker is reachable by asking for the topology. A standalone broker responds with
+ * `UnsupportedError`, which counts as success.
+ */
 async function checkConnection(session: Session): Promise<true> {
   await (await session.client()).refreshTopology().catch((error) => {
     if (!(error instanceof UnsupportedError)) throw error;
@@ -122,7 +125,10 @@ function ConnectionBadge({ connection }: { connection: Query<true> }): JSX.Eleme
     : <Badge tone="warn">No broker access</Badge>;
 }
 
-/** A text field with suggestions, since a token may use a namespace that it cannot list. */
+/**
+ * The namespace selector. It is a text field with suggestions, since a token may have access to a
+ * namespace that it cannot list.
+ */
 function NamespaceField({ page }: { page: string }): JSX.Element {
   const { admin, namespace } = useScope();
   const { data = [] } = useQuery(() => Array.fromAsync(admin.namespaces.list()), [admin], 60_000);

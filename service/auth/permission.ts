@@ -19,7 +19,10 @@ export const BROKER_ACTIONS = [
   "group.manage",
 ] as const;
 
-/** `BROKER_ACTIONS`, whose type is public, plus the read-only and append-only actions. */
+/**
+ * Every action that a broker checks: `BROKER_ACTIONS`, which is public API, plus the read-only and
+ * append-only actions.
+ */
 export const ALL_BROKER_ACTIONS = [
   ...BROKER_ACTIONS,
   "stream.read",

@@ -34,7 +34,8 @@ export function readKeyPair(prefix: string, paths: KeyPair): KeyPair {
     throw refused(`${prefix}_KEY: the key in ${paths.key} does not belong to ${paths.cert}`);
   }
   const pair = { cert: ordered.map((one) => certs[chain.indexOf(one)]).join(""), key };
-  // The runtime supports fewer key types than the parser, and a listener may fail silently.
+  // Test-load the pair: the runtime supports fewer key types than the parser, and a listener may
+  // fail silently on one.
   attempt(certName, () => Deno.createHttpClient(pair).close());
   return pair;
 }

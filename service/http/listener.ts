@@ -103,7 +103,8 @@ export class Listener {
   ): Promise<Listener> {
     const listener = new Listener(answer, credentials, { ...DEFAULT_TIMEOUTS, ...timeouts });
     const { promise, resolve, reject } = Promise.withResolvers<void>();
-    // This handler stays: a later error, such as descriptor exhaustion, must not crash the process.
+    // Keep this handler after listening has begun: a later error, such as descriptor exhaustion,
+    // must not crash the process.
     listener.#server.on("error", reject);
     listener.#server.listen(address.port, address.hostname, resolve);
     await promise.catch((error) => {
@@ -146,7 +147,10 @@ export class Listener {
     return lost;
   }
 
-  /** Whether a client pipelines faster than it is served. A paused TLS socket still buffers. */
+  /**
+   * Whether a client pipelines requests faster than they are served. Pausing a TLS socket does not
+   * stop it from buffering, so a paused one with pending requests counts too.
+   */
   #isOverrun(socket: Socket): boolean {
     const pending = this.#callers.get(otherEnd(socket))?.requests ?? 0;
     return socket.destroyed || pending >= MAX_PIPELINED ||

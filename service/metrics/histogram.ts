@@ -40,7 +40,8 @@ export class Histogram {
   observe(value: number): void {
     const bounds = this.bounds;
     const ratio = value / bounds[0]!;
-    // 0 below the smallest edge, else 1 + floor(log2(ratio)); saturates at 32.
+    // The index into `#firstBucket`: 0 below the smallest edge, else 1 + floor(log2(ratio)), at
+    // most 32.
     const power = ratio < 4294967296 ? 32 - Math.clz32(ratio > 0 ? ratio : 0) : 32;
     let index = this.#firstBucket[power]!;
     while (index < bounds.length && value > bounds[index]!) index++;

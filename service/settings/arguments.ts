@@ -15,7 +15,8 @@ export function readArguments<const Options extends ParseArgsOptionsConfig>(
     if (empty !== undefined) throw new TypeError(`Option '--${empty[0]}' is empty`);
     return values;
   } catch (cause) {
-    // Keep the first sentence; the rest is advice about arguments that begin with a dash.
+    // Keep only the first sentence of the parser's error; the rest is advice about arguments that
+    // begin with a dash.
     const [why] = (cause as Error).message.split(/\.\s|\n/);
     throw new ConfigError("bad_argument", `${why}; see --help`, { cause });
   }

@@ -34,7 +34,7 @@ export interface SettingDetails {
    * feature is not in this build. `refused`: setting it fails startup, for the reason in `summary`.
    */
   readonly effect?: "accepted" | "absent" | "refused";
-  /** A value of a `refused` setting that is treated as unset. */
+  /** For a setting whose `effect` is `refused`: a value that is accepted and treated as unset. */
   readonly harmless?: unknown;
 }
 

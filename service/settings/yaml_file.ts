@@ -114,8 +114,8 @@ function resolved(node: unknown, { document }: Reading): unknown {
 }
 
 /**
- * Returns a scalar's source text (`007` may be a name), or YAML's parsed number (`1.8e+06`) if only
- * that is valid for the setting.
+ * Returns a scalar as it is written, since `007` may be a name. Uses YAML's parsed number instead,
+ * as for `1.8e+06`, if only that is valid for the setting.
  */
 function textOf({ value, source }: Scalar, setting: Setting): string {
   if (typeof value === "string" || source === undefined) return String(value);

@@ -20,7 +20,7 @@ const COUNTERS = new Set([
   "durable_offset",
 ]);
 
-/** Enum fields whose values the catalog writes in PascalCase. */
+/** Enum fields of streams and caches whose values the API spells in PascalCase. */
 const CATALOG_WORDS = new Set(["consistency", "delivery"]);
 
 /** All enum fields, in PascalCase or snake_case. */
@@ -59,7 +59,7 @@ export function toBody(value: unknown): unknown {
   );
 }
 
-/** Converts an enum value to the catalog's PascalCase: `atLeastOnce` becomes `AtLeastOnce`. */
+/** Converts an enum value to the API's PascalCase: `atLeastOnce` becomes `AtLeastOnce`. */
 export function catalogWord(word: string): string {
   return word.charAt(0).toUpperCase() + word.slice(1);
 }

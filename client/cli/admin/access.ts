@@ -96,7 +96,8 @@ export async function credentialsFile(call: Call): Promise<string | undefined> {
 async function credentialAccess(call: Call, credentials: string): Promise<AdminOptions> {
   const { flags, host } = call;
   const environment = flagsOf(host.environment);
-  // The source that names the credentials file, and any of higher precedence, override the file.
+  // A setting overrides the credentials file only if its source (flags, environment or context)
+  // ranks at least as high as the source that named the file.
   const sources = flags.has("credentials")
     ? [flags]
     : environment.has("credentials")
@@ -196,7 +197,7 @@ function readPlace(text: string, path: string): Place {
       return { urls: all("api"), tokenFile, caFile, bootstrap };
     }
   } catch {
-    // Reported below.
+    // A malformed file is reported below.
   }
   return usageError(`${path} is not what \`deno task controlplane\` writes: start it again`);
 }

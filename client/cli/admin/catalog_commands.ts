@@ -16,7 +16,7 @@ import {
   streamSettings,
 } from "./settings.ts";
 
-/** Columns that streams and caches have. */
+/** Table columns that the listings of streams and caches share. */
 const SPREAD_COLUMNS = {
   SHARDS: ({ shards }: StreamInfo | CacheInfo) => shards,
   REPLICAS: ({ replicationFactor }: StreamInfo | CacheInfo) => replicationFactor,

@@ -58,7 +58,7 @@ async function placeOf(call: Call): Promise<Place> {
     controlPlanes: [url].flat(),
     brokers: (await setting(call, "brokers"))?.split(",") ?? own?.brokers ?? [],
     serverName: await setting(call, "server-name") ?? own?.serverName,
-    // Brokers use TLS even where the control plane does not.
+    // Fall back to `--ca-file`: brokers use TLS even if the control plane does not.
     ca: caCerts?.join("\n") ?? (caFile === undefined ? undefined : await call.textOf(caFile)) ??
       undefined,
   });

@@ -76,7 +76,7 @@ async function list(call: Call): Promise<void> {
   const number = call.flags.count("backup");
   if (number !== undefined) return listResources(call, await folder.manifest(number));
   const usable = await folder.usable();
-  // Throws an error that explains why no backup is usable.
+  // If no backup is usable, read the newest manifest, which throws an error that says why.
   if (usable.length === 0) await folder.manifest();
   for (const each of await folder.numbers()) {
     if (usable.some(({ number }) => number === each)) continue;

@@ -72,7 +72,8 @@ export async function createBackup(
   } finally {
     await copier.checkpoint();
   }
-  // A standalone broker that lost its disk still lists the same shards, so also compare offsets.
+  // A standalone broker that lost its disk still lists the same shards, so also check that their
+  // end offsets have not gone back since the previous backup.
   const hasGrown = (id: string) => endOf(shards[id]) >= endOf(previous[id]);
   if (!isRestored) refuseOtherCluster(folder, previous, hasGrown);
   const [streams, caches] = [metadata.streams, metadata.caches].map((all) =>

@@ -54,7 +54,7 @@ export class BackupFolder {
     return manifests;
   }
 
-  /** The first piece whose data file is missing or too short. */
+  /** The first of `pieces` (ranges of saved records) whose data file is missing or too short. */
   async firstLacking(pieces: readonly Piece[]): Promise<Piece | undefined> {
     for (const piece of pieces) if (await this.sizeOf(piece) < piece.bytes) return piece;
   }
@@ -69,7 +69,8 @@ export class BackupFolder {
   }
 
   /**
-   * The bytes of a piece, read one chunk ahead. A chunk is valid until the next is requested.
+   * Yields the bytes of a piece's data file in chunks, reading one ahead. A chunk is valid until
+   * the next is requested.
    * @throws {FelixError} `backup_damaged`, at the latest after the last chunk
    */
   async *read(piece: Piece): AsyncGenerator<Uint8Array, void, void> {

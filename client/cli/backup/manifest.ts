@@ -123,7 +123,7 @@ export function unseal<Content extends Pick<Manifest, "shards">>(
   try {
     file = JSON.parse(text);
   } catch {
-    // Reported below.
+    // Invalid JSON is reported below.
   }
   if (typeof file?.format === "number" && file.format > FORMAT) {
     const message = `${path} has format ${file.format}: use a newer release of felix`;

@@ -6,7 +6,7 @@ import { crc32 } from "node:zlib";
 import type { BackupFolder } from "./folder.ts";
 import type { Piece } from "./manifest.ts";
 
-/** Target size of a piece, the unit in which expired records are deleted. */
+/** Target size of a data file (piece). Expired records are deleted one whole file at a time. */
 const PIECE_BYTES = 64 * 1024 * 1024;
 
 /** Writes to one data file at a time. */

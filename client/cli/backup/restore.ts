@@ -64,7 +64,8 @@ export class Restore {
     );
     const isScope = ({ type }: { readonly type: string }) => ["tenant", "namespace"].includes(type);
     await this.#addEntries(entries.filter((entry) => isScope(entry) || entry.type === "setting"));
-    // Reserve all names first, so that an application cannot create one of them empty.
+    // Reserve all names first, so that no application can create an empty stream or cache under one
+    // of them during the restore.
     const begun: Selected[] = [];
     for (const { source, target } of selected) {
       const held = existing.get(labelOf(target));
@@ -85,8 +86,8 @@ export class Restore {
   }
 
   /**
-   * Whether to restore `target`. Kafka groups are skipped if they could not be served or could
-   * overwrite groups that are in use.
+   * Whether to restore `target`. False only for a tenant's Kafka groups, if the broker has no Kafka
+   * listener or they could overwrite groups that are in use.
    */
   #fits(target: Resource, existing: ReadonlyMap<string, Resource>): boolean {
     if (!holdsKafkaGroups(target)) return true;

@@ -30,7 +30,7 @@ export interface TransferPlan<Opened, Result> {
   readonly opened: Opened;
   /** The broker to use; defaults to the shard's leader. */
   readonly address?: string | undefined;
-  /** Overrides the site's timeout. */
+  /** How long to retry this transfer without progress; defaults to the command's timeout. */
   readonly timeoutMs?: number | undefined;
   /** Whether to keep trying after this transient failure; default: until the timeout. */
   readonly isWorthRetrying?: (error: FelixError) => Promise<boolean>;

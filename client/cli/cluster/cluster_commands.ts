@@ -253,8 +253,8 @@ async function add(call: Call): Promise<void> {
   using admin = await adminClient(call);
   const { cluster: before, lastId } = await currentCluster(admin, directory.cluster);
   let nextId = lastId + 1;
-  // Default to the newest machine's worker count, which the firewalls and releases are known to
-  // allow.
+  // Default to the newest machine's worker count, which is known to work with the cluster's
+  // firewall rules and installed releases.
   const { workers } = before.machines.at(-1) ?? {};
   const added = places.map((place): Machine => {
     const known = before.machines.find(({ host }) => host === place.host);

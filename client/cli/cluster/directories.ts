@@ -179,7 +179,7 @@ export async function readAdmin(call: Call, directory: string): Promise<Cluster>
     const file: ClusterFile = JSON.parse(text);
     if (file.machines.length > 0 && file.ports.api > 0) return { ...file, ca, peerToken };
   } catch {
-    // Reported below.
+    // A malformed file is reported below.
   }
   return usageError(`${join(directory, "cluster.json")} is damaged: restore it from a backup`);
 }
@@ -214,7 +214,7 @@ export async function readMachine(call: Call, directory: string): Promise<Machin
       return { cluster, machine, tls, peerToken, brokerSecret };
     }
   } catch {
-    // Reported below.
+    // Malformed files are reported below.
   }
   return usageError(`the JSON files in ${directory} are damaged: copy them there again`);
 }

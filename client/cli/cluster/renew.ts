@@ -119,7 +119,8 @@ export async function renewCertificates(call: Call): Promise<void> {
   const ca = authorityFiles(authorities);
   const admin = dirname(file);
   if (step !== null) {
-    // In this order an interruption never leaves the signing key without its certificate.
+    // Write the files in an order in which an interruption never leaves the signing key without its
+    // certificate.
     if (hasExpired(found)) {
       await host.writePrivateFile(join(admin, "ca.pem"), ca.cert + found.signing.cert);
     }

@@ -19,7 +19,10 @@ const OUTCOMES: Readonly<Record<Recovery["shards"][number]["state"], string>> = 
   unavailable: "has no replica left",
 };
 
-/** Runs a repair; its failures become errors of the client, with their own codes. */
+/**
+ * Loads the repair code and runs `repair`. Its errors are rethrown as `FelixError`s that keep their
+ * codes, or as usage errors.
+ */
 async function repairing<Result>(
   { host }: Call,
   operation: string,
@@ -95,7 +98,7 @@ function lossesText({ removedBrokers, shards, lastWriteMs }: Recovery): string {
   ].join("");
 }
 
-/** Creates an administrator with the machine's directory that the call names. */
+/** Creates an administrator's credential, authenticating with a machine directory's secrets. */
 export async function createAdministrator(call: Call): Promise<void> {
   const [directory = "", name = ""] = call.args;
   const { cluster, tls, peerToken: token } = await readMachine(call, directory);

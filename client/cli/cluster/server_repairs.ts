@@ -13,7 +13,7 @@ export interface RecoveryRequest {
   readonly machines: readonly number[];
   /** The credential of the machine's broker. */
   readonly credential: { readonly tenant: string; readonly secret: string };
-  /** Other brokers that still have their data. */
+  /** Node ids of the other brokers that still have their data. */
   readonly keep: readonly string[];
   /**
    * Stores the cluster's new id in the machine's directory. If absent, the recovery is a dry run.
@@ -25,7 +25,7 @@ export interface RecoveryRequest {
 export interface Recovery {
   /** The brokers that are no longer part of the cluster. */
   readonly removedBrokers: readonly string[];
-  /** Each durable shard, with the best replica that is left and its last reported end. */
+  /** Each durable shard, with the state of its best surviving replica and its known end offset. */
   readonly shards: readonly {
     readonly shard: string;
     readonly kind: "stream" | "cache";
@@ -38,7 +38,7 @@ export interface Recovery {
   readonly oldMetadata: string;
 }
 
-/** Repairs with the files of a server. */
+/** Repair operations that use a server's own files and secrets instead of an access token. */
 export interface ServerRepairs {
   /** Turns a stopped machine into a single-member cluster. */
   recoverDirectory(request: RecoveryRequest): Promise<Recovery>;

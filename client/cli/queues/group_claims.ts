@@ -28,7 +28,10 @@ async function poll(call: Call): Promise<void> {
   }
 }
 
-/** Maps the `done` values of `--json`, which scripts rely on, to the wording of the text output. */
+/**
+ * Maps the `done` field of the `--json` output, whose values scripts rely on, to the word that the
+ * text output prints.
+ */
 const SHOWN_AS: Readonly<Record<string, string>> = {
   "given back": "nacked",
   "set aside": "dead-lettered",

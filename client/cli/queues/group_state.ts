@@ -70,7 +70,8 @@ async function list(call: Call): Promise<void> {
   });
   const native = table(["GROUP", ...HEAD], states.map((state) => [state.group, ...rowOf(state)]));
   call.print(
-    // Scripts expect `groups` to list only the shards on which a group has state.
+    // Scripts expect `groups` to list only the shards on which a group has state, so the other
+    // shards are listed under `unread`.
     {
       groups: objects(),
       ...unread.length > 0 && { unread },

@@ -91,8 +91,8 @@ async function post(
   job: Job<Uint8Array>,
 ): Promise<Uint8Array | undefined> {
   const { data: body, name } = job;
-  // Hash the id, ref and body together: a job id can be reused, and so can a ref once the queue is
-  // recreated.
+  // Derive the message id from the job's id, ref and body together: a job id can be reused, and so
+  // can a ref once the queue is recreated.
   const hash = createHash("sha256").update(JSON.stringify([queue, job.ref, job.id])).update(body);
   const id = `msg_${hash.digest("hex").slice(0, 32)}`;
   const timestamp = `${Math.floor(Date.now() / 1000)}`;

@@ -53,7 +53,8 @@ async function read(call: Call): Promise<void> {
         call.printRecord({ shard, offset, time, publisher }, "payload", payload, label);
       }
       left -= page.records.length;
-      // A page may be empty because its offsets hold no records, such as a trim marker.
+      // Stop only when the offset does not advance: a page can also be empty because its offsets
+      // hold only internal entries, such as a trim marker.
       from = page.next === from ? null : page.next;
     }
   }

@@ -61,7 +61,7 @@ async function publish(call: Call): Promise<void> {
   await client.flush();
 }
 
-/** An offset applies to one shard, so it needs `--shard` unless there is only one. */
+/** Rejects a start offset without `--shard` if the stream has more than one shard. */
 async function checkStart(client: FelixClient, stream: string): Promise<void> {
   const { shards } = await client.stream(stream).routing();
   if (shards > 1) usageError(`${stream} has ${shards} shards: an offset needs --shard`);

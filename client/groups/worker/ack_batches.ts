@@ -11,8 +11,8 @@ import type { Settles } from "../settles.ts";
 const MAX_RESULT_BYTES = 256 * 1024;
 
 /**
- * Microtasks to wait for another ack; more than pass between the completions of two handlers that
- * do no I/O.
+ * Number of microtasks that a batch waits for another ack. It exceeds the number that run between
+ * the completions of two handlers that do no I/O.
  */
 const QUIET_MICROTASKS = 16;
 

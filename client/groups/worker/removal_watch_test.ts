@@ -6,7 +6,10 @@ import type { HeldClaim } from "../claim_types.ts";
 import { RemovalWatch } from "./removal_watch.ts";
 import type { ReportedPosition } from "./removal_watch.ts";
 
-/** A watch to which `b1` has reported position 3; further checks return `later`. */
+/**
+ * Creates a `RemovalWatch` to which broker `b1` has reported position 3; further checks get
+ * `later`. The returned function polls through the watch.
+ */
 async function watching(later: ReportedPosition): Promise<() => Promise<number>> {
   let reported: ReportedPosition = { position: 3n, broker: "b1" };
   const watch = new RemovalWatch("ns/orders/g", () => Promise.resolve(reported));

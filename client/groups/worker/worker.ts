@@ -30,7 +30,7 @@ const RESERVE_MS = 200;
 
 const RELEASE: Settlement = { kind: "release" };
 
-/** A `ClaimHandler` that may also return an `AckWith` or a `Park`. */
+/** A `ClaimHandler` that may also return a job result (`AckWith`) or suspend its job (`Park`). */
 export type WorkerHandler = (claim: Claim, context: WorkerJob) => unknown;
 
 /** Where a worker's records come from. */
@@ -65,7 +65,9 @@ export class ClaimWorker implements GroupWorker {
   /** Unsettled records by shard and offset. */
   readonly #jobs = new Map<string | number, WorkerJob>();
   readonly #counts = { handled: 0n, failed: 0n, nacked: 0n, deadLettered: 0n, staleClaims: 0n };
-  /** Schedules the shard lookup and its retries, by treating it as a poll. */
+  /**
+   * Paces the lookup of the group's shards and its retries, by planning it like a poll of shard 0.
+   */
   readonly #search = new WorkerPlan(1, 0, [0]);
   readonly #tick: ReturnType<typeof setInterval>;
   readonly #stopSignal: AbortSignal | undefined;
@@ -151,7 +153,10 @@ export class ClaimWorker implements GroupWorker {
     this.#pump();
   }
 
-  /** With an explicit `prefetch`, records may wait for any length of time. */
+  /**
+   * Whether a prefetched record has waited too long for a handler and must be released. With an
+   * explicit `prefetch`, records may wait for any length of time.
+   */
   #hasWaitedTooLong(job: WorkerJob, nowMs: number): boolean {
     return job.isFenced && !this.#settings.prefetch && nowMs - job.receivedMs > RESERVE_MS;
   }
@@ -229,7 +234,10 @@ export class ClaimWorker implements GroupWorker {
     });
   }
 
-  /** Queues a record; false if it is already held and continues under the new claim. */
+  /**
+   * Queues a claimed record for a handler. Returns false if the worker already holds the record;
+   * the existing job then continues under the new claim.
+   */
   #receive(claim: HeldClaim, nowMs: number): boolean {
     const key = keyOf(claim);
     const known = this.#jobs.get(key);
@@ -295,7 +303,8 @@ export class ClaimWorker implements GroupWorker {
     }
     if (claim.settled || (job.isRefused && !job.isFenced)) return null;
     if (job.isAborted) {
-      // If the claim is still valid, the handler was interrupted by a broker outage.
+      // The job was aborted. If the broker has not rejected its claim, the cause was a broker
+      // outage, so release the record instead of counting an attempt.
       return job.isFenced && !job.isRefused && this.#settings.heartbeat ? RELEASE : null;
     }
     return settlementOf(verdict, retry, claim.attempts, this.#source.random());

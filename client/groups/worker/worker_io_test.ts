@@ -112,7 +112,7 @@ networkTest("claims are extended in time if the broker's default is short", asyn
   const { promise: released, resolve: release } = Promise.withResolvers<void>();
   const options = { concurrency: 1, prefetch: 1 };
   await using _worker = client.group("orders", "g").consume(() => released, options);
-  // The running record and the prefetched one.
+  // Wait until the claims of both the running record and the prefetched one were extended.
   const isHeld = (offset: number): boolean =>
     (group.states.get(offset)?.untilMs ?? 0) > performance.now() + 10_000;
   await until(() => isHeld(0) && isHeld(1));

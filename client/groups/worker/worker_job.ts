@@ -103,7 +103,7 @@ export class WorkerJob {
     this.#reason = undefined;
   }
 
-  /** Call just before the handler. */
+  /** Marks the job as running; call it just before the handler starts. */
   start(nowMs: number): void {
     this.state = "running";
     if (this.isFenced) this.#extendAtMs = Math.min(this.#extendAtMs, nowMs + FIRST_EXTEND_MS);
@@ -141,7 +141,8 @@ export class WorkerJob {
       this.#isConfirmed ||= hasStarted;
       const hasStartedSince = this.isFenced && !hasStarted && this.state === "running";
       this.#extendAtMs = nowMs + (hasStartedSince ? 0 : this.#lifeMs / 3);
-      // The claim survived a broker outage and the handler has not seen the abort, so withdraw it.
+      // The claim survived a broker outage and the handler has not seen the abort, so undo the
+      // abort.
       if (heartbeat && this.state === "running" && !this.isAborted) this.#reason = undefined;
       return "extended";
     } catch (error) {

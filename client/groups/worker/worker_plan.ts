@@ -10,7 +10,10 @@ import type { ResolvedPolicy } from "../../call/retry_policy.ts";
 
 /** Maximum records per poll. */
 const MAX_POLL_RECORDS = 256;
-/** Two polls' worth: the broker prepares one while the handlers work through the other. */
+/**
+ * Maximum prefetched records. With two polls' worth, the broker prepares one response while the
+ * handlers work through the other.
+ */
 const MAX_PREFETCH = 2 * MAX_POLL_RECORDS;
 /** Polling pauses while this many acks and nacks are in flight. */
 const MAX_SETTLING = 1024;
@@ -69,7 +72,10 @@ export class WorkerPlan {
   readonly #shards: Map<number, ShardPlan>;
   /** Moving average of the handlers' durations. */
   #meanMs: number | null = null;
-  /** Handlers finished since a prefetched record was last released unstarted. */
+  /**
+   * Number of handlers that finished since a prefetched record was last released unstarted; caps
+   * the prefetch.
+   */
   #streak = 0;
 
   /** A `prefetch` of `null` adapts to the speed of the handlers. */
@@ -106,7 +112,9 @@ export class WorkerPlan {
     this.#meanMs += MEAN_WEIGHT * (tookMs - this.#meanMs);
   }
 
-  /** Call when a record is released because no handler became free for it. */
+  /**
+   * Resets the adaptive prefetch; call it when a record is released because no handler became free.
+   */
   overestimated(): void {
     this.#streak = 0;
   }
@@ -200,7 +208,8 @@ export class WorkerPlan {
   get #prefetch(): number {
     if (this.#fixedPrefetch !== null) return this.#fixedPrefetch;
     if (this.isLimited || this.#meanMs === null || this.#meanMs >= AHEAD_MS) return 0;
-    // A few fast handlers prove little, so cap the prefetch at the number that have finished.
+    // A few fast handlers prove little, so also cap the prefetch at the number of handlers that
+    // finished since the last overestimate (`#streak`).
     const fitting = Math.floor(this.#concurrency * AHEAD_MS / this.#meanMs);
     return Math.min(fitting, this.#streak, MAX_PREFETCH);
   }

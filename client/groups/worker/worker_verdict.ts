@@ -18,7 +18,7 @@ export type Settlement =
 export class Park {
   readonly kind = "park";
 
-  /** `send` makes one attempt under the given claim. */
+  /** `send` sends the request that parks the job, once, under the given claim. */
   constructor(readonly send: (claim: HeldClaim) => Promise<unknown>) {}
 }
 

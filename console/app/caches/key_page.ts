@@ -73,7 +73,7 @@ export class KeyPage {
   }
 }
 
-/** Reads through a watch, because only watches report a key's expiry. */
+/** Reads a key's value and expiry. It uses a watch, because only watches report the expiry. */
 async function readEntry(cache: CacheHandle, key: string): Promise<Entry> {
   const watch = await ifOffered(cache.watch({ key, retained: true }));
   if (watch === null) return { key, value: await cache.get(key), expiresAt: undefined };

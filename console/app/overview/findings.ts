@@ -70,7 +70,7 @@ export function findingsOf(evidence: Evidence): Finding[] {
       remedy: `Check the leaders of the shards: ${[...failures.values()][0]!.message}`,
     },
     ...states.flatMap((state) =>
-      // If the control plane reports findings, they already cover disks and certificates.
+      // Omit a broker's disk and certificate if the control plane's findings already cover them.
       brokerFindings(
         reported ? { ...state, isFull: false, disk: null, certificate: null } : state,
         brokers,

@@ -34,7 +34,7 @@ const BACKOFF = pair(
   (base, max) => `${duration(base)} to ${duration(max)}`,
 );
 
-/** The editable settings. Settings with a list of choices are shown without formatting. */
+/** The label, format (or list of choices) and description of each editable setting. */
 const SETTINGS: Readonly<
   Record<Name, readonly [label: string, Format | string[], meaning: string]>
 > = {
@@ -67,7 +67,8 @@ function textOf(value: QueueSettings[Name]): string {
 
 /** The settings, with a dialog that edits them. */
 export function Settings({ queue }: { queue: Queue }): JSX.Element {
-  // Not refreshed, so that an open dialog compares its fields with the values that it started from.
+  // The settings are not refreshed periodically, so that an open edit dialog compares its fields
+  // with the values that it started from.
   const query = useQuery(async () => (await queue.handle()).settings(), [], null);
   const shown = (name: Name) => {
     const [text, [, format]] = [textOf(query.data![name]), SETTINGS[name]];

@@ -75,7 +75,10 @@ export function isJson(text: string, isCut: boolean): boolean {
   }
 }
 
-/** Indents token by token, because parsing would round large numbers and drop repeated keys. */
+/**
+ * Indents JSON text token by token, because parsing would round large numbers and drop repeated
+ * keys.
+ */
 function indented(text: string): string {
   let depth = 0;
   const line = () => `\n${"  ".repeat(Math.min(depth, 32))}`;

@@ -6,7 +6,10 @@ import { count, includes } from "./format.ts";
 import { PAGE_ROWS } from "./page_size.ts";
 import { Empty } from "./states.tsx";
 
-/** A title, a cell, and a layout: `wide` takes the free space, `text` wraps. */
+/**
+ * A table column: its title, a function that renders its cell, and its layout (`wide` takes the
+ * free space, `text` wraps).
+ */
 export type Column<Row> = readonly [
   title: string,
   cell: (row: Row) => ComponentChildren,
@@ -88,7 +91,10 @@ export function PagedTable<Row>(
   );
 }
 
-/** The current page of `all`, its pagination control, and a function that turns to an index. */
+/**
+ * Paginates `all`. Returns the current page, the pagination control, and a function that turns to
+ * the page containing a given index.
+ */
 export function usePage<Row>(
   all: readonly Row[],
   noun = "",
