@@ -51,7 +51,7 @@ export interface ReplicaOutput {
   readonly more: boolean;
 }
 
-/** Maximum entries applied per turn. */
+/** Maximum entries applied by one call of `take`. */
 const TURN_ENTRIES = 512;
 
 /** Journal overhead of an entry, in bytes. */
@@ -100,7 +100,7 @@ export class Replica {
     return this.#halted;
   }
 
-  /** The highest command level that may be proposed. */
+  /** The highest compatibility level that may be proposed. */
   get level(): number {
     return this.#state.level;
   }
@@ -142,8 +142,8 @@ export class Replica {
   }
 
   /**
-   * Proposes a sealed command, stamped with `wallMs`; its outcome carries `ticket`. Returns the
-   * refusal, or `null` if accepted. Throws `corrupt` for a malformed envelope.
+   * Proposes a command from `sealEnvelope`, timestamped `wallMs`; its outcome carries `ticket`.
+   * Returns the refusal, or `null` if accepted. Throws `corrupt` if it is malformed.
    */
   propose(
     ticket: number,
@@ -260,7 +260,8 @@ export class Replica {
   }
 
   /**
-   * The entry count triggers a snapshot only once the log has grown by the last snapshot's size.
+   * Whether to take a snapshot now. The entry count triggers one only once the log has grown by the
+   * last snapshot's size.
    */
   #snapshotIsDue(): boolean {
     if (this.#taken !== null) return false;
@@ -291,7 +292,7 @@ export class Replica {
     });
   }
 
-  /** On the leader, raises the group's command level to the highest that all members support. */
+  /** On the leader, raises the group's compatibility level to the highest that all support. */
   #raiseLevel(): void {
     const { core } = this;
     if (core.role !== "leader" || core.commonLevel <= this.#state.level) return;

@@ -308,7 +308,7 @@ Deno.test("replica: a read is answered once its read index is applied", () => {
   const [machine] = machines(1) as [KeyValueMachine];
   const group = new ReplicaGroup([machine], NEVER);
   const replica = group.elect(1);
-  // More entries than one turn can apply.
+  // More entries than one call of `take` applies.
   for (let sequence = 1; sequence <= 1000; sequence++) {
     replica.propose(sequence, sealed(put("a", `${sequence}`), { sequence }), 0);
   }

@@ -39,7 +39,7 @@ export class DiskReserve {
   readonly #counters: StorageCounters;
   /** `appendedBytes` at the last measurement. */
   #measuredAt = 0;
-  /** While `appendedBytes` stays below this, every write fits. */
+  /** While `appendedBytes` is below this, no write can reach the reserve, so none is checked. */
   #safeBelow = Infinity;
 
   /** Takes the first measurement. `counters` are the counters of the store's logs. */
@@ -89,7 +89,7 @@ export class DiskReserve {
     const { freeBytes, reserveBytes, isLow } = this.status;
     const floorBytes = isFollower ? reserveBytes / 2 : reserveBytes;
     const isReached = isFollower ? freeBytes < floorBytes : isLow;
-    // A write that crosses the free-space floor may use at most half of the space below it.
+    // A write may cross into the reserved space, but must leave at least half of it free.
     if (!isReached && freeBytes - bytes >= floorBytes / 2) return;
     this.#counters.fullWrites++;
     const message = `the disk is full: ${freeBytes} bytes are free, ${reserveBytes} are reserved`;

@@ -30,7 +30,7 @@ export class ReplicaInventory {
   readonly #path: string;
   #creating: Promise<void> | null = null;
 
-  /** Does not access the disk. */
+  /** Creates the inventory of `root` without accessing the disk. */
   constructor(disk: Disk, root: string) {
     this.#disk = disk;
     this.#root = root;

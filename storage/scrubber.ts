@@ -7,7 +7,7 @@ import type { SegmentLog } from "./log/segment_log.ts";
 import { StorageError } from "./storage_error.ts";
 
 const PAGE_BYTES = 256 * 1024;
-/** Minimum charge per read, so that many tiny logs are throttled too. */
+/** Minimum bytes that one read counts against the budget, so that tiny logs are throttled too. */
 const MIN_READ_BYTES = 16 * 1024;
 
 /** Limits on the rate of background verification. */

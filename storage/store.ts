@@ -387,7 +387,7 @@ export class LogStore {
   #of(kind: LogKind, key: ShardKey): LogEnvironment {
     const { settings } = this.#environment;
     const fsync = this.#fsyncOf[kind] ?? settings.fsync;
-    // These logs may use the reserve: they store acks, which let retention free space.
+    // Group and dead-letter logs may use the disk reserve: their acks let retention free space.
     const isExempt = kind === "groups" || kind === "dead-letters" || this.#mayUseReserve(key);
     const reserve = isExempt ? {} : { reserve: this.reserve };
     return { ...this.#environment, ...reserve, settings: { ...settings, fsync } };

@@ -38,6 +38,6 @@ export interface AuditEvent {
   /** Method and path. */
   readonly request: string;
   readonly status: number;
-  /** Number of refusals with this reason that were dropped before this one. */
+  /** Refusal events with the same reason that rate limiting dropped before this event. */
   readonly dropped?: number;
 }

@@ -24,7 +24,7 @@ export const ErrorBody = z.object({
 export class ApiError extends Error {
   override readonly name = "ApiError";
 
-  /** `code` is stable; `message` is for the caller. */
+  /** `code` is the stable error code; `message` is the text shown to the API's caller. */
   constructor(readonly status: ErrorStatus, readonly code: string, message: string) {
     super(message);
   }

@@ -37,7 +37,7 @@ export function afterOf({ cursor }: PageRequest): string | null {
     const key: unknown = JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(bytes));
     if (typeof key === "string") return key;
   } catch {
-    // Falls through to the error below.
+    // Not a valid cursor: fall through to the error below.
   }
   throw new ApiError(400, "validation_error", "the cursor was not issued by this API");
 }

@@ -17,7 +17,7 @@ export function defaultConsistency(
   return isReplicated && resource.replication_factor >= 3 ? "Quorum" : "Leader";
 }
 
-/** One sentence for each setting of `resource` that has no effect. */
+/** Returns a warning for each setting of `resource` that has no effect. */
 export function settingWarnings(state: Metadata, resource: Stream | Cache): string[] {
   const warnings: string[] = [];
   const { consistency, replication_factor: factor } = resource;

@@ -18,7 +18,7 @@ Deno.test("a draining instance fails readiness but passes liveness", async () =>
   assertEquals([await probe("ready"), await probe("live")], [[503, "draining"], [200, "ok"]]);
   const keysOf = async (tenant: string) =>
     (await api.ask(`GET /v1/tenants/${tenant}/.well-known/jwks.json`, null)).status;
-  // A request for an unknown tenant's keys must be retried on another instance.
+  // A draining instance answers 503 for an unknown tenant, so the caller tries another one.
   assertEquals([await keysOf("t1"), await keysOf("newer")], [200, 503]);
   const store = { notReady: "nobody leads" } as MetadataStore;
   const starting = whyNotReady({ store, draining: new AbortController().signal });

@@ -86,7 +86,7 @@ const CLAIMS: [string, Record<string, unknown>, RefusalReason | null][] = [
 ];
 
 for (const [name, changes, reason] of CLAIMS) {
-  Deno.test(`claims: ${name}`, async () => {
+  Deno.test(`token claims are validated: ${name}`, async () => {
     const token = await labToken(RFC_KEY, changes);
     const verify = () => verifyToken(token, RULES);
     if (reason === null) await verify();
@@ -138,7 +138,7 @@ const FORMS: [string, () => string | Promise<string>, RefusalReason][] = [
 ];
 
 for (const [name, make, reason] of FORMS) {
-  Deno.test(`form: ${name}`, async () => {
+  Deno.test(`an invalid token is refused with 401: ${name}`, async () => {
     const token = await make();
     const refused = await refusalOf(() => verifyToken(token, RULES), token.split("."));
     assertEquals([refused.reason, refused.status], [reason, 401]);

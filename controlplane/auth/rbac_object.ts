@@ -120,7 +120,7 @@ function isSegment(segment: string): boolean {
   return segment === "*" || (segment !== "" && !/[:*]/.test(segment));
 }
 
-/** Only `*` may follow `*`: granting one name across all namespaces is not allowed. */
+/** Whether only `*` follows a `*`: granting one name across all namespaces is not allowed. */
 function starsTrail(path: readonly string[]): boolean {
   const first = path.indexOf("*");
   return first < 0 || path.slice(first).every((name) => name === "*");

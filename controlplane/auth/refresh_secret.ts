@@ -51,7 +51,7 @@ export function hashSecret(secret: string): string {
   return digest(secret).toHex();
 }
 
-/** Constant-time comparison needs inputs of equal length. */
+/** Hashes `text`, because constant-time comparison needs inputs of equal length. */
 function digest(text: string): Uint8Array {
   return new Uint8Array(createHash("sha256").update(text).digest());
 }

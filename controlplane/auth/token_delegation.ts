@@ -94,7 +94,7 @@ export class TokenDelegation {
     const rules = { tenant, audiences: ["felix-broker"], leewaySeconds: 0 } as const;
     const claims = await verifyToken(token, { ...rules, nowSeconds, keys: verifyingKeys(keys) })
       .catch((error) => {
-        // A 401 would suggest that the gateway's own token is invalid.
+        // Do not pass on the 401: it would suggest that the gateway's own token is invalid.
         throw error instanceof Refused ? refused("it is invalid") : error;
       });
     const { mayAct, expiresAtSeconds } = claims;

@@ -302,7 +302,7 @@ function nothingLeft(): Refused {
   return new Refused("forbidden", "no permissions");
 }
 
-/** One message for every cause, so that it gives an attacker no hints. */
+/** The error for any unusable refresh token; one message, so that an attacker gets no hints. */
 function refreshRefused(): Refused {
   return new Refused("refresh_refused", "the refresh token cannot be used");
 }

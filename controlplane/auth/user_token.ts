@@ -64,13 +64,13 @@ function cutToStreams({ action, object }: Permission, streams: RbacObject): Perm
 
 function mayGrant(held: readonly Permission[], wanted: Permission): boolean {
   if (wanted.action === "group.read" && wanted.object.kind !== "cache") {
-    // Limits on `group.consume` do not limit `group.read`, so every group must be consumable.
+    // `group.consume` implies `group.read` only if the caller may consume every group in question.
     const path = [...wanted.object.path, "*"].slice(0, 3);
     const object = { ...wanted.object, kind: "group", path } as const;
     if (mayGrant(held, { action: "group.consume", object })) return true;
   }
   const limits = wanted.object.kind === "group" ? groupLimitsOf(held, wanted) : [];
-  // Brokers ignore permissions on other kinds of object, so ignore them here too.
+  // Brokers honour only stream, cache and group permissions, so count only those here too.
   const counted = limits.length > 0
     ? limits
     : held.filter(({ object }) => OBJECT_KINDS.includes(object.kind));

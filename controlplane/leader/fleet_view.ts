@@ -10,12 +10,12 @@ import { CLOCK_TOLERANCE_MS } from "./fleet_health.ts";
 import type { LeaderRequests } from "./leader_requests.ts";
 import type { Clocks, NodeLiveness } from "./node_liveness.ts";
 
-/** A snapshot older than this is not shown. */
+/** Maximum age of the leader's data; older data is not shown in listings. */
 const MAX_AGE_MS = 10_000;
-/** Responses slower than this are not used to compare clocks: their delay would skew it. */
+/** Leader responses slower than this are not used to compare clocks: the delay would skew it. */
 const MAX_ROUND_TRIP_MS = 1500;
 
-/** A broker as the leader knows it. */
+/** What the control plane's leader knows about one broker. */
 export interface HeardNode {
   readonly incarnation: number;
   /** Milliseconds since its last heartbeat. */
@@ -67,7 +67,9 @@ export class FleetView {
     return isNewStep || this.clockOffsetMs !== 0 ? Math.floor(wallMs - offsetMs) : wallMs;
   }
 
-  /** Returns a lookup for one listing; it yields `undefined` without recent leader data. */
+  /**
+   * Returns a function that looks up a broker; it yields `undefined` without recent leader data.
+   */
   reader(): (node: Node) => HeardNode | undefined {
     const { leads } = this.#store;
     const nodes = leads ? new Map(this.#snapshot().nodes) : this.#nodes;
@@ -82,7 +84,7 @@ export class FleetView {
     };
   }
 
-  /** Fetches a snapshot. If there is no leader, or it runs an older release, the cache ages. */
+  /** Fetches the leader's data; without a leader that supports this, the cached data ages. */
   async refresh(): Promise<void> {
     const { nowMs, wallMs } = this.#clocks;
     const askedMs = nowMs();

@@ -10,7 +10,7 @@ import { LeaderRequests } from "./leader_requests.ts";
 import { LeaderLoops } from "./leader_loops.ts";
 import { ShardPlacement } from "./shard_placement.ts";
 
-/** Long enough that no periodic run happens during a test. */
+/** An interval so long that no periodic run happens during a test. */
 const NEVER_MS = 1_000_000;
 
 async function open(nowMs = () => performance.now(), sweepIntervalMs = NEVER_MS) {

@@ -120,7 +120,7 @@ export class OperatorRequests {
 
   async #evict({ node, isDryRun }: EvictRequest): Promise<Eviction> {
     const { steps, shards } = planEviction(this.#placement.input(), node);
-    // A conflicting write is replanned by the next request.
+    // Conflicts are not retried here: the next eviction request plans those shards again.
     if (!isDryRun && steps.length > 0) await this.#placement.write(steps.slice(0, WRITES_AT_ONCE));
     const urgentFirst = shards.toSorted((a, b) => Number("remedy" in b) - Number("remedy" in a));
     return { remaining: shards.length, shards: urgentFirst.slice(0, MAX_LISTED) };

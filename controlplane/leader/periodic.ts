@@ -21,7 +21,9 @@ export class Periodic {
     this.#arm(everyMs);
   }
 
-  /** Schedules a run soon. If one is in flight, the next waits as long as that run took. */
+  /**
+   * Schedules a run soon. If a run is in flight, the next follows after a pause of equal length.
+   */
   wake(): void {
     if (this.#stopped || this.#again) return;
     this.#again = true;

@@ -82,7 +82,7 @@ export function changeCountOf(
   return streamFeed.nextSeq + cacheFeed.nextSeq + nodeFeed.nextSeq + placementNews;
 }
 
-/** Placement by one instance. */
+/** Runs shard placement on this instance while it is the leader. */
 export class ShardPlacement {
   readonly counters: PlacementCounters = {
     written: 0,
@@ -153,7 +153,7 @@ export class ShardPlacement {
     await this.#enableFirst();
     const { state, reign } = store;
     const changes = changeCountOf(state);
-    // Replica repair depends on timeouts; without replicas, unchanged state needs no pass.
+    // Skip the pass if nothing changed, unless replication is on: replica repair runs on timeouts.
     const hasReplicas = state.features.has(STREAMS) || state.features.has(CACHES);
     if (changes === this.#restingAt && !hasReplicas) return;
     const input = this.input();
@@ -172,7 +172,7 @@ export class ShardPlacement {
     }
   }
 
-  /** A new cluster enables the features its first brokers support; later, an operator must. */
+  /** In a new cluster, enables the default features that its first brokers support. */
   async #enableFirst(): Promise<void> {
     const { store } = this.#options;
     const { generations, streams, caches, features } = store.state;

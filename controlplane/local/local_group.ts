@@ -7,7 +7,9 @@ import { variablesOf } from "./local_members.ts";
 import type { LocalGroup } from "./local_members.ts";
 
 const RESTART_MS = 1000;
-/** A bundle must ignore the configuration of the project that installed it. */
+/**
+ * Deno flags for a bundle, which must ignore the configuration of the project that installed it.
+ */
 const BUNDLED = ["--no-config", "--unstable-no-legacy-abort"];
 
 /** What to run, and where to report. */

@@ -6,7 +6,9 @@ import { RealDisk } from "@felix/storage";
 import { randomBytes } from "node:crypto";
 import { join } from "@std/path";
 
-/** Below the ephemeral port range, so that the ports are still free after a restart. */
+/**
+ * Start of the port range; below the ephemeral ports, so that they are still free after a restart.
+ */
 const FIRST_PORT = 20_000;
 const PORTS = 12_000;
 const ATTEMPTS = 100;

@@ -122,7 +122,7 @@ export class OperatorAccess {
       object: OVER_CLUSTER.includes(action) ? "cluster:*" : `tenant:${TENANT}`,
       action,
     }));
-    // Needed to create broker credentials.
+    // The operator needs these cluster permissions to create broker credentials.
     for (const action of ["rbac.view", "rbac.policy.manage"] as const) {
       policies.push({ subject: "role:tenant-admin", object: "cluster:*", action });
     }

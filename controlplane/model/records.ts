@@ -68,15 +68,18 @@ export interface ReplicaReport {
   readonly drained: boolean;
   readonly halted: Readonly<Record<string, HaltedCopy>>;
   readonly reported_at_millis: number;
-  /** The leader's tail when it first reported at this generation. */
+  /** The leader's log end offset when it first reported at this generation. */
   readonly settling_offset?: number;
-  /** A majority has reached `settling_offset`. Stays true for the rest of the generation. */
+  /**
+   * Whether a majority has reached `settling_offset`, so that the replica set may change. Stays
+   * true for the rest of the generation.
+   */
   readonly settled?: boolean;
   /** The next generation, if it has the same voters; its first report inherits `settled`. */
   readonly settled_next?: number;
 }
 
-/** A halted replica. */
+/** A replica that has stopped replicating (halted), with the reason. */
 export interface HaltedCopy {
   readonly reason: "diverged" | "needs_bootstrap";
   readonly generation: number;

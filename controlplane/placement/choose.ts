@@ -78,7 +78,7 @@ export function chooseLeader(fleet: Fleet, shard: Shard): Broker | undefined {
     leastLoaded(fleet, shard, withCapacity, ({ roles }) => roles);
 }
 
-/** Picks the next member of a replica set on another machine, preferably in another domain. */
+/** Picks a broker to add to `set`: on another machine, preferably in another failure domain. */
 export function chooseNext<T extends { readonly id: string }>(
   fleet: Fleet,
   shard: Shard,

@@ -18,7 +18,7 @@ export function currentReport(input: PlacementInput, shard: Shard): ReplicaRepor
   return ageMs <= reportLifetimeMs(input.policy) ? report : undefined;
 }
 
-/** Whether the leader reported the replica as halted. */
+/** Whether the leader reported that the replica on `id` has stopped replicating (halted). */
 export function isHalted(shard: Shard, id: string): boolean {
   const { report } = shard;
   return report !== undefined && Object.hasOwn(report.halted, id) && !isRestart(report, id);
@@ -42,8 +42,9 @@ export function isHaltedNow(shard: Shard, id: string): boolean {
 }
 
 /**
- * Whether a broker outside the replica set may receive a replica. A broker whose replica halted may
- * retry `restoreAfterMs` after the last move, because each new generation compares the logs again.
+ * Whether a broker outside the replica set may receive a replica. A broker whose replica halted is
+ * eligible again `restoreAfterMs` after the last move, because each new generation compares the
+ * logs again.
  */
 export function mayReceive(
   { input }: { readonly input: PlacementInput },
@@ -75,7 +76,7 @@ export function lagOf(report: ReplicaReport, id: string): number | undefined {
   return Math.max(0, report.leader_offset - offset);
 }
 
-/** Whether a replica's lag is small enough to fence the shard and hand it over. */
+/** Whether a replica lags by at most `maxLag` records, so that it may take over the shard. */
 export function isNear(report: ReplicaReport | undefined, id: string, maxLag: number): boolean {
   if (report === undefined || Object.hasOwn(report.halted, id)) return false;
   return report.caught_up.includes(id) || (lagOf(report, id) ?? Infinity) <= maxLag;

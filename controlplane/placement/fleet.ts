@@ -39,7 +39,7 @@ export interface Broker {
   roles: number;
   /** Shards that it will lead once the current moves finish. */
   leads: number;
-  /** Incoming minus outgoing moves that are waiting for a slot. */
+  /** Moves to this broker minus moves from it, among those delayed by the concurrent move limit. */
   queued: number;
 }
 

@@ -26,7 +26,7 @@ export interface PlacementPolicy {
   readonly maxConcurrentMoves: number;
   /** Maximum concurrent moves from or to one broker; 0: no limit. */
   readonly maxMovesPerNode: number;
-  /** Maximum lag, in records, of a move's destination when the shard is fenced. */
+  /** Maximum lag, in records, at which a move stops writes (fences the shard) to hand it over. */
   readonly fenceMaxLagRecords: number;
   /** Time after which a move is abandoned; 0: never. */
   readonly moveTimeoutMs: number;
@@ -34,7 +34,7 @@ export interface PlacementPolicy {
   readonly restoreAfterMs: number;
   /** How long a rebuilding replica may make no progress; 0: until the move times out. */
   readonly restoreStallMs: number;
-  /** On a fenced shard, promote only a replica named in a fresh report, as upstream does. */
+  /** On failover, promote only a replica that a fresh report lists as caught up. */
   readonly promoteRequireReport: boolean;
 }
 
@@ -77,7 +77,10 @@ export interface PlacementInput {
    */
   readonly nodes: readonly Node[];
   readonly assignments: readonly ShardAssignment[];
-  /** A replica lost with its broker's volume is listed in `halted`, even the leader's. */
+  /**
+   * The last report of each shard's leader. A replica lost with its broker's volume is listed in
+   * `halted`, even the leader's.
+   */
   readonly reports: readonly ReplicaReport[];
   readonly policy: PlacementPolicy;
   readonly paused: boolean;
@@ -96,7 +99,10 @@ export interface PlacementInput {
   readonly recentTails?: ReadonlyMap<string, RecentTails>;
 }
 
-/** The action of a step. `place` starts no move; `waiting` and `unplaceable` write nothing. */
+/**
+ * What a placement step does (§9.6). `place` assigns a shard without a move; `waiting` and
+ * `unplaceable` write nothing.
+ */
 export type StepAction =
   | "place"
   | "stage"

@@ -1,5 +1,6 @@
-// Tracks how long a joining replica, or a fenced shard's successor, has made no progress. The state
-// is in memory; a new leader restarts the timers, which only lengthens the wait.
+// Tracks how long a joining replica, or the destination of a move that has stopped writes (fenced),
+// has made no progress. The state is in memory; a new leader restarts the timers, which only
+// lengthens the wait.
 
 import { lastOffset } from "./evidence.ts";
 import type { JoinPosition, PlacementInput } from "./input.ts";
@@ -17,7 +18,7 @@ export function trackJoins(
     if (replica === undefined) continue;
     const text = keyText(key);
     const report = reports.get(text);
-    // The timer starts only once the leader has reported at the fenced generation.
+    // Once a move has stopped writes, time it only from the leader's report at that generation.
     if (state === "draining" && report?.generation !== generation) continue;
     const offset = lastOffset(report, replica);
     const known = before.get(text);

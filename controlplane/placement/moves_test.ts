@@ -14,7 +14,7 @@ const replicasOf = (cluster: Cluster) => [cluster.at("s").leader, ...cluster.at(
 const other = (cluster: Cluster) =>
   [...cluster.nodes.keys()].find((id) => !replicasOf(cluster).includes(id))!;
 
-/** A shard whose leader drains. */
+/** A cluster with one shard whose leader is draining; also returns that leader's id. */
 function draining(brokers: number, changes: Partial<Stream> = {}): [Cluster, string] {
   const cluster = new Cluster(["a", "b", "c", "d", "e"].slice(0, brokers));
   cluster.streams = [streamOf("s", changes)];
@@ -160,7 +160,7 @@ Deno.test("moves: no acknowledged record is lost if the only replica dies at any
     cluster.set("draining", [old]);
   };
   dieAndReturn();
-  // In sync when reported, but the leader may have acknowledged more since.
+  // The destination is reported in sync, but the leader may have acknowledged more since.
   cluster.report("s");
   dieAndReturn();
   assertEquals(cluster.pass(), { "s/0": "fence" });
@@ -268,7 +268,7 @@ Deno.test("moves: a slow move times out and is requeued after others", () => {
   assertEquals(cluster.pass(), { "s/0": "waiting: move slot", "z/0": "stage" });
 });
 
-Deno.test("moves: a move never times out once the shard is fenced", () => {
+Deno.test("moves: a move never times out once it has stopped writes", () => {
   const [cluster] = draining(2);
   cluster.pass();
   cluster.report("s");
@@ -371,7 +371,7 @@ Deno.test("failover: a learner never leads a Quorum shard", () => {
   assertEquals(replicasOf(growing), [follower, leader]);
 });
 
-Deno.test("failover: a joining replica votes only if the other voters are even", () => {
+Deno.test("failover: a joining replica stays only if the set had an even size", () => {
   for (const [factor, stays] of [[3, true], [4, false]] as const) {
     const cluster = new Cluster(["a", "b", "c", "d"].slice(0, factor - 1));
     cluster.streams = [streamOf("s", { consistency: "Quorum", replication_factor: factor })];

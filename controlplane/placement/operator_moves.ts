@@ -50,7 +50,7 @@ function requested(shard: Shard, decision: Decision): RequestedStep {
   return { ...step, assignment: step.assignment! };
 }
 
-/** Whether the leader can start a move: it is serving and has the quorum that it needs. */
+/** Whether the shard's leader can start a move: it is serving and has the quorum that it needs. */
 function isLeaderReady(
   { input, fleet }: Pass,
   shard: Shard,
@@ -92,8 +92,8 @@ function checkDestination(
 }
 
 /**
- * Returns the first step of moving a shard to a broker: `stage` or `fence`, or `cut_over` for an
- * in-memory shard, which has nothing to copy. Throws {@linkcode PlacementRefusal}.
+ * Returns the first step of moving a shard to a broker: `stage` (copy the records), `fence` (stop
+ * writes), or `cut_over` for an in-memory shard. Throws {@linkcode PlacementRefusal}.
  */
 export function requestMove(
   input: PlacementInput,
@@ -136,8 +136,9 @@ export function requestMove(
 }
 
 /**
- * Cancels a shard's move. Before the fence, the new replica is dropped (`cancel`); after it, the
- * leader takes the shard back (`retake`). Throws {@linkcode PlacementRefusal}.
+ * Cancels a shard's move. Before writes are stopped (the fence), the new replica is dropped
+ * (`cancel`); afterwards the leader takes the shard back (`retake`). Throws
+ * {@linkcode PlacementRefusal}.
  */
 export function cancelMove(input: PlacementInput, key: ShardKey): RequestedStep {
   const [pass, shard, current] = findPlaced(input, key);

@@ -1,6 +1,7 @@
-// State shared by the rules during one pass: the input, broker load and move slots. A move holds
-// its slot from its first write until a pass sees it finish. A move whose leader is gone holds
-// none, or an unavailable shard would block all other moves.
+// State shared by the placement rules during one pass over all shards: the input, broker load, and
+// the slots that limit concurrent moves. A move holds its slot from its first write until a pass
+// sees it finish. A move whose leader is gone holds none, or an unavailable shard would block all
+// other moves.
 
 import type { ShardAssignment } from "../model/records.ts";
 import { WAITING } from "./decision.ts";
@@ -38,7 +39,7 @@ export class Slots {
   }
 }
 
-/** One pass over all shards. */
+/** The state of one run of the planner over all shards. */
 export interface Pass {
   readonly input: PlacementInput;
   readonly shards: readonly Shard[];

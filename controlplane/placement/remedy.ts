@@ -13,8 +13,8 @@ function isSound({ fleet }: Pass, shard: Shard, id: string): boolean {
 }
 
 /**
- * Whether the replica of `id` can become the only one. That includes a replica which was restored
- * from a backup and waits for the others to confirm it.
+ * Whether an operator may make the replica on `id` the shard's only one. That includes a replica
+ * which was restored from a backup and waits for the others to confirm it.
  */
 export function canKeep(pass: Pass, shard: Shard, current: ShardAssignment, id: string): boolean {
   if (isSound(pass, shard, id)) return true;

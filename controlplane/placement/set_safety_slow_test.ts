@@ -52,7 +52,7 @@ class Shard {
   acknowledged: Entry[] = [];
   #open: ShardAssignment | undefined;
   #ids = 0;
-  /** How rarely faults occur, and how often (in fifths) a follower is skipped. */
+  /** The larger `#calm`, the rarer faults are; a follower is skipped `lazy` times in five. */
   readonly #calm: number;
   lazy: number;
   /** How often a leader opened the shard; a run in which none did proves nothing. */

@@ -50,7 +50,7 @@ export function carrySettled(
   return isSame && isSettled ? { ...held, settled_next: after.generation } : held;
 }
 
-/** Whether the shard's replica set may change. */
+/** Whether the replica set may change: a majority has the records from before this generation. */
 export function isSettled({ owner, assignment, report }: Shard): boolean {
   if (!owner.durable || assignment === undefined || members(assignment).length === 1) return true;
   if (report?.settled_next === assignment.generation) return true;

@@ -1,4 +1,4 @@
-// Stored reports retain halt times, lost volumes and the settled state.
+// Stored reports retain halt times, lost volumes and whether the replica set may change.
 
 import { assertEquals } from "@std/assert";
 import type { ReplicaReport } from "../model/records.ts";
@@ -49,7 +49,7 @@ Deno.test("stored report: a replica lost with its volume does not count", () => 
   assertEquals<unknown>([fresh.halted, fresh.reported_at_millis], [halted, 0]);
 });
 
-Deno.test("stored report: a set stays settled for its generation", () => {
+Deno.test("stored report: once a set may change, that holds for its generation", () => {
   const behind = keepReport(undefined, reportOf(99), at);
   const later = keepReport(behind, reportOf(100, { leader_offset: 500 }), at);
   const without = keepReport(later, reportOf(null, { leader_offset: 900 }), at);

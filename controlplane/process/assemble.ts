@@ -148,8 +148,8 @@ function loopsOf(
       hint: "set the clock, and check the machine's time synchronization",
     });
   };
-  // Raft log timestamps never go back, so a single entry stamped by a wrong clock would have a
-  // lasting effect. Placement judges the age of reports by the same clock.
+  // Use the brokers' majority clock: log timestamps never go back, so one entry from a wrong clock
+  // would have a lasting effect. Placement judges the age of reports by the same clock.
   const clusterMs = () => heartbeats.fleet.wallMs();
   store.wallMs = clusterMs;
   const liveness = () => heartbeats.liveness;

@@ -182,7 +182,7 @@ function shardFamilies({ store, placement, figures }: InstanceReadings): Family[
       () => Object.entries(placement.steps),
       "gauge",
     );
-  // A former leader's last plan is out of date.
+  // Export 0 unless this instance leads: a former leader's last plan is out of date.
   const ofLeader = (name: "unplaceable" | "waiting") => () => store.leads ? placement[name] : 0;
   // Computed once per scrape, by the first family that needs it.
   let now: ClusterFigures;

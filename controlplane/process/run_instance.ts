@@ -94,7 +94,7 @@ async function openStore(
   if (isInMemory) return new MemoryStore(() => Date.now());
   const paths = readTls(read, (path) => path);
   const readPeers = paths === null ? null : () => readPeerTls(paths);
-  // Read first, because its errors name the offending file.
+  // Read the TLS files before the other settings, because these errors name the offending file.
   const tls = readPeers?.() ?? null;
   return await RaftStore.start({
     settings: { ...readMemberSettings(read, readText), tls },

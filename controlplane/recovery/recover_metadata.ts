@@ -13,7 +13,10 @@ import { removalOf } from "../state/removed_members.ts";
 import { applySetting } from "../state/commands/setting_commands.ts";
 import { isStoredOnDisk } from "../state/commands/shard_commands.ts";
 
-/** Added to every generation; more than a shard can use between a backup and the cluster's loss. */
+/**
+ * Added to every generation in a recovery. Exceeds the generations that a shard can go through
+ * between a backup and the cluster's loss.
+ */
 export const GENERATION_GAP = 1_000_000;
 
 /** The brokers and members that survive a recovery. */
@@ -134,7 +137,7 @@ function reassign(
   const generation = state.generations.get(at)!;
   const stores = Object.entries(before.stores ?? {}).filter(([id]) => set.includes(id));
   const isWhole = members(before).every((id) => set.includes(id));
-  // With this set, a returning broker sets its dropped replica aside instead of deleting it.
+  // `abandoned_generation` makes a returning broker set its replica aside instead of deleting it.
   const abandoned = isWhole ? before.abandoned_generation : generation - 1;
   const assignment: ShardAssignment = {
     ...assign(before, generation - 1, set[0]!, set),

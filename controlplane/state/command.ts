@@ -110,7 +110,9 @@ export interface AssignmentWrite {
   readonly assignment: Omit<ShardAssignment, "generation">;
   /** The shard's current generation; `null` if it has no assignment yet. */
   readonly expected_generation: number | null;
-  /** The old records are abandoned; each replica restarts in its broker's current directory. */
+  /**
+   * The shard's records are abandoned; each replica starts empty in its broker's current directory.
+   */
   readonly is_anew?: boolean;
 }
 

@@ -7,10 +7,13 @@ import type { Credential } from "../model/records.ts";
 import type { Metadata } from "./metadata.ts";
 import { keyOf } from "./table.ts";
 
-/** Not a setting: every member must drop the same entries. */
+/** Maximum length of the list. Not configurable: every member must drop the same entries. */
 export const MAX_REVOCATIONS = 10_000;
 
-/** Revokes the tokens of deleted credentials. Below level 6 a member could not read the list. */
+/**
+ * Revokes the tokens of deleted credentials, from compatibility level 6 on: older members cannot
+ * read the list.
+ */
 export function revoke(state: Metadata, credentials: readonly Credential[], level: number): void {
   if (level < 6) return;
   const { revocations, revocationFeed: feed } = state;

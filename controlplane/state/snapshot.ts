@@ -71,7 +71,8 @@ function* lines(state: Metadata): Generator<Line> {
   }
   for (const name of FEED_NAMES) {
     const feed: Feed<FeedItem> = state[name] as unknown as Feed<FeedItem>;
-    // Members below level 6 cannot read this feed; it stays empty while there are any.
+    // Omit the empty feed: members below compatibility level 6 cannot read it, and it stays empty
+    // while there are any.
     if (name === "revocationFeed" && feed.nextSeq === 0) continue;
     yield { feed: name, next_seq: feed.nextSeq, items: [...feed.kept()] };
   }

@@ -3,7 +3,7 @@
 
 import { inOrder } from "./canonical.ts";
 
-/** Sorts before every character of a name, so keys sort like tuples of their parts. */
+/** Joins a key's parts. Sorts before every character of a name, so keys sort like tuples. */
 const SEPARATOR = "\u0000";
 
 /** Joins names into a key. Names are ASCII, so they sort bytewise. */

@@ -130,7 +130,7 @@ export class RaftStore implements MetadataStore {
   }
 
   async write(command: Command): Promise<unknown> {
-    // Use the group's level as known here. A lagging member may request a lower one.
+    // Use the group's compatibility level as known here, which is lower if this member lags.
     const level = Math.max(this.#member.loop?.replica.level ?? 1, levelOf(command));
     const result = await unlessUnavailable(this.#member.write(encodeCommand(command), level));
     // For a duplicate command, the group may no longer have the original result.
@@ -143,7 +143,7 @@ export class RaftStore implements MetadataStore {
     if (typeof outcome === "string" && outcome !== "unknown_member") {
       throw new StoreUnavailable(`member ${id} cannot be removed now: ${outcome}`);
     }
-    // A leader that removes itself learns of the commit too, just before it steps down.
+    // Wait for the removal to commit. A leader that removes itself sees that before it steps down.
     const index = typeof outcome === "number" ? outcome : this.#member.status.lastIndex;
     for (const deadline = performance.now() + REMOVAL_MS; this.#member.status.commit < index;) {
       if (!this.leads || performance.now() > deadline) {

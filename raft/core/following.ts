@@ -85,7 +85,7 @@ function cutFrom({ log, commit, outbox, term }: MemberState, index: number): voi
 export function onSnapshotRequest(state: MemberState, request: Message & SnapshotRequest): void {
   hearLeader(state, request.from);
   const { from, index, indexTerm, totalBytes } = request;
-  // A snapshot carries no commit index, and the leader may be any distance past it.
+  // A snapshot carries no commit index, so the leader's is unknown until its next append.
   if (index > (state.leaderCommit ?? 0)) state.leaderCommit = null;
   if (index <= state.commit) return answerPiece(state, from, index, 0, true);
   if (!state.incoming?.continues(request)) {

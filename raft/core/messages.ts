@@ -48,7 +48,7 @@ export interface AppendResponse {
   readonly conflictIndex: number;
   readonly round: number;
   readonly journalId: string;
-  /** The highest command level that the sender supports. */
+  /** The highest compatibility level that the sender supports. */
   readonly level: number;
 }
 
@@ -81,7 +81,10 @@ export interface TimeoutNow {
 export interface ReadRequest {
   readonly kind: "read_request";
   readonly context: number;
-  /** Set by a member that lost its volume: asks for the last index, not the commit index. */
+  /**
+   * Set by a member that lost its volume, to ask for the leader's last index instead of its commit
+   * index.
+   */
   readonly catchUp: boolean;
   readonly journalId: string;
 }

@@ -30,13 +30,13 @@ export class Progress {
   heardMs: number;
   /** The latest heartbeat round that the follower answered. */
   round = 0;
-  /** The latest round in which the follower accepted an append. */
+  /** The latest heartbeat round in which the follower accepted an append. */
   agreedRound = 0;
   /** The last commit index sent to the follower. */
   sentCommit = 0;
   /** The follower's journal id; empty until its first response. */
   journalId = "";
-  /** The highest command level that the follower supports; 1 until it reports one. */
+  /** The highest compatibility level that the follower supports; 1 until it reports one. */
   level = 1;
 
   constructor(

@@ -36,7 +36,7 @@ export interface CoreOptions {
   readonly restored: Restored;
   /** A monotonic clock, milliseconds. */
   readonly nowMs: number;
-  /** The highest command level that this build supports (spec/raft.md §9.5). */
+  /** The highest compatibility level that this build supports (spec/raft.md §9.5). */
   readonly level: number;
   /** Size limits for one message. */
   readonly limits?: MessageLimits;
@@ -125,7 +125,7 @@ export class RaftCore {
     return this.#state.log.configurationAt(index);
   }
 
-  /** The highest command level that all members support; 1 until each has reported its own. */
+  /** The highest compatibility level that all members support; 1 until each has reported it. */
   get commonLevel(): number {
     const { leadership, level } = this.#state;
     const levels = [...leadership?.peers.values() ?? []].map((peer) => peer.level);
@@ -285,7 +285,7 @@ export class RaftCore {
     settleMembership(state);
   }
 
-  /** Piggybacks a commit hint on a write, at most once a second. */
+  /** Adds the commit index to a write, at most once a second, as a hint for the next startup. */
   #withHint(write: Write): Write {
     const { commit, log, nowMs } = this.#state;
     const index = Math.min(commit, log.last);

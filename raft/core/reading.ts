@@ -56,13 +56,15 @@ export function expireReads(state: MemberState): void {
   state.remoteReads = remoteReads.filter(({ untilMs }) => untilMs > nowMs);
 }
 
-/** Binds new reads to a round, and answers those whose round a majority has answered. */
+/**
+ * Assigns new reads to a heartbeat round, and answers those whose round a majority has confirmed.
+ */
 export function settleReads(state: MemberState): void {
   const leadership = state.leadership!;
   if (leadership.reads.length === 0 || !knowsCommit(state)) return;
   let confirmed = confirmedRound(state, leadership);
   const unbound = leadership.reads.filter(({ index }) => index === null);
-  // Run one round at a time: reads that arrive during a round share the next one.
+  // One heartbeat round at a time: reads that arrive during a round share the next one.
   const open = leadership.reads.some(({ index, round }) => index !== null && round > confirmed);
   if (unbound.length > 0 && !open) {
     beginRound(state);

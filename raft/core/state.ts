@@ -30,7 +30,7 @@ export interface PendingRead {
   /** The member that requested the read, possibly this one. */
   readonly from: MemberId;
   readonly context: number;
-  /** Asks for the last index instead of the commit index. */
+  /** Whether the requester lost its volume and needs the last index instead of the commit index. */
   readonly catchUp: boolean;
   /** The read index; `null` until an entry of this term is committed. */
   index: number | null;
@@ -85,7 +85,7 @@ export interface MemberState {
   /** Returns a random number in [0, 1). */
   readonly random: () => number;
   readonly limits: MessageLimits;
-  /** The highest command level that this build supports. */
+  /** The highest compatibility level that this build supports. */
   readonly level: number;
   readonly journalId: string;
   readonly log: MemberLog;

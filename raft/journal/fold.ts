@@ -21,13 +21,13 @@ export interface JournalState {
   /** Consecutive, from `before.index + 1` on. */
   readonly entries: Entry[];
   /**
-   * The head of the journal was deleted, and no record has yet shown at which index after `before`
-   * the entries resume.
+   * Whether the journal's oldest segments were deleted, and no record has yet shown at which index
+   * after `before` the entries resume.
    */
   readonly headless: boolean;
 }
 
-/** The state before replay; `headless` if the head of the journal was deleted. */
+/** The state before replay; `headless` if the journal's oldest segments were deleted. */
 export function emptyState(headless: boolean): JournalState {
   return {
     meta: null,

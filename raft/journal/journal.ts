@@ -40,7 +40,7 @@ export interface JournalOptions {
 }
 
 const SEGMENT_BYTES = 64 * 1024 * 1024;
-/** Trimming costs several fsyncs, so the log must first grow by this fraction of a segment. */
+/** Fraction of a segment by which the log must grow between trims, which cost several fsyncs. */
 const GROWTH = 1 / 64;
 
 /** An open journal; made by `Journal.open`. */
@@ -89,7 +89,8 @@ export class Journal {
   static async open(options: JournalOptions): Promise<Journal> {
     const { disk, directory, clusterId, memberId, segmentBytes = SEGMENT_BYTES } = options;
     await disk.makeDirectory(directory);
-    // The state may contain secrets, and earlier releases left it world-readable.
+    // Restrict the directories: they may hold secrets, and earlier releases left them
+    // world-readable.
     for (const path of [directory, `${directory}/log`, `${directory}/snapshots`]) {
       disk.keepPrivate?.(path);
     }

@@ -27,7 +27,10 @@ export interface SnapshotReference extends Position {
   readonly checksum: number;
 }
 
-/** A record in stored form: a snapshot has no bytes, and the genesis hash is in the meta record. */
+/**
+ * A record in stored form: a snapshot is only a file reference, and the hash of the initial
+ * membership is in the meta record.
+ */
 export type StoredRecord =
   | Exclude<JournalRecord, { readonly kind: "snapshot" | "genesis" }>
   | { readonly kind: "snapshot"; readonly snapshot: SnapshotReference }
@@ -58,7 +61,9 @@ const KINDS = Object.keys(LAYOUT) as StoredRecord["kind"][];
 /** Kinds that end with a variable-size field. */
 const OPEN_KINDS: readonly StoredRecord["kind"][] = ["entry", "snapshot", "meta"];
 
-/** Records of one append, encoded back to back in the form that `SegmentLog.stageBody` takes. */
+/**
+ * The journal records of one append, length-prefixed and back to back for `SegmentLog.stageBody`.
+ */
 export class RecordBatch {
   #bytes = new Uint8Array(FIRST_BYTES);
   #view = new DataView(this.#bytes.buffer);

@@ -12,7 +12,10 @@ import type { JournalMeta } from "./record_codec.ts";
 import { referenceTo } from "./snapshot_files.ts";
 import type { SnapshotFiles } from "./snapshot_files.ts";
 
-/** A segment log offset; retained entries before `offset` have indexes of at most `last`. */
+/**
+ * A point at which the journal can be trimmed: the retained entries stored before the segment log's
+ * `offset` have Raft indexes of at most `last`.
+ */
 export interface Mark {
   readonly offset: number;
   readonly last: number;
@@ -27,7 +30,7 @@ export interface Replay {
   readonly marks: Mark[];
 }
 
-/** Read size, and therefore the distance between marks. */
+/** Bytes per read during replay, and so the distance between possible trim points (`Mark`). */
 const PAGE_BYTES = 256 * 1024;
 
 /** Writes the owner into an empty log; throws `lost_records` if snapshot files exist. */
@@ -60,7 +63,8 @@ export async function replayLog(log: SegmentLog, snapshots: SnapshotFiles): Prom
   const newest = state.snapshot;
   const snapshot = await snapshots.load(state);
   if (newest !== null && snapshot !== null && snapshot.index < newest.index) {
-    // The entries that the unusable newest snapshot covered are still committed.
+    // An older snapshot is used, but the entries that the damaged newest one covered stay
+    // committed.
     const commitHint = Math.max(state.commitHint, newest.index);
     state = { ...state, snapshot: referenceTo(snapshot), commitHint };
   }

@@ -7,7 +7,7 @@ import { RaftError } from "../raft_error.ts";
 import type { MemberId } from "../core/entry.ts";
 
 const VERSION = 1;
-/** Size of the envelope header. */
+/** Size in bytes of the header (envelope) that precedes each command in the log. */
 export const ENVELOPE_BYTES = 48;
 const CLOCK_AT = 40;
 
@@ -22,20 +22,23 @@ export interface ClientId {
 
 /** A command with its replication metadata. */
 export interface Envelope {
-  /** `raise_level` raises the group's command level to `level` and carries no command. */
+  /** `raise_level` raises the group's compatibility level to `level` and carries no command. */
   readonly kind: "command" | "raise_level";
-  /** The command level that a member must support to apply it. */
+  /** The compatibility level that a member must support to apply the command. */
   readonly level: number;
   readonly client: ClientId;
   readonly sequence: number;
-  /** The client has all responses up to this sequence, so the group may discard them. */
+  /** The client has all responses up to this sequence number, so the group may discard them. */
   readonly done: number;
   /** The leader's wall clock, in Unix milliseconds. */
   readonly nowMs: number;
   readonly command: Uint8Array;
 }
 
-/** Encodes an envelope; throws `out_of_range` unless its numbers are non-negative safe integers. */
+/**
+ * Encodes a command with its header. Throws `out_of_range` unless the numbers are non-negative safe
+ * integers.
+ */
 export function sealEnvelope(envelope: Envelope): Uint8Array {
   const bytes = new Uint8Array(ENVELOPE_BYTES + envelope.command.length);
   const view = new DataView(bytes.buffer);
@@ -52,14 +55,16 @@ export function sealEnvelope(envelope: Envelope): Uint8Array {
   return bytes;
 }
 
-/** Copies an envelope and sets its clock; throws `out_of_range` for a time before 1970. */
+/** Copies an encoded command and sets its timestamp; throws `out_of_range` for one before 1970. */
 export function stampEnvelope(sealed: Uint8Array, nowMs: number): Uint8Array {
   const bytes = sealed.slice();
   writeNumber(new DataView(bytes.buffer), CLOCK_AT, nowMs);
   return bytes;
 }
 
-/** Decodes an envelope; `command` is a view of `bytes`. Throws `corrupt` if malformed. */
+/**
+ * Decodes a command and its header; `command` is a view of `bytes`. Throws `corrupt` if malformed.
+ */
 export function openEnvelope(bytes: Uint8Array): Envelope {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   if (bytes.length < ENVELOPE_BYTES || view.getUint8(0) !== VERSION || view.getUint8(1) > 1) {

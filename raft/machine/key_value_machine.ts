@@ -27,7 +27,7 @@ export type KeyValueAnswer =
 
 const INVALID: KeyValueAnswer = { error: "invalid" };
 
-/** The level that a command needs, for its envelope (spec/raft.md §9.5). */
+/** The compatibility level that a command needs (spec/raft.md §9.5). */
 export function keyValueLevel({ op }: KeyValueCommand): number {
   return op === "increment" ? 2 : 1;
 }
@@ -46,7 +46,7 @@ export function decodeKeyValueAnswer(answer: Uint8Array): KeyValueAnswer {
 export class KeyValueMachine implements StateMachine {
   #values = new Map<string, string>();
 
-  /** Level 1 simulates an older build without `increment`. */
+  /** Compatibility `level` 1 simulates an older build without `increment`. */
   constructor(readonly level: 1 | 2 = 2) {}
 
   /** The value of `key`; `null` if absent. */

@@ -1,6 +1,6 @@
-// Wraps a state machine with exactly-once application, a replicated clock and the group's command
-// level. A command that this build does not support halts it and is never skipped (spec/raft.md
-// §8.2, §8.3, §9.5).
+// Wraps a state machine with exactly-once application, a replicated clock and the group's
+// compatibility level (the version of its command set). A command that this build does not support
+// halts it and is never skipped (spec/raft.md §8.2, §8.3, §9.5).
 
 import { openEnvelope } from "./envelope.ts";
 import type { Remembered, SavedSessions } from "./sessions.ts";
@@ -22,7 +22,7 @@ export class ReplicatedState {
   readonly #sessions = new Sessions();
   /** The latest timestamp of any applied command, in milliseconds since 1970. */
   clockMs = 0;
-  /** Commands up to this level may be proposed. */
+  /** The group's compatibility level: commands that need at most this level may be proposed. */
   level = 1;
   /** Number of duplicate commands that were not reapplied. */
   repeated = 0;

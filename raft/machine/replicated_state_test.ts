@@ -1,5 +1,5 @@
-// The wrapper around a state machine: deduplication, a monotonic clock, a command level that halts
-// older builds, and their persistence in the saved state.
+// The wrapper around a state machine: deduplication, a monotonic clock, a compatibility level that
+// halts older builds, and their persistence in the saved state.
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";

@@ -11,7 +11,7 @@ export const MAX_ANSWERS = 4096;
 /** Longer responses are not cached; the client reads the state instead. */
 const MAX_ANSWER_BYTES = 4096;
 
-/** The result returned for a duplicate command. */
+/** A command's result as the session table returns it: its response, or why there is none. */
 export type Remembered =
   | { readonly kind: "answer"; readonly answer: Uint8Array }
   /** The command was applied, but its response was too long to cache. */
@@ -20,7 +20,7 @@ export type Remembered =
   | { readonly kind: "expired" };
 
 interface Session {
-  /** Sequences up to this one have expired. */
+  /** Commands with sequence numbers up to this one are too old to deduplicate. */
   floor: number;
   /** Log index of the client's last command. */
   lastIndex: number;
@@ -28,10 +28,12 @@ interface Session {
   readonly answers: Map<number, Uint8Array | null>;
 }
 
-/** Key, floor, last index, and the answers in base64 by sequence. */
+/**
+ * A serialized session: client key, expired sequence, last log index, base64 responses by sequence.
+ */
 type SavedSession = [string, number, number, (readonly [number, string | null])[]];
 
-/** The eviction index and all sessions, in serialized form. */
+/** The serialized session table: the highest log index of an evicted client, then the sessions. */
 export type SavedSessions = [number, SavedSession[]];
 
 /** Cached responses by client and sequence. */

@@ -8,15 +8,15 @@ export interface CommandContext {
   /** The proposing leader's wall clock, in milliseconds since 1970; never decreases. */
   readonly nowMs: number;
   /**
-   * The level that the command was sent with. Every build must reject features above it: an older
-   * build would not understand them, and the states would diverge.
+   * The compatibility level that the command was sent with. Every build must reject features above
+   * it: an older build would not understand them, and the states would diverge.
    */
   readonly level: number;
 }
 
 /** A deterministic state machine. */
 export interface StateMachine {
-  /** The highest command level that this build supports, 1 or more (spec/raft.md §9.5). */
+  /** The highest compatibility level that this build supports, 1 or more (spec/raft.md §9.5). */
   readonly level: number;
   /** Applies a command and returns its response, which may be a rejection. Never throws. */
   apply(command: Uint8Array, context: CommandContext): Uint8Array;

@@ -9,7 +9,7 @@ import { MAX_ANSWERS } from "../machine/sessions.ts";
 /** A command in flight. */
 export interface Proposal {
   readonly sequence: number;
-  /** The encoded envelope, reused for every retry. */
+  /** The command encoded with its client id and sequence number; reused for every retry. */
   readonly sealed: Uint8Array;
 }
 
@@ -33,7 +33,7 @@ export class Proposer {
     return this.#sequence + 1 - oldest >= MAX_ANSWERS;
   }
 
-  /** Assigns the next sequence number to a command and wraps it in an envelope. */
+  /** Assigns the next sequence number to a command and encodes it with its header. */
   begin(command: Uint8Array, level: number): Proposal {
     const sequence = ++this.#sequence;
     this.#open.add(sequence);

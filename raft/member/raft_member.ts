@@ -186,7 +186,7 @@ export class RaftMember {
     } finally {
       proposer.finish(proposal);
     }
-    // Start a new session. Retry this command in it only if it was certainly not applied.
+    // The session expired: start a new one. Retry the command only if it was certainly not applied.
     if (this.#proposer === proposer) this.#proposer = this.#newProposer();
     if (attempts === 1) return await this.#write(command, level);
     throw new RaftError("expired", "the group no longer knows whether it applied the command");
@@ -213,7 +213,7 @@ export class RaftMember {
     }
   }
 
-  /** Makes one attempt to apply a sealed command, locally or via the leader; `null` means retry. */
+  /** Tries once to apply an encoded command, locally or via the leader; `null` means retry. */
   async propose(sealed: Uint8Array, mayForward = true): Promise<ProposalResult | null> {
     const loop = this.#loop;
     if (loop === null) return null;

@@ -194,7 +194,7 @@ for (const [by, writes] of [["entries", 20], ["a snapshot", 150]] as const) {
     follower.disk = copy;
     const restored = await group.start(follower.id);
     const isInSync = () => follower.machine.get("count") === `${writes}`;
-    // It catches up too fast to poll, so sample readiness on every disk access.
+    // The member catches up too fast to poll, so sample its readiness on every disk access.
     const said = new Set<string | null>();
     copy.beforeOperation = () => {
       if (!isInSync()) said.add(restored.notReady);

@@ -1,6 +1,6 @@
 // Drives a `Replica`: feeds it time and completed writes, and performs its I/O (spec/raft.md §6).
-// Each turn's records share one write and flush, with one write in flight at a time. A write to a
-// full disk is retried; any other journal failure is fatal.
+// The records of one loop iteration (turn) share one write and flush, with one write in flight at a
+// time. A write to a full disk is retried; any other journal failure is fatal.
 
 import { StorageError } from "@felix/storage";
 import { clearInterval, setImmediate, setInterval, setTimeout } from "node:timers";
@@ -82,7 +82,7 @@ export class ReplicaLoop {
     this.#do(() => this.replica.unreachable(id));
   }
 
-  /** Proposes a sealed command; returns a promise of its outcome, or the refusal. */
+  /** Proposes an encoded command; returns a promise of its outcome, or the refusal. */
   propose(sealed: Uint8Array): Promise<Outcome> | ProposalRefusal | "upgrade_in_progress" {
     const { promise, ticket } = this.#ticket();
     const refusal = this.#do(() => this.replica.propose(ticket, sealed, this.#options.wallMs()));

@@ -82,7 +82,7 @@ async function answer(
   }
 }
 
-/** A command that was forwarded is not forwarded again. */
+/** Proposes a command that another member forwarded; it is not forwarded again. */
 async function propose(member: AskedMember, sealed: Uint8Array): Promise<PeerAnswer> {
   const result = await member.propose(sealed, false);
   if (result !== null) return { status: 200, body: encodeResult(result) };

@@ -14,7 +14,7 @@ export function nextAdmissionStep(
 ): MembershipChange | "wait" | "done" {
   if (voters.some((voter) => voter.id === id)) return "done";
   if (learners.some((learner) => learner.id === id)) {
-    // Promoting a member that withholds its vote would leave a group of two without a majority.
+    // A member that lost its volume may not vote yet; promoting it would stall a group of two.
     return voteWithheld ? "wait" : { kind: "promote", id };
   }
   return lastIndex === 0 ? { kind: "add_learner", member: { id, address } } : "done";

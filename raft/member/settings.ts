@@ -15,7 +15,9 @@ export interface MemberSettings {
   readonly clusterId: string;
   /** This member's own data directory; created if missing. */
   readonly directory: string;
-  /** The initial members, including this one. Later, these addresses override the membership's. */
+  /**
+   * The initial members, including this one. Their addresses also override those in the Raft log.
+   */
   readonly members: readonly Member[];
   /** Bind address of the peer listener. */
   readonly hostname: string;

@@ -36,7 +36,7 @@ Deno.test("raft bug 38: each failed check, including the target, has its HTTP st
   }
 });
 
-Deno.test("every header except the genesis hash is required", () => {
+Deno.test("every header is required except the initial membership's hash", () => {
   for (const [name, , status, reason] of CHECKS) {
     const { [name]: _missing, ...headers } = peerHeaders(identity(1), 2);
     const refusal = name === PeerHeader.genesis ? null : { status, reason };
@@ -44,7 +44,7 @@ Deno.test("every header except the genesis hash is required", () => {
   }
 });
 
-Deno.test("the genesis hash is compared only if both sides have one", () => {
+Deno.test("the initial membership's hash is compared only if both sides have one", () => {
   for (const [theirs, ours] of [["ab", null], [null, "ab"], [null, null]] as const) {
     assertEquals(refuse(peerHeaders(identity(1, theirs), 2), identity(2, ours), true), null);
   }

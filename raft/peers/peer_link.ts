@@ -122,7 +122,7 @@ export class PeerLink {
       if (request === null) return giveUp();
       timer = setTimeout(giveUp, CONNECT_MS);
       request.on("error", giveUp);
-      // Anything but an upgrade is a refusal.
+      // A plain HTTP response instead of an upgrade means that the peer refused the connection.
       request.on("response", giveUp);
       request.on("upgrade", (_response, socket) => {
         clearTimeout(timer);

@@ -179,7 +179,7 @@ Deno.test("the send buffer is bounded when the peer does not read", async () => 
     sent += 8 * data.length;
     return link.lost > 0;
   });
-  // The limit plus the kernel's socket buffers.
+  // Allow for the send buffer's limit plus the kernel's socket buffers.
   assertLess(sent, 32 * MIB);
   assertLess(Deno.memoryUsage().rss - before, 128 * MIB);
   link.close();

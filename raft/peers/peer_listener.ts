@@ -24,7 +24,7 @@ const ROOT = "/internal/raft/";
 const IDLE_MS = 10_000;
 /** Time allowed from connecting to the first authenticated request, regardless of traffic. */
 const PROOF_MS = 10_000;
-/** A longer body closes its connection, because TLS sockets have no backpressure. */
+/** Size at which a request body closes its connection, because TLS sockets have no backpressure. */
 const MAX_BODY_BYTES = MAX_FRAME_BYTES + 4 * 1024 * 1024;
 
 export interface PeerListenerOptions {
@@ -54,7 +54,8 @@ export class PeerListener {
       ? http.createServer(serve)
       : https.createServer({ ...tls, requestCert: true, rejectUnauthorized: true }, serve);
     this.#server.on("connection", (socket: Socket) => this.#watch(socket));
-    // The runtime skips certificate checks on resumed TLS sessions, and members never resume one.
+    // Refuse resumed TLS sessions: the runtime skips their certificate checks, and members never
+    // resume.
     this.#server.on("secureConnection", (socket: TLSSocket) => {
       if (socket.isSessionReused()) socket.destroy();
     });
@@ -72,7 +73,8 @@ export class PeerListener {
   ): Promise<PeerListener> {
     const listener = new PeerListener(options);
     const { promise, resolve, reject } = Promise.withResolvers<void>();
-    // Never removed: a later error, such as descriptor exhaustion, must not crash the process.
+    // This listener stays: a later error, such as descriptor exhaustion, must not crash the
+    // process.
     listener.#server.on("error", reject);
     listener.#server.listen(port, hostname, resolve);
     await promise;

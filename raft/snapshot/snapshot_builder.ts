@@ -28,7 +28,7 @@ export const DEFAULT_SNAPSHOT_POLICY: SnapshotPolicy = {
   keptEntries: 1000,
 };
 
-/** Bytes of state serialized per turn. */
+/** Bytes of state serialized by one call of `proceed`. */
 const TURN_BYTES = 1024 * 1024;
 
 /** A snapshot that is being taken. */
@@ -45,7 +45,7 @@ export class SnapshotBuilder {
     this.#pieces = state[Symbol.iterator]();
   }
 
-  /** Serializes one turn's worth; returns the snapshot once complete, else `null`. */
+  /** Serializes the next chunk of the state; returns the snapshot once complete, else `null`. */
   proceed(): Snapshot | null {
     const until = this.#bytes + TURN_BYTES;
     while (this.#bytes < until) {

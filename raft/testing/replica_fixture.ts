@@ -108,7 +108,7 @@ export class ReplicaGroup {
     while (this.step());
   }
 
-  /** Runs one turn on every member; `false` if all were idle. */
+  /** Processes each member's pending output once; `false` if all were idle. */
   step(): boolean {
     let busy = false;
     for (const [id, replica] of this.running) {

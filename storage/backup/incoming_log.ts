@@ -75,7 +75,7 @@ export class IncomingLog {
       throw new StorageError("corruption", `${log.label}: it ends at ${log.tail}, not at ${next}`);
     }
     await log.flush();
-    // A replica with records and no history would count as damaged.
+    // Without a generation history, a replica that has records would count as damaged.
     const history = epochs.length > 0 ? epochs : [{ generation: 0, start: log.base }];
     await log.generations.label(log.base, history);
     if (generation !== undefined) await log.beginGeneration(generation);

@@ -83,10 +83,12 @@ function inodeOf(descriptor: number): bigint {
 
 class RealFile implements DiskFile {
   #open = true;
-  /** Read before the first sync, because `fstat` fails while a sync holds the descriptor. */
+  /**
+   * The file's inode. Read before the first sync, since `fstat` fails while a sync holds the file.
+   */
   #inode: bigint | null = null;
 
-  /** `spare` is `null` for a file that is only read. */
+  /** `spare` is the descriptor reserved for the open-file limit; `null` for a read-only file. */
   constructor(
     readonly path: string,
     readonly descriptor: number,
@@ -99,7 +101,7 @@ class RealFile implements DiskFile {
     return this.#use("writing", (file) => writeSync(file, bytes, start, end - start, position));
   }
 
-  /** Uses a descriptor of its own, because `node:fs` writes on the calling thread in Deno. */
+  /** Opens the file again for the write, because `node:fs` writes on the calling thread in Deno. */
   async writeInBackground(bytes: Uint8Array, position: number): Promise<void> {
     try {
       using file = Deno.openSync(this.path, { write: true });
@@ -259,7 +261,7 @@ export class RealDisk implements Disk {
 
   /** Measures the file system that holds `path`. Needs `--allow-sys=statfs`. */
   space(path: string): DiskSpace | undefined {
-    // Without the permission, the call would prompt on a terminal and block the process.
+    // Check the permission first, or `statfs` would prompt on a terminal and block the process.
     if (Deno.permissions.querySync({ name: "sys", kind: "statfs" }).state !== "granted") return;
     try {
       const { bsize, blocks, bfree, bavail } = statfsSync(path);

@@ -102,7 +102,7 @@ function setU64(bytes: Uint8Array, at: number, value: number): void {
   setU32(bytes, at + 4, Math.floor(value / 2 ** 32));
 }
 
-/** Avoids a `DataView` per record, which would add a tenth to replay time. */
+/** Reads a little-endian u32. A `DataView` per record would add a tenth to replay time. */
 function u32At(bytes: Uint8Array, at: number): number {
   return (bytes[at]! | bytes[at + 1]! << 8 | bytes[at + 2]! << 16 | bytes[at + 3]! << 24) >>> 0;
 }

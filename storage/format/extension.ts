@@ -14,7 +14,7 @@ export interface RecordExtension {
   readonly block: Uint8Array;
 }
 
-/** Encodes one extension per block; `null` where there is neither a publisher nor a block. */
+/** Encodes each record's publisher and `block` (key and headers); `null` where it has neither. */
 export function encodeExtensions(
   publisher: string | null,
   blocks: readonly Uint8Array[],
@@ -34,7 +34,7 @@ export function encodeExtensions(
   });
 }
 
-/** Reads an extension; its block is a view. */
+/** Decodes a record's publisher, key and headers; `block` is a view of `bytes`. */
 export function decodeExtension(bytes: Uint8Array): RecordExtension {
   const end = 1 + (bytes[0] ?? 0);
   const publisher = end === 1 ? null : decodeUtf8(bytes.subarray(1, end));

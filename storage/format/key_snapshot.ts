@@ -14,8 +14,8 @@ const ROW_BYTES = 32;
 /** Maximum size of a snapshot file. A larger index gets no snapshot. */
 export const MAX_SNAPSHOT_BYTES = 2 ** 30;
 /**
- * Bounds the work that deliberately colliding keys can cause. An index that needs more probes gets
- * no snapshot.
+ * Maximum hash table probes per key, against deliberately colliding keys. An index that needs more
+ * gets no snapshot.
  */
 const MAX_PROBES = 256;
 const ROWS_PER_STEP = 8192;
@@ -66,7 +66,7 @@ export function* encodeKeySnapshot(
   let keyBytes = 0;
   for (let row = 0; row < rows.length; row++) {
     const { key } = rows.at(row)!;
-    // The log stores a key with lone surrogates as a different string.
+    // Write no snapshot: the log stores a key with lone surrogates as a different string.
     if (!key.isWellFormed()) return null;
     keyBytes += utf8Length(key);
     if ((row + 1) % ROWS_PER_STEP === 0) yield 0;

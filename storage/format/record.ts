@@ -5,7 +5,7 @@ import type { FormatKind } from "../storage_error.ts";
 import { crc32 } from "./crc32.ts";
 import { getU64, setU64 } from "./integers.ts";
 
-/** Bytes before a record's tag or payload. */
+/** Size of a record's fixed header. */
 export const RECORD_HEADER_BYTES = 28;
 /** Size of the `BatchTag` in the first record of a producer batch. */
 export const TAG_BYTES = 20;
@@ -13,16 +13,21 @@ export const TAG_BYTES = 20;
 export const MAX_PAYLOAD_BYTES = 64 * 1024 * 1024;
 
 const KIND_MASK = 0xF000_0000;
-/** Flag in the length field: the payload is preceded by a u32 length and an extension. */
+/**
+ * Flag in the length field: a u32 length and the record's key, headers and publisher precede the
+ * payload.
+ */
 export const EXTENDED = 0x0800_0000;
 const LENGTH_MASK = 0x07FF_FFFF;
-/** Oldest segment version that may hold extensions and trims. */
+/**
+ * Oldest segment version that may hold trim records, and records with a key, headers or publisher.
+ */
 export const EXTENDED_VERSION = 7;
 
 /** The record types. Each value is the type's bit pattern in the length field. */
 export const RecordKind = {
   plain: 0,
-  /** Opens a producer batch and carries its tag. */
+  /** Opens a producer batch and carries its producer id, sequence and length. */
   batchStart: 0x8000_0000,
   /** Continues the batch of the previous record. */
   batchContinuation: 0x4000_0000,
@@ -99,7 +104,7 @@ export function holdsEvent(kind: RecordKind): boolean {
   return kind !== RecordKind.generationStart && kind !== RecordKind.trim;
 }
 
-/** The value of a record's length field: the size of its payload and extension. */
+/** The value of a record's length field: the size of its payload, key, headers and publisher. */
 export function contentBytes({ payload, extension }: NewRecord): number {
   return payload.length + extensionSize(extension);
 }
@@ -135,7 +140,7 @@ export function encodeRecord(
   return finishRecord(bytes, view, at, end, payload, headerSum);
 }
 
-/** Writes a record's extension; returns the position after it. */
+/** Writes a record's key, headers and publisher; returns the position after them. */
 export function writeExtension(
   bytes: Uint8Array,
   view: DataView,
@@ -147,7 +152,7 @@ export function writeExtension(
   return at + extensionSize(extension);
 }
 
-/** Bytes that an extension adds to its record. */
+/** Bytes that the encoded key, headers and publisher add to a record. */
 export function extensionSize(extension: Uint8Array | null | undefined): number {
   return extension ? BODY_PREFIX_BYTES + extension.length : 0;
 }
@@ -158,7 +163,7 @@ export function writeTag(view: DataView, at: number, tag: BatchTag): void {
   view.setUint32(at + 16, tag.length);
 }
 
-/** Size of the big-endian length prefix of each payload in a body. */
+/** Size of the big-endian length that precedes each payload in a packed batch (body). */
 export const BODY_PREFIX_BYTES = 4;
 
 /** Builds a body (length-prefixed payloads, back to back) in a new buffer. */
@@ -184,13 +189,16 @@ export function bodySize(bodyBytes: number, count: number): number {
   return bodyBytes + (RECORD_HEADER_BYTES - BODY_PREFIX_BYTES) * count;
 }
 
-/** Bytes that `extractBody` leaves unused before the body: a header minus a length prefix. */
+/**
+ * Bytes that `extractBody` leaves free before the packed payloads: a header minus a length prefix.
+ */
 export const BODY_HEADROOM_BYTES: number = RECORD_HEADER_BYTES - BODY_PREFIX_BYTES;
 
 /**
- * Rewrites `count` verified records at `from` into a body, in place: length prefixes replace
- * headers, tags and extensions. A first payload without a tag or extension is not moved. The body
- * starts `BODY_HEADROOM_BYTES` after `from`. Returns its end; `view` covers the same bytes.
+ * Rewrites `count` verified records at `from`, in place, into length-prefixed payloads (a body),
+ * dropping their headers, tags and extensions. A first payload without a tag or extension is not
+ * moved. The body starts `BODY_HEADROOM_BYTES` after `from`. Returns its end; `view` covers the
+ * same bytes.
  */
 export function extractBody(
   bytes: Uint8Array,
@@ -264,7 +272,7 @@ export class RecordCursor {
   kind: RecordKind = RecordKind.plain;
   offset = 0;
   timestampMicros = 0;
-  /** Payload size, including the extension. */
+  /** Size of the payload plus the record's key, headers and publisher. */
   payloadBytes = 0;
   isExtended = false;
   /** Total size of the record in the segment, including its header. */
@@ -278,7 +286,7 @@ export class RecordCursor {
     if (view.getUint32(at + 20) !== crc32(bytes, at, at + 20)) return "RecordHeaderChecksum";
     const word = view.getUint32(at);
     const kind = (word & KIND_MASK) >>> 0;
-    // In older segments this bit is part of the length, which is then too large.
+    // In older segments the `EXTENDED` bit counts toward the length, which is then rejected.
     this.isExtended = version >= EXTENDED_VERSION && (word & EXTENDED) !== 0;
     this.payloadBytes = word & (this.isExtended ? LENGTH_MASK : ~KIND_MASK);
     this.kind = kind as RecordKind;
@@ -304,14 +312,17 @@ export class RecordCursor {
     return capacity > 0 && view.getUint32(at + this.size - this.payloadBytes) <= capacity;
   }
 
-  /** A view of the extension of the verified record at `at`; `null`: it has none. */
+  /** The key, headers and publisher of the verified record at `at`, as a view; `null`: none. */
   extension(bytes: Uint8Array, view: DataView, at: number): Uint8Array | null {
     if (!this.isExtended) return null;
     const start = at + this.size - this.payloadBytes + BODY_PREFIX_BYTES;
     return bytes.subarray(start, start + view.getUint32(start - BODY_PREFIX_BYTES));
   }
 
-  /** The tag of the record at `at`, whose header was read last; `null` unless it opens a batch. */
+  /**
+   * The producer tag of the record at `at`, whose header was read last; `null` unless it opens a
+   * batch.
+   */
   tag(view: DataView, at: number): BatchTag | null {
     if (this.kind !== RecordKind.batchStart) return null;
     const start = at + RECORD_HEADER_BYTES;

@@ -1,6 +1,6 @@
-// A batch of consecutive records to append, from a publisher or another log, stored as one body
-// plus a few columns instead of one object per record. It holds everything that a log stores about
-// the records except their offsets.
+// A batch of consecutive records to append (a run), from a publisher or another log. It is stored
+// as one buffer of length-prefixed payloads (the body) plus a few arrays, instead of one object per
+// record, and holds everything that a log stores about the records except their offsets.
 
 import {
   BODY_PREFIX_BYTES,
@@ -25,11 +25,11 @@ export type RecordColumns = Pick<RecordRun, "kinds" | "tags" | "extensions">;
 
 /** A batch of consecutive records that have no offsets assigned. */
 export class RecordRun implements Iterable<NewRecord> {
-  /** The body, split at record boundaries, so that `join` need not copy it until it is read. */
+  /** The length-prefixed payloads, split at record boundaries so that `join` need not copy them. */
   readonly pieces: readonly Uint8Array[];
-  /** Length of the body. */
+  /** Total size of the payloads and their length prefixes. */
   readonly bodyBytes: number;
-  /** The part of `size` taken by extensions. */
+  /** The part of `size` taken by the records' keys, headers and publishers. */
   readonly extensionBytes: number;
   #body: Uint8Array | null;
 
@@ -41,9 +41,9 @@ export class RecordRun implements Iterable<NewRecord> {
     readonly times: Float64Array | null = null,
     /** Kind of each record; `null` if all are plain. */
     readonly kinds: readonly RecordKind[] | null = null,
-    /** Tags of the records that start a producer batch, in order. */
+    /** Producer id, sequence and length of each producer batch that starts here, in order. */
     readonly tags: readonly BatchTag[] = [],
-    /** Extension of each record, or `null` if no record has one. */
+    /** Each record's encoded key, headers and publisher; `null` if no record has any. */
     readonly extensions: readonly (Uint8Array | null)[] | null = null,
   ) {
     this.pieces = body instanceof Uint8Array ? [body] : body;

@@ -18,7 +18,7 @@ export function isAscii(text: string): boolean {
 
 /** The text of `bytes`; `null` when they are not UTF-8. */
 export function decodeUtf8(bytes: Uint8Array): string | null {
-  // For short ASCII keys this is much faster than `TextDecoder`.
+  // Decode short ASCII keys by hand, which is much faster than `TextDecoder`.
   let all = bytes.length > SHORT_BYTES ? 0x80 : 0;
   for (let at = 0; at < bytes.length && all < 0x80; at++) all |= bytes[at]!;
   if (all < 0x80) return String.fromCharCode.apply(null, bytes as unknown as number[]);

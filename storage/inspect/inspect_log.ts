@@ -39,7 +39,9 @@ export interface Repair {
   /** First byte discarded; 0 for `index`, which discards nothing. */
   readonly position: number;
   readonly discardedBytes: number;
-  /** A `FormatKind` for `cut`; otherwise a human-readable reason. */
+  /**
+   * The `FormatKind` of the error behind a truncation; for other repairs a human-readable reason.
+   */
   readonly cause: string;
 }
 

@@ -60,7 +60,9 @@ async function replace(
   await disk.syncDirectory(directory);
 }
 
-/** Writes one part and returns the position after it. */
+/**
+ * Writes one piece of a rewritten segment, copied bytes or placeholders; returns the end position.
+ */
 async function append(
   from: DiskFile,
   to: DiskFile,

@@ -26,7 +26,7 @@ import type { LogState } from "./log_state.ts";
 /** Records to append: one object per record, or a `RecordRun`, as read from another log. */
 export type NewRecords = readonly NewRecord[] | RecordRun;
 
-/** Batches with a lower `version` contain only plain records. */
+/** Oldest segment version with special record kinds; a batch below it has only plain records. */
 const MARKS_VERSION = versionFor(RecordKind.batchStart);
 
 /** The state that is derived from appended records. */
@@ -44,7 +44,7 @@ export interface AppendBatch {
   encode(space: EncodeSpace, first: number, nowMicros: number): number;
   /** Adds the records, written at byte `position`, to the active segment's index. */
   addTo(index: SparseIndex, first: number, position: number): void;
-  /** Reports the non-plain records to the producer and landmark state. */
+  /** Reports producer-batch, commit and trim records to the state that tracks them. */
   observeBy(observers: Observers, first: number): void;
   /** The records as `encode` wrote them, given the same `nowMicros`. */
   asRun(nowMicros: number): RecordRun;

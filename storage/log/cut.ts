@@ -54,7 +54,8 @@ export async function resetLog(state: LogState, base: number): Promise<void> {
 
 /**
  * Runs `work`, which removes every record from `cut` on, then rebuilds the derived state. `work`
- * returns the `firstMark` of the resulting active segment (see `openProducers`).
+ * returns the offset of the active segment's first producer-batch, commit or trim record, or
+ * `null`.
  */
 async function cutting(
   state: LogState,

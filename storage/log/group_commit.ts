@@ -85,7 +85,7 @@ export class GroupCommit {
         const durable = await this.#flush(covered.length === 1 && covered[0]!.isUrgent);
         if (durable > this.durable) this.durable = durable;
         this.#settle();
-        // The flush covered the whole log, so any of its waiters that remain were truncated.
+        // The flush covered the whole log, so its remaining waiters wait for truncated records.
         if (this.#waiters.length > 0) this.#rejectBeyond(this.durable, covered);
       }
     } catch (error) {

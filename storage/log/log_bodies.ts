@@ -17,7 +17,7 @@ import { RecordRun } from "../format/record_run.ts";
 import type { FileWindow } from "../recovery/file_window.ts";
 import { StorageError } from "../storage_error.ts";
 
-/** Limits on each body. */
+/** Limits on each batch of length-prefixed payloads (body) that a read returns. */
 export interface BodyShape {
   /** Maximum records; 1 or more. */
   readonly maxRecords: number;
@@ -122,7 +122,10 @@ export class BodyCollector {
     this.take(cursor, window, position);
   }
 
-  /** Turns the pending records into a body. */
+  /**
+   * Packs the pending records into one buffer of length-prefixed payloads and adds it to the
+   * result.
+   */
   finish(): void {
     const count = this.#count;
     if (count === 0) return;
@@ -141,7 +144,7 @@ export class BodyCollector {
     this.#payloadBytes = 0;
   }
 
-  /** Adds a body with a single payload. */
+  /** Adds a packed batch (body) that holds a single payload. */
   #add(first: number, payload: Uint8Array): void {
     const storage = new Uint8Array(RECORD_HEADER_BYTES + payload.length);
     new DataView(storage.buffer).setUint32(BODY_HEADROOM_BYTES, payload.length);
@@ -176,14 +179,14 @@ export class BodyCollector {
   }
 }
 
-/** Collects records from one window into a `RecordRun`, for appending to another log. */
+/** Collects the records of one read buffer into a `RecordRun`, for appending to another log. */
 export class RunCollector {
   #window: FileWindow | null = null;
   #start = 0;
   readonly #times: number[] = [];
   readonly #kinds: RecordKind[] = [];
   readonly #tags: BatchTag[] = [];
-  /** Copies of the extensions, by record index. */
+  /** Copies of the records' keys, headers and publishers, by record index. */
   readonly #extensions: Uint8Array[] = [];
 
   /** Adds the record that `cursor` describes, which lies entirely in `window` at `position`. */

@@ -79,7 +79,7 @@ export async function writeIndex(state: LogState, path: string, index: SparseInd
   try {
     await writeFileSynced(state.environment.disk, path, index.encode());
   } catch (error) {
-    // Recovery rebuilds the index.
+    // Tolerate a storage error: recovery rebuilds a missing index file.
     if (!(error instanceof StorageError)) throw error;
     state.environment.counters.indexWriteFailures++;
   }

@@ -65,13 +65,22 @@ export class SegmentLog {
   #change: PromiseWithResolvers<void> | null = null;
   /** The log rolls to a new segment before the active one exceeds this size. */
   segmentBytes: number;
-  /** Set on a follower: only replicated runs may be staged; others fail with `stale_generation`. */
+  /**
+   * Set on a follower: only `stage` of a `RecordRun` is allowed; `stageBody` and other forms fail
+   * with `stale_generation`.
+   */
   isFollowing = false;
-  /** Called after each append, with timestamps. While set, a staged body must never be modified. */
+  /**
+   * Called with the records of each append, timestamps included. While it is set, callers must
+   * never modify a buffer that they passed to `stageBody`.
+   */
   onAppend: ((first: number, records: RecordRun) => void) | null = null;
   /** Approximate time of the active segment's first record; 0 if unknown. */
   #sinceMicros: number;
-  /** The space check behind `checkSpace`. */
+  /**
+   * What `checkSpace` asks: the disk reserve, or a stub that always refuses if most replicas are
+   * full.
+   */
   #reserve: LogEnvironment["reserve"] | typeof FULL_REPLICAS;
 
   private constructor(
@@ -199,7 +208,7 @@ export class SegmentLog {
   }
 
   /**
-   * Checks that `bytes` of new data fit outside the disk reserve. Call it before staging, which
+   * Checks that `bytes` of new data fit outside the disk reserve. Call it before `stage`, which
    * skips the check so that trims and deletes can use the reserve.
    * @throws {StorageError} `full`
    */
@@ -273,7 +282,7 @@ export class SegmentLog {
     await this.#operations.run(() => {});
   }
 
-  /** Stages and commits. */
+  /** Appends `records`, and resolves once they are as durable as the fsync mode requires. */
   async append(records: NewRecords, at?: number): Promise<StagedAppend> {
     const staged = await this.stage(records, at);
     await this.commit(staged);
@@ -304,8 +313,9 @@ export class SegmentLog {
   }
 
   /**
-   * Reads what stream readers see, as bodies of `shape`: only the event of a commit, and no
-   * generation starts. A page may end short of its limits but always makes progress.
+   * Reads what stream readers see, packed as length-prefixed payloads within the limits of `shape`:
+   * only the event of a commit, and no generation starts. A page may end short of its limits but
+   * always makes progress.
    */
   readBodies(start: number, limits: ReadLimits, shape: BodyShape): Promise<BodyPage> {
     return readBodies(this.#state, start, limits, shape);
@@ -316,7 +326,10 @@ export class SegmentLog {
     return readRun(this.#state, start, limits);
   }
 
-  /** Re-verifies the segment headers and the ballot. Corruption is reported in `readFailure`. */
+  /**
+   * Re-verifies the segment headers and the accepted generation and leader; reports corruption in
+   * `readFailure`.
+   */
   verifyMetadata(): Promise<void> {
     return verifyMetadata(this.#state);
   }

@@ -256,7 +256,7 @@ export class ProducerTable {
   /** Records a batch whose records are now all in the log. */
   #remember({ tag: { producerId, sequence }, first, held, digest }: Opened): void {
     let window = this.#producers.get(producerId);
-    // A non-consecutive sequence means that the producer was unknown when it was admitted.
+    // After a sequence gap, restart the producer's history: it was unknown when this was admitted.
     if (window === undefined || window.nextSequence !== sequence) {
       window = new BatchWindow(sequence, this.limits.batches);
     }

@@ -65,7 +65,7 @@ Deno.test("an unknown producer resumes only if the log may have forgotten it", (
   shard.table.forgetBelow(shard.tail = 10);
   assertEquals(shard.offer(0, 5, 1, { mayResume: false }).kind, "unknown_producer");
   assertEquals(shard.offer(0, 5, 1).kind, "append");
-  // Reporting a duplicate would acknowledge records that were never written.
+  // The batch is not a duplicate: reporting one would acknowledge records that were never written.
   assertEquals(shard.offer(0, 0, 5).kind, "sequence_gap");
 });
 

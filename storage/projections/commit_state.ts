@@ -35,7 +35,7 @@ export class CommitState {
   #asOf = -1;
   #reading: Promise<void> | null = null;
 
-  /** Nothing is read before the first `get`. */
+  /** Reads nothing from `log` before the first `get`. */
   constructor(log: SegmentLog) {
     this.#log = log;
   }

@@ -41,7 +41,7 @@ export interface Compactable {
 /** The resources shared by a broker's compactions. */
 export interface CompactionEnvironment {
   readonly pace: Throttle;
-  /** Called when a pass over the log `label` fails. It is retried once the log has grown. */
+  /** Called when compacting the log `label` fails. It is retried once the log has grown. */
   readonly onCompactionFailed: (label: string, error: unknown) => void;
   /** Compact logs larger than this; for the default, see spec/storage.md §14.1. */
   readonly compactionFloorBytes?: number;
@@ -53,7 +53,7 @@ export class Compactor {
   logBytes = 0;
   /** Payload bytes of the live records. */
   liveBytes = 0;
-  /** Number of completed passes. */
+  /** Number of completed compactions. */
   passes = 0;
 
   readonly #log: SegmentLog;
@@ -61,7 +61,7 @@ export class Compactor {
   readonly #environment: CompactionEnvironment;
   readonly #stop = new AbortController();
   #running: Promise<void> | null = null;
-  /** Log size at which a failed pass is retried. */
+  /** Log size at which a failed compaction is retried. */
   #retryBytes = 0;
 
   /** Logs below `floorBytes` are not compacted; the environment may override it. */
@@ -96,7 +96,7 @@ export class Compactor {
     while (this.#running !== null) await this.#running;
   }
 
-  /** Stops the current pass at its next step and prevents new ones. */
+  /** Stops a running compaction at its next step and prevents new ones. */
   async stop(): Promise<void> {
     this.#stop.abort();
     await this.idle();

@@ -300,7 +300,7 @@ class CounterWrite implements Write {
     const before = this.#before = newest && { sum: newest.sum, expiresAtMs: newest.expiresAtMs };
     this.#change = decide(before);
     if (this.#change === null) {
-      // The result depends on the staged write, so it holds only once that has committed.
+      // The result depends on the key's previous write, so wait until that has committed.
       const finish = (error: StorageError | null): void =>
         error === null ? resolve({ before, after: null }) : reject(error);
       if (previous) (previous.#listeners ??= []).push(finish);

@@ -36,8 +36,8 @@ export function localCommitter(log: SegmentLog): LogCommitter {
 /** A write that is appended to the log and then applied to an index. */
 export interface Write {
   /**
-   * Called once, in `submit` order, after all earlier writes are staged. Returns the payload of the
-   * record at `offset`, or `null` to write nothing; then neither `apply` nor `fail` is called.
+   * Called once, in `submit` order, after all earlier writes are prepared. Returns the payload of
+   * the record at `offset`, or `null` to write nothing; then neither `apply` nor `fail` is called.
    */
   prepare(offset: number): Uint8Array | null;
   /** Called once the record is committed and all earlier ones are applied. */
@@ -104,7 +104,10 @@ export class OrderedWrites {
     });
   }
 
-  /** Pauses writes until the returned function is called, to let a control record be appended. */
+  /**
+   * Pauses writes until the returned function is called, e.g. to append a generation's start
+   * record.
+   */
   pause(): () => void {
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#hold(promise);
@@ -180,7 +183,7 @@ export class OrderedWrites {
     this.#settleWaiters(batch.first, storageError(error));
   }
 
-  /** Delays staging until `work` resolves. `work` must not reject. */
+  /** Delays appends until `work` resolves. `work` must not reject. */
   #hold(work: Promise<void>): void {
     const busy: Promise<void> = Promise.all([this.#busy, work]).then(() => {
       if (this.#busy !== busy) return;

@@ -59,7 +59,10 @@ export class Projection {
     this.#consider();
   }
 
-  /** Pauses writes until the returned function is called, to let a control record be appended. */
+  /**
+   * Pauses writes until the returned function is called, e.g. to append a generation's start
+   * record.
+   */
   pause(): () => void {
     return this.writes.pause();
   }

@@ -24,7 +24,7 @@ export class Replay {
   #isEmpty = true;
   #reading: Promise<void> = Promise.resolve();
 
-  /** `index` must be empty. */
+  /** Replays `log` into `index`, which must be empty. */
   constructor(log: SegmentLog, index: Replayed) {
     this.#log = log;
     this.#index = index;

@@ -51,7 +51,7 @@ export function reported(state: Metadata, assignment: RoutedAssignment): RoutedA
   const { leader, replicas, generation } = assignment;
   const report = state.reports.get(shardKey(assignment));
   if (report?.generation !== generation) return assignment;
-  // A sole replica is reported only when damaged, so an empty report is omitted.
+  // Leaders report an unreplicated shard only when it is damaged, so ignore an empty report.
   const isSilent = Object.keys({ ...report.offsets, ...report.halted }).length === 0;
   if (replicas.length === 0 && isSilent) return assignment;
   const replicaSet = [leader, ...replicas].map((node_id): ReplicaStatus => {

@@ -55,7 +55,7 @@ const Backup = z.object({
   caches: z.array(CacheBody),
 }).openapi("Backup");
 
-/** A standalone broker's backup has neither field, so this cluster's defaults apply. */
+/** Settings that a standalone broker's backup lacks; this cluster's defaults apply to them. */
 const DEFAULTED = { replication_factor: true, consistency: true } as const;
 const Resource = z.union([StreamBody.partial(DEFAULTED), CacheBody.partial(DEFAULTED)]).refine(
   (given) =>

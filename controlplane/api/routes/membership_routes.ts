@@ -128,7 +128,7 @@ export function addMembershipRoutes(app: OpenAPIHono<ApiVariables>, context: Api
   });
 }
 
-/** A removed broker must not return, even through a member that lacks its revocation. */
+/** Refuses a broker whose credential was deleted, even if this member has yet to apply that. */
 async function refuseRevoked(store: ApiContext["store"], caller: Caller): Promise<void> {
   const prefix = credentialSubject("");
   if (!caller.subject.startsWith(prefix)) return;
@@ -145,7 +145,7 @@ async function refuseRevoked(store: ApiContext["store"], caller: Caller): Promis
 async function freeAddress(store: ApiContext["store"], id: string, address: string): Promise<void> {
   for (const { node_id, spec, status: { lifecycle, incarnation } } of store.state.nodes.values()) {
     if (node_id === id || spec.advertise_addr !== address || lifecycle === "left") continue;
-    // A known node retries until the other broker expires or moves; a new node is refused.
+    // If the address is in use, a known broker gets a retryable 503; a new one is refused later.
     const busy = new ApiError(503, "unavailable", `${address} is still in use by node ${node_id}`);
     if (lifecycle !== "down") {
       if (store.state.nodes.has(id)) throw busy;

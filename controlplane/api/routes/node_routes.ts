@@ -45,7 +45,7 @@ function viewOf(context: ApiContext, node: Node, heard: HeardNode | undefined) {
     ? heartbeats.lastHeardMs(node)
     : Math.floor(now - heard.silentMs);
   const clock = { nowMs: now, lastHeardMs, expiryTimeoutMs };
-  // A heartbeat time from the leader may be ahead of this member's clock.
+  // Cap the heartbeat time: it comes from the leader, whose clock may be ahead of this member's.
   const last_heartbeat_at_millis = Math.min(clock.lastHeardMs, clock.nowMs);
   const shown = { ...node, status: { ...node.status, last_heartbeat_at_millis } };
   const health = heard?.health === undefined ? {} : { health: heard.health };
@@ -84,7 +84,7 @@ async function switchWorkers(
   await Promise.all(
     workers.map(({ node_id }) =>
       store.write({ op: "set_node_lifecycle", node_id, lifecycle }).catch((error) => {
-        // The worker has stopped in the meantime.
+        // Ignore a refusal: the worker has stopped in the meantime.
         if (!(error instanceof CommandRefused)) throw error;
       })
     ),

@@ -182,7 +182,8 @@ function addKind(
   }, async ({ path: { tenant: tenant_id, ...names }, body, request }) => {
     refuseHidden(tenant_id, names.namespace);
     const { durable: _, ...patch } = body as { readonly durable?: boolean };
-    // Checked here: the state machine must replay the patches of earlier releases unchanged.
+    // Immutable fields are checked here, because the state machine must replay the patches of
+    // earlier releases unchanged.
     await store.barrier();
     const current = tableOf().get(keyOf(tenant_id, names.namespace, names[kind]));
     const asked = await request.req.json().catch(() => ({}));
@@ -206,7 +207,10 @@ function addKind(
   });
 }
 
-/** The hidden namespace has no record, so only routes that do not look it up need this check. */
+/**
+ * Throws 404 for the reserved Kafka namespace. It is not stored, so routes that look up their
+ * namespace need no such check.
+ */
 function refuseHidden(tenant: string, namespace: string): void {
   if (isHiddenNamespace(namespace)) throw missing(`namespace ${tenant}/${namespace}`);
 }
@@ -232,7 +236,7 @@ export function withFactor<Given extends NewResource>(
 ): Given {
   const table = "stream" in given ? state.streams : state.caches;
   const existing = table.get(keyOf(tenant, namespace, nameOf(given)));
-  // An existing factor of 1 stays, so a request repeated after the default rose still succeeds.
+  // Keep an existing factor of 1, so that a repeated create succeeds after the default rose.
   const isSingle = given.durable === false || existing?.replication_factor === 1;
   const usual = storedNumber(state, "default_replication_factor") ?? defaultReplicationFactor;
   const factor = given.replication_factor ?? (isSingle ? 1 : usual);

@@ -16,7 +16,7 @@ export interface PlacedApi {
 
 const COPYING = ["replicated_streams", "replicated_caches"];
 
-/** Opens the fixture. `features` are its brokers' features, which later brokers need too. */
+/** Opens the fixture with brokers that support `features`; brokers added later must too. */
 export async function placedApi(features: readonly string[] = COPYING): Promise<PlacedApi> {
   const api = await TestApi.open();
   const { store } = api;

@@ -56,7 +56,7 @@ Deno.test("adding and removing need the same permission", () => {
   const removals = ROWS.filter(({ route }) => route.startsWith("DELETE "));
   const unequal = removals.flatMap(({ route, rights }) => {
     const path = route.replace("DELETE ", "");
-    // The added resource is identified by one or more body fields.
+    // Find the POST route that adds the resource: its path is a prefix of the DELETE route's.
     const places = path.split("/").map((_, at, parts) => parts.slice(0, at + 1).join("/"));
     const added = places.findLast((place) => permissionsOf(`POST ${place}`) !== undefined)!;
     const isEqual = JSON.stringify(permissionsOf(`POST ${added}`)) === JSON.stringify(rights);

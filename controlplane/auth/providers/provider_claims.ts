@@ -28,7 +28,7 @@ export function checkProviderClaims(
   if (!issuer.audiences.some((each) => audiences.includes(each))) {
     throw invalid("it is for another audience");
   }
-  // Another audience may have requested the token (OpenID Connect Core §3.1.3.7).
+  // A token with other audiences too must have been issued to ours (OIDC Core §3.1.3.7).
   const isShared = audiences.some((each) => !issuer.audiences.includes(each));
   if (isShared && !issuer.audiences.some((each) => each === azp)) {
     throw invalid("it was issued to another party (`azp`)");
@@ -57,7 +57,7 @@ function own(payload: Readonly<Record<string, unknown>>, claim: string): unknown
   return Object.hasOwn(payload, claim) ? payload[claim] : undefined;
 }
 
-/** Providers may write fractions of seconds (RFC 7519 §2). */
+/** Whether `value` is a JWT time; providers may write fractions of seconds (RFC 7519 §2). */
 function isTime(value: unknown): value is number {
   return typeof value === "number" && Number.isFinite(value);
 }

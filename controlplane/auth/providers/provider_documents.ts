@@ -99,7 +99,7 @@ export class ProviderDocuments {
     return fresh;
   }
 
-  /** If the clock moves backwards, entries count as expired. */
+  /** Whether less than `ms` has passed since `sinceMs`; false if the clock has moved backwards. */
   #within(ms: number, sinceMs: number): boolean {
     const age = this.#network.nowMs() - sinceMs;
     return age >= 0 && age < ms;
@@ -163,7 +163,7 @@ function parse(text: string): unknown {
   }
 }
 
-/** Uses only the error code: users see this text, and runtime messages contain addresses. */
+/** Describes a failed fetch by its error code only: runtime messages would reveal addresses. */
 function causeOf(error: unknown): string {
   const code = error instanceof Error && "code" in error ? error.code : null;
   if (typeof code !== "string") return "";

@@ -31,8 +31,8 @@ export function leadsTooMuchOf({ fleet }: Pass, shard: Shard, id: string): boole
 }
 
 /**
- * Whether moving a shard's leader improves the balance. With workers, spreading the shard's own
- * stream takes priority: no move makes that spread worse, so balancing still converges.
+ * Whether moving a shard's leader improves the balance. On machines with several workers, an even
+ * spread of the shard's own stream takes priority; no move worsens it, so balancing converges.
  */
 export function improvesBalance(pass: Pass, shard: Shard, from: string, to: string): boolean {
   const { fleet } = pass;
@@ -45,7 +45,7 @@ export function improvesBalance(pass: Pass, shard: Shard, from: string, to: stri
   return capacity.machine > 0 && (isEvener || source.worker < 0 || source.machine < 0);
 }
 
-/** Counts a move that is waiting for a slot. */
+/** Counts a move that the concurrency limit delays toward both brokers' planned load. */
 export function queueMove({ fleet }: Pass, from: string, to: string): void {
   const [source, destination] = [fleet.broker(from), fleet.broker(to)];
   if (source !== undefined) source.queued--;

@@ -12,7 +12,7 @@ import { canDrop, isSettled } from "../settled.ts";
 import type { Shard } from "../shard.ts";
 import { beginExchange, planWorkerBalance, siblingFor } from "./workers.ts";
 
-/** Delay before rebuilding a damaged replica; unlike a missing volume, it will not come back. */
+/** Delay before rebuilding a damaged replica; short, because waiting cannot repair it. */
 const DAMAGED_MS = 5000;
 
 /** The broker that gets a new or rebuilt replica, and the follower that it replaces. */

@@ -1,6 +1,6 @@
-// Hands a fenced shard to its next leader (spec/controlplane.md §9.6 `cut_over`,
-// spec/replication.md §12.1). At most one member changes, so every majority of the new set
-// intersects every majority of the old.
+// Ends a move: hands a shard whose writes are stopped (fenced) to its next leader
+// (spec/controlplane.md §9.6 `cut_over`, spec/replication.md §12.1). At most one member changes, so
+// every majority of the new set intersects every majority of the old.
 
 import type { ReplicaReport, ShardAssignment } from "../../model/records.ts";
 import { furthest } from "../choose.ts";

@@ -10,7 +10,7 @@ import type { Pass } from "../pass.ts";
 import type { Shard } from "../shard.ts";
 import { beginMove } from "./start_move.ts";
 
-/** Moves the leadership to an in-sync follower. Nothing is copied, so it waits for no slot. */
+/** Moves the leadership to an in-sync follower. Nothing is copied, so no move limit applies. */
 export function planImpairedLeader(
   pass: Pass,
   shard: Shard,

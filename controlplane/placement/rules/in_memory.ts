@@ -45,7 +45,7 @@ function planBalance(pass: Pass, shard: Shard, current: ShardAssignment): Decisi
   return { action: "place", assignment: handOver(pass, shard, current, destination.id) };
 }
 
-/** In-memory followers hold no data, so lost ones are simply replaced. */
+/** Replaces an in-memory shard's lost followers at once, since they hold no data. */
 function planFollowers(pass: Pass, shard: Shard, current: ShardAssignment): Decision | null {
   const { fleet, input } = pass;
   const wanted = shard.owner.factor - 1;

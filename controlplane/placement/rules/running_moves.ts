@@ -1,6 +1,7 @@
-// Advances moves and replica set changes in progress (spec/controlplane.md §9.6). Each write is
-// based on a report from the previous write's generation. A fenced move always ends in a cut-over,
-// if necessary without its destination.
+// Advances moves and replica set changes in progress (spec/controlplane.md §9.6). A move copies the
+// records (staged), stops writes (fenced) and changes the leader (cut-over). Each step is based on
+// a report from the previous step's generation. A fenced move always ends in a cut-over, if
+// necessary without its destination.
 
 import type { ShardAssignment } from "../../model/records.ts";
 import { planCutOver } from "./cut_over.ts";
@@ -65,7 +66,7 @@ function giveUpLate(
 function planFenced(pass: Pass, shard: Shard, current: ShardAssignment): Decision {
   const { successor, move_started_at_millis, move_reason } = current;
   if (successor === undefined) return waiting(WAITING.leaderStopping);
-  // The shard is unavailable meanwhile, so a stalled destination times out like a silent one.
+  // Writes are stopped, so give up on a stalled destination as quickly as on a silent broker.
   const isStalled = standsStill(pass, shard, pass.input.policy.expiryTimeoutMs) ||
     isSuspected(pass.input, successor, current.leader);
   const failure = failureOf(pass, shard, successor) ?? (isStalled ? "stalled" : null);
@@ -75,7 +76,7 @@ function planFenced(pass: Pass, shard: Shard, current: ShardAssignment): Decisio
   return { action: failure, assignment: revise(current, replicas, "draining", move) };
 }
 
-/** Waits for the destination to catch up while the leader serves, then fences. */
+/** Waits for the destination to catch up while the leader serves, then stops writes (`fence`). */
 function planStaged(
   pass: Pass,
   shard: Shard,
@@ -99,7 +100,10 @@ function planStaged(
   return waiting(WAITING.catchingUp);
 }
 
-/** Whether a joining replica has nearly caught up and the previous change has settled. */
+/**
+ * Whether a joining replica has nearly caught up, and a majority has the leader's records from
+ * before this generation.
+ */
 function canAdvance({ input }: Pass, shard: Shard, joining: string): boolean {
   const report = currentReport(input, shard);
   return isNear(report, joining, input.policy.fenceMaxLagRecords) && isSettled(shard);
@@ -155,7 +159,7 @@ export function planRunningMove(pass: Pass, shard: Shard, current: ShardAssignme
   if (isFenced && report?.drained && report.generation === current.generation) {
     return planCutOver(pass, shard, current, report);
   }
-  // A new generation now would invalidate the report used to choose the next leader.
+  // The leader has stopped; a new generation would invalidate the report that picks its successor.
   if (pass.fleet.standing(shard, current.leader) === "leaving") {
     return waiting(WAITING.leaderStopping);
   }

@@ -18,7 +18,9 @@ import { moveRefusal, type Pass } from "../pass.ts";
 import { isSettled } from "../settled.ts";
 import type { Shard } from "../shard.ts";
 
-/** The first write of a move: `fence` if the destination is nearly in sync, else `stage`. */
+/**
+ * Starts a move: `fence` (stop writes) if the destination is nearly in sync, else `stage` (copy).
+ */
 export function beginMove(
   pass: Pass,
   shard: Shard,
@@ -53,7 +55,7 @@ function chooseDestination(
   reason: "drain" | "balance",
 ): string | undefined {
   const { fleet } = pass;
-  // A broker that just died still counts as live and leads nothing, so it would be chosen.
+  // Skip unreachable brokers: one that just died looks live and idle, so it would be preferred.
   const isReached = (id: string): boolean =>
     ![current.leader, ...current.replicas].some((by) => isSuspected(pass.input, id, by));
   const replicaSet = current.replicas.filter((id) =>
@@ -94,7 +96,7 @@ export function planLeaderMove(
 ): Decision | null {
   const { fleet, slots, input } = pass;
   const { leader } = current;
-  // Timers need a correct clock. With no follower to take over, the shard must be moved.
+  // Timers need a correct clock: move the shard off a leader with a wrong one and no follower.
   const isStuck = fleet.broker(leader)?.impairment === "clock" && current.replicas.length === 0;
   const reason = fleet.standing(shard, leader) === "live" && !isStuck ? "balance" : "drain";
   const isBalance = reason === "balance";

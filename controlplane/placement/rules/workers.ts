@@ -50,7 +50,7 @@ export function planWorkerBalance(
   const { fleet, input } = pass;
   if (!fleet.hasWorkers) return null;
   const report = currentReport(input, shard);
-  // The fence waits for all followers, so skip a shard whose follower is down or lagging.
+  // A move stops writes until all followers catch up, so skip a shard with one down or lagging.
   const isWhole = current.replicas.every((id) =>
     fleet.standing(shard, id) === "live" && report?.caught_up.includes(id)
   );

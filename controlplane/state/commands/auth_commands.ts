@@ -120,7 +120,7 @@ function writePolicy(
   const { tenant_id: tenant, policy } = command;
   keysOf(state, tenant);
   const object = parseObjectOf(tenant, policy.object);
-  // Name prefixes were refused below level 6, so replaying such an entry must refuse it again.
+  // Below compatibility level 6 name prefixes are refused, also when an old entry is replayed.
   if (object === null || level < 6 && namesPrefix(object)) {
     throw new CommandRefused("invalid", `${policy.object} is not a valid object`);
   }

@@ -198,7 +198,9 @@ function createResources(
   return answer;
 }
 
-/** Routing is fixed at creation; the default is jump hash once the fleet has enabled it. */
+/**
+ * Sets a stream's routing, fixed at creation; the default is jump hash once the fleet enables it.
+ */
 function withRouting(state: Metadata, stream: NewStream, held: Stream | undefined): Stream {
   const { routing: asked, ...plain } = stream;
   const canJump = state.features.has(JUMP_HASH);

@@ -162,7 +162,7 @@ function register(
 
 /**
  * Marks a registering broker's replicas as lost or present, by its data directory. Assignments from
- * earlier releases record no directory and are assumed to use `before`.
+ * earlier releases record no directory; `before`, the broker's previous one, is assumed.
  */
 function checkReplicas(
   state: Metadata,

@@ -48,7 +48,7 @@ export function applyRefresh(state: Metadata, command: RefreshCommand, moment: M
   }
 }
 
-/** Keys of one principal's logins share a prefix. */
+/** The table key of a login (token family); the keys of one principal's logins share a prefix. */
 function keyOfFamily(tenant: string, family: string): string {
   return keyOf(tenant, family.slice(0, 16), family.slice(16));
 }

@@ -114,7 +114,7 @@ export function putAssignment(
   if (held !== undefined && report !== undefined && level >= 2) {
     state.reports.set(at, carrySettled(report, held, assignment));
   }
-  // A move slot was freed, so wake placement.
+  // A move has ended, so wake placement: another may start.
   if (held !== undefined && isInProgress(held) && !isInProgress(assignment)) state.placementNews++;
   const key = bareShardKey(wanted);
   const op = held === undefined ? "assigned" : "updated";

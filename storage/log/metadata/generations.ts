@@ -136,7 +136,7 @@ export class Generations {
       // Leave the damaged file until a leader writes, so that a restart still detects the loss.
       if (!isLost) await remove(disk, directory, `${directory}/${EPOCHS_FILE}`);
     }
-    // With `holds`, retention removed only committed records, even if the saved commit lags.
+    // If retention spares uncommitted records (`holds`), everything below the base is committed.
     const commit = promises.holds ? Math.max(promises.commit, state.base) : promises.commit;
     const known = { ...promises, commit };
     const generations = new Generations(state, pruneEpochs(found, state.base), known);
@@ -167,7 +167,10 @@ export class Generations {
     return this.#isLost;
   }
 
-  /** Whether `settle` must be called before the next append. */
+  /**
+   * Whether the history file lists a generation that failed to start; if so, call `settle` before
+   * the next append.
+   */
   get isStale(): boolean {
     return this.#isStale;
   }
@@ -198,7 +201,7 @@ export class Generations {
     return this.history.findLast(({ start }) => start <= offset)?.generation ?? null;
   }
 
-  /** Whether this generation and leader are compatible with the current ballot. */
+  /** Whether this generation and leader are compatible with what this replica has accepted. */
   accepts(generation: number, leader: string | null = null): boolean {
     if (generation !== this.accepted) return generation > this.accepted;
     return leader === null || this.leader === null || this.leader === leader;

@@ -14,7 +14,10 @@ import type { LogState } from "../log_state.ts";
 export const LANDMARKS_FILE = "landmarks";
 const MAX_STEP_RECORDS = 64;
 
-/** Rebuilds `state.landmarks` from the log. For `firstMark`, see `openProducers`. */
+/**
+ * Finds the log's newest trim and commit records (`state.landmarks`). `firstMark` is the offset of
+ * the active segment's first producer-batch, commit or trim record, or `null`.
+ */
 export async function openLandmarks(state: LogState, firstMark: number | null): Promise<void> {
   state.landmarks = new Landmarks();
   await findTrimAndCommit(state, firstMark);
@@ -62,7 +65,10 @@ async function findTrimAndCommit(state: LogState, firstMark: number | null): Pro
   if (firstMark !== null) await observeLog(state, landmarks, firstMark, active.next);
 }
 
-/** Saves the landmarks as of the active segment's base. Call before observing its records. */
+/**
+ * Saves the newest trim and commit offsets before the active segment. Call before observing its
+ * records.
+ */
 export async function saveLandmarks(state: LogState): Promise<void> {
   const { landmarks: { trim, commit }, active: { base: asOf } } = state;
   if ((firstPossible(state) ?? asOf) >= asOf) return;

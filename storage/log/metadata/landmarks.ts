@@ -50,7 +50,7 @@ export class Landmarks {
     return trim?.before ?? 0;
   }
 
-  /** Drops the landmarks below the log's new `base`. */
+  /** Forgets the trim and commit records below the log's new `base`. */
   forgetBelow(base: number): void {
     if (this.commit < base) this.commit = -1;
     if (this.trim !== null && this.trim.offset < base) this.trim = this.#earlier = null;

@@ -9,7 +9,7 @@ import { ALL_KEYS, type KeyRange } from "./key_bytes.ts";
 import { type KeyRows, KeyTable } from "./key_table.ts";
 import type { ValueMemory } from "./value_memory.ts";
 
-/** The columns. `EXPIRY` is negated once `findExpired` has reported the entry. */
+/** The columns of the `KeyTable`. `EXPIRY` is negated once `findExpired` has reported the entry. */
 const [OFFSET, VERSION, EXPIRY, BYTES] = [0, 1, 2, 3];
 const COLUMNS = 4;
 /** Rows per block. Each block tracks a lower bound of its rows' expiry times. */

@@ -28,7 +28,7 @@ import type { ValueMemory } from "./value_memory.ts";
 const FLOOR_BYTES = 1024 * 1024;
 /** Records processed per compaction step. */
 const COPIES_PER_STEP = 64;
-/** Values at most this many records apart are fetched in one read of up to `RUN_BYTES`. */
+/** Values at most this many records apart are fetched in one disk read of up to `RUN_BYTES`. */
 const NEAR_RECORDS = 16;
 const RUN_BYTES = 1024 * 1024;
 
@@ -60,14 +60,17 @@ export class CacheLog implements CacheIndex, Compactable {
   readonly #log: SegmentLog;
   readonly #environment: CacheEnvironment;
   readonly #entries: CacheEntries | PackedEntries;
-  /** The same object as `#entries`; `null` for a packed log. */
+  /** `#entries` if it is a `CacheEntries`; `null` if the log uses the compact `PackedEntries`. */
   readonly #table: CacheEntries | null;
   /**
-   * Saves and restores the index snapshot. `null` for a packed log, or if a `replayed` callback
-   * needs the whole log replayed.
+   * Saves and restores the index snapshot. `null` with the compact index (`packed`), or if a
+   * `replayed` callback needs the whole log replayed.
    */
   readonly snapshots: IndexSnapshots | null;
-  /** The expiry queue: every entry with a TTL for a packed log, otherwise only expired entries. */
+  /**
+   * Entries by expiry: all with a TTL if the index is compact (`packed`), otherwise only expired
+   * ones.
+   */
   readonly #expiry: ExpiryQueue<CacheEntry>;
   /** Keeps the index in sync with the log. */
   readonly projection: Projection;
@@ -171,7 +174,7 @@ export class CacheLog implements CacheIndex, Compactable {
     return this.#entries.get(key)?.offset === offset;
   }
 
-  /** Finds the entries of a packed log by version; `null` if it is not packed. */
+  /** Looks up entries by version; `null` unless the log uses the compact index (`packed`). */
   get versions(): Pick<PackedEntries, "withVersion" | "hasVersion"> | null {
     return this.#entries instanceof PackedEntries ? this.#entries : null;
   }

@@ -65,7 +65,7 @@ export interface CacheIndex {
   applied(target: number): Promise<void>;
 }
 
-/** A key's live version and value, including staged writes. */
+/** A key's live version and value, including writes that are appended but not yet applied. */
 interface Live {
   readonly version: number;
   readonly value: () => Uint8Array | Promise<Uint8Array>;
@@ -78,7 +78,7 @@ export class CacheWrite implements Write {
   readonly #request: CacheRequest;
   readonly #done: (result: WriteResult) => void;
   readonly #failed: (error: StorageError) => void;
-  /** The previous staged write of this key. */
+  /** The previous write of this key that is in the log but not yet applied. */
   #previous: CacheWrite | null = null;
   #offset = -1;
   #settled = false;
@@ -185,7 +185,7 @@ export class CacheWrite implements Write {
     this.#value = payload.subarray(payload.length - value.length);
   }
 
-  /** Whether the key has an entry, expired or not, once all staged writes are applied. */
+  /** Whether the key has an entry, expired or not, once all appended writes are applied. */
   #holdsAnything(): boolean {
     const staged = this.#index.staged.get(this.key);
     return staged === undefined
@@ -197,7 +197,7 @@ export class CacheWrite implements Write {
     return !this.#index.staged.has(this.key) && this.#index.isCurrent(entry);
   }
 
-  /** The key's state once all staged writes are applied; `null` if it has no live value. */
+  /** The key's state once all appended writes are applied; `null` if it has no live value. */
   #live(nowMs: number): Live | null {
     const index = this.#index;
     const staged = index.staged.get(this.key);
@@ -214,7 +214,7 @@ export class CacheWrite implements Write {
     return { version, value: () => value };
   }
 
-  /** Responds without writing, once any staged write of the key is committed. */
+  /** Responds without writing, once any earlier write of the key is committed. */
   #leave(version: number | null): null {
     const staged = this.#index.staged.get(this.key);
     const answer = (): void => this.#answer(false, version);

@@ -13,7 +13,7 @@ const HEADER_BYTES = 6;
 /** 32-bit words of metadata per handle. The words of `NO_HANDLE` are the LRU ring's sentinel. */
 const WORDS = 6;
 const [SLAB, START, NEWER, OLDER, ROW, COST] = [0, 1, 2, 3, 4, 5];
-/** The `START` of a value that has a buffer of its own. */
+/** The start position that marks a value as having its own buffer instead of space in a slab. */
 const OWN = 0;
 const MIN_HANDLES = 16;
 

@@ -78,7 +78,7 @@ export class IndexSnapshots implements Snapshots {
     });
   }
 
-  /** False if the log may hold unindexed records, from a failed write or another leader. */
+  /** Whether the index matches the log: no write has failed, and no other leader appends to it. */
   #isExact({ hasLostWrites }: OrderedWrites): boolean {
     return !hasLostWrites && !this.#log.isFollowing;
   }

@@ -14,7 +14,7 @@ import {
   writeKey,
 } from "./key_bytes.ts";
 
-/** A row is these 32-bit words, then one double for each column. */
+/** The 32-bit words at the start of each row; one double for each column follows them. */
 const [HASH, KEY_START, KEY_END, HANDLE] = [0, 1, 2, 3];
 const FIRST_COLUMN = 2;
 const MIN_ROWS = 8;

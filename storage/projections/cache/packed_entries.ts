@@ -14,7 +14,7 @@ import {
   writeKey,
 } from "./key_bytes.ts";
 
-/** A slot is four 32-bit words and two doubles. It is empty while its `bytes` is 0. */
+/** 32-bit words per slot: four integers and two doubles. A slot is empty while its `bytes` is 0. */
 const WORDS = 8;
 const [HASH, BYTES, KEY_AT, KEY_BYTES] = [0, 1, 2, 3];
 const [OFFSET, VERSION] = [2, 3];
