@@ -14,7 +14,7 @@ import type { CacheScope, OtherRequest } from "./cache_call.ts";
 import type { CacheEngine } from "./cache_engine.ts";
 import { wholeTtl } from "./cache_handle.ts";
 
-const LEAST = -(2n ** 63n);
+const MIN_COUNTER = -(2n ** 63n);
 const MAX_COUNTER = 2n ** 63n - 1n;
 
 /** Settings of an add. */
@@ -184,7 +184,7 @@ export class FelixCounters implements CounterHandle {
 
 function checkedDelta(delta: bigint | number): bigint {
   const fits = typeof delta === "bigint"
-    ? delta >= LEAST && delta <= MAX_COUNTER
+    ? delta >= MIN_COUNTER && delta <= MAX_COUNTER
     : Number.isSafeInteger(delta);
   if (fits) return BigInt(delta);
   throw new InvalidArgumentError({

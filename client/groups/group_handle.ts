@@ -47,7 +47,7 @@ const ONCE: ResolvedPolicy = { attempts: 1, backoffMs: 0, maxBackoffMs: 0, deadl
  * Timeout of a worker's check whether its group was deleted; polled records are held back until the
  * check finishes.
  */
-const POLL_MS = 5000;
+const DESCRIBE_TIMEOUT_MS = 5000;
 const DESCRIBE: GroupRequest<"group_info"> = {
   operation: "group.describe",
   feature: "groupAdmin",
@@ -285,7 +285,7 @@ export class FelixGroup implements GroupHandle {
     const removals = new RemovalWatch(
       `${this.#scope.route.resource}/${this.name}`,
       async (shard) => {
-        const [state] = await this.#askAll(DESCRIBE, { timeoutMs: POLL_MS }, [shard]);
+        const [state] = await this.#askAll(DESCRIBE, { timeoutMs: DESCRIBE_TIMEOUT_MS }, [shard]);
         return { position: state!.answer.committed ?? null, broker: state!.broker };
       },
     );

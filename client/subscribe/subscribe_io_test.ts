@@ -103,7 +103,7 @@ networkTest("JSON, legacy and offset-less batches are read; empty ones are skipp
   const first = await subscription.next();
   assertEquals(first?.json<{ n: number }>(), { n: 1 });
   assertEquals(first?.offset, null);
-  assertEquals((await subscription.next())?.offset, 2n ** 60n, "above 2^53 (trap 7)");
+  assertEquals((await subscription.next())?.offset, 2n ** 60n, "above 2^53");
   assertEquals((await subscription.next())?.offset, 2n ** 60n + 1n);
   assertEquals((await subscription.next())?.text(), "d");
   events.finish();

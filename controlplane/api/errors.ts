@@ -36,7 +36,7 @@ export function missing(what: string): ApiError {
 }
 
 /** Returns the value if it is defined. @throws {ApiError} `not_found` */
-export function found<Kept>(stored: Kept | undefined, what: string): Kept {
+export function found<Item>(stored: Item | undefined, what: string): Item {
   if (stored === undefined) throw missing(what);
   return stored;
 }

@@ -214,7 +214,7 @@ class Shard {
 }
 
 /** Checks that the set is complete once all brokers return, unless a needed volume was lost. */
-function checkRecovery(shard: Shard, replicaSet: number): void {
+function checkRecovery(shard: Shard, replicaCount: number): void {
   const { cluster } = shard;
   cluster.set("live", [...cluster.nodes.keys()]);
   shard.lazy = 0;
@@ -227,7 +227,7 @@ function checkRecovery(shard: Shard, replicaSet: number): void {
   if (shard.wiped.has(current.leader) || 2 * sound.length <= voters.length) return;
   const about = JSON.stringify({ current, report: cluster.reports.get(keyText(KEY)) });
   assert(shard.acknowledged.length > before, `nothing is acknowledged: ${about}`);
-  assert(voters.length === replicaSet && !isMoving(current), `not whole: ${about}`);
+  assert(voters.length === replicaCount && !isMoving(current), `not whole: ${about}`);
 }
 
 Deno.test("placement: what a majority acknowledged is in the log of every later leader", () => {

@@ -1,5 +1,5 @@
 // The envelope around a command: client id and sequence number for deduplication, the leader's
-// clock, and the required command level (spec/raft.md §8.2, §8.3, §9.5). Big-endian:
+// clock, and the required compatibility level (spec/raft.md §8.2, §8.3, §9.5). Big-endian:
 // version 1 | kind 1 | level 2 | member 4 | start 8 | born 8 | sequence 8 | done 8 | clock, ms 8
 // | command
 

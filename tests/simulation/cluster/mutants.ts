@@ -81,8 +81,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "a new leader does not fetch the most up-to-date group journal",
     file: "replication/election.ts",
-    from: "takeLead(copy, leadership, voters,",
-    to: "takeLead(copy, leadership, isGroupLog(name) ? [] : voters,",
+    from: "takeLead(replica, leadership, voters,",
+    to: "takeLead(replica, leadership, isGroupLog(name) ? [] : voters,",
     profile: "a group keeps progress",
   },
   {
