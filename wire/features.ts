@@ -56,7 +56,7 @@ export const FEATURE_GROUP_ADMIN = 0x0100_0000;
 export const FEATURE_CACHE_CONDITIONAL = 0x0200_0000;
 /** Supports `offset_for_time`, and `timestamp_micros` on group records. */
 export const FEATURE_RECORD_TIMESTAMPS = 0x0400_0000;
-/** Supports `group_extend`, `group_dead_letter` and the claim control fields. */
+/** Supports `group_extend`, `group_dead_letter`, delayed nacks and `visibility_ms` on a poll. */
 export const FEATURE_GROUP_CLAIM_CONTROL = 0x0800_0000;
 /** Supports `publish_if`, and `expected_offset` on `commit`. */
 export const FEATURE_PUBLISH_CONDITIONAL = 0x1000_0000;
@@ -67,23 +67,23 @@ export const FEATURE_SUBSCRIBE_QUEUE = 0x4000_0000;
 /** Not a feature itself: indicates that a second feature word follows. */
 export const FEATURE_EXTENDED = 0x8000_0000;
 
-/** Second word: supports `shard_inspect` and `subscriptions_list`. */
+/** Second feature word: supports `shard_inspect` and `subscriptions_list`. */
 export const FEATURE_HI_INSPECT = 0x01;
-/** Second word: supports `stream_deleted` as the last frame of an event stream. */
+/** Second feature word: supports `stream_deleted` as the last frame of an event stream. */
 export const FEATURE_HI_STREAM_DELETED = 0x02;
-/** Second word: supports `publish_width` and `stale_width` errors. */
+/** Second feature word: supports `publish_width` and `stale_width` errors. */
 export const FEATURE_HI_PUBLISH_WIDTH = 0x04;
-/** Second word: supports `shard` on publishes. */
+/** Second feature word: supports `shard` on publishes. */
 export const FEATURE_HI_EXPLICIT_SHARD = 0x08;
-/** Second word: supports `trim_before` and `trim_headers`. */
+/** Second feature word: supports `trim_before` and `trim_headers`. */
 export const FEATURE_HI_HEAD_TRIM = 0x10;
-/** Second word: supports `lease_token` on `cache_put_if`. */
+/** Second feature word: supports `lease_token` on `cache_put_if`. */
 export const FEATURE_HI_LEASE_TOKEN = 0x20;
-/** Second word: plain publishes are acknowledged as they complete, not in request order. */
+/** Second feature word: plain publishes are acknowledged as they complete, in any order. */
 export const FEATURE_HI_PUBLISH_ANSWER_ON_COMPLETION = 0x40;
-/** Second word: supports `end` on `subscribe`, and `subscription_ended`. */
+/** Second feature word: supports `end` on `subscribe`, and `subscription_ended`. */
 export const FEATURE_HI_SUBSCRIBE_END = 0x80;
-/** Second word: supports `ack_durability` on `stream_shards_view`. */
+/** Second feature word: supports `ack_durability` on `stream_shards_view`. */
 export const FEATURE_HI_ACK_DURABILITY = 0x100;
 
 /**

@@ -7,7 +7,7 @@ import { WireError } from "./wire_error.ts";
 
 /** Bytes of a frame header. */
 export const HEADER_BYTES = 12;
-/** "FLX1". */
+/** The first four bytes of every frame: "FLX1". */
 export const MAGIC = 0x464c5831;
 /** Protocol version. It is never incremented, because capabilities are negotiated instead. */
 export const VERSION = 1;

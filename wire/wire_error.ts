@@ -25,11 +25,11 @@ export interface WireErrorDetail {
 export class WireError extends Error {
   /** Name of the class. */
   override readonly name = "WireError";
-  /** As `WireErrorDetail.requestId`. */
+  /** Request id of an acked publish whose prefix was readable (`malformed_body`). */
   readonly requestId: bigint | undefined;
-  /** As `WireErrorDetail.ackMode`. */
+  /** Ack mode of an acked publish whose prefix was readable (`malformed_body`). */
   readonly ackMode: 1 | 2 | undefined;
-  /** As `WireErrorDetail.unknownType`. */
+  /** The type and request id of a JSON message whose type this version does not know. */
   readonly unknownType: WireErrorDetail["unknownType"];
 
   /** `detail` holds the fields that were read before the failure. */

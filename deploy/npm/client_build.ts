@@ -23,8 +23,8 @@ const RELATIVE_MODULE = /["'](\.\.?\/[^"']+?)(?:\.d)?\.[jt]s["']/g;
 const COMPUTED_IMPORT = /\bimport\((?=\w+\))/g;
 const BUNDLER_HINTS = "/* @vite-ignore */ /* webpackIgnore: true */";
 /**
- * Declares `JsonWebKey` for projects without TypeScript's `dom` library; with that library, it
- * merges into the real type.
+ * Declares `JsonWebKey` for projects without TypeScript's `dom` library; with that library, the
+ * declaration merges into the real type.
  */
 const WEB_KEY = "\ndeclare global { interface JsonWebKey {} }\n";
 /**

@@ -245,7 +245,7 @@ rateLimit({ store: rateLimitStore(client.counters("a")) });
 Deno.test("the adapters work with Keyv, express-session and express-rate-limit", async () => {
   await using folder = await temporaryFolder();
   const { path } = folder;
-  // Keyv's suite depends on sqlite3, whose add-on it does not use.
+  // Skip install scripts: Keyv's test suite depends on sqlite3, but does not use its native add-on.
   await run("npm", ["install", "--ignore-scripts", CLIENT_TARBALL, ...ADAPTED], path);
   await Deno.writeTextFile(`${path}/types.mts`, ADAPTER_TYPES);
   await run("npx", ["tsc", "--strict", "--noEmit", "--module", "nodenext", "types.mts"], path);
@@ -324,7 +324,8 @@ Deno.test("the README's first command and tour work in an empty folder", async (
       "Node and Bun against a cluster that loses a broker",
       () => tourInCluster(runtimes, `${folder.path}/cluster`),
     );
-    // The ALPN port has no TCP listener, like an older broker, so only it needs the QUIC add-on.
+    // The broker's ALPN port has no TCP listener, like an older broker, so only a client of that
+    // port needs the QUIC add-on.
     assertEquals(existsSync(`${folder.path}/node_modules/@matrixai/quic`), false);
     await run("npm", ["install", "@matrixai/quic@1.2.12"], folder.path);
     for (const runtime of runtimes) await run(runtime, ["check.mjs", "alpnBroker"], folder.path);

@@ -44,7 +44,7 @@ async function tour() {
   const value = await client.cache("sessions").getText("alice");
   const missing = await client.stream("none").publish("x").catch((error) => error);
   await client.close();
-  // A certificate for another name fails TCP, and the fallback to QUIC finds no add-on.
+  // A wrong server name fails the TLS check over TCP, and the QUIC fallback lacks its add-on.
   const refused = await connect({ ...options, serverName: "other", reconnect: { attempts: 1 } })
    .catch((error) => error);
   return [
@@ -94,7 +94,7 @@ export async function checkTools(
       all[0]!.tool("tsc", "--module", "commonjs", ...flags),
       all[0]!.tool("tsc", "--module", "node16", "--noEmit", ...flags),
     ]);
-    // With the flag Node loads the CommonJS build, as versions before 20.19 do.
+    // With this flag Node loads the CommonJS build, as versions before 20.19 do.
     for (const flags of [[], ["--no-experimental-require-module"]]) {
       for (const { path } of all) {
         assertEquals(await run("node", [...flags, "program.js"], path), PRINTED);

@@ -83,7 +83,7 @@ type Phase =
     readonly state: "CompletingRebalance";
     /** When members that have not synced are dropped. */
     deadlineMs: number;
-    /** Whether the leader's assignment has arrived. Only the first assignment is accepted (K4). */
+    /** Whether the group leader's assignment has arrived. Only the first one is accepted (K4). */
     isStoring: boolean;
   }
   | { readonly state: "Stable"; deadlineMs: number };
@@ -155,7 +155,7 @@ export class ConsumerGroup {
     return this.#members.size;
   }
 
-  /** The size that `maxBytes` limits. */
+  /** Total bytes of the members' names, metadata and assignments, which `maxBytes` limits. */
   get sizeBytes(): number {
     return this.#stored().reduce((sum, stored) => sum + memberBytes(stored), 0);
   }
@@ -359,8 +359,8 @@ export class ConsumerGroup {
    * Issues a member id that the client must rejoin with, so that retries add no members (KIP-394).
    */
   #handOutId(memberId: string, expiryMs: number, respond: JoinResponder): void {
-    // When full, evict the oldest pending id: its client just asks again, whereas an error is
-    // fatal.
+    // At the limit, evict the oldest unused member id: its client just asks again, whereas an error
+    // would be fatal to the new client.
     if (this.#pending.size >= this.#options.limits.maxMembers) {
       this.#pending.delete(this.#pending.keys().next().value!);
     }
@@ -381,8 +381,8 @@ export class ConsumerGroup {
     this.#refuseJoin(member, ErrorCode.REBALANCE_IN_PROGRESS);
     member.stored = stored;
     member.joinWaiter = respond;
-    // An unchanged member has probably lost its response. A stable group's leader, however, rejoins
-    // to ask for a new assignment, for example because a topic has appeared.
+    // A member that rejoins unchanged has probably lost its response. A stable group's leader,
+    // however, rejoins to ask for a new assignment, for example because a topic has appeared.
     const isRetry = this.state === "CompletingRebalance" ||
       (this.state === "Stable" && stored.memberId !== this.#leaderId);
     if (isUnchanged && isRetry) this.#answerJoin(member, nowMs);
@@ -414,7 +414,7 @@ export class ConsumerGroup {
     this.#store((errorCode, nowMs) => {
       member.lastSeenMs = nowMs;
       if (errorCode !== ErrorCode.NONE) {
-        // Do not reveal the new id, so that the client's retry replaces the member again.
+        // Do not reveal the new member id, so that the client's retry replaces the member again.
         return this.#refuseJoin(member, errorCode, "");
       }
       // A stable group would ignore a new assignment. An older client cannot be told to skip
@@ -589,7 +589,7 @@ export class ConsumerGroup {
     if (joined.length === 0) {
       this.#protocolName = this.#leaderId = null;
       this.#phase = { state: "Empty" };
-      // If this store fails, the next coordinator restores members whose sessions then expire.
+      // If this snapshot write fails, the next coordinator restores members that then time out.
       return this.#store(() => {});
     }
     this.#protocolName = selectProtocol(this.#stored());

@@ -15,8 +15,8 @@ export class Frames {
   #filled = 0;
 
   /**
-   * Adds received bytes, and may retain views of them. Returns a frame length that is out of range,
-   * or `null` if there is none.
+   * Adds received bytes, and may retain views of them. Returns `null`, or the declared length of a
+   * frame if that is 0 or exceeds `maxFrameBytes`.
    */
   push(bytes: Uint8Array, maxFrameBytes: number): number | null {
     for (let at = 0; at < bytes.length;) {

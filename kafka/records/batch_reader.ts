@@ -83,7 +83,10 @@ function checkedBatch(bytes: Uint8Array, at: number): DataView {
   return new DataView(rest.buffer, rest.byteOffset, sizeBytes);
 }
 
-/** Collects the offset deltas in `deltas`; if that is null, they must count up from zero. */
+/**
+ * Decodes one batch, and collects its records' offset deltas in `deltas`. If that is null, the
+ * deltas must count up from zero.
+ */
 function decodeBatch(view: DataView, budget: DecodeBudget, deltas: number[] | null): RecordBatch {
   const attributes = view.getInt16(AT.attributes);
   const count = view.getInt32(AT.count);

@@ -16,7 +16,9 @@ export class BatchWriter {
   #at = 0;
   #count = 0;
   #lastOffset = -1;
-  /** Where the open batch starts; it and the fields below apply while `#batchCount` is not 0. */
+  /**
+   * Where the unfinished batch starts. It and the fields below apply while `#batchCount` is not 0.
+   */
   #batchStart = 0;
   #batchCount = 0;
   #baseOffset = 0;

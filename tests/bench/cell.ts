@@ -1,6 +1,6 @@
 // A cell is the specification of one measurement. The harness and its load processes exchange cells
-// and results as JSON lines. A cell fully describes the load, so that the broker, the raw ceiling
-// and other systems are measured with the same bytes, counts and concurrency.
+// and results as JSON lines. A cell fully describes the load, so that the broker, the baseline
+// without a broker and other systems are measured with the same bytes, counts and concurrency.
 
 /** Length of the send timestamp that prefixes every streamed payload (spec/operations.md §14.1). */
 export const STAMP_BYTES = 16;
@@ -44,7 +44,7 @@ export interface CacheCell {
   readonly operation: "put" | "get" | "miss";
   readonly payloadBytes: number;
   readonly inFlight: number;
-  /** 0 uses our client's own multiplexing. Otherwise one request per stream at a time. */
+  /** Number of QUIC streams, with one request at a time on each; 0 lets the client multiplex. */
   readonly streams: number;
   readonly durationMs: number;
 }
@@ -74,7 +74,9 @@ export interface RecoveryCell {
   readonly bytes: number;
 }
 
-/** Memory used by idle connections (opened as the published client does) or subscriptions. */
+/**
+ * Memory used by idle connections (opened as the published Python client does) or subscriptions.
+ */
 export interface IdleCell {
   readonly kind: "idle";
   readonly what: "connection" | "subscription";

@@ -26,7 +26,7 @@ const STOP_WAIT_MS = 5000;
 /** Clock ticks per second in /proc/PID/stat; 100 on every Linux that Deno runs on. */
 const TICKS_PER_SECOND = 100;
 
-/** Config that maps the other systems' client packages, which deno.json leaves out. */
+/** The Deno config that maps the other systems' client packages, which deno.json leaves out. */
 const CONFIG = new URL("bench.json", import.meta.url).pathname;
 
 /** Arguments of `deno` that run a TypeScript module of this folder. */

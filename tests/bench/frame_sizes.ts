@@ -1,5 +1,6 @@
-// Lengths of the Felix frames that a cell moves, so that the raw ceiling moves exactly as much.
-// Layouts: spec/wire.md §2.1 (header), §5.3, §5.5, §5.6 (binary), §4.6 (cache, JSON).
+// Lengths of the Felix frames in a workload (cell), so that the baseline without a broker moves
+// exactly as many bytes. Layouts: spec/wire.md §2.1 (header), §5.3, §5.5, §5.6 (binary), §4.6
+// (cache, JSON).
 
 import { type CacheCell, STAMP_BYTES } from "./cell.ts";
 
@@ -20,7 +21,7 @@ export function publishFrameBytes(payloadBytes: number, batch: number): number {
   return HEADER_BYTES + 9 + SCOPE_BYTES + 4 + batch * (4 + payloadBytes);
 }
 
-/** Bytes of an event frame of `batch` stamped records. */
+/** Bytes of an event frame of `batch` records, each prefixed with its send time. */
 export function eventFrameBytes(payloadBytes: number, batch: number): number {
   return HEADER_BYTES + 4 + batch * (4 + STAMP_BYTES + payloadBytes);
 }

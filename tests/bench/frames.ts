@@ -5,7 +5,7 @@ import type { Target } from "./cell.ts";
 
 export const HEADER_BYTES = 12;
 
-/** The `auth` frame that the published client sends (spec/interop.md §2.2). */
+/** The `auth` frame that the published Python client sends (spec/interop.md §2.2). */
 export function authFrame(target: Target): Uint8Array<ArrayBuffer> {
   return jsonFrame({
     type: "auth",

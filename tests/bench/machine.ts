@@ -11,7 +11,7 @@ export interface Machine {
   readonly memoryGiB: number;
   readonly system: string;
   readonly deno: string;
-  /** Version of each peer and of the published client; absent where not installed. */
+  /** Version of each peer and of the published Python client; absent where not installed. */
   readonly versions: Readonly<Record<string, string>>;
 }
 

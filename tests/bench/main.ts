@@ -11,7 +11,10 @@ import { jsonLine, markdownPage, TABLE, tableRow } from "./report.ts";
 import { runBenchmark } from "./runner.ts";
 import { type Certificates, makeCertificates, Session } from "./session.ts";
 
-/** Provides a new session for each measurement, or one shared session in a smoke run. */
+/**
+ * Provides the server and load processes (a session): new ones for each measurement, or shared ones
+ * in a smoke run.
+ */
 class Sessions implements AsyncDisposable {
   readonly #keep: boolean;
   readonly #certificates: Certificates;
@@ -23,7 +26,6 @@ class Sessions implements AsyncDisposable {
     this.#certificates = certificates;
   }
 
-  /** Runs `use` in a session. */
   readonly with: WithSession = async (use) => {
     if (this.stopped) throw new ChildFailed("the run was stopped");
     this.#current ??= new Session(this.#certificates);

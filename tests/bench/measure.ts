@@ -46,7 +46,7 @@ export interface RowResult extends Figures {
   readonly ratios: Readonly<Record<string, Ratios>>;
 }
 
-/** Runs `use` in a session, which may be shared with other measurements. */
+/** Runs `use` with a set of server and load processes, which other measurements may share. */
 export type WithSession = <T>(use: (session: Session) => Promise<T>) => Promise<T>;
 
 type Trial = Pick<Figures, "rate" | "p50_ms" | "p99_ms" | "core_us_per_record">;

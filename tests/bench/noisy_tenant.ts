@@ -95,7 +95,7 @@ async function main(seconds = 20, quota = 1000, batch = 10): Promise<void> {
   const [one, other] = [await start(), await start()];
   const perSecond = EXCESS * quota;
   let product = 1;
-  // Each broker gets the noise once, which cancels a difference between the two processes.
+  // Each broker gets the noisy tenant once, which cancels any speed difference between them.
   for (const [{ broker, target, neighbour }, quiet] of [[one, other], [other, one]] as const) {
     const token = await broker.mintFullToken("p:noisy", NOISY);
     const noise = { target: { ...target, tenant: NOISY, token }, perSecond, batch, seconds };

@@ -17,7 +17,7 @@ export type Contender =
   | "raw (fsync)"
   /** Bytes over bare TLS. */
   | "raw (TLS)"
-  /** The smallest server that the published client accepts. */
+  /** The smallest server that the published Python client accepts. */
   | "least"
   /** Sequential writes to a file, or reads from it. */
   | "disk (fsync)"
@@ -74,7 +74,10 @@ export interface Volume {
   /** Size of the log of the recovery row. */
   readonly logBytes: number;
   readonly settleMs: number;
-  /** Settling time for subscriptions, which are small next to the memory that V8 frees late. */
+  /**
+   * Wait before reading the memory of idle subscriptions, which is small next to the garbage that
+   * V8 frees late.
+   */
   readonly subscriptionSettleMs: number;
 }
 

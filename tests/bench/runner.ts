@@ -103,7 +103,7 @@ export class Turns<Contender> {
     return (contender) => this.failures.has(contender) ? [] : results.get(contender)!;
   }
 
-  /** The `void` field of a contender's result, if it failed. */
+  /** `{ void: reason }` if the contender failed, for merging into its result; otherwise `{}`. */
   voidOf(contender: Contender): { readonly void?: string } {
     return this.failures.has(contender) ? { void: this.failures.get(contender)! } : {};
   }

@@ -35,7 +35,6 @@ export class Samples {
     this.#values = new Float64Array(capacity);
   }
 
-  /** Number of samples kept. */
   get count(): number {
     return this.#count;
   }

@@ -9,7 +9,7 @@ import { LOSSLESS } from "./session.ts";
 
 const MEBIBYTE = 1024 * 1024;
 const SAMPLES = 10;
-/** A few seconds of load, which is repeated. */
+/** The workload, which lasts a few seconds and is repeated. */
 const CELL: FanoutCell = {
   kind: "fanout",
   payloadBytes: 256,

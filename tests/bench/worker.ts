@@ -7,12 +7,10 @@ import type { Cell, LoadCommand, LoadResult, Target } from "./cell.ts";
 
 /** A prepared measurement: connected, warmed up, ready to be timed. */
 export interface PreparedLoad {
-  /** The measured run. */
   run(): Promise<LoadResult>;
   finish(): Promise<void>;
 }
 
-/** Writes one JSON line. */
 export function sendLine(value: unknown): void {
   print(JSON.stringify(value));
 }

@@ -67,7 +67,7 @@ testWith(needed, "a chat user reaches one room, and outlasts being offline", asy
     return !seen.some((code) => ["timeout", "connection"].includes(code)) && seen;
   }, LONG_WAIT);
   assert(codes.every((code) => ["forbidden", "not_found"].includes(code)), `${codes}`);
-  // A slow dial is repeated, so only the sockets that stay open count.
+  // The client repeats a slow connection attempt, so only the sockets that stay open count.
   await poll(() => {
     const open = sockets.filter((socket) => !socket.isClosed()).map((socket) => socket.url());
     return new Set(open).size === open.length;

@@ -21,7 +21,7 @@ interface Setting {
   readonly broker: DevBroker;
   readonly client: FelixClient;
   readonly browser: Browser;
-  /** Signed in by the one-time link. */
+  /** A tab that was signed in with the one-time link. */
   readonly tab: ConsoleTab;
   readonly address: string;
 }
@@ -136,7 +136,7 @@ async function jobActions({ tab, client }: Setting): Promise<void> {
   await tab.go("queues/mail/workers/cancelled");
   await tab.lists(["reused (0@0)"]);
 
-  // The dialog of one job is open while a newer job takes its id.
+  // A job's dialog closes when a newer job reuses that job's id.
   await tab.go("queues/mail/workers/waiting");
   await tab.click("Discard", tab.row("second"));
   await tab.sees("felix job cancel mail 0@1");

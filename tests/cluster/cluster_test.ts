@@ -101,7 +101,7 @@ async function shardsAreSpread(cluster: ReplicatedCluster): Promise<void> {
     const listed = await client.stream("spread").groups();
     const own = listed.filter(({ group }) => group === `g${entry}`);
     assertEquals(own.map(({ shard }) => shard), leaders.map((_, shard) => shard));
-    // The token has every permission that the control plane grants to clients.
+    // The broker recognizes every permission that the control plane grants to clients.
     assertEquals(await cluster.brokers[entry]!.metric("felix_broker_unknown_permissions_total"), 0);
   }
 }

@@ -62,7 +62,7 @@ export class LocalControlPlane implements AsyncDisposable {
         FELIX_CONTROLPLANE_BIND: "127.0.0.1:0",
         FELIX_CONTROLPLANE_METRICS_BIND: "127.0.0.1:0",
         FELIX_BOOTSTRAP_BIND_ADDR: "127.0.0.1:0",
-        // Brokers of a test send no heartbeats.
+        // The fake brokers that tests register send no heartbeats, and must not expire.
         FELIX_NODE_EXPIRY_TIMEOUT_MS: "3600000",
         ...env,
       },
@@ -90,7 +90,6 @@ export class LocalControlPlane implements AsyncDisposable {
     return this.#folder.path;
   }
 
-  /** The process's stdout and stderr. */
   get logs(): string {
     return this.#process.stdout + this.#process.stderr;
   }
@@ -99,7 +98,6 @@ export class LocalControlPlane implements AsyncDisposable {
     return this.#access.members[0]!.api;
   }
 
-  /** Addresses of the APIs of all members. */
   get apis(): string[] {
     return this.#access.members.map(({ api }) => api);
   }

@@ -91,7 +91,7 @@ Deno.test("a cluster recovers from one machine, and restores from old directorie
   const [preview, confirmed] = recover!.split("\n");
   const records: string[] = [];
   await underLoad(machines, records, async () => {
-    // Save another member's metadata, which the move below makes older than the replicas.
+    // Save another member's metadata, which the shard move below makes stale.
     await shell.type("cp -a machines/3/prod/node-3/data/metadata old-metadata");
     await assertRejects(() => onFirst(confirmed!), Error, "stop felix server first");
     await poll(async () => {
@@ -141,7 +141,7 @@ Deno.test("a cluster recovers from one machine, and restores from old directorie
     await assertRejects(() => admin.credentials.delete("admin"), Error, "last administrator");
     const [create, remove] = (await commandsOf("Regain access"))[0]!.split("\n");
     await onFirst(create!);
-    // The load rereads this file as soon as its credential is deleted.
+    // Swap in the new credentials: the load rereads their file once its own credential is deleted.
     await shell.type(
       `cp prod/admin/credentials.json lost.json
        cp machines/1/rescue.credentials.json prod/admin/credentials.json`,

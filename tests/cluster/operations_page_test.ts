@@ -56,7 +56,7 @@ Deno.test("brokers are added, renamed and removed, and machines restart, under l
   await using folder = await temporaryFolder();
   await using machines = new Machines(folder.path, folder.path);
   const { shell } = machines;
-  // As in a cluster of an earlier release, so that the restarts below switch it to TCP.
+  // Start on QUIC, like a cluster of an earlier release; the restarts below switch it to TCP.
   await shell.type("export FELIX_INTERNAL_TRANSPORT=quic");
   await found(machines);
   const ports = portsOf(machines);

@@ -20,7 +20,6 @@ export interface StoreStatus {
 export class StoreProcess {
   #process: ServerProcess | null = null;
   frozen = false;
-  /** Additional settings of this member. */
   settings: Readonly<Record<string, string>> = {};
 
   constructor(

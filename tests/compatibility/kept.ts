@@ -9,7 +9,7 @@ export type Kept<Now extends Then, Then> = Now;
  */
 export type Named<_Now, Then> = Then;
 
-/** Like `Named`, for a union that may have gained alternatives. */
+/** Checks that a union type still exists, and allows it to have gained alternatives. */
 export type Grown<Now, Then> = Then | Exclude<Now, Like<Then>>;
 
 /** Any type with the same discriminant; literals match only themselves. */

@@ -11,7 +11,6 @@ export type Names = Map<string, Set<string>>;
 const PAGES = ["docs/configuration.md", "docs/commands.md", "controlplane/README.md"];
 const PROGRAMS = ["broker/main.ts", "broker/dev/dev.ts", "controlplane/main.ts"];
 
-/** Collects the public names of the current code. */
 export async function todaysNames(): Promise<Names> {
   const names: Names = new Map();
   const add = (name: string, ...what: string[]) => {

@@ -8,16 +8,13 @@ export type Described = any;
 /** Returns the text for a referenced name; `resolution` is `null` for a value. */
 export type NameText = (name: string, resolution: Described) => string;
 
-/** Prints types, using `name` for referenced names. */
 export class TypeText {
   readonly #name: NameText;
 
-  /** `name` returns the text for a referenced name. */
   constructor(name: NameText) {
     this.#name = name;
   }
 
-  /** Prints a type. */
   type(node: Described): string {
     if (node === undefined || node === null) return "any";
     const { kind, value } = node;

@@ -42,7 +42,6 @@ async function symbolsOf(file: string): Promise<Described[]> {
   return Object.values(nodes).flatMap(({ symbols }: Described) => symbols);
 }
 
-/** The declarations of one entry point. */
 class EntryPoint {
   readonly #symbols: readonly Described[];
   /** Names that exist at run time. */
@@ -63,7 +62,8 @@ class EntryPoint {
       if (resolution === null) {
         return names.has(name) ? `now.${name}` : name in globalThis ? name : "any";
       }
-      // Only Felix creates class instances and other entry points' types, so use the current ones.
+      // Only Felix creates class instances and other entry points' types, so refer to their current
+      // definitions instead of the released ones.
       const { specifier } = resolution;
       if (specifier?.startsWith("@felix/")) return `import("${specifier}").${name}`;
       if (!names.has(name)) return "any";

@@ -68,7 +68,7 @@ async function behindWrites(broker: DevBroker, namespace: string): Promise<void>
   }
 }
 
-/** An `error` has no request id, so all earlier publishes must be answered first. */
+/** Checks that an `error`, which has no request id, follows the responses to earlier publishes. */
 async function behindPublishes(broker: DevBroker, namespace: string): Promise<void> {
   await using connection = await RawConnection.connect(broker);
   const one = (requestId: number): Uint8Array => publish({ namespace, payloads: ["x"], requestId });

@@ -63,7 +63,8 @@ Deno.test("a standalone broker is restored with its records, values and jobs", a
   assertEquals((await client.queue("mail").job("timer").info())?.state, "delayed");
 
   await reader.stream("orders").publishBatch(["lost", "lost"]);
-  // Offset 2 is the new generation's marker, which warns readers of the old log (log identity).
+  // Offset 2 holds the marker of a new generation, by which readers of the old log detect the
+  // restore.
   assertEquals((await client.stream("orders").publish("new")).offset, 3n);
 
   // The newest backup in the folder has a different history; the first backup must stay intact.

@@ -1,5 +1,6 @@
-// A 0.8 client as spec/wire.md §3.7 describes it: its offer, its required capabilities, and its
-// frames with keys and headers. It shares no code with the broker's codec.
+// A client of protocol version 0.8 as spec/wire.md §3.7 describes it: the capabilities that it
+// offers and requires, and its frames with keys and headers. It shares no code with the broker's
+// codec.
 
 import { assertEquals } from "@std/assert";
 import { concat, frame, publish, readAck, textOf, uint, utf8 } from "./frames.ts";
@@ -15,14 +16,13 @@ export const NEWEST_OFFER = {
   client_flags_ext: 1,
 };
 
-/** The example key and header blocks of spec/wire.md §7, in hex. */
+/** The key-and-headers blocks of the examples in spec/wire.md §5.7, in hex. */
 export const H = "00000000010001610000000131";
 export const K = "01000000026b31000000020001610000000131000262630000000378797a";
 
 /** A payload and its key and header block in hex. */
 export type Sent = readonly [payload: string, block: string];
 
-/** An event decoded from a frame. */
 export interface Seen {
   readonly offset: number | null;
   readonly record: Sent;

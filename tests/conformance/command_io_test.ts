@@ -89,7 +89,7 @@ async function waitingWorker(felix: Felix, broker: DevBroker): Promise<void> {
   });
   assertStringIncludes(await fails(felix, 2, "group rm events idle"), "polls wait for records");
   await done(felix, "group rm events idle --yes");
-  // A pending poll continues on the reset group; a worker would exit.
+  // A pending poll continues after its group is deleted, from offset 0; a worker would exit.
   assertEquals((await waiting)[0]?.offset, 0n);
 }
 
@@ -118,7 +118,7 @@ async function caches(felix: Felix): Promise<void> {
 }
 
 async function elsewhere(felix: Felix, task: Felix, broker: DevBroker): Promise<void> {
-  // This takes the command's full timeout.
+  // Start this call early: with an unreachable broker it takes the command's full timeout.
   const unreachable = fails(felix, 3, "group ls events --brokers 127.0.0.1:1");
   assertStringIncludes(await done(felix, "topology events"), broker.broker);
   assertEquals(JSON.parse(await done(felix, "topology wide --cache --json")).shards.length, 8);

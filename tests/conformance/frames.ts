@@ -5,7 +5,6 @@ const MAGIC = 0x464c5831;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder("utf-8", { fatal: true });
 
-/** A complete received frame. */
 export interface RawFrame {
   readonly flags: number;
   readonly payload: Uint8Array;

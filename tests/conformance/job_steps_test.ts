@@ -9,7 +9,7 @@ import { DevBroker } from "../support/servers.ts";
 
 const HOUR_MS = 3_600_000;
 const SOON = { timeoutMs: 60_000 };
-/** Shorter than the delay before a parent first checks for lost wake-ups. */
+/** Timeout that only a prompt wake-up meets: a parent job first checks for lost wake-ups later. */
 const WOKEN = { timeoutMs: 14_000 };
 const AT_ONCE = { retry: { baseMs: 1 } };
 

@@ -10,7 +10,10 @@ import { FULL_OFFER, RawConnection } from "./raw_client.ts";
 const GET = { request_id: 1 };
 const PUT = { value: btoa("v"), request_id: 1, ttl_ms: null };
 
-/** Sends on a new stream, after a request that makes the broker parse the next one in place. */
+/**
+ * Returns a function that sends a request with per-key permissions. Each goes on a new stream,
+ * after a request that makes the broker use its in-place parser for the next one.
+ */
 async function holder(connection: RawConnection, namespace: string) {
   const cache = `cache:t1/${namespace}/sessions`;
   const token = await connection.broker.mintToken([

@@ -35,7 +35,7 @@ async function answered(
   return ids;
 }
 
-/** Durable publishes are acknowledged after a flush, in-memory ones immediately. */
+/** Checks that durable publishes are acknowledged after a flush, and in-memory ones immediately. */
 const plain: SharedTest = async (broker, namespace) => {
   const durable = { namespace, stream: "events" };
   const passing = { namespace, stream: "passing" };

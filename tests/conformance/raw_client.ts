@@ -24,7 +24,7 @@ export interface Offer {
   readonly client_features_hi?: number;
 }
 
-/** What the published client 0.6.2 offers (spec/wire.md §3.6). */
+/** What the published Python client 0.6.2 offers (spec/wire.md §3.6). */
 export const FULL_OFFER: Offer = {
   client_flags: 0x1fff,
   client_features: 0xfb77_ffff,
@@ -37,7 +37,6 @@ export const NO_OFFER: Offer = {};
 /** Deadline of one wait in milliseconds. */
 const WAIT_MS = 20_000;
 
-/** Reads frames from one stream. */
 export class FrameStream {
   readonly #stream: ReceiveStream;
   readonly #cutter = new FrameCutter();
@@ -141,7 +140,6 @@ export class RawStream extends FrameStream {
   }
 }
 
-/** A broker's connection details. */
 export type RawTarget =
   & Pick<DevBroker, "port" | "ca" | "token" | "tenant" | "namespace">
   & Partial<Pick<DevBroker, "transport">>;
@@ -219,7 +217,7 @@ export class RawConnection<Broker extends RawTarget = DevBroker> implements Asyn
     return new FrameStream(stream);
   }
 
-  /** Subscribes as the published client does; returns the event stream after its hello. */
+  /** Subscribes as the published Python client does; returns the event stream after its hello. */
   async subscribe(
     request: Record<string, unknown> = {},
     offer: Offer = FULL_OFFER,

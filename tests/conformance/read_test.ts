@@ -15,7 +15,6 @@ interface World {
   readonly stream: RawStream;
   /** Sends a request about `events` in the test's namespace; returns the response. */
   ask(type: string, request?: Record<string, unknown>): Promise<Record<string, unknown>>;
-  /** Publishes records in one batch. */
   publish(...payloads: string[]): Promise<void>;
 }
 

@@ -13,7 +13,10 @@ const SECONDS = Number(testVariable("FELIX_TEST_SLOW_SUBSCRIBER_SECONDS") ?? "4"
 const RECORD_BYTES = 4096;
 const RECORDS_PER_BATCH = 64;
 const MEBIBYTE = 1024 * 1024;
-/** A 16 MiB queue, a 10 MiB send buffer, an 8 MiB replay ring, and headroom for the GC. */
+/**
+ * Allowed memory growth: a 16 MiB queue, a 10 MiB send buffer, 8 MiB of recent records for replay,
+ * and headroom for the GC.
+ */
 const ALLOWANCE = 160 * MEBIBYTE;
 /** Minimum bytes to publish, enough to fill the flow control window and the 16 MiB queue. */
 const MIN_BYTES = 64 * MEBIBYTE;

@@ -16,7 +16,6 @@ interface World {
   readonly connection: RawConnection;
   /** Opens a subscription to `events` from `start` to `end`. */
   subscribe(start: number, end: number, offer?: Offer): Promise<FrameStream>;
-  /** Publishes one batch. */
   publish(...payloads: string[]): Promise<void>;
 }
 

@@ -92,7 +92,7 @@ Deno.test("with FELIX_TLS_CLIENT_CA every listener requires a client certificate
     prepare: (state) =>
       Deno.writeTextFile(env.FELIX_TLS_CLIENT_CA = `${state}/clients.pem`, authority.cert),
   });
-  // Binding succeeds, so there is no QUIC listener.
+  // Binding the broker's UDP port succeeds, which shows that it has no QUIC listener.
   Deno.listenDatagram({ transport: "udp", hostname: "127.0.0.1", port: broker.port }).close();
   assert(!(await Deno.readTextFile(`${broker.state}/dev.json`)).includes("alpnBroker"));
   const ways = [

@@ -9,7 +9,10 @@ import { RawConnection } from "./raw_client.ts";
 const MEBIBYTE = 1024 * 1024;
 const STREAMS = 64;
 const REQUESTS = 20;
-/** 32 MiB of responses, 10 MiB in the transport, the value itself, and headroom for the GC. */
+/**
+ * Allowed memory growth: 32 MiB of responses, 10 MiB in the transport, the value itself, and
+ * headroom for the GC.
+ */
 const ALLOWANCE = 200 * MEBIBYTE;
 
 Deno.test({

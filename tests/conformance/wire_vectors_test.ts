@@ -1,6 +1,6 @@
 // The public test vectors: every frame decodes to its message and re-encodes byte for byte, every
 // malformed input gets its expected error, and keys route to their shards. Recorded exchanges of
-// the published client decode, and re-encode where canonical.
+// the published Python client decode, and re-encode where canonical.
 
 import { assert, assertEquals, assertInstanceOf } from "@std/assert";
 import {
@@ -291,7 +291,7 @@ function decodeWith({ decoder, expect }: MalformedVector, bytes: Uint8Array): vo
   const { flags, payload } = decodeFrame(bytes);
   switch (decoder) {
     case "publish":
-      // The vectors' plain decoder rejects other forms; ours accepts all, so check `ack` instead.
+      // The vectors' decoder rejects acked publishes; ours accepts every form, so check `ack`.
       if (decodePublish(flags, payload).ack !== 0) throw new WireError("malformed", "acked");
       return;
     case "acked_publish":

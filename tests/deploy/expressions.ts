@@ -1,7 +1,6 @@
 // Checks that the metric names and labels in a PromQL expression exist on real metrics pages. An
 // expression that would match nothing is reported.
 
-/** One sample of a metrics page. */
 interface Sample {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
@@ -19,7 +18,6 @@ const FROM_OUTSIDE = new Set(["instance", "job", "cluster", "namespace"]);
 const SELECTOR = /\b((?:felix|process)_\w+)(?:\{([^}]*)\})?/g;
 const CONDITION = /(\w+)\s*(=~|!~|!=|=)\s*"([^"]*)"/g;
 
-/** Parses the samples of a page. */
 export function samplesOf(page: string): Sample[] {
   return [...page.matchAll(/^(\w+)(?:\{(.*)\})? \S+$/gm)].map(([, name, labels = ""]) => ({
     name: name!,

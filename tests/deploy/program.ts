@@ -3,7 +3,6 @@
 
 import { assertEquals } from "@std/assert";
 
-/** Whether the program is on the `PATH`. */
 export function isInstalled(program: string): boolean {
   return locate(program) !== undefined;
 }

@@ -61,7 +61,6 @@ export async function unpack(part: string, directory: string): Promise<void> {
   await tar("-xzf", ARCHIVE, ...into, `format-a769997/${part}`);
 }
 
-/** The text of one file. */
 export async function textOf(path: string): Promise<string> {
   return await tar("-xzOf", ARCHIVE, `format-a769997/${path}`);
 }

@@ -1,5 +1,5 @@
-// A log written by an earlier release's library: records of every kind, and a replica's election
-// promises.
+// A log written by an earlier release's library: records of every kind, and the generation and
+// leader that a replica has accepted (its promises).
 
 import { assertEquals } from "@std/assert";
 import { LogStore, RealDisk } from "@felix/storage";

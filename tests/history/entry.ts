@@ -5,7 +5,6 @@
 /** A call's outcome: `fail` means it had no effect, `unknown` that it may still take effect. */
 export type Outcome = "ok" | "fail" | "unknown";
 
-/** Fields common to all calls. */
 export interface Call {
   /** The calling client. An idempotent producer counts as its own client. */
   readonly client: string;
@@ -96,7 +95,6 @@ export interface Count extends Call {
   readonly sum: number | null;
 }
 
-/** Fields common to all consumer group calls. */
 export interface GroupCall extends Call {
   readonly shard: number;
   readonly group: string;

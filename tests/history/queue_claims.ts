@@ -1,6 +1,6 @@
 // Checks claims (spec/cluster-tests.md §4.8): a record has one consumer at a time (Q1), every
 // delivery is counted (Q3), and none follows its ack (Q4). Leader changes and repositions reset
-// claims, so each rule applies within one epoch.
+// claims, so each rule applies only within a period between them (an epoch).
 
 import type { Settle } from "./entry.ts";
 import { type Delivery, type Group, pollOf } from "./groups.ts";
@@ -15,7 +15,8 @@ export function* sharedClaims(group: Group): Generator<Violation> {
     ({ offset }) => offset,
   );
   for (const [offset, deliveries] of group.deliveries) {
-    // Periods in which the claim was not nacked or extended, even with an unknown outcome.
+    // The periods between nacks and extensions of the claim, counting those with an unknown
+    // outcome.
     const held = new Epochs((releases.get(offset) ?? []).map(whenInEffect));
     for (let at = 1; at < deliveries.length; at++) {
       const [first, second] = [deliveries[at - 1]!, deliveries[at]!];
@@ -36,7 +37,9 @@ export function* sharedClaims(group: Group): Generator<Violation> {
   }
 }
 
-/** Pairs of deliveries with the same attempt number in one epoch. */
+/**
+ * Pairs of deliveries with the same attempt number and no leader change or reposition in between.
+ */
 function* sameAttempts(
   deliveries: readonly Delivery[],
   { epochs }: Group,
@@ -89,7 +92,7 @@ export function* miscountedDeliveries(group: Group): Generator<Violation> {
 /** Q4: an acknowledged record is not redelivered. */
 export function* returnedRecords(group: Group): Generator<Violation> {
   const { name, settings, deliveries, epochs } = group;
-  /** The first acknowledgement of each record in each epoch. */
+  /** The first acknowledgement of each record in each period between claim resets. */
   const acks = new Map<string, Settle>();
   for (const settle of group.settles) {
     if (settle.how !== "ack" || settle.outcome !== "ok") continue;

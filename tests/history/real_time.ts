@@ -1,6 +1,5 @@
 // Real-time order of calls: one precedes another only if it ended before the other began.
 
-/** When a call ran. */
 export interface Interval {
   readonly invokedMs: number;
   readonly completedMs: number;

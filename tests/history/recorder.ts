@@ -24,7 +24,6 @@ export interface RunningCall<Name extends Kind> {
   end(outcome: Outcome, answer?: Partial<Begun<Name>>): void;
 }
 
-/** The history of a run. */
 export class Recorder {
   readonly #now: () => number;
   readonly #running = new Map<object, { readonly call: Begun; readonly invokedMs: number }>();

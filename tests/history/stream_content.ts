@@ -34,7 +34,7 @@ export class Retention {
     });
   }
 
-  /** The logs that an append may be in, with evidence that they reach back far enough. */
+  /** The history entries that show that retention cannot have removed an append from its log. */
   evidence({ shard }: Append): Entry[] {
     const { logs, places } = this.#stream;
     return [...logs.values()].filter(({ facts }) => facts.shard === (shard ?? facts.shard))
@@ -91,7 +91,6 @@ export function* doubledRecords({ all }: Streams): Generator<Violation> {
   }
 }
 
-/** Where a value was seen. */
 interface Found {
   readonly shard: number;
   readonly offset: number;

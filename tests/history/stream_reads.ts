@@ -108,7 +108,7 @@ function* brokenSession(session: readonly Delivered[]): Generator<Violation> {
   }
 }
 
-/** A delivery reduced to `record`, without `from`, which belongs to an earlier record. */
+/** A copy of a delivery with only `record`. It omits `from`, which applies to an earlier record. */
 function later({ from: _, ...delivery }: Delivered, record: SeenRecord): Delivered {
   return { ...delivery, records: [record] };
 }

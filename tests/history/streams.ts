@@ -13,7 +13,6 @@ import type {
 import { Epochs, groupBy } from "./real_time.ts";
 import type { Observation } from "./violation.ts";
 
-/** A shard's final log. */
 export class ShardLog {
   readonly facts: FinalLog;
   /** Sorted by offset. */

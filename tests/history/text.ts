@@ -3,7 +3,6 @@
 
 import type { Entry } from "./entry.ts";
 
-/** A line is not a valid history entry. */
 export class HistoryFormatError extends Error {
   override readonly name = "HistoryFormatError";
 

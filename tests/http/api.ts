@@ -57,7 +57,7 @@ export class RawHttp implements Disposable {
 
   private constructor(readonly socket: Deno.Conn) {}
 
-  /** Connects over TLS, where the runtime has no backpressure. */
+  /** Connects over TLS, because the runtime's TLS server applies no backpressure by itself. */
   static async open({ port, ca }: DevBroker): Promise<RawHttp> {
     const socket = await Deno.connect({ hostname: "127.0.0.1", port });
     return new RawHttp(await Deno.startTls(socket, { hostname: "localhost", caCerts: [ca] }));

@@ -107,12 +107,10 @@ export class PythonDriver implements AsyncDisposable {
   }
 }
 
-/** Encodes bytes or text for the driver. */
 export function base64(data: string | Uint8Array): string {
   return (typeof data === "string" ? new TextEncoder().encode(data) : data).toBase64();
 }
 
-/** Decodes the driver's base64 as text. */
 export function textOf(data: string | null): string | null {
   return data === null ? null : new TextDecoder().decode(Uint8Array.fromBase64(data));
 }

@@ -4,7 +4,6 @@ import { API_VERSIONS, decodeFetched, decodeResponse, encodeBatch } from "@felix
 import { encodeRequest, Frames } from "@felix/kafka";
 import type { ApiName, BatchContent, DecodedResponse, PartialRequest } from "@felix/kafka";
 
-/** The byte stream under a connection. */
 export interface Pipe {
   read(into: Uint8Array<ArrayBuffer>): Promise<Uint8Array | null>;
   write(bytes: Uint8Array): Promise<void>;

@@ -1,6 +1,5 @@
 // Simulated time: a binary heap of events, ordered by time and then by order of scheduling.
 
-/** A scheduled callback. */
 interface Event {
   readonly at: number;
   readonly order: number;

@@ -29,7 +29,6 @@ const PACKAGES = [
   "kafka",
 ];
 
-/** The allowed dependencies of each package. */
 export const PACKAGE_RULES: Readonly<Record<string, PackageRule>> = {
   wire: { workspace: [], external: [] },
   transport: {

@@ -3,7 +3,6 @@
 
 import assertStrict from "node:assert/strict";
 
-/** Fails unless `value` is truthy. */
 export function assert(value: unknown, message?: string): asserts value {
   assertStrict.ok(value, message);
 }
@@ -13,7 +12,6 @@ export function assertEquals<T>(actual: T, expected: T, message?: string): void 
   assertStrict.deepStrictEqual(actual, expected, message);
 }
 
-/** Fails if the two values are deeply equal. */
 export function assertNotEquals<T>(actual: T, expected: T, message?: string): void {
   assertStrict.notDeepStrictEqual(actual, expected, message);
 }
@@ -47,27 +45,22 @@ export function assertInstanceOf<E>(
   );
 }
 
-/** Fails unless `text` contains `part`. */
 export function assertStringIncludes(text: string, part: string, message?: string): void {
   assertStrict.ok(text.includes(part), message ?? `"${text}" does not contain "${part}"`);
 }
 
-/** Fails unless `text` matches `pattern`. */
 export function assertMatch(text: string, pattern: RegExp, message?: string): void {
   assertStrict.match(text, pattern, message);
 }
 
-/** Fails unless `actual > expected`. */
 export function assertGreater<T>(actual: T, expected: T, message?: string): void {
   assertStrict.ok(actual > expected, message ?? `${actual} is not greater than ${expected}`);
 }
 
-/** Fails unless `actual < expected`. */
 export function assertLess<T>(actual: T, expected: T, message?: string): void {
   assertStrict.ok(actual < expected, message ?? `${actual} is not less than ${expected}`);
 }
 
-/** Fails unless `actual <= expected`. */
 export function assertLessOrEqual<T>(actual: T, expected: T, message?: string): void {
   assertStrict.ok(actual <= expected, message ?? `${actual} is greater than ${expected}`);
 }
@@ -107,7 +100,6 @@ export async function assertRejects<E extends Error = Error>(
   throw new assertStrict.AssertionError({ message: "expected the promise to reject" });
 }
 
-/** Always fails. */
 export function fail(message = "failed"): never {
   throw new assertStrict.AssertionError({ message });
 }

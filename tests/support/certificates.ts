@@ -16,7 +16,6 @@ const DAY_MS = 24 * 60 * 60 * 1000;
 
 let certificates: Promise<TestCertificates> | null = null;
 
-/** The shared certificates. */
 export function testCertificates(): Promise<TestCertificates> {
   return certificates ??= readCached().catch(make);
 }

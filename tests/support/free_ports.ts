@@ -8,7 +8,7 @@ import { join } from "@std/path";
 import { BLOCKED_PORTS } from "../../client/cli/cluster/blocked_ports.ts";
 import { IN_MEMORY } from "./permissions.ts";
 
-/** Local control planes use the 10,000 ports above this range. */
+/** Start of the allocated range. Local control planes use the 10,000 ports above that range. */
 const FIRST_PORT = 10_000;
 const PORTS = 10_000;
 /** How long a port stays reserved; longer than any test runs. */

@@ -1,13 +1,11 @@
 // Polling for tests, with a generous deadline and the last observation in the failure message.
 // Deadlines do not measure speed; they only turn a hang into a failure.
 
-/** Thrown by `poll` when the deadline passes. */
 export class PollTimeout extends Error {
   override readonly name = "PollTimeout";
   readonly code = "poll_timeout";
 }
 
-/** Deadline and interval of `poll`. */
 export interface PollOptions {
   /** Milliseconds until `poll` fails; default 30 000. */
   readonly deadlineMs?: number;

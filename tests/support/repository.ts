@@ -22,7 +22,6 @@ const SKIPPED_FOLDERS = new Set([
 const TEXT_FILE =
   /(?:\.(?:tsx?|js|mjs|py|sh|md|json|jsonc|yml|yaml|toml)|(?:^|\/)(?:run|LICENSE|\.gitignore))$/;
 
-/** Root folder of the repository. */
 export const REPOSITORY_ROOT: URL = new URL("../../", import.meta.url);
 
 /** Whether a file is a test or a test helper. */

@@ -35,7 +35,6 @@ export function allScenarios(): string[] {
   );
 }
 
-/** The scenario ids in a test name. */
 export function scenariosIn(name: string): string[] {
   const pattern = /\b([A-Z]{2})(\d+)(?:(?:-| to )\1(\d+))?\b/g;
   const found = [...name.matchAll(pattern)].filter(([, kind]) => kind! in SCENARIO_COUNTS);

@@ -36,7 +36,6 @@ export const BROKER_V8_FLAGS: readonly string[] = manifest.tasks.broker.command.
 /** Maximum characters of output retained per pipe; the oldest are dropped. */
 const MAX_OUTPUT = 256 * 1024;
 
-/** Deno permissions of a server process. */
 const SERVER_PERMISSIONS: readonly string[] = [
   "--unstable-net",
   "--allow-net",
@@ -81,7 +80,7 @@ export class ServerProcess implements AsyncDisposable {
       cwd: root ?? REPOSITORY_ROOT,
       clearEnv: true,
       env: { ...(plan?.env ?? cleanEnvironment(env)) },
-      // Stays open for the test's lifetime, since a broker can be set to stop when it closes.
+      // Stdin stays open for the test's lifetime, since a broker can be set to stop when it closes.
       stdin: "piped",
       stdout: "piped",
       stderr: "piped",

@@ -176,7 +176,6 @@ export class DevBroker implements AsyncDisposable {
     return this.#machine?.transport;
   }
 
-  /** Client port. */
   get port(): number {
     return Number(this.broker.slice(this.broker.lastIndexOf(":") + 1));
   }
@@ -206,7 +205,6 @@ export class DevBroker implements AsyncDisposable {
     return this.#token;
   }
 
-  /** The development tenant. */
   get tenant(): string {
     return this.#dev.tenant;
   }
@@ -215,7 +213,6 @@ export class DevBroker implements AsyncDisposable {
     return this.#dev.namespace;
   }
 
-  /** The broker's state directory. */
   get state(): string {
     if (this.#folder === null) throw new ServerFailed("a broker in memory has no folder");
     return this.#folder.path;
@@ -233,7 +230,6 @@ export class DevBroker implements AsyncDisposable {
     return this.#process.stderr;
   }
 
-  /** Whether the process is still running. */
   get alive(): boolean {
     return this.#process.status === null;
   }

@@ -4,10 +4,8 @@
 import type { RepositoryFile } from "./repository.ts";
 import { lineOf } from "./source/source_text.ts";
 
-/** Maximum line width. */
 const MAX_COLUMNS = 100;
 
-/** Maximum lines of a file's opening comment. */
 const MAX_OPENING_LINES = 6;
 
 export type TidyRule = (file: RepositoryFile) => string[];
@@ -20,7 +18,6 @@ function matches(file: RepositoryFile, pattern: RegExp, fault: string): string[]
   );
 }
 
-/** A line is at most 100 columns. */
 export function checkColumns(file: RepositoryFile): string[] {
   if (!isSource(file)) return [];
   const lines = file.text.replace(/\n$/, "").split("\n");

@@ -1,6 +1,6 @@
 // Creates X.509 certificates: a CA, and leaf certificates signed by it. Keys are ECDSA P-256 in
-// PKCS #8. A leaf always has CA:FALSE, because the published client's verifier rejects one without
-// it (`spec/wire.md §1.1`).
+// PKCS #8. A leaf always has CA:FALSE, because the published Python client's verifier rejects one
+// without it (`spec/wire.md §1.1`).
 
 import { isIpLiteral } from "../address.ts";
 import { signerOf } from "./signer.ts";

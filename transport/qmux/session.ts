@@ -345,7 +345,7 @@ export class QmuxSession {
       stream.sendControl(output);
       if (stream.isDone) this.#retire(stream);
     }
-    // Stream credit is returned at once: the peer may hold ids that it has not used yet.
+    // Announce new stream credit without batching: the peer may hold ids that it has not used yet.
     const { bidirectional: { credit: both }, unidirectional: { credit: oneWay } } = this.#counts;
     if (both.gain > 0) output.frame([FRAME.maxBidirectional, both.announce()]);
     if (oneWay.gain > 0) output.frame([FRAME.maxUnidirectional, oneWay.announce()]);

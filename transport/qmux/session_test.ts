@@ -13,7 +13,7 @@ import { QmuxSession } from "./session.ts";
 const hex = (text: string) => new Uint8Array(Buffer.from(text.replace(/\s/g, ""), "hex"));
 const sized = (bytes: Uint8Array) => Uint8Array.of(0x40, bytes.length, ...bytes);
 
-/** As the Rust crate `qmux` 0.6.6 sends them. */
+/** Transport parameters as the Rust crate `qmux` 0.6.6 sends them. */
 const PARAMETERS = `ff5153300d0a0d0a 37 010480007530 040480100000 050480040000 060480040000
   070480040000 08024064 09024064 20027ffe c571c59429cd0845027ffe 1d00`;
 const PING = "f48c67529ef8c7bd";

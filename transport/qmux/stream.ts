@@ -38,7 +38,7 @@ const FIN = new Uint8Array(0);
 
 /** A stream of any kind; a one-way stream starts with one half ended. */
 export class QmuxStream implements ByteStream {
-  /** Whether the session will call `settleRead` in this turn. */
+  /** Whether data arrived in this event loop turn, so that the session will call `settleRead`. */
   hasNewData = false;
   readonly #owner: StreamOwner;
 
@@ -121,7 +121,9 @@ export class QmuxStream implements ByteStream {
     return this.#hasFinalSize && this.#isReadDone && this.#sending === "ended";
   }
 
-  /** Handles STREAM. The session calls `settleRead` after the last frame of a turn. */
+  /**
+   * Handles a STREAM frame. The session calls `settleRead` after the event loop turn's last frame.
+   */
   onData(offset: number, data: Uint8Array, fin: boolean): void {
     if (offset !== this.#credit.used) {
       throw new ProtocolViolation(VIOLATION.protocol, "stream data is not contiguous");

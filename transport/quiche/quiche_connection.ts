@@ -1,6 +1,6 @@
 // A connection of the quiche engine: feeds datagrams in, sends packets, runs timers and dispatches
-// streams. Packets are sent from `#pump`, which runs in `setImmediate`, so a batch of datagrams or
-// writes costs one round. A timer that fires early rechecks instead of being re-armed per packet.
+// streams. `#pump` runs in `setImmediate`, so a whole batch of datagrams or writes is handled at
+// once. A timer that fires early rechecks instead of being re-armed per packet.
 
 import { clearImmediate, setImmediate } from "node:timers";
 import { formatAddress } from "../address.ts";
@@ -175,7 +175,7 @@ export class QuicheConnection implements Connection, StreamOwner {
     return this.#streams.open(bidirectional);
   }
 
-  /** First half of a round: wakes readers and blocked writers. */
+  /** Wakes readers and blocked writers, and then schedules `#emit` to send the packets. */
   readonly #pump = (): void => {
     this.#immediate = null;
     if (this.#released) return;
@@ -191,7 +191,7 @@ export class QuicheConnection implements Connection, StreamOwner {
     this.#emit();
   };
 
-  /** Second half of a round: sends the pending packets. */
+  /** Sends the pending packets, after `#pump` has woken the streams. */
   readonly #emit = (): void => {
     this.#immediate = null;
     if (this.#released) return;

@@ -50,7 +50,7 @@ export class QuicheListener implements RenewableListener {
   readonly #routes = new Map<string, QuicheConnection>();
   readonly #connections = new Set<QuicheConnection>();
   readonly #waiting = new Map<string, Waiting>();
-  /** The entries of `#waiting` that `accept` has returned. */
+  /** The connection attempts that `accept` has already returned to the application. */
   readonly #offered = new WeakSet<Waiting>();
   readonly #accepting: ((incoming: IncomingConnection | null) => void)[] = [];
   #socket: UdpSocket | null = null;
@@ -165,7 +165,7 @@ export class QuicheListener implements RenewableListener {
     if (resolve !== undefined) resolve(this.#nextWaiting());
   }
 
-  /** The oldest connection attempt that has neither expired nor been offered. */
+  /** The oldest connection attempt that has neither expired nor been returned by `accept`. */
   #nextWaiting(): IncomingConnection | null {
     this.#dropStale();
     for (const waiting of this.#waiting.values()) {

@@ -29,7 +29,7 @@ export function plainBuffer(receive: (bytes: Uint8Array) => void): ReadBuffer {
  * each. A full record is usually followed by more, so those are passed on together.
  */
 export function gatheringBuffer(receive: (bytes: Uint8Array) => void): ReadBuffer {
-  // Small until the first read, since many dials are refused during an outage.
+  // Keep the buffer small until the first read, since many dials are refused during an outage.
   let bytes = new Uint8Array(RECORD_BYTES);
   let [start, end, isScheduled] = [0, 0, false];
   const flush = (): void => {
@@ -42,7 +42,7 @@ export function gatheringBuffer(receive: (bytes: Uint8Array) => void): ReadBuffe
     flush();
   };
   const onread: OnReadOpts = {
-    // Called after each read. The socket retains the result, so `end` may be reset only here.
+    // Returns the buffer for the next read. The socket retains it, so `end` may be reset only here.
     buffer() {
       if (end > 0 && bytes.length === RECORD_BYTES) bytes = new Uint8Array(GATHERED_BYTES);
       if (start === end) start = end = 0;

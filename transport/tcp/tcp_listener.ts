@@ -64,7 +64,7 @@ export class TcpListener implements RenewableListener {
   /** A TLS server that does not listen itself; accepted sockets are handed to it. */
   #tls!: TlsServer;
   readonly #arrivals = new Map<string, Arrival>();
-  /** Arrivals that `accept` has not returned yet. */
+  /** New sockets that `accept` has not returned yet. */
   readonly #waiting = new Set<Arrival>();
   readonly #acceptors: ((incoming: IncomingConnection | null) => void)[] = [];
   readonly #connections = new Set<Connection>();

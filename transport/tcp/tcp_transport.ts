@@ -47,7 +47,7 @@ export interface Carrier {
   readonly alpn: string[] | null;
   /** Whether QMux records directly follow the TLS handshake, so that `prepare` reads nothing. */
   readonly isBare?: boolean;
-  /** Takes a connected socket, and calls `begin` or `fail`. */
+  /** Sets up this layer on a connected socket, then calls `begin` on success or else `fail`. */
   prepare(
     socket: Socket,
     begin: (framing?: WebSocketFraming) => TcpConnection,

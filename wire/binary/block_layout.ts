@@ -23,7 +23,8 @@ export function checkExtensionWord(payload: Uint8Array): void {
 }
 
 /**
- * The blocks to encode; `undefined` if all are empty, so that a plain frame suffices.
+ * Returns the key-and-headers blocks to encode; `undefined` if all are empty, so that a plain frame
+ * suffices.
  * @throws {RangeError} there is not exactly one block for each of `count` payloads
  */
 export function blocksToWrite(

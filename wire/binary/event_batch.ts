@@ -43,13 +43,15 @@ export interface EventBatchInput {
   readonly timestamps?: readonly bigint[];
   /** One `encodeRecordBlock` result per payload. If all are empty, a plain frame is written. */
   readonly blocks?: readonly Uint8Array[] | undefined;
-  /** If set, encodes a legacy batch for this subscription. */
+  /**
+   * If set, encodes the older frame form that names this subscription, instead of a shared batch.
+   */
   readonly subscriptionId?: bigint;
 }
 
 /** The header fields of an event batch. */
 export interface EventBatchHead {
-  /** Subscription of a legacy batch. */
+  /** The subscription id, in the older frame form that names one. */
   readonly subscriptionId?: bigint;
   /** Offset of the first event; event i lies at `baseOffset + i`. */
   readonly baseOffset?: bigint;
@@ -225,7 +227,7 @@ function endOfEvents(view: DataView, at: number, count: number, prefixBytes: num
 }
 
 /**
- * Decodes an event batch, legacy or shared.
+ * Decodes an event batch, with or without a subscription id.
  * @throws {WireError} `incomplete`, `malformed`, `unknown_flags` (skipped without an offset)
  */
 export function decodeEventBatch(flags: number, payload: Uint8Array): EventBatch {

@@ -34,7 +34,7 @@ export interface PublishAckOwner {
   readonly nodeId: string;
   /** The broker's client address; `null` if it advertises none. */
   readonly addr: string | null;
-  /** Assignment epoch. */
+  /** The generation of the shard's assignment, which rises with each change. */
   readonly generation: bigint;
 }
 

@@ -90,7 +90,8 @@ function writeValue(out: ByteWriter, shape: JsonShape, value: unknown): void {
 }
 
 /**
- * Writes `value`. `cut` is `value` wrapped or clamped to its type's range; throws if they differ.
+ * Writes an integer. Throws if it differs from `cut`, which is `value` forced into its type's
+ * range.
  */
 function writeInteger<T extends bigint | number>(out: ByteWriter, value: T, cut: T): void {
   if (value !== cut) throw new RangeError(`the integer ${value} is out of range`);

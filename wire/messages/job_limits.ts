@@ -36,7 +36,7 @@ export const JOB_LIMITS = {
 /** The id of a job that was added without one is its shard and offset, as in `0@17`. */
 export const POSITION_ID: RegExp = /^(\d{1,4})@(\d{1,15})$/;
 
-/** The first header of a job's record, which the broker adds. */
+/** Name of the first header of a job's record, which the broker adds. */
 export const JOB_STAMP_HEADER = "felix.deno.job";
 
 /** Prefix of a child job's id. The job's outcome is retained for as long as its id is. */

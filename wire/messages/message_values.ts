@@ -67,7 +67,7 @@ export interface ShardOwner {
   readonly node_id?: string;
   /** Client address, `host:port`. */
   readonly addr?: string;
-  /** Assignment epoch. */
+  /** The generation of the shard's assignment, which rises with each change. */
   readonly generation: bigint;
   /** Why no broker serves the shard. */
   readonly unavailable?: string;
@@ -104,7 +104,7 @@ export interface GroupRecord {
   readonly publisher?: string;
   /** Append time, microseconds since the Unix epoch. */
   readonly timestamp_micros?: bigint;
-  /** Key and headers, if the poll had `tell_jobs`. */
+  /** The record's key and headers, if the poll set `tell_jobs`. */
   readonly block?: Uint8Array;
   /** The id that the job was added with, if the poll had `tell_jobs`. */
   readonly job_id?: string;
@@ -121,7 +121,7 @@ export interface GroupRecord {
 
 /** The brokers that a shard is assigned to. */
 export interface ShardAssignment {
-  /** Assignment epoch. */
+  /** The generation of the shard's assignment, which rises with each change. */
   readonly generation: bigint;
   /** Leading broker. */
   readonly leader: string;
@@ -133,7 +133,7 @@ export interface ShardAssignment {
   readonly successor?: string;
 }
 
-/** A new leader's progress in fencing the replicas. */
+/** A new leader's progress in fencing the replicas, which makes them reject earlier leaders. */
 export interface ShardFence {
   /** Replicas that accepted the fence. */
   readonly took: readonly string[];
@@ -145,7 +145,7 @@ export interface ShardFence {
   readonly retry_in_ms?: bigint;
 }
 
-/** The lease of a shard. */
+/** The lease under which a broker may serve a shard: its membership in the cluster. */
 export interface ShardLease {
   /** Whether this broker holds the lease. */
   readonly held: boolean;
@@ -187,7 +187,7 @@ export interface ShardView {
   readonly reason?: string;
   /** Human-readable detail on `reason`. */
   readonly detail?: string;
-  /** Assignment epoch. */
+  /** The generation of the shard's assignment, which rises with each change. */
   readonly generation?: bigint;
   /** The brokers that the shard is assigned to. */
   readonly assignment?: ShardAssignment;
@@ -197,15 +197,15 @@ export interface ShardView {
   readonly lease?: ShardLease;
   /** Offset of the next record to be written. */
   readonly tail?: bigint;
-  /** Committed offset. */
+  /** The high watermark: the offset below which records are committed. */
   readonly committed?: bigint;
-  /** Newest generation accepted. */
+  /** The newest leadership generation that this replica has accepted. */
   readonly accepted_generation?: bigint;
   /** Replication status of each replica. */
   readonly replicas: readonly ShardReplica[];
   /** Oldest retained offset of a durable stream's shard. */
   readonly oldest?: bigint;
-  /** Bytes of its retained records on this broker's disk. */
+  /** Bytes of the shard's retained records on this broker's disk. */
   readonly stored_bytes?: bigint;
 }
 
@@ -253,7 +253,7 @@ export interface SubscriptionInfo {
   readonly subscriber_id: bigint;
   /** Subscription id. */
   readonly subscription_id?: bigint;
-  /** Connection number. */
+  /** The number that the broker gave the subscriber's connection. */
   readonly connection?: bigint;
   /** Client address. */
   readonly peer?: string;

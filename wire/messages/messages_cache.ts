@@ -129,7 +129,9 @@ export interface CacheConditionResultMessage {
   readonly type: "cache_condition_result";
   /** Whether the condition held and the write was applied. */
   readonly applied: boolean;
-  /** Version of the value. */
+  /**
+   * The version written by an applied put, otherwise the current one; absent if there is no entry.
+   */
   readonly version?: bigint;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
@@ -159,7 +161,10 @@ export interface CacheWatchMessage {
   readonly subscription_id?: bigint;
   /** This implementation only: report `expires_at_millis` instead of 0 on removals by expiry. */
   readonly tell_expiry?: boolean;
-  /** This implementation only: id of the log being resumed; an empty string requests the id. */
+  /**
+   * This implementation only: the `log_id` of the watch being resumed, by which the broker detects
+   * a replaced log. An empty string requests the id.
+   */
   readonly log_id?: string;
 }
 
@@ -175,7 +180,7 @@ export interface CacheWatchStartedMessage {
   readonly resnapshot: boolean;
   /** Number of current values that are delivered before live changes. */
   readonly retained_count?: bigint;
-  /** This implementation only: opaque id of the log, if it was asked for. */
+  /** This implementation only: opaque id of the shard's log to resume with, if it was requested. */
   readonly log_id?: string;
 }
 

@@ -48,8 +48,8 @@ export interface GroupPollMessage {
   /** Random id of a worker, which reports when its handlers start (spec/jobs.md §4). */
   readonly worker?: number;
   /**
-   * With `worker`: the worker's number of free slots. Records beyond that count as prefetched; if
-   * absent, none do.
+   * With `worker`: the number of jobs that the worker can start now. Records beyond that number
+   * count as prefetched; if absent, none do.
    */
   readonly free?: number;
   /** With `worker`: the group is a job queue, so its claims and outcomes are journaled. */
@@ -74,7 +74,7 @@ export interface GroupAckMessage {
   readonly offset: bigint;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
-  /** This implementation only: the log that the record was claimed from. */
+  /** This implementation only: the `log_id` from the poll's response, to detect a replaced log. */
   readonly log_id?: string;
   /** Attempt number of the delivery; with durable claims, a superseded one is rejected. */
   readonly attempts?: number;
@@ -110,7 +110,7 @@ export interface GroupNackMessage {
   readonly attempts: number;
   /** Stored with the dead letter if this was the last delivery. */
   readonly reason?: string;
-  /** This implementation only: the log that the record was claimed from. */
+  /** This implementation only: the `log_id` from the poll's response, to detect a replaced log. */
   readonly log_id?: string;
   /** This implementation only: the delivery does not count as an attempt. */
   readonly unstarted?: boolean;
@@ -144,7 +144,7 @@ export interface GroupExtendMessage {
   readonly extend_ms: bigint;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
-  /** This implementation only: the log that the record was claimed from. */
+  /** This implementation only: the `log_id` from the poll's response, to detect a replaced log. */
   readonly log_id?: string;
   /** This implementation only: the `token` from the poll's response (spec/jobs.md §4). */
   readonly token?: number;
@@ -172,7 +172,7 @@ export interface GroupDeadLetterMessage {
   readonly request_id: bigint;
   /** This implementation only: the reason, stored with the dead letter. */
   readonly reason?: string;
-  /** This implementation only: the log that the record was claimed from. */
+  /** This implementation only: the `log_id` from the poll's response, to detect a replaced log. */
   readonly log_id?: string;
   /** Attempt number of the delivery; with durable claims, a superseded one is rejected. */
   readonly attempts?: number;
@@ -310,7 +310,7 @@ export interface GroupRecordsMessage {
   readonly records: readonly GroupRecord[];
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
-  /** This implementation only: opaque id of the log, if it was asked for. */
+  /** This implementation only: opaque id of the shard's log, if the poll set `tell_claim`. */
   readonly log_id?: string;
   /** This implementation only: milliseconds from the poll's arrival until the claims expire. */
   readonly visible_ms?: bigint;
@@ -346,7 +346,7 @@ export interface GroupDeadLetterListMessage {
 export interface GroupPositionMessage {
   /** Message type. */
   readonly type: "group_position";
-  /** Log offset. */
+  /** The group's position after the seek: the next offset to deliver. */
   readonly offset: bigint;
   /** Whether the group's position changed. */
   readonly moved: boolean;
@@ -358,7 +358,7 @@ export interface GroupPositionMessage {
 export interface GroupInfoMessage {
   /** Message type. */
   readonly type: "group_info";
-  /** Committed offset. */
+  /** The group has finished all records below this offset; absent if it has no position yet. */
   readonly committed?: bigint;
   /** Offset of the next record to be written. */
   readonly tail: bigint;

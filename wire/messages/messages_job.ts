@@ -197,7 +197,7 @@ export interface JobAddMessage {
   readonly shard: number;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
-  /** The group that retention waits for, unless the shard has one already. */
+  /** Random id of the producer, which has at most one request in flight. */
   readonly group?: string;
   /**
    * The consumer group whose unfinished jobs retention must preserve, unless the shard already has
@@ -225,7 +225,7 @@ export interface JobAddedMessage {
   readonly request_id: bigint;
   /** One receipt per job, in the order of the request. */
   readonly jobs: readonly JobReceipt[];
-  /** The log that the offsets belong to, if the request had `shards`. */
+  /** Opaque id of the log that the offsets belong to, if the request had `shards`. */
   readonly log_id?: string;
 }
 
@@ -259,7 +259,7 @@ export interface JobAckMessage {
   readonly request_id: bigint;
   /** Consumer group. */
   readonly group: string;
-  /** The log that the jobs were claimed from. */
+  /** The `log_id` from the poll's response, by which the broker detects a replaced log. */
   readonly log_id?: string;
   /** The acks; at most 1,024. */
   readonly acks: readonly JobAck[];
@@ -366,7 +366,7 @@ export interface JobChangedMessage {
    * Whether the job is now cancelled or was promoted; for a schedule, whether it existed before.
    */
   readonly found: boolean;
-  /** The steps of a cancelled job, which name its children. */
+  /** The stored steps of a cancelled job, from which the client finds its child jobs. */
   readonly steps?: readonly Uint8Array[];
 }
 
@@ -424,7 +424,7 @@ export interface JobListMessage {
   readonly after?: string;
   /** Lists from the highest offset or due time down. Echoed in the response. */
   readonly descending?: boolean;
-  /** With the state `retrying`: lists parked jobs instead. */
+  /** With the state `retrying`: lists the jobs that wait for their children or a sleep instead. */
   readonly parked?: boolean;
   /** Truncates each payload and result to this many bytes. */
   readonly preview_bytes?: number;

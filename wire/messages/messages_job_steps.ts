@@ -60,7 +60,7 @@ export interface JobSavedMessage {
   readonly progress?: Uint8Array;
 }
 
-/** Ends a worker's claim without using an attempt; answered by `cache_ok`. */
+/** Suspends (parks) a job: ends its claim without using an attempt. Answered by `cache_ok`. */
 export interface JobParkMessage {
   /** Message type. */
   readonly type: "deno.job_park";
@@ -95,7 +95,7 @@ export interface JobParkMessage {
   readonly whole_key?: boolean;
 }
 
-/** Sends wake-ups to a parked or running job; answered by `deno.job_changed`. */
+/** Sends wake-ups to a suspended (parked) or running job; answered by `deno.job_changed`. */
 export interface JobWakeMessage {
   /** Message type. */
   readonly type: "deno.job_wake";

@@ -29,7 +29,7 @@ export interface JobWaitMessage {
    * stream.
    */
   readonly wait_ms: number;
-  /** The log that all of `offsets` were added to. */
+  /** Id of the log that all of `offsets` were added to, as `deno.job_added` reported it. */
   readonly log_id?: string;
 }
 

@@ -16,7 +16,7 @@ export interface PublishMessage {
   readonly stream: string;
   /** The record's bytes. */
   readonly payload: Uint8Array;
-  /** Key. */
+  /** Routing key, which picks the shard. */
   readonly key?: Uint8Array;
   /** Shard index. */
   readonly shard?: number;
@@ -40,7 +40,7 @@ export interface PublishBatchMessage {
   readonly payloads: readonly Uint8Array[];
   /** This implementation only: each record's key and headers (§5.7). */
   readonly blocks?: readonly Uint8Array[];
-  /** Key. */
+  /** Routing key, which picks the shard. */
   readonly key?: Uint8Array;
   /** Shard index. */
   readonly shard?: number;
@@ -72,7 +72,7 @@ export interface PublishOkMessage {
   readonly type: "publish_ok";
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
-  /** Log offset. */
+  /** Log offset of the first published record. */
   readonly offset?: bigint;
 }
 
@@ -124,7 +124,7 @@ export interface PublishIdempotentMessage {
   readonly payloads: readonly Uint8Array[];
   /** This implementation only: each record's key and headers (§5.7). */
   readonly blocks?: readonly Uint8Array[];
-  /** Key. */
+  /** Routing key, which picks the shard. */
   readonly key?: Uint8Array;
   /** Shard index. */
   readonly shard?: number;
@@ -162,7 +162,7 @@ export interface PublishIfMessage {
   readonly payloads: readonly Uint8Array[];
   /** This implementation only: each record's key and headers (§5.7). */
   readonly blocks?: readonly Uint8Array[];
-  /** Key. */
+  /** Routing key, which picks the shard. */
   readonly key?: Uint8Array;
   /** Shard index. */
   readonly shard?: number;

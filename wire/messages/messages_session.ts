@@ -188,6 +188,6 @@ export interface NotLeaderMessage {
   readonly node_id: string;
   /** Client address, `host:port`. */
   readonly addr?: string;
-  /** Assignment epoch. */
+  /** The generation of the shard's assignment, which rises with each change. */
   readonly generation: bigint;
 }

@@ -23,7 +23,10 @@ export interface SubscribeMessage {
   readonly queue_capacity?: number;
   /** Exclusive end offset: the subscription ends before it. */
   readonly end?: bigint;
-  /** This implementation only: id of the log being resumed; an empty string requests the id. */
+  /**
+   * This implementation only: the `log_id` of the subscription being resumed, by which the broker
+   * detects a replaced log. An empty string requests the id.
+   */
   readonly log_id?: string;
 }
 
@@ -39,7 +42,7 @@ export interface SubscribedMessage {
   readonly live_offset?: bigint;
   /** Capacity of the subscription's queue on the broker, in published batches. */
   readonly queue_capacity?: number;
-  /** This implementation only: opaque id of the log, if it was asked for. */
+  /** This implementation only: opaque id of the shard's log to resume with, if it was requested. */
   readonly log_id?: string;
 }
 
@@ -53,7 +56,7 @@ export interface SubscribeCursorErrorMessage {
   readonly requested: bigint;
   /** Nearest offset that can be read. */
   readonly available: bigint;
-  /** Headers of the trim that hid the offset. */
+  /** The `headers` of the `trim_before` request that removed the offset. */
   readonly trim_headers?: Uint8Array;
   /**
    * This implementation only: a failover lost records from `available` on that the client has
@@ -114,7 +117,7 @@ export interface ShardMovedMessage {
   readonly node_id?: string;
   /** Client address, `host:port`. */
   readonly addr?: string;
-  /** Assignment epoch. */
+  /** The generation of the shard's assignment, which rises with each change. */
   readonly generation: bigint;
 }
 
@@ -176,7 +179,7 @@ export interface CommitOkMessage {
   readonly type: "commit_ok";
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
-  /** Log offset. */
+  /** Log offset of the commit's record. */
   readonly offset: bigint;
 }
 
@@ -192,7 +195,7 @@ export interface StateGetMessage {
   readonly stream: string;
   /** Key of the entity; picks the shard. */
   readonly entity_key: Uint8Array;
-  /** Key. */
+  /** The state key to read. */
   readonly key: string;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
@@ -206,7 +209,7 @@ export interface StateValueMessage {
   readonly type: "state_value";
   /** The value. */
   readonly value: Uint8Array | null;
-  /** Version of the value. */
+  /** Version of the value: the offset of the commit that wrote it. */
   readonly version?: bigint;
   /** Offset of the newest commit that this result reflects. */
   readonly as_of?: bigint;
@@ -274,7 +277,7 @@ export interface OffsetForTimeMessage {
 export interface OffsetValueMessage {
   /** Message type. */
   readonly type: "offset_value";
-  /** Log offset. */
+  /** Offset of the first record at or after the requested time. */
   readonly offset?: bigint;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;

@@ -39,7 +39,7 @@ export const PAIRINGS: readonly Pairing[] = [
   { title: "3 replicas, one in flight", row: "acked-1-256", ...GO },
 ];
 
-/** The figures of a pairing; `null` where a system is not installed. */
+/** The measured figures of one comparison; `null` where a system is not installed. */
 export interface Comparison extends Pairing {
   readonly tcp: number | null;
   readonly quic: number | null;
@@ -50,7 +50,6 @@ export interface Comparison extends Pairing {
 
 const times = (ratio: number | null): string => ratio === null ? "-" : ratio.toFixed(2);
 
-/** The comparisons as a Markdown table. */
 export function markdownTable(comparisons: readonly Comparison[]): string {
   const rate = (value: number | null): string =>
     formatRate(value === null ? null : Number(value.toPrecision(3)), "records");

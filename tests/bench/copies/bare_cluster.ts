@@ -1,4 +1,5 @@
-// The baseline as a contender: the same bytes and fsyncs over the runtime's TLS, without Felix.
+// The baseline of the replication benchmark: the same bytes and fsyncs over the runtime's TLS,
+// without Felix.
 
 import { provideCertificates } from "../../support/certificates.ts";
 import { temporaryFolder } from "../../support/temporary_folder.ts";

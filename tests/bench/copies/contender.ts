@@ -1,5 +1,5 @@
-// A contender is a stream on a local cluster of three servers. All clusters run for the whole
-// benchmark, since an idle one uses almost no resources.
+// A contender is one measured system: a stream on a local cluster of three servers. All clusters
+// run for the whole benchmark, since an idle one uses almost no resources.
 
 import type { Target } from "../cell.ts";
 import type { ChildOptions } from "../child.ts";

@@ -1,5 +1,5 @@
 // `deno task bench-copies`: publishes acknowledged by two of three brokers, compared with
-// unreplicated streams, a bare baseline, and JetStream and Kafka if installed.
+// unreplicated streams, a baseline without Felix, and JetStream and Kafka if installed.
 // deno-lint-ignore-file no-console -- a command that prints its figures
 
 import { runBenchmark } from "../runner.ts";

@@ -25,7 +25,7 @@ export interface Loaded {
   readonly load: Child;
 }
 
-/** The rounds of one contender in one row. */
+/** The measured rounds of one system (contender) under one workload (row). */
 export interface CopiesResult {
   readonly row: string;
   readonly contender: string;
@@ -100,7 +100,7 @@ export function middle(
   return median(rounds.map(pick));
 }
 
-/** The median over the rounds of `one` divided by `other`; `null` where a figure is missing. */
+/** The median over the rounds of `one`'s figure divided by `other`'s; `null` if one is missing. */
 export function ratio(
   one: CopiesResult,
   other: CopiesResult | undefined,

@@ -24,7 +24,10 @@ export const USAGE = `deno task bench-copies [row ...] [--smoke] [--json] [--rou
 const ROUND_MS = 1000;
 const SMOKE_ROUND_MS = 50;
 
-/** V8 optimizes a function after thousands of calls; later rows reuse the code of earlier ones. */
+/**
+ * The workloads. V8 optimizes a function only after thousands of calls, so a row needs many warm-up
+ * rounds unless an earlier row has run the same code.
+ */
 const ROWS = [
   { name: "acked-256x64", warmUps: 15, cell: { payloadBytes: 256, batch: 64, inFlight: 16 } },
   { name: "acked-4096x64", warmUps: 3, cell: { payloadBytes: 4096, batch: 64, inFlight: 16 } },

@@ -24,7 +24,6 @@ const { head, line } = table([
 const rateOf = ({ rate }: Round): number => rate;
 const leaderOf = ({ leaderMicros }: Round): number | null => leaderMicros;
 
-/** The legend and header of the table. */
 export function copiesTableHead(contenders: readonly Contender[]): string {
   const width = Math.max(...contenders.map(({ name }) => name.length));
   return [
@@ -57,7 +56,6 @@ function copying(results: readonly CopiesResult[], name: string): string {
   return formatRatio(copied ? ratio(copied, named(results, `${name}, one copy`), leaderOf) : null);
 }
 
-/** The lines of one row. */
 export function copiesTableRow(results: readonly CopiesResult[]): string {
   const lines = results.map((result, index) => {
     const start = [index === 0 ? result.row : "", result.contender];

@@ -1,4 +1,5 @@
-// Starts the servers of the bare baseline, and calls them. Leaders are spread over the servers.
+// Starts and calls the baseline servers, which do the writes and fsyncs of a job queue without
+// Felix. The queues' leaders are spread over the servers.
 
 import { readFileSync } from "node:fs";
 import { connect } from "node:tls";
@@ -7,7 +8,6 @@ import { temporaryFolder } from "../../support/temporary_folder.ts";
 import { Child } from "../child.ts";
 import { BareLink, Kind } from "./bare_protocol.ts";
 
-/** Operations that the bare baseline supports. */
 export interface BareClient {
   add(queue: number, data: unknown): Promise<unknown>;
   get(): Promise<unknown>;

@@ -1,8 +1,9 @@
-// The frames of the bare baseline: kind, queue, a 16-bit length, and that many bytes.
+// The frames of the baseline servers (`bare_server.ts`): kind, queue, a 16-bit length, and that
+// many bytes.
 
 import type { TLSSocket } from "node:tls";
 
-/** `add` and `replicate` are answered in order for each queue, once the job is durable. */
+/** Frame kinds. `add` and `replicate` are answered in order per queue, once the job is durable. */
 export const Kind = { add: 0, replicate: 1, get: 2, answer: 3 } as const;
 
 const HEADER_BYTES = 4;

@@ -55,7 +55,7 @@ await inWorld(async (world) => {
       "ConsumerPerformance",
       `${side} --num-records ${(ROUNDS + 1) * RECORDS} --timeout 60000`,
     );
-    // The last column leaves out the time for joining the group.
+    // The tool's last column is the rate without the time spent joining the group.
     return Number(
       output.trim().split("\n").findLast((line) => /^\d{4}-/.test(line))!.split(",").at(-1),
     );

@@ -1,6 +1,6 @@
-// Responses of the minimal ("least") broker: the smallest that the published client accepts, chosen
-// from a few bytes of each frame. It validates and stores nothing, so a run against it measures
-// only the QUIC engine and the client.
+// Responses of the minimal ("least") broker: the smallest that the published Python client accepts,
+// chosen from a few bytes of each frame. It validates and stores nothing, so a run against it
+// measures only the QUIC engine and the client.
 
 const HEADER_BYTES = 12;
 const MAGIC = Uint8Array.of(0x46, 0x4c, 0x58, 0x31, 0, 1);
@@ -8,7 +8,9 @@ const FLAG_ACKED = 0x0008;
 const FLAG_ACK = 0x0010;
 const ACK_BODY_BYTES = 11;
 
-/** Flags and features of the least broker: everything a publish or a cache get needs. */
+/**
+ * The minimal broker's `auth` response: the flags and features that a publish or cache get needs.
+ */
 const AUTH_OK = {
   type: "auth_ok",
   server_flags: 0x7fff,
@@ -19,12 +21,10 @@ const AUTH_OK = {
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
-/** A growable, reusable output buffer. */
 export class Answers {
   bytes: Uint8Array<ArrayBuffer> = new Uint8Array(1024);
   length = 0;
 
-  /** Ensures capacity for `more` further bytes. */
   reserve(more: number): void {
     if (this.length + more <= this.bytes.length) return;
     const grown = new Uint8Array(Math.max(this.bytes.length * 2, this.length + more));

@@ -1,4 +1,5 @@
-// Checks the minimal broker's responses against what the published client needs and the spec shows.
+// Checks the minimal broker's responses against what the published Python client needs and the spec
+// shows.
 
 import { assertEquals } from "@std/assert";
 import { frameText, jsonFrame, wholeFrame } from "../frames.ts";

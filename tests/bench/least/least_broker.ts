@@ -1,5 +1,5 @@
-// The minimal server that the published client accepts as a broker: the baseline for the time and
-// idle memory that our broker adds.
+// The minimal server that the published Python client accepts as a broker: the baseline for the
+// time and idle memory that our broker adds.
 //
 // Run by the harness: least_broker.ts CERT_FILE KEY_FILE VALUE_BYTES
 
@@ -7,7 +7,7 @@ import { eachBidirectional, listen, readAll } from "../raw/quic.ts";
 import { sendLine, untilStdinEnds } from "../worker.ts";
 import { Answers, LeastBroker } from "./answers.ts";
 
-/** Read buffer of one stream; an idle connection has 41 of them. */
+/** Size of one stream's read buffer; an idle connection has 41 streams. */
 const READ_BYTES = 2048;
 
 async function serveStream(

@@ -16,7 +16,7 @@ const PAYLOAD_SETS = 16;
 const PUBLISHES_PER_WAIT = 64;
 /** Maximum number of events per read. */
 const READ_EVENTS = 1024;
-/** A bulk run samples one in this many deliveries. */
+/** A throughput run measures the latency of one in this many deliveries. */
 const SAMPLE_EVERY = 64;
 /** A run without progress for this long has lost records. */
 const STALL_MS = 15_000;
@@ -111,7 +111,7 @@ class FelixFanout {
     await Promise.all(this.#readers.map(({ ended }) => ended));
   }
 
-  /** One acknowledged publish; the next follows its ack (spec/operations.md §14.1). */
+  /** Sends one publish and waits for its ack (spec/operations.md §14.1). */
   async #oneInFlight(): Promise<void> {
     await this.#stream.publishBatch(this.#stamped(), { ack: "perMessage" });
     this.#published += this.#cell.batch;

@@ -1,6 +1,6 @@
-// Opens idle connections and subscriptions as the published client does: 40 authenticated streams
-// and a topology request per connection (spec/interop.md §2.1), or one stream per subscription
-// (§3.3). The harness reads the server's memory.
+// Opens idle connections and subscriptions as the published Python client does: 40 authenticated
+// streams and a topology request per connection (spec/interop.md §2.1), or one stream per
+// subscription (§3.3). The harness reads the server's memory.
 
 import type { Cell, IdleCell, LoadResult, Target } from "../cell.ts";
 import { authFrame, jsonFrame, readMessage } from "../frames.ts";

@@ -1,7 +1,7 @@
 // The JetStream load, through its JavaScript client with TLS: acknowledged publishes to a
-// file-backed stream, and an ordered read of it. An ingest batch is that many single publishes,
-// with our client's limit on bytes in flight. An acked cell uses JetStream's atomic batches, which
-// have one ack each.
+// file-backed stream, and an ordered read of it. In the ingest workload a batch is that many single
+// publishes, with our client's limit on bytes in flight. The acked workload uses JetStream's atomic
+// batches, which have one ack each.
 
 import { jetstream, jetstreamManager } from "@nats-io/jetstream";
 import type { JetStreamClient, JetStreamManager, StreamConfig } from "@nats-io/jetstream";

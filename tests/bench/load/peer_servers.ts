@@ -3,7 +3,6 @@
 
 import { Child } from "../child.ts";
 
-/** A running third-party server. */
 export interface PeerServer extends AsyncDisposable {
   readonly name: "nats" | "redis";
   readonly version: string;

@@ -1,5 +1,5 @@
-// The Redis load: cache cells as SET and GET of the same keys and values through ioredis on one
-// connection.
+// The Redis load generator: runs the cache workloads as SET and GET of the same keys and values,
+// through ioredis on one connection.
 
 import type { Redis } from "ioredis";
 import type { CacheCell, Cell, LoadResult, Target } from "../cell.ts";

@@ -1,6 +1,6 @@
-// Cache requests spread over many streams, one at a time on each: the published client's pattern
-// (spec/interop.md §2.3) without its cost. Requests are encoded once; every answer's type is
-// checked.
+// Cache requests spread over many streams, one at a time on each: the published Python client's
+// pattern (spec/interop.md §2.3) without its cost. Requests are encoded once; every answer's type
+// is checked.
 
 import type { CacheCell, LoadResult, Target } from "../cell.ts";
 import { authFrame, frameText, HEADER_BYTES, jsonFrame, wholeFrame } from "../frames.ts";
@@ -108,7 +108,7 @@ function requestsOf(
   return requests;
 }
 
-/** Opens the cell's streams, writes every key once and warms up. */
+/** Opens the workload's streams, writes every key once and warms up. */
 export async function prepareSpread(cell: CacheCell, target: Target): Promise<PreparedLoad> {
   const connection = await connect(target, Deno.readTextFileSync(target.caFile ?? ""));
   const open = async (operation: CacheCell["operation"]): Promise<Lane[]> => {

@@ -26,7 +26,10 @@ async function timeWorker(
   return samples;
 }
 
-/** Consumes until `enough` is true. `see` gets each job before its ack, `take` after. */
+/**
+ * Returns a consumer loop that runs until its `enough` is true. It calls `see` with each job before
+ * the ack, and `take` after it.
+ */
 function consumerOf(group: GroupHandle, maxRecords: number, overlaps = false) {
   const poll = () => group.poll({ maxRecords, waitMs: WAIT_MS });
   return async (enough: () => boolean, see: (job: Job) => void, take: (job: Job) => void) => {

@@ -1,5 +1,6 @@
 // Times a parent job with 10,000 children against a BullMQ flow, and measures what 100,000 parked
-// jobs cost a broker. Run with `deno task bench flows [children] [parked]`.
+// jobs (waiting for a child or a sleep) cost a broker. Run with `deno task bench flows [children]
+// [parked]`.
 // deno-lint-ignore-file no-console -- a command that prints its figures
 
 import type { Job } from "@felix/client";
@@ -16,7 +17,9 @@ const [CHILDREN = 10_000, PARKED = 100_000] = Deno.args.map(Number);
 const TRIALS = 5;
 const CONCURRENCY = 64;
 const DAY_MS = 86_400_000;
-/** Long enough for sweeps and compaction to finish. */
+/**
+ * Idle time before a measurement, long enough for the broker's cleanup and compaction to finish.
+ */
 const REST_MS = 15_000;
 const ITEMS = Array.from({ length: CHILDREN }, (_, at) => at);
 

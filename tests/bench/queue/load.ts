@@ -96,7 +96,7 @@ async function fire(
 
 async function measure(load: QueueLoad, task: QueueTask): Promise<QueueFigures> {
   const { measure, measure: { kind, jobs } } = task;
-  // A burst lasts only a second or two, so it needs a full-size warm-up for JIT compilation.
+  // A burst of due jobs lasts only a second or two, so JIT compilation needs a full-size warm-up.
   const warmUp = kind === "fire" ? jobs : Math.ceil(jobs * WARM_UP);
   if (kind === "latency") {
     await load.latency(warmUp);

@@ -44,7 +44,7 @@ async function measureOnce(
   }
 }
 
-/** A contender of a row, and its workload. */
+/** A queue to measure, and the workload that it runs. */
 export interface Asked {
   readonly contender: Contender;
   readonly measure: QueueMeasure;

@@ -5,7 +5,6 @@ import { sleep } from "../../support/poll.ts";
 import { Samples } from "../statistics.ts";
 import { type Job, makeJob, type Tally } from "./job.ts";
 
-/** A connected client of a queue. */
 export interface QueueLoad {
   /**
    * Adds `count` jobs, numbered from `first`, awaiting the ack of each batch. `dueMs` returns the

@@ -2,7 +2,7 @@
 
 import type { Target } from "../cell.ts";
 
-/** Which client, and how it is used. */
+/** Which queue client a measurement uses, and how. */
 export interface QueueUse {
   readonly queue: "felix" | "bullmq" | "pg-boss";
   /** Number of jobs per fetch; BullMQ's workers always fetch one. */

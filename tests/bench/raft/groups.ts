@@ -14,7 +14,6 @@ import type { StoreProcess } from "../../cluster/store_process.ts";
 import { freePorts } from "../../support/free_ports.ts";
 import { poll } from "../../support/poll.ts";
 
-/** A running three-member Raft group. */
 export interface BenchGroup extends AsyncDisposable {
   readonly name: string;
   /** Writes through the leader; fails when there is none. */

@@ -1,5 +1,5 @@
-// Measures the disk alone: sequential writes of a cell's bytes, each followed by fdatasync, or a
-// sequential read of a log. This is the ceiling for fsynced acks and for recovery on this machine.
+// Measures the disk alone: sequential writes of a workload's bytes, each followed by fdatasync, or
+// a sequential read of a log. This is the upper bound for fsynced acks and for recovery.
 
 import { promises as fs } from "node:fs";
 import type { Cell, LoadResult, Target } from "../cell.ts";

@@ -82,7 +82,7 @@ export class FanoutLoad {
     }).catch(() => {});
   }
 
-  /** Measures latency first, if the cell asks for it, and then bulk throughput. */
+  /** Measures latency first, if the workload asks for it, and then bulk throughput. */
   async run(): Promise<LoadResult> {
     const { records, batch, fanout, latencyRecords } = this.#cell;
     this.#samples.clear();

@@ -1,7 +1,8 @@
-// The 16 bytes that start every raw stream and tell the raw server how to handle it. Request and
-// response sizes equal those of the simulated Felix frames, so the baseline moves the same bytes.
+// The 16 bytes that start every stream to the baseline QUIC server (`raw_server.ts`) and tell it
+// how to handle the stream. Request and response sizes equal those of the simulated Felix frames,
+// so the baseline moves the same bytes.
 
-/** What a raw stream is for. */
+/** How the baseline server handles a stream. */
 export const RawMode = {
   /** Answer every `requestBytes` with `answerBytes`. */
   echo: 1,
@@ -13,7 +14,6 @@ export const RawMode = {
   send: 4,
 } as const;
 
-/** First bytes of a raw stream. */
 export interface Preamble {
   readonly mode: number;
   readonly requestBytes: number;

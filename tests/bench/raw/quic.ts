@@ -1,5 +1,5 @@
-// A thin layer over Deno's QUIC, for the raw ceilings and the minimal broker. Each reader reuses
-// one buffer, which every read returns through its view.
+// A thin layer over Deno's QUIC, for the baselines without a broker and for the minimal broker.
+// Each reader reuses one buffer, which every read returns through its view.
 
 /** Called with the bytes read; returns how many leading bytes it consumed. */
 export type Consume = (bytes: Uint8Array<ArrayBuffer>) => number | Promise<number>;

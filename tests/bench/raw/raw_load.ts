@@ -1,5 +1,5 @@
-// The load on the raw server: the same bytes, counts and concurrency as a cell's Felix load, with
-// no client library. Run by the harness, which talks to it in JSON lines (worker.ts).
+// The load generator for `raw_server.ts`: the same bytes, counts and concurrency as the Felix load,
+// with no client library. Run by the harness, which talks to it in JSON lines (worker.ts).
 
 import type {
   AckedCell,
@@ -50,7 +50,7 @@ function loopPlan(cell: IngestCell | AckedCell | CacheCell): LoopPlan {
   };
 }
 
-/** Connects, opens the cell's streams and warms them up. */
+/** Connects, opens the workload's streams and warms them up. */
 async function prepareRaw(cell: Cell, target: Target): Promise<PreparedLoad> {
   if (cell.kind === "python" || cell.kind === "idle" || cell.kind === "recovery") {
     throw new TypeError(`no raw load for ${cell.kind}`);

@@ -1,5 +1,5 @@
-// The raw QUIC server: transfers the bytes of a cell with no broker logic. Its rate is the ceiling
-// of the machine and the engine, against which a broker's overhead is measured.
+// The baseline QUIC server: transfers a workload's bytes with no broker logic. Its rate is the
+// upper bound of the machine and the QUIC engine, against which a broker's overhead is measured.
 //
 // Run by the harness: raw_server.ts CERT_FILE KEY_FILE [FILE]
 // With FILE it appends what it receives there, and responds once that is fsynced.
@@ -17,7 +17,7 @@ const READ_BYTES = 16 * 1024;
 const RELAY_READ_BYTES = 64 * 1024;
 const RELAY_BUFFERS = 4;
 /**
- * Number of buffers when each waits for an fsync: enough that group commit reaches the full rate.
+ * Number of read buffers if each waits for an fsync: enough for group commit to reach full rate.
  */
 const KEEP_BUFFERS = 32;
 

@@ -9,7 +9,7 @@ import { createInterface } from "node:readline";
 const BATCH = 64;
 const SUBSCRIBERS = 10;
 const ROUND_MS = 600;
-/** As in `deno task bench`. */
+/** Maximum payload bytes in flight, as in `deno task bench`. */
 const IN_FLIGHT_BYTES = 4 * 2 ** 20;
 
 const [module, file, transport] = process.argv.slice(2);

@@ -31,7 +31,6 @@ export interface Campaign {
   readonly failure: string | null;
 }
 
-/** Runs a campaign on a cluster of its own. */
 export async function runCampaign(options: CampaignOptions): Promise<Campaign> {
   const { nemesis: name, seed, seconds, onStrike } = options;
   const strikes: Strike[] = [];

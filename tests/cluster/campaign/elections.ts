@@ -26,7 +26,7 @@ interface Change {
 export class Elections {
   readonly #cluster: ReplicatedCluster;
   readonly #recorder: Recorder;
-  /** Changes not yet known to have completed. */
+  /** Leader changes whose new leader has not acknowledged a record yet. */
   #changes: Change[] = [];
   #seen: string | null = null;
   /** The last value of the `OPENED` metric, by process id. */
@@ -53,7 +53,7 @@ export class Elections {
     if (last?.address === address && last.seenMs <= invokedMs) this.end();
   }
 
-  /** Completes all pending changes. */
+  /** Records all pending leader changes in the history, as completed now. */
   end(): void {
     const openedMs = performance.now();
     for (const { broker, generation, assignedMs } of this.#changes) {

@@ -14,7 +14,6 @@ export interface Scene {
   readonly random: Random;
 }
 
-/** An injectable fault. */
 export interface Fault {
   begin(scene: Scene): Promise<void>;
   /** Cleanup beyond what healing the cluster does. */
@@ -152,7 +151,7 @@ async function overlap(scene: Scene): Promise<void> {
 /** Counter that distinguishes each one-shot disk fault from the previous one. */
 let diskFaults = 0;
 
-/** A broker recovers from a disk error only by restarting. */
+/** Kills the target, because a broker recovers from a disk error only by restarting. */
 const restart = ({ target }: Scene): Promise<void> => target.kill();
 
 /** Freezes the control plane until every lease that depends on it would have expired. */
@@ -161,7 +160,6 @@ async function stopControlPlane({ cluster }: Scene): Promise<void> {
   await sleep(2 * EXPIRY_MS);
 }
 
-/** Every fault that a nemesis may choose. */
 export const FAULTS = {
   Kill: { begin: ({ target }) => target.kill() },
   Pause: { begin: ({ target }) => target.suspend() },

@@ -1,5 +1,6 @@
-// Stream workload of a campaign: append with and without an idempotent producer, read a range, and
-// subscribe from the start. Every value is written once.
+// Stream workload of a campaign, which uses each stream as an append-only list: append with and
+// without an idempotent producer, read a range, and subscribe from the start. Every value is
+// written once.
 
 import type { FelixClient, IdempotentProducer } from "@felix/client";
 import { FelixError, TimeoutError } from "@felix/client/errors";
@@ -34,7 +35,7 @@ export async function append(
   return { offset: Number(offset), broker: forwarded ? null : broker };
 }
 
-/** One client's idempotent producers, one per list. A producer is replaced after a failure. */
+/** One client's idempotent producers, one per stream. A producer is replaced after a failure. */
 export class Producers {
   readonly #caller: Caller;
   readonly #open = new Map<string, { producer: IdempotentProducer; name: string; sent: number }>();
@@ -44,7 +45,7 @@ export class Producers {
     this.#caller = caller;
   }
 
-  /** Publishes one record through the list's idempotent producer. */
+  /** Publishes one record through the idempotent producer of the stream `list`. */
   async append(list: string): Promise<void> {
     const { recorder } = this.#caller;
     const line = this.#open.get(list) ?? await this.#begin(list);
@@ -99,7 +100,7 @@ function none(error: unknown): never[] {
   throw error;
 }
 
-/** Subscribes to a list from its start, as one session across all failures. */
+/** Subscribes to a stream from its start, as one session across all failures. */
 export class Follower {
   readonly list: string;
   /** Offset after the last delivered record. */

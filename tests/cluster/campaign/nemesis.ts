@@ -8,9 +8,9 @@ import type { ReplicatedCluster } from "../replication/replicated_cluster.ts";
 import { type Fault, type FaultName, FAULTS } from "./faults.ts";
 import { LISTS, OBJECTS } from "./ground.ts";
 
-/** A nemesis's faults and cluster requirements. */
+/** The faults that a nemesis (fault injector) chooses from, and the cluster that they need. */
 export interface Plan {
-  /** Add new entries of `FAULTS` here. */
+  /** The faults to choose from. Add new entries of `FAULTS` here. */
   readonly faults: readonly FaultName[];
   /** Broker ids; each shard has replicas on three of them. */
   readonly brokers: readonly string[];
@@ -112,7 +112,7 @@ export class Nemesis {
     this.#served = served;
   }
 
-  /** Number of faults in one round. */
+  /** Number of faults in one round, which injects each fault of the plan once. */
   get roundLength(): number {
     return this.#names.length;
   }

@@ -38,7 +38,7 @@ export function lackingIn(
   ];
 }
 
-/** The longest time in which a list acknowledged nothing, in milliseconds. */
+/** The longest time in which a stream acknowledged nothing, in milliseconds. */
 export function longestOutage(history: History): { readonly list: string; readonly ms: number } {
   const acked = history.filter((entry): entry is Append =>
     entry.kind === "append" && entry.outcome === "ok"
@@ -67,7 +67,6 @@ export function describeStrike(strike: Strike): string {
 
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 
-/** Whether the campaign passed. */
 export function isGood(campaign: Campaign): boolean {
   const { violations, failure } = campaign;
   return failure === null && violations.length === 0 && lackingOf(campaign).length === 0;

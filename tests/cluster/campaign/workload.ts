@@ -1,6 +1,6 @@
 // The clients of a campaign (spec/cluster-tests.md §4.1), each with its own connections: six for
-// lists and the cache, one subscriber per list, and the queue's publisher and consumers. An
-// unexpected client error ends the campaign.
+// the append-only streams (lists) and the cache, one subscriber per list, and the queue's publisher
+// and consumers. An unexpected client error ends the campaign.
 
 import type { Recorder } from "../../history/recorder.ts";
 import { Random } from "../../simulation/random.ts";
@@ -26,7 +26,10 @@ export class Workload implements AsyncDisposable {
   readonly #elections: Elections;
   readonly #random: Random;
   readonly #clients = new AsyncDisposableStack();
-  /** Clients that may still send a record with an unknown outcome. */
+  /**
+   * The clients that write. Until they are closed, a publish with an unknown outcome may still
+   * land.
+   */
   readonly #writers = new AsyncDisposableStack();
   readonly #followers = LISTS.map((list) => new Follower(list));
   readonly #writing: Promise<void>[] = [];
@@ -61,7 +64,6 @@ export class Workload implements AsyncDisposable {
     }
   }
 
-  /** The first client failure, if any. */
   get failure(): { readonly error: unknown } | null {
     return this.#failure;
   }
@@ -162,7 +164,9 @@ export class Workload implements AsyncDisposable {
     }
   }
 
-  /** Half of the calls append, the others read a list, the cache, or a counter. */
+  /**
+   * Half of the calls append to a stream; the others read a stream, or use a cache key or counter.
+   */
   async #use(caller: Caller, appendTo: (list: string, value: string) => Promise<unknown>) {
     const { name, random } = caller;
     for (let count = 0; this.#isWriting; count++) {

@@ -10,7 +10,6 @@ import { SlowLink } from "./slow_link.ts";
 /** A running process responds within this time, even on a busy machine. */
 const SILENCE_MS = 400;
 
-/** A broker's addresses and settings. */
 export interface BrokerPlan {
   /** The broker's node id, which is also the DNS name on its certificate. */
   readonly id: string;
@@ -62,7 +61,6 @@ export class ClusterBroker implements AsyncDisposable {
     return this.#plan.directory;
   }
 
-  /** The address on which the broker serves clients. */
   get address(): string {
     return `127.0.0.1:${this.#plan.ports[0]}`;
   }
@@ -139,7 +137,6 @@ export class ClusterBroker implements AsyncDisposable {
     await poll(async () => !await this.isAnswering(), { what: `silence of ${this.id}` });
   }
 
-  /** Resumes a frozen broker. */
   resume(): void {
     if (this.#isSuspended) this.#process?.signal("SIGCONT");
     this.#isSuspended = false;
@@ -195,7 +192,6 @@ export class ClusterBroker implements AsyncDisposable {
     return this.#links.some(({ hasLost }) => hasLost);
   }
 
-  /** Restores the broker's links to the control plane. */
   reachControlPlane(): void {
     for (const link of this.#links) link.mend();
   }

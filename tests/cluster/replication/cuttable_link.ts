@@ -24,7 +24,6 @@ export class CuttableLink implements AsyncDisposable {
     this.#accepting = this.#accept();
   }
 
-  /** The proxy's listening port. */
   get port(): number {
     return this.#listener.addr.port;
   }
@@ -39,7 +38,6 @@ export class CuttableLink implements AsyncDisposable {
     this.#cut = what;
   }
 
-  /** Restores the link. */
   mend(): void {
     this.#cut = null;
     for (const pair of this.#pairs) if (pair.hasLost) this.#end(pair);

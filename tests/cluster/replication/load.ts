@@ -20,7 +20,7 @@ const CALL_MS = 8000;
 const TIMEOUT_MS = 180_000;
 const BATCH = 3;
 const GROUP = "load";
-/** The worker must handle every record, so none may be dead-lettered. */
+/** Group settings for the history check. Every record must be handled, so none is dead-lettered. */
 const WORKED = {
   group: GROUP,
   start: 0,
@@ -38,10 +38,9 @@ export interface Place {
   readonly offset: number;
 }
 
-/** A record that was acknowledged. */
 export interface Ack {
   readonly client: string;
-  /** `null`: the client does not report it. */
+  /** The record's shard; `null` if the client does not report it. */
   readonly shard: number | null;
   readonly invokedMs: number;
   readonly atMs: number;
@@ -62,7 +61,6 @@ export type Stored = readonly (Place & { readonly value: string })[];
 /** The running clients of one stream, and their recorded history. */
 export class Load implements AsyncDisposable {
   readonly acks: Ack[] = [];
-  /** The history of all clients. */
   readonly recorder = new Recorder(() => performance.now());
   readonly #cluster: Connector;
   readonly #stream: string;
@@ -263,7 +261,10 @@ export class Load implements AsyncDisposable {
     return first;
   }
 
-  /** Records a delivery. Its poll began after the load started; the ack follows on return. */
+  /**
+   * Records a delivery to the worker. Its poll is only known to have begun after the load started,
+   * and its ack is sent when the handler returns.
+   */
   #work(claim: Claim): void {
     const value = claim.text();
     const call = { client: "worker", object: this.#stream, shard: claim.shard, group: GROUP };

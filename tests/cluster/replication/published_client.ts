@@ -9,7 +9,6 @@ import type { ReplicatedCluster } from "./replicated_cluster.ts";
 const FAILURES = 3;
 const CALL_MS = 60_000;
 
-/** A running published client. */
 export class PublishedClient implements AsyncDisposable {
   readonly #driver: PythonDriver;
   readonly #cluster: ReplicatedCluster;

@@ -20,19 +20,17 @@ export interface KillOptions {
   readonly seed: number;
   /** A Python interpreter that has the published client; `null` runs without that client. */
   readonly python: string | null;
-  /** Called after each kill. */
   readonly onKill?: (line: string) => void;
 }
 
 export interface KillReport {
   readonly kills: number;
-  /** Number of acknowledged records. */
   readonly acknowledged: number;
-  /** Acknowledged records that the published client sent. */
+  /** Acknowledged records that the published Python client sent. */
   readonly toPublished: number;
   /** Longest time in which a shard acknowledged nothing, in milliseconds. */
   readonly longestPauseMs: number;
-  /** The longest pause of the published client, which has its own failure detection. */
+  /** The longest pause of the published Python client, which has its own failure detection. */
   readonly publishedPauseMs: number;
   /** Sorted times from a kill to the next ack, for each shard that the killed broker led. */
   readonly failoversMs: readonly number[];
@@ -40,7 +38,6 @@ export interface KillReport {
   readonly recorder: Recorder;
 }
 
-/** Starts a cluster and kills its brokers at random. */
 export async function killAtRandom(options: KillOptions): Promise<KillReport> {
   const { kills, seed, python, onKill } = options;
   const random = new Random(seed);
@@ -86,7 +83,6 @@ export async function killAtRandom(options: KillOptions): Promise<KillReport> {
   };
 }
 
-/** The human-readable report. */
 export function describeKills({ seed }: KillOptions, report: KillReport): string {
   const { kills, acknowledged, toPublished, failoversMs, violations } = report;
   const rounded = (ms: number | undefined) => ms === undefined ? "none" : `${Math.round(ms)} ms`;

@@ -1,5 +1,5 @@
-// A 0.8 client in a cluster: keys, headers, publishers, commits and trims are forwarded or
-// redirected to the leader, and survive a failover.
+// A client of protocol version 0.8 in a cluster: keys, headers, publishers, commits and trims are
+// forwarded or redirected to the leader, and survive a failover.
 
 import { assertEquals } from "@std/assert";
 import { H, K, seen } from "../../conformance/baseline_client.ts";

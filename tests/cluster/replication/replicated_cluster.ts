@@ -55,7 +55,7 @@ const TIMING_OF_CLIENTS = {
   reconnect: { attempts: 1000, maxBackoffMs: 200 },
 };
 
-/** The production defaults. The expiry is set because `LocalControlPlane` overrides it. */
+/** The production timing. The node expiry is set because `LocalControlPlane` overrides it. */
 const NO_TIMING = { controlPlane: { FELIX_NODE_EXPIRY_TIMEOUT_MS: "15000" }, brokers: {} };
 
 /** Three control planes and two brokers on default settings, for faults of the control plane. */
@@ -70,13 +70,11 @@ export interface ClusterSettings {
   readonly brokers?: Readonly<Record<string, string>>;
 }
 
-/** Options of `ReplicatedCluster.start`. */
 export interface ClusterOrigin {
   /** Namespace of the test's streams. */
   readonly namespace: string;
-  /** Broker ids. */
   readonly ids: readonly string[];
-  /** Variables of the control plane and of brokers on top of the timing above. */
+  /** Environment variables of the control plane and the brokers, on top of the test timing. */
   readonly settings?: ClusterSettings;
   /** Whether traffic between brokers can be delayed, which needs one proxy per broker. */
   readonly canBeSlow?: boolean;
@@ -89,8 +87,8 @@ export interface ClusterOrigin {
   /** Clients learn of only the first broker, as if no other were reachable. */
   readonly hasOneEntry?: boolean;
   /**
-   * Installs the stored state of a release without replication. Its brokers start without
-   * certificates, as they had none.
+   * Callbacks that install the stored state of a release without replication. The brokers then
+   * start without peer certificates, which that release did not have.
    */
   readonly stored?: {
     readonly controlPlane: (directory: string) => Promise<void>;
@@ -222,7 +220,6 @@ export class ReplicatedCluster implements AsyncDisposable {
     return this.#plane.directory;
   }
 
-  /** Returns a client token with all permissions. */
   clientToken(): Promise<string> {
     return this.#plane.clientToken();
   }
@@ -283,7 +280,6 @@ export class ReplicatedCluster implements AsyncDisposable {
     await poll(() => this.ask("POST", "/v1/shard-moves", { ...key, destination }));
   }
 
-  /** The assignments of a stream, by shard. */
   async assignments(stream: string): Promise<Assignment[]> {
     const { items } = await this.ask("GET", "/v1/shard-assignments?limit=1000");
     return items.filter((item: Assignment) => item.stream === stream);
@@ -294,13 +290,11 @@ export class ReplicatedCluster implements AsyncDisposable {
     return (await this.ask("GET", "/v1/placement/replication")).items;
   }
 
-  /** The broker that leads a shard. */
   async leaderOf(stream: string, shard = 0): Promise<ClusterBroker> {
     const assignment = (await this.assignments(stream)).find((item) => item.shard === shard)!;
     return this.brokers.find(({ id }) => id === assignment.leader)!;
   }
 
-  /** The brokers that follow a shard. */
   async followersOf(stream: string, shard = 0): Promise<ClusterBroker[]> {
     const leader = await this.leaderOf(stream, shard);
     return this.brokers.filter((broker) => broker !== leader);

@@ -2,7 +2,6 @@
 // datagrams from all senders or from one, in order as long as the delay is unchanged. Replies are
 // not delayed.
 
-/** Maximum datagram size. */
 const MAX_BYTES = 65_507;
 
 /** The UDP proxy in front of one broker. */

@@ -10,7 +10,6 @@ import type { ClusterOrigin } from "./replicated_cluster.ts";
 
 const ONLY = Deno.env.get("FELIX_TEST_FAULTS");
 
-/** The cluster, stream and load that a fault acts on. */
 export interface Scene {
   readonly cluster: ReplicatedCluster;
   readonly stream: string;

@@ -11,7 +11,8 @@ import { isLedByAnother } from "./strike.ts";
 
 const stream = "orders";
 /**
- * TCP's head start over QUIC derives from this timeout, and must outlast a busy machine's stalls.
+ * A broker dials TCP before QUIC. That head start derives from this timeout, and must outlast a
+ * busy machine's stalls.
  */
 const LONG_HEAD_START = { FELIX_INTERNAL_HANDSHAKE_TIMEOUT_MS: "8000" };
 const tcpConnections = (broker: ClusterBroker) =>

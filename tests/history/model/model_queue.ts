@@ -16,7 +16,6 @@ interface Progress {
   end: "ack" | "dead" | null;
 }
 
-/** One group of one log. */
 export class ModelQueue {
   readonly #calls: ModelCalls;
   readonly #log: ModelLog;

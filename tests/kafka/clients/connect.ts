@@ -9,7 +9,6 @@ import { type Program, until, type World } from "./world.ts";
 
 const TOPIC = "shop.public.orders";
 
-/** The programs that the scenario runs. */
 export interface ConnectPrograms {
   readonly java: string;
   readonly kcat: string;

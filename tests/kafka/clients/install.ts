@@ -113,7 +113,7 @@ async function javaWith(name: string, artifacts: readonly string[]): Promise<str
     name,
     `echo '${pom}' > pom.xml; mvn -q -B dependency:copy-dependencies -DoutputDirectory=libs`,
   );
-  // These processes are short-lived and share few cores with three servers.
+  // Tune the JVM for short-lived processes that share few cores with three servers.
   return `java -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp '${folder}/libs/*'`;
 }
 

@@ -11,7 +11,6 @@ import { type Program, until, type World } from "./world.ts";
 const HEADERS = "source=test,trace=1";
 const RECORDS_PER_ROUND = 200;
 
-/** The commands of one client. */
 export interface Driver {
   produce(topic: string, file: string): string;
   consume(topic: string, group: string, member: string): string;

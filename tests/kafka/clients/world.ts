@@ -32,7 +32,6 @@ export class Program implements AsyncDisposable {
     return Deno.readTextFileSync(`${this.#path}.out`).split("\n").slice(0, -1);
   }
 
-  /** The program's standard error so far. */
   get errors(): string {
     return Deno.readTextFileSync(`${this.#path}.err`);
   }
@@ -80,7 +79,6 @@ export class World {
     return program;
   }
 
-  /** Writes a file into the folder. */
   write(name: string, lines: readonly string[]): Promise<void> {
     return Deno.writeTextFile(`${this.machines.folder}/${name}`, `${lines.join("\n")}\n`);
   }

@@ -27,7 +27,7 @@ export const TIMED = "timed";
 export const LIMITED = "limited";
 /** The queue whose workers crash, stop and stall. */
 export const WORKED = "worked";
-/** The queue of `FlowJobs`. */
+/** The queue of parent and child jobs (`FlowJobs`). */
 export const FLOWS = "flows";
 /** Two minimum-size segments. With a smaller limit, retention could remove the newest records. */
 export const RETAINED_BYTES = 128 * 1024;
@@ -38,7 +38,6 @@ const RESOURCES = `/v1/tenants/${TENANT}/namespaces/${NAMESPACE}`;
 
 type Machine = SimulatedBroker | SimulatedControlPlane;
 
-/** A control plane and its brokers. */
 export class SimulatedCluster {
   readonly plane: SimulatedControlPlane;
   readonly brokers: readonly SimulatedBroker[];

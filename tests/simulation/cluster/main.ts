@@ -10,7 +10,6 @@ import { findScenarios } from "./scenario.ts";
 import type { Task } from "./simulation.ts";
 import { Simulator } from "./simulator.ts";
 
-/** Runs the command and returns its exit code. */
 export async function main(args: string[]): Promise<number> {
   const { values } = parseArgs({
     args,

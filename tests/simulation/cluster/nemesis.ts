@@ -17,7 +17,6 @@ export interface Round {
   endMs: number;
 }
 
-/** Injects the faults of one run. */
 export class Nemesis {
   readonly rounds: Round[] = [];
   readonly timeline: string[] = [];

@@ -20,7 +20,6 @@ export interface Scenario extends Setup {
 
 export type Scenarios = Readonly<Record<string, Scenario>>;
 
-/** A scenario to run. */
 export interface ScenarioTask {
   /** URL of the file that exports the scenario. */
   readonly module: string;

@@ -35,7 +35,6 @@ export class Scheduler {
   hasClockJumped = false;
   /** Wall clock readings just before and after each clock step. */
   readonly clockSteps: { readonly fromMs: number; readonly toMs: number }[] = [];
-  /** Violations found so far. */
   readonly violations: string[] = [];
   readonly #latencyMs: number;
   readonly #digest = createHash("sha256");

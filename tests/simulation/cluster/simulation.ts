@@ -39,12 +39,11 @@ export interface Outcome {
 }
 
 const ASSIGNMENT_POLL_MS = 500;
-/** Outside a round, a new leader serves within this time of its assignment. */
+/** Outside a round of faults, a new leader serves within this time of its assignment. */
 const HAND_OVER_MS = 3000;
 /** If a run continues this long after its faults, some call is assumed to hang. */
 const OVERTIME_MS = 600_000;
 
-/** Runs one seed. */
 export async function simulate(task: Task, print: (line: string) => void): Promise<Outcome> {
   const profile = profileOf(task.seed, task.profile);
   const scheduler = new Scheduler(task.seed, profile.latencyMs, print);
@@ -86,7 +85,6 @@ export async function simulate(task: Task, print: (line: string) => void): Promi
   };
 }
 
-/** Runs one scenario. */
 export async function play(task: ScenarioTask, print: (line: string) => void): Promise<Outcome> {
   const scenario: Scenario = (await import(task.module)).SCENARIOS[task.name];
   const profile = { ...SCENARIO_PROFILE, ...scenario.profile };

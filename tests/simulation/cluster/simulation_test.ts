@@ -25,7 +25,7 @@ Deno.test("a cluster meets its guarantees under faults, and a seed replays exact
   }
   const [first, other] = outcomes as [Outcome, Outcome];
   assert(first.timeline.length > 0 && first.digest !== other.digest);
-  // The first run had a fresh worker, and this one follows other seeds.
+  // A seed gives the same outcome in a fresh worker and in one that has run other seeds.
   assertEquals(await simulator.run(task(8)), first);
 });
 

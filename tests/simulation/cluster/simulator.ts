@@ -6,7 +6,7 @@ import type { ScenarioTask } from "./scenario.ts";
 import type { Outcome, Task } from "./simulation.ts";
 import type { SpinWatch } from "./spin_watch.ts";
 
-/** An event that runs this long is replayed to check for a spin; it may just be a busy machine. */
+/** An event that runs this long is replayed, to distinguish an endless loop from a busy machine. */
 const SUSPECT_MS = 2000;
 
 /** Runs tasks in one worker thread. */

@@ -11,7 +11,7 @@ const MAX_PROMISES = 200_000;
 export interface SpinWatch {
   /** Shared with the caller; its only element is the number of the current event. */
   readonly progress: Int32Array;
-  /** The event that is suspected of spinning, in a replay. */
+  /** In a replay, the number of the event that is suspected of looping forever. */
   readonly suspect?: number;
 }
 

@@ -7,7 +7,6 @@ import { dirname } from "@std/path";
 import { sleep } from "../../support/poll.ts";
 import { currentProcess } from "./scheduler.ts";
 
-/** The data directory of every broker. */
 export const DATA_DIRECTORY = "/data";
 
 export class Volume {

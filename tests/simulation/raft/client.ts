@@ -13,7 +13,7 @@ const OPERATION_MS = 15_000;
 interface Operation {
   readonly write: boolean;
   readonly register: number;
-  /** The command in its sealed envelope; empty for a read. */
+  /** The command, encoded with its client header by `sealEnvelope`; empty for a read. */
   readonly sealed: Uint8Array;
   readonly begun: number;
   readonly untilMs: number;
@@ -36,7 +36,6 @@ export class Client {
     readonly nextNumber: () => number,
   ) {}
 
-  /** Whether an operation is in flight. */
   get busy(): boolean {
     return this.#operation !== null;
   }

@@ -85,7 +85,6 @@ function termAt({ before, entries }: Model, index: number): number | undefined {
 /** Numbers from 0 to `below - 1`, the same for the same seed. */
 export type Chance = (below: number) => number;
 
-/** A seeded random generator. */
 export function chanceOf(seed: number): Chance {
   const random = new Random(seed);
   return (below) => random.below(below);

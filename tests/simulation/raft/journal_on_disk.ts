@@ -12,7 +12,6 @@ import { Violation } from "./witness.ts";
 /** A power loss during a write happens within this many disk operations. */
 const MAX_OPERATIONS = 8;
 
-/** A member's journal and its simulated disk. */
 export class JournalOnDisk {
   #disk = new SimulatedDisk();
   #journal: Journal | null = null;

@@ -3,7 +3,6 @@
 
 import type { Mutant } from "../mutant.ts";
 
-/** Mutants that the simulation must detect. */
 export const MUTANTS: readonly Mutant[] = [
   {
     name: "entries are acknowledged before they are durable",

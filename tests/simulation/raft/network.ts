@@ -43,7 +43,6 @@ export class Network {
     }
   }
 
-  /** Ends all partitions. */
   heal(): void {
     this.#cut.clear();
   }

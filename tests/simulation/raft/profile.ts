@@ -57,7 +57,9 @@ const CALM: Profile = {
 
 const ROUGH: Profile = { ...CALM, lost: 0.02, doubled: 0.02, late: 0.01 };
 
-/** Nearly all members start elections at once, and crash in the middle of them. */
+/**
+ * A profile in which nearly all members start elections at once, and crash in the middle of them.
+ */
 const RIVALS: Profile = {
   ...ROUGH,
   late: 0.2,

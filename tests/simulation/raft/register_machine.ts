@@ -3,7 +3,6 @@
 
 import type { CommandContext, StateMachine } from "@felix/raft";
 
-/** Number of registers that clients write to. */
 export const REGISTERS = 4;
 
 const COMMAND_BYTES = 5;
@@ -23,7 +22,6 @@ export interface AppliedWrite {
   readonly index: number;
 }
 
-/** The registers of one member. */
 export class RegisterMachine implements StateMachine {
   readonly level = 1;
   #registers: AppliedWrite[] = Array.from({ length: REGISTERS }, () => ({ id: 0, index: 0 }));

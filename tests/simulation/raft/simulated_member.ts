@@ -11,7 +11,6 @@ import { RegisterMachine } from "./register_machine.ts";
 import { Volume } from "./volume.ts";
 import type { Witness } from "./witness.ts";
 
-/** Interval between a member's ticks. */
 const TICK_MS = 25;
 /** Small, so that a snapshot needs several messages. */
 const LIMITS = { bytes: 1000, pieceBytes: 100 };

@@ -17,7 +17,6 @@ export class Volume {
     for (const record of records) this.add(record);
   }
 
-  /** Index of the last entry. */
   get last(): number {
     return this.before.index + this.entries.length;
   }

@@ -9,7 +9,6 @@ import type { AppliedWrite } from "./register_machine.ts";
 import { REGISTERS } from "./register_machine.ts";
 import type { Volume } from "./volume.ts";
 
-/** A violated safety property. */
 export class Violation extends Error {
   override readonly name = "Violation";
 }
@@ -151,7 +150,7 @@ export class Witness {
     const { configuration } = replica!.core.state.log;
     const holders = configuration.voters.filter((voter) => {
       const volume = this.members.get(voter.id)!.volume;
-      // An entry that a member stored before losing its volume was correctly counted.
+      // Count a member that has lost its volume since: it may have stored the entry before.
       return volume.voteWithheld || index <= volume.before.index || volume.termAt(index) === term;
     });
     if (holders.length * 2 <= configuration.voters.length) {

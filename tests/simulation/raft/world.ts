@@ -14,7 +14,6 @@ import { SimulatedMember } from "./simulated_member.ts";
 import type { Surroundings } from "./simulated_member.ts";
 import { Violation, Witness } from "./witness.ts";
 
-/** Number of clients that write and read. */
 const CLIENTS = 6;
 
 /** Length of the fault-free period at the end of a run, in which the group must recover. */

@@ -16,7 +16,6 @@ import {
   trackJoins,
 } from "@felix/controlplane/metadata";
 
-/** The key of the simulation's only shard. */
 export const SHARD: ShardKey = {
   tenant_id: "t1",
   namespace: "ns",

@@ -46,8 +46,8 @@ const FAULTS: Readonly<Record<Fault, (world: World, broker: SimulatedBroker) => 
     const mayLose = isWhole(world);
     broker.crash({ names: "kept", data: "kept" });
     const history = broker.disk.paths().find((path) => path.endsWith("/epochs"));
-    // Damage one replica at a time: with a damaged history it cannot vote until a leader writes to
-    // it.
+    // Damage one replica at a time: with a damaged generation history, a replica cannot vote until
+    // a leader writes to it.
     const others = [...world.brokers.values()].filter((other) => other !== broker);
     if (
       mayLose && history !== undefined &&

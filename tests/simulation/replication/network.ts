@@ -4,7 +4,6 @@
 import type { Profile } from "./profile.ts";
 import type { Surroundings } from "./surroundings.ts";
 
-/** Network name of the control plane. */
 export const CONTROL_PLANE = "control plane";
 
 export class Network {
@@ -39,7 +38,6 @@ export class Network {
     }
   }
 
-  /** Ends all partitions. */
   heal(): void {
     this.#cut.clear();
   }

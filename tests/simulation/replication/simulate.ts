@@ -13,7 +13,6 @@ export function simulate(seed: number, seconds: number, profile?: Profile): Prom
   return world.run(seconds);
 }
 
-/** Runs `simulate` with a named profile. */
 export function simulateProfile(seed: number, seconds: number, profile?: string): Promise<Report> {
   return simulate(seed, seconds, PROFILES.find(({ name }) => name === profile));
 }

@@ -160,17 +160,14 @@ export class SimulatedBroker {
     this.world.after(forMs, () => process.wake());
   }
 
-  /** Resumes the process if it is frozen. */
   wake(): void {
     this.#process?.wake();
   }
 
-  /** Runs `work` in the current process. */
   run(work: () => void): void {
     this.#process?.run(work);
   }
 
-  /** Delivers an assignment of the shard. */
   assign(assignment: ShardAssignment): void {
     if (this.#process === null) return;
     this.#process.assigned = assignedShard(KEY, assignment, true);

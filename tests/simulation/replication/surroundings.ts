@@ -6,7 +6,6 @@ import type { Random } from "../random.ts";
 /** Time, randomness and the network. */
 export interface Surroundings {
   readonly random: Random;
-  /** Simulated time. */
   readonly nowMs: number;
   /** Schedules `run` for `delayMs` from now. */
   after(delayMs: number, run: () => void): void;

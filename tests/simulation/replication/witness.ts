@@ -17,7 +17,6 @@ export class Witness {
   /** Newest generation that has accepted writes. */
   newest = 0;
 
-  /** Records an ack that a client received. */
   acked(offset: number, text: string): void {
     const known = this.acknowledged.get(offset);
     if (known !== undefined) {

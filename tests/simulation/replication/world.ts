@@ -257,7 +257,7 @@ export class World implements Surroundings {
     const { serves, leader: lead, log } = this.brokers.get(leader)!;
     const isWhole = replicas.length === this.profile.copies - 1 &&
       assignment!.joining === undefined;
-    // A frozen broker may have resumed only just now.
+    // Excuse missing replicas after freezes: a frozen broker may have resumed only just now.
     if (!isWhole && !this.profile.faults.includes("freeze")) {
       throw new Violation(`the shard is under-replicated at the end: ${replicas}`);
     }

@@ -1,6 +1,6 @@
 // Commits, trims and extensions under a power loss after every operation, and again during
 // recovery. Each record is complete or absent, and the state and trim floor match the records
-// regardless of the landmarks file that caches them (spec/storage.md §5.7).
+// regardless of the file that caches both (the landmarks file) (spec/storage.md §5.7).
 
 import { assert, assertEquals } from "@std/assert";
 import {

@@ -155,7 +155,8 @@ Deno.test("garbage after the last record is truncated at the durable mark", asyn
       damaged(withoutMark(written), written.newest, bytes),
       10_000,
     );
-    // Without a durable mark, the garbage could be a corrupted record that had been fsynced.
+    // Without the durable mark (the stored end of the fsynced bytes), the garbage could be a
+    // corrupted record that had been fsynced.
     assertEquals(refusal === null, tail.length < 28);
   }
 });

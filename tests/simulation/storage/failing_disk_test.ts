@@ -59,7 +59,7 @@ Deno.test("a segment roll on a full disk refuses the append and is retried later
     const disk = new SimulatedDisk();
     const { log } = await open(disk, { segmentBytes: 100 });
     await log.append([record("x".repeat(60))]);
-    // A roll first writes the durable mark, which is allowed to fail.
+    // A segment roll first stores how far the segment is fsynced, and that write may fail.
     if (operation === "write") disk.fail({ operation, code: "full" });
     disk.fail({ operation, code: "full" });
     const error = await assertRejects(() => log.append([record("y".repeat(60))]), StorageError);

@@ -22,7 +22,7 @@ const NO_LOSS = { names: "kept", data: "kept" } as const;
 /** The state that the log has acknowledged. */
 interface Promised {
   generation: number;
-  /** The leader accepted at that generation, if one was named. */
+  /** The leader that the replica accepted for its newest generation, if one was named. */
   leader: string | null;
   commit: number;
   /** The part of `commit` that must survive a crash. */
@@ -143,7 +143,7 @@ async function check(log: SegmentLog, promised: Promised, mayForget: boolean): P
     .filter(({ kind }) => kind === RecordKind.generationStart)
     .map(({ offset, payload }) => ({ generation: payload[7]!, start: offset }));
   const known = generations.history.filter(({ start }) => start >= base);
-  // A reset forgets the history before it removes the records.
+  // A reset clears the generation history before it removes the records.
   assertEquals(known, mayForget ? starts.slice(starts.length - known.length) : starts);
   for (const { generation, start } of known) {
     assertEquals(generations.of(start), generation);

@@ -6,7 +6,6 @@ import { type LogSettings, LogStore, type SegmentLog, type SimulatedDisk } from 
 /** Key of the log in every storage simulation. */
 export const KEY = { tenant: "t", namespace: "n", name: "s", shard: 0 };
 
-/** Options for opening a simulation's store. */
 export interface Opening {
   /** Overrides of the default log settings. */
   readonly settings?: Partial<LogSettings>;

@@ -59,7 +59,6 @@ export class Machines implements AsyncDisposable {
     return Deno.readTextFileSync(this.#logFile(id));
   }
 
-  /** Sends a signal to a machine's server. */
   signal(id: number, signal: Deno.Signal): void {
     this.#running.get(id)!.kill(signal);
   }

@@ -3,7 +3,6 @@
 import { RealDisk } from "@felix/storage";
 import { runRaftCommand } from "../../../raft/command/run_command.ts";
 
-/** The result of a call: its output, or its error message. */
 export interface RaftOutcome {
   readonly code: number;
   readonly text: string;

@@ -13,7 +13,6 @@ export interface Block {
   readonly lead: string;
 }
 
-/** The shell blocks of a Markdown text. */
 export function shellBlocks(text: string): Block[] {
   return [...text.matchAll(/([^\n]*)\n\n```sh\n([\s\S]*?)```/g)].map(([, lead, code]) => ({
     lead: lead!,

@@ -9,14 +9,12 @@ import { lineOf } from "./source_text.ts";
 interface Section {
   /** The section number, such as `4.1`. */
   readonly number: string;
-  /** The heading and its text. */
   readonly text: string;
 }
 
 /** The specification's sections by page name, such as `wire.md`. */
 export type Specification = ReadonlyMap<string, readonly Section[]>;
 
-/** The target of one citation. */
 export interface Citation {
   /** The page name, such as `wire.md`. */
   readonly page: string;
@@ -24,7 +22,6 @@ export interface Citation {
   readonly section: string | undefined;
   /** The id of a rule or scenario in that section, such as `I19`. */
   readonly rule: string | undefined;
-  /** Line number of the citation. */
   readonly line: number;
 }
 

@@ -2,7 +2,6 @@
 
 import { resolveRelative } from "./import_circles.ts";
 
-/** Public names of one file. */
 export interface PublicNames {
   /** Path of the file that declares them. */
   readonly path: string;

@@ -19,7 +19,6 @@ function stringOf(node: Deno.lint.Node | null | undefined): string | null {
   return node?.type === "Literal" && typeof node.value === "string" ? node.value : null;
 }
 
-/** The string literals of a file. */
 export function stringLiterals(file: RepositoryFile): string[] {
   const strings: (string | null)[] = [];
   const add = (node: Deno.lint.Node) => void strings.push(stringOf(node));

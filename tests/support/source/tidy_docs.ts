@@ -5,7 +5,6 @@ import { resolveReexports } from "./reexports.ts";
 import type { RepositoryFile } from "../repository.ts";
 import { lineOf, visit } from "./source_text.ts";
 
-/** A declaration at the top level of a file. */
 interface Declaration {
   readonly name: string;
   readonly line: number;

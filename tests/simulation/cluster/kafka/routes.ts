@@ -13,7 +13,7 @@ export const TOPIC = "topic";
 export const PARTITIONS = 2;
 export const GROUP = "consumers";
 
-/** Longer than a rebalance. */
+/** Timeout of a Kafka request; longer than a group rebalance. */
 const REQUEST_MS = 12_000;
 const BACKOFF_MS = 200;
 
@@ -43,7 +43,7 @@ export async function login(cluster: SimulatedCluster, host: string): Promise<Ka
   const { plane, profile, scheduler } = cluster;
   const token = await plane.userToken(NAMESPACE, profile.tokenSeconds).catch(() => "");
   const client = await dialOver(scheduler.network.transport(currentProcess()!), host);
-  // A wrong clock makes a broker refuse a valid token.
+  // Retry a refused login: a broker whose clock is wrong refuses a valid token.
   const { errorCode } = await client.login(`${TENANT}/${NAMESPACE}`, token);
   if (errorCode !== ErrorCode.NONE) throw new Retry("the token was refused");
   return client;

@@ -282,7 +282,7 @@ const SCRIPTS: Record<string, (cluster: Cluster) => Promise<void>> = {
       async trim() {
         const stream = client.stream(SCRATCH);
         const next = (await stream.publish("x")).offset! + 1n;
-        // A new leader's start record takes an offset, so an offset mismatch is acceptable.
+        // A new leader appends a marker record, which takes an offset, so a mismatch is acceptable.
         await stream.publish("y", { expectedOffset: next })
           .then(() => stream.trim(next, { expectedOffset: next + 1n }))
           .catch((error) => assert(error instanceof OffsetMismatchError, error));
@@ -335,7 +335,7 @@ const SCRIPTS: Record<string, (cluster: Cluster) => Promise<void>> = {
     await sleep(65_000);
     await using client = await cluster.connect({ token });
     await client.stream(QUEUE).publish("x", { timeoutMs: 5000 });
-    // Callers that overlap must not keep the hung fetch alive after the source is back.
+    // Once the token source works again, overlapping callers must not keep its hung fetch alive.
     await sleep(30_000);
     const error = await assertRejects(() => cluster.connect({ token }), AuthError);
     assertEquals([error.retryable, error.detail?.reason], [true, "token_unavailable"]);

@@ -94,7 +94,8 @@ async function addWithoutRounds(cluster: SimulatedCluster): Promise<void> {
     return await fences() - before;
   };
   const sequences = Array.from({ length: 50 }, (_, at) => at + 1);
-  // Allow a few fences, because the leader's probes of followers also count.
+  // Only a repeated add needs a leadership check (fence) at the followers. Allow a few otherwise,
+  // because the leader's probes of followers also count.
   assert(await fencesOf(sequences) < 10);
   assert(await fencesOf(sequences.fill(50)) > 40);
 }
@@ -126,7 +127,7 @@ async function askDeposedLeader(cluster: SimulatedCluster): Promise<void> {
     for (const answer of await answers()) assertMatch(answer, /: (publish_)?error /);
   };
   assertEquals((await answers()).filter((answer) => answer.includes("error")), []);
-  // A journal write that is still pending would hold back the repeated add.
+  // Wait for pending journal writes, which would hold back the response to the repeated add.
   await sleep(6000);
   // While paused, the leader cannot notice that it has been replaced.
   cluster.cut(leader, cluster.plane, ...followers);
@@ -136,7 +137,7 @@ async function askDeposedLeader(cluster: SimulatedCluster): Promise<void> {
   await noneIsAnswered();
   await poll(() => cache.put("session", "valid").then(() => true));
   await cache.delete("lock");
-  // Longer than any lease.
+  // Wait longer than any lease.
   await sleep(20_000);
   await noneIsAnswered();
   cluster.heal();

@@ -63,7 +63,7 @@ async function fillAllDisks(cluster: SimulatedCluster): Promise<void> {
   const [claim] = await jobs.group("workers").poll({ maxRecords: 1 });
   await claim!.ack();
   await cache.delete("key");
-  // An election writes a record too.
+  // A failover must work on a full disk too, although the new leader writes a record.
   const leader = await cluster.leaderOf("big");
   await leader.stop();
   await nextLeader(cluster, "big", leader);

@@ -13,7 +13,9 @@ const READS = "felix_broker_cache_quorum_reads_total";
 const KEY = { cache: "cache", key: "key" };
 const PUT = { ...KEY, value: btoa("new"), ttl_ms: null };
 
-/** Elections take a fraction of a lease, so that only lease grants delay them. */
+/**
+ * Timing in which an election is much shorter than a read lease, so only leases delay a failover.
+ */
 const QUICK = {
   profile: { latencyMs: 0.2, syncMs: 0.5 },
   settings: {
@@ -99,7 +101,9 @@ function cutOffLeader(index: number, twist: Twist): Scenario {
   };
 }
 
-/** After `handOver` the successor serves well before a lease would have expired. */
+/**
+ * A scenario: after `handOver`, the new leader serves well before a read lease would have expired.
+ */
 function handOverAtOnce(
   handOver: (cluster: SimulatedCluster, from: SimulatedBroker, to: SimulatedBroker) => unknown,
   isRead = true,

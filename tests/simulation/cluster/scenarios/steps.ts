@@ -14,7 +14,7 @@ export function asSteps(module: string, scenarios: Scenarios) {
         const replay = `Replay: deno task sim cluster --seed 1 --scenario "${name}"`;
         assertEquals(violations, [], [...violations, replay].join("\n"));
       };
-      // The steps share one worker.
+      // The steps share one worker thread, which outlives each of them.
       await context.step({ name, fn, sanitizeOps: false, sanitizeResources: false });
     }
   };

@@ -58,7 +58,6 @@ export async function commit({ name, client, recorder }: Caller, list: string, v
   );
 }
 
-/** Reads the committed state. */
 export async function readState({ name, client, recorder }: Caller, list: string): Promise<void> {
   const call = { kind: "state", client: name, object: list, shard: 0, key: STATE_KEY } as const;
   await recorded(

@@ -29,7 +29,10 @@ export class FlowJobs {
   readonly problems: string[] = [];
   readonly #cluster: SimulatedCluster;
   readonly #queue: QueueHandle<FlowData>;
-  /** Whether child results expire before most parents read them. A repeated cancel needs them. */
+  /**
+   * Whether child results expire before most parents read them. If so, no parent is cancelled,
+   * because a repeated cancel needs the results.
+   */
   readonly #hasShortTtl: boolean;
   /** The value of each step that a handler has seen stored. */
   readonly #stored = new Map<string, number>();

@@ -99,8 +99,8 @@ function* checkRecord({ runs, info, addedMs }: JobLife, { epochMs }: Circumstanc
 function* checkAttempts({ runs, info, addedMs }: JobLife, world: Circumstances) {
   const { claimMs, epochMs, hosts, outages } = world;
   const hasRun = (attempt: number) => runs.some(({ job }) => job.attempts === attempt);
-  // A start is reported before the handler runs only for a job whose previous worker was lost. Only
-  // such a job can use an attempt without a handler call.
+  // A worker reports a start before calling the handler only if the job's previous worker was lost.
+  // So only such a job can use up an attempt without a handler call.
   for (const { job: { attempts }, startMs } of runs) {
     if (attempts === 1 || hasRun(attempts - 1) || startMs - addedMs >= 2 * claimMs) continue;
     yield `used attempt ${attempts - 1} without a handler`;
@@ -127,7 +127,10 @@ function* checkAttempts({ runs, info, addedMs }: JobLife, world: Circumstances) 
   }
 }
 
-/** Checks that a worker loses a job only after half a claim without deliveries from the shard. */
+/**
+ * Checks that a job is taken from a worker only if that worker had a fault, or received no job from
+ * the shard for half a visibility timeout.
+ */
 function* checkHolders({ runs }: JobLife, ofShard: readonly Run[], { claimMs }: Circumstances) {
   for (const [at, { host, startMs, abortedMs, outcome, label }] of runs.entries()) {
     const nextMs = outcome === "threw" ? Infinity : runs[at + 1]?.startMs ?? Infinity;

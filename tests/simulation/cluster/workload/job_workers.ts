@@ -9,7 +9,7 @@ import { type Period, SimulatedProcess } from "../scheduler.ts";
 
 const WORKERS = 3;
 const RESTART_MS = 500;
-/** After a stall, a worker fires its abort signals on its next tick. */
+/** Time until a worker's next timer tick, on which it fires the abort signals after a stall. */
 const TICK_MS = 101;
 
 /**
@@ -32,7 +32,7 @@ export interface WorkerProcess {
   /** Periods in which the process was stalled, partitioned, without a token or dead. */
   readonly faults: Period[];
   worker: GroupWorker | null;
-  /** The worker of `JobWorkers.alsoWork`. */
+  /** The worker for a second queue, if `JobWorkers.alsoWork` started one in this process. */
   other?: GroupWorker | undefined;
   /** End of the process's current or most recent stall. */
   stalledUntilMs: number;
@@ -58,7 +58,7 @@ export class JobWorkers {
   /** Handler calls by job name, in start order. */
   readonly runs = new Map<string, Run[]>();
   readonly hosts: WorkerProcess[] = [];
-  /** Whether stuck handlers return. */
+  /** Whether the handlers of `stuck` jobs return, so that the queue can empty. */
   isDraining = false;
   /** Whether every handler succeeds at once, as after a bug fix. */
   isFixed = false;
@@ -185,7 +185,7 @@ export class JobWorkers {
     for (const older of runs) this.#checkOverlap(older, run);
     runs.push(run);
     if (!this.isFixed) {
-      // A worker treats a handler that never reads its signal differently.
+      // Cover both cases: a worker watches for cancellation only if the handler reads its signal.
       if (kind === "stuck" || scheduler.random.chance(0.5)) this.#listen(run);
       if (durationMs > 0) await sleep(durationMs);
       while (kind === "stuck" && !this.isDraining && !job.signal.aborted) await sleep(500);

@@ -19,7 +19,10 @@ const SETTINGS = { retentionMs: 2000, resultTtlMs: DAY_MS, attempts: 2 };
 const PADDING = " ".repeat(300);
 /** A call that takes this long counts as an outage. */
 const SLOW_MS = 1000;
-/** No poison job is added after this time, because each takes up to three claims to die. */
+/**
+ * No job that kills its worker (poison) is added after this time, because each takes up to three
+ * claims to be dead-lettered.
+ */
 const POISON_UNTIL_MS = 20_000;
 
 /** A job whose `add` succeeded. */
@@ -71,7 +74,7 @@ export class WorkedJobs {
     await this.#watched(random.pick<() => Promise<unknown>>([
       () => addAny(),
       () => addAny({ id: `id-${random.below(4)}`, dedupeMs: 0, delayMs: random.pick([0, 300]) }),
-      // Fast jobs make workers prefetch the others.
+      // Add a batch of fast jobs, which makes the workers prefetch the job that is added with them.
       async () => {
         const fast = Array.from({ length: random.pick([1, 10]) }, () => this.add("plain", 0));
         const [last] = await Promise.all([addAny(), ...fast]);
@@ -219,7 +222,8 @@ export class WorkedJobs {
   }
 
   /**
-   * Inspects jobs, retrying while one is `active`: counts omit a settled job before that commits.
+   * Inspects jobs, retrying while one is `active`: the queue's counts drop a finished job before
+   * its outcome is committed.
    */
   async #inspectEnded(jobs: readonly Added[]): Promise<Map<Added, Info | null>> {
     const infos = new Map<Added, Info | null>();
@@ -240,7 +244,7 @@ export class WorkedJobs {
     }
     for (const name of this.#duplicates) this.#check(!runs.has(name), `the duplicate ${name} ran`);
     for (const { label, startMs, host } of [...runs.values()].flat()) {
-      // The slowest packet takes twenty times the usual latency.
+      // Allow for a delivery in flight: the slowest packet takes twenty times the usual latency.
       const pause = this.#pauses.find((pause) =>
         startMs > pause.startMs + 20 * latencyMs && startMs < pause.endMs
       );
