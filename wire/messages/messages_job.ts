@@ -197,12 +197,12 @@ export interface JobAddMessage {
   readonly shard: number;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
-  /** Random id of the producer, which has at most one request in flight. */
-  readonly group?: string;
   /**
    * The consumer group whose unfinished jobs retention must preserve, unless the shard already has
    * such a group.
    */
+  readonly group?: string;
+  /** Random id of the producer, which has at most one request in flight. */
   readonly producer: string;
   /** Increases with each new request of the producer; a retry repeats the same number. */
   readonly sequence: number;
