@@ -105,9 +105,12 @@ export class Follower {
   readonly list: string;
   /** Offset after the last delivered record. */
   next = 0;
+  readonly #end: () => number;
 
-  constructor(list: string) {
+  /** `end` returns the offset after the stream's last acknowledged record. */
+  constructor(list: string, end: () => number) {
     this.list = list;
+    this.#end = end;
   }
 
   /** Runs until `signal` aborts. */
@@ -117,7 +120,13 @@ export class Follower {
     const session = { kind: "handed", client: "subscriber", object: this.list, shard: 0 } as const;
     while (!signal.aborted) {
       const invokedMs = performance.now();
-      const events = await subscription.readBatch(100, { signal, timeoutMs: TIMEOUT_MS });
+      const events = await subscription.readBatch(100, { signal, timeoutMs: TIMEOUT_MS })
+        .catch((error) => {
+          // The stream may be idle for long, for example while poison jobs use up their attempts.
+          if (error instanceof TimeoutError && this.next >= this.#end()) return null;
+          throw error;
+        });
+      if (events === null) continue;
       const call = {
         ...session,
         invokedMs,

@@ -31,7 +31,7 @@ export class Workload implements AsyncDisposable {
    * land.
    */
   readonly #writers = new AsyncDisposableStack();
-  readonly #followers = LISTS.map((list) => new Follower(list));
+  readonly #followers = LISTS.map((list) => new Follower(list, () => this.#ends.get(list) ?? 0));
   readonly #writing: Promise<void>[] = [];
   readonly #working: Promise<void>[] = [];
   readonly #watching: Promise<void>[] = [];

@@ -34,7 +34,9 @@ export class Workload {
   readonly #cluster: SimulatedCluster;
   readonly #writers: Caller[] = [];
   readonly #consumers: Caller[] = [];
-  readonly #followers = new Set(LISTS.map((list) => new Follower(list)));
+  readonly #followers = new Set(
+    LISTS.map((list) => new Follower(list, () => this.#ends.get(list) ?? 0)),
+  );
   readonly #loops: Promise<void>[] = [];
   /** By stream, the offset after the latest acknowledged record. */
   readonly #ends = new Map<string, number>();
