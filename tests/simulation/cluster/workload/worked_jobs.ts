@@ -208,6 +208,8 @@ export class WorkedJobs {
 
   async #drain(): Promise<void> {
     const { scheduler, profile: { claimMs } } = this.#cluster;
+    // Poison jobs are redelivered one at a time (spec/jobs.md §4), so their claims add up.
+    const poison = this.#added.filter(({ data }) => data.kind === "poison").length;
     await eventually("jobs do not end", async () => {
       // A pause that timed out may have arrived after its resume.
       if ((await this.#queue.settings(CALL)).paused) await this.#queue.resume(CALL);
@@ -218,7 +220,7 @@ export class WorkedJobs {
       const timers = await Array.fromAsync(this.#queue.jobs("delayed", CALL));
       const isDue = timers.some(({ dueAt }) => +dueAt! < scheduler.wallMs() + DAY_MS / 2);
       return isDue || timers.length < delayed ? "some are delayed" : null;
-    }, 4 * claimMs);
+    }, (1 + 3 * Math.max(1, poison)) * claimMs);
   }
 
   /**
