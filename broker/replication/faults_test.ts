@@ -59,6 +59,20 @@ Deno.test("faults: a lagging replica catches up before it leads [FO14 FO16]", as
   assertEquals([phase, ends?.committed, await held(b)], ["active", 3, "xy!"]);
 });
 
+Deno.test("faults: a lagging replica leads after retention has emptied the best log", async () => {
+  const { brokers, pass, a, b, c } = await three();
+  await pass("b");
+  await write(a, "y");
+  await pass("b");
+  await logOf(c).roll();
+  await logOf(c).retain({ maxAgeMicros: 1 }, 1000);
+  assertEquals([logOf(c).base, logOf(c).tail, logOf(b).tail], [2, 2, 1]);
+  brokers.cutOff = ["a"];
+  await brokers.assign({ generation: 2, ...LED_BY_B });
+  await pass("a");
+  assertEquals([b.driver.inspect(SHARD)?.phase, await held(c)], ["active", "!"]);
+});
+
 Deno.test("faults: a former leader truncates its unreplicated tail [FO11 SH2]", async () => {
   const { brokers, pass, a, b } = await three();
   await pass("a");

@@ -58,6 +58,11 @@ export async function takeLead(
       if (failure !== null) return { kind: "failed", reason: failure };
     }
     if (!isCurrent()) return { kind: "superseded" };
+    // A log that was reset received no records, and so no commit offset. Until its base is known
+    // to be committed, no follower can be bootstrapped from it, and nothing would ever commit.
+    if (log.generations.floor < log.base) {
+      await log.generations.advance(Math.min(log.base, Math.max(...logs.map((it) => it.commit))));
+    }
     // A batch that a crash tore was never acknowledged, and its producer sends all of it again.
     const torn = log.producers?.openBatch(log.tail)?.first ?? -1;
     if (logs.every(({ commit }) => commit <= torn)) await log.truncate(torn);
