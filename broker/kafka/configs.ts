@@ -13,7 +13,7 @@ type Configs = Readonly<Record<string, string | number | boolean>>;
 
 const RESOURCE = { topic: 2, broker: 4 } as const;
 const SOURCE = { topic: 1, default: 5 } as const;
-/** The configs that can differ between topics; all others are the same for every topic. */
+/** The configs that a client can set per topic, which are reported with the source `topic`. */
 const OWN = new Set(["cleanup.policy", "retention.ms", "retention.bytes"]);
 
 /** Accepted and ignored, because they tune what Felix does differently or not at all. */

@@ -91,7 +91,7 @@ export async function openStorage(
   };
 }
 
-/** Verifies all logs and logs the errors; corruption alone does not prevent startup. */
+/** Verifies every stored log and reports the errors; corruption alone does not prevent startup. */
 async function isReadable(store: LogStore, log: Logger): Promise<boolean> {
   const refusals = await store.verify();
   for (const { directory, error } of refusals) {

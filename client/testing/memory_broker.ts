@@ -21,7 +21,7 @@ export class MemoryBroker {
   readonly caches: Map<string, Map<string, Uint8Array>> = new Map();
   /** Shard count reported for every cache. */
   cacheShardCount = 1;
-  /** Sums by cache and key. */
+  /** Counter values, by cache and key. */
   readonly counters: Map<string, bigint> = new Map();
   /** Consumer groups on the streams. */
   readonly groups: MemoryGroups = new MemoryGroups((stream, shard) =>

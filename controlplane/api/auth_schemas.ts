@@ -3,7 +3,7 @@
 import { z } from "@hono/zod-openapi";
 import { ACTIONS } from "../auth/permissions.ts";
 
-/** An externally chosen name: any text without control characters. */
+/** An externally chosen name: 1 to 1,024 characters, not blank, without control characters. */
 export const Text = z.string().min(1).max(1024)
   .refine(
     (text) => text.trim() !== "" && !/\p{Cc}/u.test(text),

@@ -7,7 +7,9 @@ import type { Remembered, SavedSessions } from "./sessions.ts";
 import { Sessions } from "./sessions.ts";
 import type { StateMachine } from "./state_machine.ts";
 
-/** Size of the length prefix of the JSON that holds sessions, clock and level. */
+/**
+ * Bytes of the length prefix of a snapshot's JSON header (sessions, clock, compatibility level).
+ */
 const PREFIX_BYTES = 4;
 
 interface SavedState {

@@ -105,7 +105,7 @@ export const BYTES_OR_ZERO: Kind<number> = bytes(0);
 const withoutZeroByte = (text: string) => text.includes("\0") ? "contains a zero byte" : null;
 /** A file or directory. */
 export const PATH: Kind<string> = textual("path", withoutZeroByte);
-/** Any text. */
+/** Any text without a zero byte. */
 export const TEXT: Kind<string> = textual("text", withoutZeroByte);
 /** A bind address. */
 export const ADDRESS: Kind<BindAddress> = {

@@ -24,7 +24,10 @@ export class SparseIndex {
   readonly #positions: number[] = [];
   #bytesSince = 0;
 
-  /** `base` is the offset of the segment's first record; `spacingBytes` 1 or more. */
+  /**
+   * `base` is the offset of the segment's first record; `spacingBytes`: the minimum distance
+   * between entries, 1 or more.
+   */
   constructor(readonly base: number, readonly spacingBytes: number) {}
 
   /** Number of entries. */

@@ -29,7 +29,7 @@ export async function checkKills(world: World, java: string): Promise<void> {
     "consumer",
     tool("VerifiableConsumer", "--topic ledger --group-id audit --verbose"),
   );
-  // The tool turns retries off, which also turns idempotence off.
+  // VerifiableProducer disables retries, and with them idempotence, so enable both again.
   await world.write("producer.properties", [
     ...await world.read("java.properties"),
     "enable.idempotence=true",
