@@ -12,7 +12,7 @@ import { createBrokerMetrics } from "./metrics/counters.ts";
 import { defaultSettings } from "./config/load.ts";
 import { allGrants, startBroker } from "./embedded.ts";
 
-Deno.test("options that an embedding program omits get the process's defaults", () => {
+Deno.test("an embedded broker has the same default settings as a broker process", () => {
   const settings = load().settings;
   assertEquals(defaultSettings(), { ...settings, jwksFile: null, catalogFile: null });
 });
@@ -30,7 +30,7 @@ Deno.test("grants without allowsGroup derive group access from stream permission
   assertEquals(grants.sees("stream", "t1/ns/others"), true);
 });
 
-Deno.test("custom grants are asked only about actions that earlier releases had", () => {
+Deno.test("custom grants written for older actions also decide the newer actions", () => {
   const who = { tenant: "t1", subject: "s", expiresAtSeconds: 1 };
   const own = allGrants({ ...who, allows: (action) => action !== "stream.publish" });
   const { grants } = grantsFrom({ ...who, permissions: ["stream.read:stream:t1/ns/a"] });
@@ -47,7 +47,7 @@ Deno.test("grants that implement allowsGroup decide group access themselves", ()
   assertEquals(grants.sees("stream", "t1/ns/jobs"), false);
 });
 
-Deno.test("a broker starts with only the settings that differ from the defaults", async () => {
+Deno.test("an embedded broker can be started with partial settings", async () => {
   const { cert, key } = await testCertificates();
   const broker = await startBroker({
     settings: { quicBind: { hostname: "127.0.0.1", port: 0 } },

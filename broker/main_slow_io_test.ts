@@ -178,7 +178,7 @@ function messages(stdout: string, msg: string): Record<string, unknown>[] {
   return lines.filter((line) => line.msg === msg);
 }
 
-Deno.test("a member that waits for its control plane stops on a signal", async () => {
+Deno.test("a broker that is waiting for its control plane exits cleanly on SIGTERM", async () => {
   const env = {
     FELIX_NODE_ID: "b",
     FELIX_NODE_ADVERTISE_ADDR: "127.0.0.1:1",

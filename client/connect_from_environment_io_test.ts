@@ -112,7 +112,7 @@ Deno.test("an invalid value is an error, not a default", () => {
   for (const env of wrong) assertThrows(() => configFromEnv(env), InvalidArgumentError);
 });
 
-Deno.test("flat YAML: comments, quotes, empty values", () => {
+Deno.test("flat YAML is parsed with comments, quotes and empty values", () => {
   const text = "---\n# all of it\na: 1\nb: 'it''s'  # no comment inside: '#'\nc: \"x # y\"\nd:\n";
   assertEquals([...parseFlatYaml(text)], [["a", "1"], ["b", "it's"], ["c", "x # y"], ["d", ""]]);
 });

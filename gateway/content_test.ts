@@ -21,7 +21,7 @@ Deno.test("a number in data is stored as it was written", () => {
   );
 });
 
-Deno.test("option fields beside exact-number data are parsed as plain numbers", () => {
+Deno.test("a job's options are parsed as plain numbers, unlike the numbers in its data", () => {
   const [job] = parseBody(bytesOf('[{"data":1.0,"delayMs":1000.0}]')) as { delayMs: number }[];
   assertEquals(job!.delayMs, 1000);
 });

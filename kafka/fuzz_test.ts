@@ -33,7 +33,7 @@ function fuzz(samples: Uint8Array[], decode: (bytes: Uint8Array, index: number) 
   fc.assert(property, { seed, numRuns: 4000 });
 }
 
-Deno.test(`K1: damaged requests, FELIX_FUZZ_SEED=${seed}`, () => {
+Deno.test(`K1: corrupt requests decode or fail cleanly, FELIX_FUZZ_SEED=${seed}`, () => {
   const frames = APIS.flatMap(({ name, request, minVersion, maxVersion }) =>
     [minVersion, maxVersion].flatMap((version) =>
       fc.sample(anyBody(request, version), { seed, numRuns: 3 })
@@ -43,7 +43,7 @@ Deno.test(`K1: damaged requests, FELIX_FUZZ_SEED=${seed}`, () => {
   fuzz(frames, decodeRequest);
 });
 
-Deno.test(`K1: damaged batches with correct checksums, FELIX_FUZZ_SEED=${seed}`, () => {
+Deno.test(`K1: corrupt batches decode or fail cleanly, FELIX_FUZZ_SEED=${seed}`, () => {
   fuzz(BATCHES, (bytes) => {
     if (bytes.length >= AT.records) {
       const view = new DataView(bytes.buffer);
@@ -53,7 +53,7 @@ Deno.test(`K1: damaged batches with correct checksums, FELIX_FUZZ_SEED=${seed}`,
   });
 });
 
-Deno.test(`K1: damaged compressed data, FELIX_FUZZ_SEED=${seed}`, () => {
+Deno.test(`K1: corrupt compressed data decodes or fails cleanly, FELIX_FUZZ_SEED=${seed}`, () => {
   fuzz(
     COMPRESSED.map(({ bytes }) => bytes),
     (bytes, index) => decompress(COMPRESSED[index]!.codec, bytes, { remainingBytes: 100_000 }),

@@ -33,12 +33,12 @@ function volume(bytes: number, reserveBytes: number | null = null) {
   return { reserve, disk, counters, fill };
 }
 
-Deno.test("the default reserve suits small and large volumes", () => {
+Deno.test("the default disk reserve is an eighth of the volume, at most 1 GiB", () => {
   const reserveOf = (mib: number) => volume(mib * MIB).reserve.status!.reserveBytes / MIB;
   assertEquals([64, 4096, MIB].map(reserveOf), [8, 512, 1024]);
 });
 
-Deno.test("leaders stop at the reserve, followers at half of it; space is measured rarely", () => {
+Deno.test("leaders stop writing at the disk reserve, and followers at half of it", () => {
   const { disk, counters, fill } = volume(64 * MIB);
   assertEquals(fill(), 8);
   assert(disk.measurements < 20, `${disk.measurements} measurements for 57,000 writes`);
@@ -69,7 +69,7 @@ Deno.test("nothing is refused without a reserve, or where free space is unknown"
   new DiskReserve(() => undefined, { bytes: MIB, writers: 1 }, new StorageCounters()).check(MIB);
 });
 
-Deno.test("a full disk rejects puts and adds, but not deletes or journal writes", async () => {
+Deno.test("a full disk rejects cache puts and counter adds, but allows deletes", async () => {
   const space = { bytes: 64 * MIB, freeBytes: 32 * MIB };
   const store = await LogStore.open({
     disk: Object.assign(new SimulatedDisk(), { space: () => ({ ...space }) }),

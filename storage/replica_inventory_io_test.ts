@@ -59,7 +59,7 @@ Deno.test("inventory: a deliberately removed log is not reported missing", async
   assertEquals(await store.replicas.findLostTail(directory), null);
 });
 
-Deno.test("inventory: a copied or restored data directory is marked unverified once", async () => {
+Deno.test("inventory: a copied data directory is flagged on its first open only", async () => {
   using folder = temporary();
   const [original, copy] = [`${folder.path}/original`, `${folder.path}/copy`];
   await (await replicated(new RealDisk(), original)).store.close();
@@ -75,7 +75,7 @@ Deno.test("inventory: a copied or restored data directory is marked unverified o
   assertEquals([await isUnverified(original), await isUnverified(original)], [true, false]);
 });
 
-Deno.test("inventory: a missing first segment is damage, unless an older release ran", async () => {
+Deno.test("inventory: a lost first segment is damage, unless an old release ran last", async () => {
   using folder = temporary();
   const { store, directory } = await replicated(new RealDisk(), folder.path);
   await store.close();

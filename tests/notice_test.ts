@@ -4,7 +4,7 @@ import { IN_MEMORY } from "./support/permissions.ts";
 import { print } from "./support/print.ts";
 
 if (IN_MEMORY) {
-  Deno.test("without permissions, brokers run in this process, in memory", () => {
+  Deno.test("notice: without Deno permissions, only in-process, in-memory tests run", () => {
     print("Left out: tests that need sockets, files or processes. See `deno task test --all`.");
   });
 }

@@ -122,7 +122,7 @@ eachTransport(
 );
 
 eachTransport(
-  "cancel reaches the writer as stream_stopped",
+  "cancelling a stream fails the peer's writes with stream_stopped",
   (transport) =>
     withPair(transport, async ({ client, server }) => {
       const [near, far] = await opened(client, server);

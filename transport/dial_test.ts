@@ -44,7 +44,7 @@ Deno.test("an unresponsive address is cancelled when the next one connects first
   assertEquals(givenUp, ["a"]);
 });
 
-Deno.test("a connection that completes after another has won is closed", async () => {
+Deno.test("a dial that connects after another one has succeeded is closed", async () => {
   const closed: string[] = [];
   let late: (connection: Connection) => void = () => {};
   await firstOf(

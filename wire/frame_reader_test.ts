@@ -263,7 +263,7 @@ Deno.test("frames that arrive in small reads share one buffer", () => {
   assertEquals([...sizes], [512 * KIB]);
 });
 
-Deno.test("a long unfinished frame is moved only if it cannot be completed in place", () => {
+Deno.test("a large partial frame is copied only if the rest does not fit in the buffer", () => {
   const reader = new FrameReader({ initialBufferBytes: 512 * KIB });
   const frames = [0, 1, 2].map((at) => ({ flags: at, payload: payloadOf(200 * KIB, at) }));
   const bytes = encode(frames);

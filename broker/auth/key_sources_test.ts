@@ -49,7 +49,7 @@ Deno.test("a failure is remembered for five seconds", async () => {
   assertEquals(lab.metrics.keySetFailures, 1);
 });
 
-Deno.test("remembered failures are bounded", async () => {
+Deno.test("the cache of failed key fetches is bounded, and drops the oldest", async () => {
   const lab = createLab();
   const token = await labToken(key);
   for (let tenant = 0; tenant < 4100; tenant++) await outcome(lab, token, `x${tenant}`);
@@ -59,7 +59,7 @@ Deno.test("remembered failures are bounded", async () => {
   assertEquals(lab.server.asked.length, 4101, "the oldest is not");
 });
 
-Deno.test("at most eight fetches at once, and every waiter gets its turn", async () => {
+Deno.test("at most eight key fetches run at once, and queued ones all complete", async () => {
   const lab = createLab();
   const answers: (() => void)[] = [];
   lab.server.answer = () =>
@@ -173,7 +173,7 @@ const ANSWERS: [string, () => Response | Promise<Response>, string][] = [
 ];
 
 for (const [name, answer, reason] of ANSWERS) {
-  Deno.test(`a key server that answers ${name}`, async () => {
+  Deno.test(`a token is refused if the key server answers with ${name}`, async () => {
     const lab = createLab();
     lab.server.answer = answer;
     assertEquals(await outcome(lab, await labToken(key)), reason);

@@ -87,7 +87,7 @@ const CLAIMS: [string, Record<string, unknown>, AuthRefusal | null][] = [
 ];
 
 for (const [name, changes, reason] of CLAIMS) {
-  Deno.test(`claims: ${name}`, async () => {
+  Deno.test(`a token's claims are validated: ${name}`, async () => {
     const { verifier, server } = createLab();
     server.serve(labKeySet(key));
     const verifying = labToken(key, changes).then((token) => verifier.verify("t1", token));
@@ -122,7 +122,7 @@ const FORMS: [string, () => string | Promise<string>, AuthRefusal][] = [
 ];
 
 for (const [name, make, reason] of FORMS) {
-  Deno.test(`form: ${name}`, async () => {
+  Deno.test(`an ill-formed token is refused: ${name}`, async () => {
     const { verifier, server } = createLab();
     server.serve(labKeySet(key));
     assertEquals(await refusal(verifier.verify("t1", await make())), reason);

@@ -26,7 +26,7 @@ Deno.test("the least recently used verdict is evicted first", () => {
   assertEquals(verdicts.find("t", "c", KEYS, 0), GRANTS);
 });
 
-Deno.test("large tokens are bounded in bytes as well", () => {
+Deno.test("the cache of token verdicts is bounded in bytes, not only in entries", () => {
   const verdicts = new Verdicts(100, 1000);
   for (let index = 0; index < 50; index++) {
     verdicts.add("t", `${index}`.padEnd(300, "x"), KEYS, GRANTS);

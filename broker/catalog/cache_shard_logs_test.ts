@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import { localCommitter, LogStore, SimulatedDisk, Throttle, ValueMemory } from "@felix/storage";
 import { CacheShardLogs } from "./cache_shard_logs.ts";
 
-Deno.test("a cache is not served while a newer generation start is pending", async () => {
+Deno.test("a cache is not served until a new generation's start record is applied", async () => {
   const disk = new SimulatedDisk();
   const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });
   const key = { tenant: "t", namespace: "n", name: "c", shard: 0 };

@@ -9,7 +9,7 @@ import { freshCatalog } from "./testing/catalog_fixture.ts";
 const withNamespace = (namespace: object) =>
   catalogOf({ tenants: [{ id: "t1", namespaces: [namespace] }] });
 
-Deno.test("a compact stream and an unlimited bound are exempt from the default retention", () => {
+Deno.test("default retention does not apply to a compacted stream or an unlimited setting", () => {
   const { streams } = withNamespace({
     name: "ns",
     streams: [

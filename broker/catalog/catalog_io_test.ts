@@ -20,7 +20,7 @@ tenants:
   - id: t2
 `;
 
-Deno.test("lists tenants, streams and caches with their defaults", () => {
+Deno.test("a parsed catalog lists its tenants, streams and caches, with defaults filled in", () => {
   assertEquals(parseCatalog(YAML), {
     tenants: ["t1", "t2"],
     streams: [
@@ -88,7 +88,7 @@ const BAD: [string, string][] = [
 ];
 
 for (const [text, part] of BAD) {
-  Deno.test(`refused: ${part}`, () => {
+  Deno.test(`an invalid catalog is refused with: ${part}`, () => {
     const error = assertThrows(() => parseCatalog(text), CatalogError, part);
     assertEquals(error.message.includes("\n"), false);
   });
@@ -298,7 +298,7 @@ tenants: [{ id: t1, namespaces: [{ name: ns,
   await store.close();
 });
 
-Deno.test("a store without cache and group environments is refused", async () => {
+Deno.test("a catalog with a log store requires the cacheEnvironment option", async () => {
   const store = await storeOn(new SimulatedDisk(), () => 0);
   const open = () => new ListedCatalog({ streams: {}, cacheMemoryBytes: 1024, store });
   assertThrows(open, TypeError, "cacheEnvironment");

@@ -51,14 +51,14 @@ Deno.test("lists, ranges and steps denote local times, unless they cover every h
   }
 });
 
-Deno.test("a step may follow a single value", () => {
+Deno.test("a cron step may follow a single value, as in 0/15", () => {
   const from = "2026-01-01T00:40Z";
   assertEquals(ticks("0/15 * * * *", from, 2, "UTC"), ["01-01T00:45", "01-01T01:00"]);
   assertEquals(ticks("5/30 1/12 * * *", from, 3, "UTC")[2], "01-01T13:05");
   assertEquals(ticks("0 0 2/10 * *", from, 2, "UTC"), ["01-02T00:00", "01-12T00:00"]);
 });
 
-Deno.test("stored patterns keep their meaning", () => {
+Deno.test("cron patterns with seconds, a year, ? or @daily remain valid", () => {
   const from = "2026-01-01T00:40Z";
   assertEquals(ticks("0 12 * * ? *", from, 2, "UTC"), ["01-01T01:12", "01-01T02:12"]);
   assertEquals(ticks("@daily", from, 1, "UTC"), ["01-02T00:00"]);
@@ -83,7 +83,7 @@ Deno.test("the next tick is always in the future, also around a clock change", (
   }
 });
 
-Deno.test("an interval ticks at its multiples, and a pattern may never match", () => {
+Deno.test("an interval fires at its multiples; an impossible date never fires", () => {
   assertEquals([999, 1000].map((ms) => nextTick({ every_ms: 1000 }, ms)), [1000, 2000]);
   assertEquals(nextTick({ cron: "0 0 30 2 *" }, Date.UTC(2026, 0)), NEVER_MS);
 });

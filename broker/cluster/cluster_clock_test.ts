@@ -26,7 +26,7 @@ function machine(offsetMs = 0) {
   return { time, beat, seen };
 }
 
-Deno.test("a forward clock step is ignored, reported, and cleared when undone", () => {
+Deno.test("a forward clock jump is ignored, and the clock is marked wrong until reset", () => {
   const { time, beat, seen } = machine();
   beat(0);
   time.offsetMs = HOUR_MS;
@@ -50,7 +50,7 @@ Deno.test("a clock that is wrong from the start is never used for expiry", () =>
   }
 });
 
-Deno.test("a clock step is accepted if most brokers made it, or none can compare", () => {
+Deno.test("a clock jump is accepted if most brokers share it or no comparison is possible", () => {
   for (const answer of [0, undefined]) {
     const { time, beat, seen } = machine();
     time.offsetMs = HOUR_MS;

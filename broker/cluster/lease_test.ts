@@ -28,7 +28,7 @@ Deno.test("lease: an answer to an older heartbeat does not shorten it", () => {
   assert(lease.isValid(at(16_249)));
 });
 
-Deno.test("lease: it lapses while the host sleeps; a clock set back does not prolong it", () => {
+Deno.test("lease: it expires while the host sleeps, and even if the clock is set back", () => {
   const lease = new Lease();
   lease.answer(at(0), at(0), LIVE);
   assert(!lease.isValid(at(10, 60_000)));

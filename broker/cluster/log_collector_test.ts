@@ -50,7 +50,7 @@ async function broker(streams = [QUORUM_STREAM], feed: object[] = []) {
   return { after, warned, log, store };
 }
 
-Deno.test("collector: a moved shard is deleted once its new leader has reported", async () => {
+Deno.test("collector: a moved shard's old log is deleted once the new leader reports", async () => {
   const { after, warned } = await broker();
   assertEquals(await after({ replicas: ["b"], successor: "b", state: "draining" }), [2, 0]);
   assertEquals(await after(AT_B, false), [2, 0]);
@@ -61,7 +61,7 @@ Deno.test("collector: a replica replaced while its broker was down is deleted", 
   assertEquals(await (await broker()).after(AT_B), [0, 0]);
 });
 
-Deno.test("collector: a log that new replicas may lack is set aside", async () => {
+Deno.test("collector: a log is set aside if the new replicas may lack its records", async () => {
   for (const doubt of ["abandoned", "older metadata", "shorter logs", "earlier release"]) {
     const { after, warned, log, store } = await broker();
     if (doubt === "older metadata") await log.generations.accept(5);

@@ -98,7 +98,7 @@ Deno.test("membership: a broker stops if refused, or if a newer process has its 
   assertEquals((await assertRejects(refused.run, ControlPlaneError)).status, 403);
 });
 
-Deno.test("membership: a removed broker does not rejoin; a rejected token is retried", async () => {
+Deno.test("membership: a broker that was removed does not register again", async () => {
   const out = play([registered(1), beat("left"), "away"]);
   await out.run();
   assertEquals(out.asked.length, 2);
@@ -108,7 +108,7 @@ Deno.test("membership: a removed broker does not rejoin; a rejected token is ret
   assertEquals(expired.counters.heartbeats, 1);
 });
 
-Deno.test("membership: a broker that is stopped does not report a removal", async () => {
+Deno.test("membership: a broker that shuts down does not warn that it was removed", async () => {
   const warnings: string[] = [];
   const log = Object.assign(Object.create(silentLog), {
     warn: (text: string) => warnings.push(text),
@@ -117,7 +117,7 @@ Deno.test("membership: a broker that is stopped does not report a removal", asyn
   assertEquals(warnings, []);
 });
 
-Deno.test("membership: deregistration names the incarnation", async () => {
+Deno.test("membership: a broker deregisters with the incarnation that it registered", async () => {
   const { asked, run, membership } = play([registered(7), "away"]);
   await membership.leave();
   assertEquals(asked, []);

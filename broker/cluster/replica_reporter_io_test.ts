@@ -110,7 +110,7 @@ Deno.test("replica reporter: an unchanged report is repeated after ten seconds",
   assertEquals(reporter.shards(), [[0, 1]]);
 });
 
-Deno.test("replica reporter: a report stays fresh under any expiry timeout", async () => {
+Deno.test("replica reporter: reports repeat before they go stale, for any timeout", async () => {
   for (const expiryTimeoutMs of [600, 4000, 15_000]) {
     await using reporter = play();
     const { state, heard } = reporter;

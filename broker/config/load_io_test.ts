@@ -67,7 +67,7 @@ core_shards: 0
   assertEquals(notApplied, ["FELIX_CORE_SHARDS"]);
 });
 
-Deno.test("values: booleans, underscores, sizes, empty and zero", () => {
+Deno.test("booleans, sizes with units and numbers with underscores are parsed", () => {
   const { settings } = load({
     yaml: `max_frame_bytes: 32 MiB
 pub_conn_inflight_bytes: 1_048_576
@@ -94,7 +94,7 @@ log:
   assertEquals(settings.pubConnRecvWindow, 32 * 1024 * 1024, "derived");
 });
 
-Deno.test("aliases apply in order, and --set also accepts a variable name", () => {
+Deno.test("a setting can be given by an alias, and the first listed alias wins", () => {
   const alias = load({ env: { FELIX_SUB_QUEUE_CAPACITY: "5", FELIX_CP_URL: "http://cp" } });
   assertEquals(alias.settings.subscriberQueueCapacity, 5);
   assertEquals(alias.settings.controlplaneUrl, "http://cp");
@@ -105,7 +105,7 @@ Deno.test("aliases apply in order, and --set also accepts a variable name", () =
   assertEquals(load({ args }).settings.keepaliveMs, 1000);
 });
 
-Deno.test("the pre-auth frame limit is capped; dev mode binds loopback", () => {
+Deno.test("the pre-auth frame limit is capped at the general frame limit", () => {
   const env = {
     FELIX_MAX_FRAME_BYTES: "65536",
     FELIX_PREAUTH_MAX_FRAME_BYTES: "1000000",
@@ -172,7 +172,7 @@ Deno.test("a long keep-alive interval and a missing catalog each cause a warning
   assertStringIncludes(warnings[1]!, "FELIX_CATALOG_FILE is not set");
 });
 
-Deno.test("related limits may be equal", () => {
+Deno.test("a limit may equal the limit that it must not exceed", () => {
   load({
     env: {
       FELIX_EVENT_BATCH_MAX_BYTES: "16777216",

@@ -265,7 +265,7 @@ const REFUSED: readonly [string, LoadOptions, ConfigErrorCode, string][] = [
 ];
 
 for (const [name, options, code, part] of REFUSED) {
-  Deno.test(`refused: ${name}`, () => {
+  Deno.test(`an invalid configuration is refused: ${name}`, () => {
     const error = refusal(options);
     assertEquals(error.code, code, error.message);
     assertStringIncludes(error.message, part);

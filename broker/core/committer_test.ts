@@ -130,7 +130,7 @@ Deno.test("a lost leadership gives an unknown outcome and delivers nothing", asy
   assertEquals([drain(subscriber), shard.tail], [[], 0]);
 });
 
-Deno.test("a write that fails along with an earlier one ignores its later timeout", async () => {
+Deno.test("a write that failed with lost leadership does not also report a timeout", async () => {
   const { committer, outcomes, publish } = await open();
   publish("a");
   publish("b");
@@ -177,7 +177,7 @@ Deno.test("a stalled shard writes nothing and refuses queued publishes", async (
   assertEquals([outcomes.length, shard.tail], [35, 33]);
 });
 
-Deno.test("a shard that gains replicas stays served, with a new committer", async () => {
+Deno.test("a shard keeps serving when it gains replicas, and then waits for them", async () => {
   const { committer, log, shard, outcomes, publish } = await open();
   shard.log!.setCommitter(log);
   publish("a");

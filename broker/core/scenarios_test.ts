@@ -68,7 +68,7 @@ Deno.test("ST3: a slow drop_new subscriber loses records but delays no one else"
   assertEquals([counters.enqueued, counters.dequeued, counters.queueLength], [7, 7, 0]);
 });
 
-Deno.test("ST4: a dropped batch of 10 records counts 10", () => {
+Deno.test("ST4: dropping a batch of 10 records adds 10 to the drop count", () => {
   const counters = noDeliveries();
   const shard = streamIn(new StreamRegistry({ deliveryCounters: counters })).shards[0]!;
   const slow = subscribed(shard, "latest", { capacityEnvelopes: 1 });
@@ -107,7 +107,7 @@ Deno.test("ST6: drop_old discards the new batch and counts it as emulated", () =
   assertEquals([counters.dropped, counters.dropOldEmulated], [2, 2]);
 });
 
-Deno.test("ST13: a subscribe at the tail is live only, one after it is in the future", () => {
+Deno.test("ST13: a subscription at the tail gets only new records; past it, it is refused", () => {
   const shard = newShard();
   for (let at = 0; at < 10; at++) shard.append([batchOf(`${at}`)]);
   const subscriber = subscribed(shard, { offset: 10 });
@@ -117,7 +117,7 @@ Deno.test("ST13: a subscribe at the tail is live only, one after it is in the fu
   assertEquals(result, { kind: "in_future", requested: 12, available: 11 });
 });
 
-Deno.test("ST14: of 2000 records, memory holds 1024: earliest is 976, 975 is too old", () => {
+Deno.test("ST14: an in-memory shard retains its newest 1024 records; older are too_old", () => {
   const shard = newShard();
   for (let at = 0; at < 2000; at += 50) {
     shard.append([batchOf(...Array.from({ length: 50 }, (_, record) => `${at + record}`))]);
@@ -128,7 +128,7 @@ Deno.test("ST14: of 2000 records, memory holds 1024: earliest is 976, 975 is too
   assertEquals(result, { kind: "too_old", requested: 975, available: 976 });
 });
 
-Deno.test("ST19: a lone event is ready within the call that published it", () => {
+Deno.test("ST19: a single event reaches its subscriber without a batching delay", () => {
   const { pipeline, budget } = newPipeline();
   const shard = newShard();
   const subscriber = subscribed(shard);
@@ -141,7 +141,7 @@ Deno.test("ST19: a lone event is ready within the call that published it", () =>
   assertEquals(order, ["ready", "settled"]);
 });
 
-Deno.test("ST20: 200 small events are taken at most 64, and at most 64 KiB, at a time", () => {
+Deno.test("ST20: events are delivered in batches of at most 64 events and 64 KiB", () => {
   const shard = newShard();
   const [events, bytes] = [subscribed(shard), subscribed(shard)];
   for (let at = 0; at < 200; at++) shard.append([blankBatch(2000)]);
@@ -154,7 +154,7 @@ Deno.test("ST20: 200 small events are taken at most 64, and at most 64 KiB, at a
   assertEquals(sizes(bytes, 65_536), [32, 32, 32, 32, 32, 32, 8]);
 });
 
-Deno.test("ST21: an unacked burst beyond queue and bytes is shed, counted, never seen", () => {
+Deno.test("ST21: unacked publishes beyond the queue's limits are dropped and counted", () => {
   for (const settings of [{ queueDepth: 4, executors: 2 }, { connectionInflightBytes: 40 }]) {
     const { pipeline, counters, budget } = newPipeline(settings);
     const shard = newShard();
@@ -192,7 +192,7 @@ Deno.test("ST22: without waiting, an acked publish at a full queue is overloaded
   assertEquals(shard.tail, 1);
 });
 
-Deno.test("ST23: a waiting publish is admitted after 1 s, but times out after 2 s", () => {
+Deno.test("ST23: a publish waits up to 2 s for queue capacity, then fails as overloaded", () => {
   const { pipeline, budget } = newPipeline({ queueDepth: 1, executors: 2 });
   const shard = newShard();
   const blocker = blockShard(shard);
@@ -340,7 +340,7 @@ function cache(): CacheStore {
   return new CacheStore(new CacheMemory(1024 * 1024));
 }
 
-Deno.test("CA1, CA2: a get answers what was put, and null for what was not", () => {
+Deno.test("CA1, CA2: a get returns the stored value, or null for a missing key", () => {
   const store = cache();
   store.put("k", Uint8Array.of(1, 2), null, T0);
   assertEquals([store.get("k", T0), store.get("other", T0)], [Uint8Array.of(1, 2), null]);
@@ -369,7 +369,7 @@ Deno.test("CA7: a put with a TTL restarts the expiry; a sweep in between removes
   assertEquals(store.get("k", T0 + 19_000), null);
 });
 
-Deno.test("CA8: a delete answers the old value; null for a missing and for an expired one", () => {
+Deno.test("CA8: a delete returns the old value, or null if the key is missing or expired", () => {
   const store = cache();
   store.put("k", Uint8Array.of(1), null, T0);
   store.put("old", Uint8Array.of(2), 10, T0);

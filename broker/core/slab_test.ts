@@ -21,7 +21,7 @@ Deno.test("views are zeroed, of the size asked for, and never overlap", () => {
   }));
 });
 
-Deno.test("buffers grow from 4 KiB to 256 KiB; a body of 64 KiB has its own", () => {
+Deno.test("slab buffers grow from 4 KiB to 256 KiB; a 64 KiB allocation gets its own", () => {
   const slab = new Slab();
   const buffers = new Set<ArrayBuffer>();
   for (let at = 0; at < 1000; at++) buffers.add(slab.allocate(1024).buffer);

@@ -59,7 +59,7 @@ Deno.test("no broker is restarted during shutdown", async () => {
   assertEquals(printed.length, 1);
 });
 
-Deno.test("a broker that never serves ends the launch with its code", async () => {
+Deno.test("a broker that exits before serving fails the launch with its exit code", async () => {
   const processes = new Supervisor();
   const other = plan("b2", "for await (const _ of Deno.stdin.readable);");
   const all = [plan("b1", "Deno.exit(7)"), other];

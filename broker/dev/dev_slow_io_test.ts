@@ -155,7 +155,7 @@ Deno.test("a development token verifies against the key set", async () => {
 });
 
 Deno.test({
-  name: "one command serves, prints its addresses, and stops on a signal",
+  name: "felix dev starts a broker, prints its addresses, and stops on a signal",
   fn: async () => {
     const state = `${directory}/run`;
     Deno.mkdirSync(state);

@@ -25,6 +25,6 @@ Deno.test("the greeting shows where data is stored", () => {
   assertStringIncludes(inMemory, "development, data in memory\n");
 });
 
-Deno.test("the greeting's commands use the user's way of running felix", () => {
+Deno.test("the greeting's example commands invoke felix as the user did, such as by npx", () => {
   assertStringIncludes(greeting(RUNNING, STATE, LINK, "npx felix"), "\n  npx felix pub events");
 });

@@ -52,7 +52,7 @@ async function useTopic(dev: ClusterFile): Promise<void> {
   await assertRejects(() => hidden.cache(KAFKA_GROUPS.cache).get("key"));
 }
 
-Deno.test("dev --kafka lets its token manage topics, and backs up the hidden cache", async () => {
+Deno.test("the token of felix dev --kafka can create and delete Kafka topics", async () => {
   await using folder = await temporaryFolder();
   const state = `${folder.path}/.felix`;
   const port = await freePortRange(1);
@@ -82,7 +82,7 @@ Deno.test("dev --kafka lets its token manage topics, and backs up the hidden cac
   assertEquals((await adminOf(dev).delete(tokenIn(dev.tokenFile), TOPIC)).kind, "missing");
 });
 
-Deno.test("a cluster numbers its Kafka brokers, and restores the hidden cache", async () => {
+Deno.test("a cluster restore brings back Kafka topics and the Kafka group store", async () => {
   await using folder = await temporaryFolder();
   const state = `${folder.path}/.felix`;
   const port = await freePortRange(3);
@@ -118,7 +118,7 @@ Deno.test("a cluster numbers its Kafka brokers, and restores the hidden cache", 
   assertEquals(after.topic["cleanup_policy"], "compact");
 });
 
-Deno.test("cluster add --kafka gives existing workers their listeners", async () => {
+Deno.test("cluster add --kafka enables Kafka listeners on existing workers", async () => {
   await using folder = await temporaryFolder();
   await installFelix(folder.path);
   await using machines = new Machines(folder.path, folder.path);

@@ -39,7 +39,7 @@ Deno.test("keys, headers, timestamps and nulls come back as they were sent", () 
   }));
 });
 
-Deno.test("a native record gets its append time, and loses reserved headers", () => {
+Deno.test("a Felix record is fetched with its append time and without reserved headers", () => {
   const [value, key] = [utf8("v"), utf8("k")];
   const headers = [{ name: "felix.deno.job", value }, { name: "own", value }];
   assertEquals(fetched([value, value], [new Uint8Array(0), encodeRecordBlock({ key, headers })]), [

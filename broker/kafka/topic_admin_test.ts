@@ -54,7 +54,7 @@ Deno.test("a topic is created as a durable stream, with the caller's token", asy
   });
 });
 
-Deno.test("responses map to outcomes, and a failed instance is skipped", async () => {
+Deno.test("control plane replies map to topic results; a failed instance is skipped", async () => {
   const refused = new Error("connection refused");
   const rows: readonly (readonly ["create" | "delete", Reply[], string])[] = [
     ["create", [200], "exists"],
@@ -77,7 +77,7 @@ Deno.test("responses map to outcomes, and a failed instance is skipped", async (
   }
 });
 
-Deno.test("a dot segment as a name never reaches the API", async () => {
+Deno.test("an empty, `.` or `..` topic name is never sent to the control plane", async () => {
   const { requests, fetcher } = mock();
   for (const name of ["", ".", ".."]) {
     const outcome = await topicAdminOf(MEMBER, fetcher).delete("abc", { ...TOPIC, name });
@@ -86,7 +86,7 @@ Deno.test("a dot segment as a name never reaches the API", async () => {
   assertEquals(requests, []);
 });
 
-Deno.test("a standalone broker uses the launcher's API, or names its catalog file", async () => {
+Deno.test("a standalone broker creates topics only through the felix dev admin API", async () => {
   const alone = { ...MEMBER, nodeId: null, catalogFile: "/etc/catalog.yml" };
   const { requests, fetcher } = mock(201);
   const { kind, message } = await topicAdminOf(alone, fetcher).create("abc", TOPIC);

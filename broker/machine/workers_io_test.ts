@@ -47,7 +47,7 @@ async function retire(directory: string): Promise<string[]> {
   return events;
 }
 
-Deno.test("a worker runs until it can be deleted, with or without a directory", async () => {
+Deno.test("a surplus worker is restarted until its shards are gone, then deleted", async () => {
   await using folder = await temporaryFolder();
   const twice = ["start 2", "stop", "delete", "start 2", "stop", "delete"];
   assertEquals(await retire(folder.path), twice);

@@ -21,7 +21,7 @@ const CLUSTER: ClusterFile = {
 const PLACES = { directory: "/d", dataDirectory: "/d/data", address: "127.0.0.2", bind: "::1" };
 const MACHINE: Machine = { cluster: CLUSTER, ...PLACES, workers: 4, mayFound: false };
 
-Deno.test("auto takes a worker for every two cores and 2 GiB, from one to four", () => {
+Deno.test("`auto` starts one worker per two cores and 2 GiB, at least 1 and at most 4", () => {
   const auto = (cores: number, gibibytes: number) =>
     countWorkers("auto", () => ({ cores, memoryBytes: gibibytes * 2 ** 30 }));
   assertEquals([auto(1, 1), auto(3, 64), auto(4, 64), auto(64, 5), auto(64, 64)], [1, 1, 2, 2, 4]);
@@ -30,7 +30,7 @@ Deno.test("auto takes a worker for every two cores and 2 GiB, from one to four",
   }
 });
 
-Deno.test("the first worker keeps its id, ports and data; the others have their own", () => {
+Deno.test("the first worker uses the machine's id, ports and data; others get their own", () => {
   const identity = (worker: number) => {
     const env = { FELIX_CLIENT_ADVERTISE_ADDR: "public:6000" };
     const variables = brokerVariables(MACHINE, env, worker);
@@ -49,14 +49,14 @@ Deno.test("the first worker keeps its id, ports and data; the others have their 
   ]);
 });
 
-Deno.test("workers share the default cache memory, and a variable applies to each", () => {
+Deno.test("workers split the default cache memory, but each gets a configured size in full", () => {
   const name = "FELIX_CACHE_MEMORY_BYTES";
   assertEquals(brokerVariables(MACHINE, {})[name], `${2 ** 26}`);
   assertEquals(brokerVariables(MACHINE, { [name]: "1000" })[name], "1000");
   assertEquals(brokerVariables({ ...MACHINE, workers: 1 }, {})[name], undefined);
 });
 
-Deno.test("brokers use the transport of cluster.json, if it names one and no variable does", () => {
+Deno.test("the peer transport comes from cluster.json unless the environment overrides it", () => {
   const name = "FELIX_INTERNAL_TRANSPORT";
   const machine: Machine = { ...MACHINE, cluster: { ...CLUSTER, peerTransport: "tcp" } };
   assertEquals(brokerVariables(MACHINE, {})[name], undefined);
@@ -64,7 +64,7 @@ Deno.test("brokers use the transport of cluster.json, if it names one and no var
   assertEquals(brokerVariables(machine, { [name]: "quic" })[name], "quic");
 });
 
-Deno.test("a worker's port that the machine uses otherwise, or is too high, is refused", () => {
+Deno.test("a worker port that collides with another port or exceeds 65535 is refused", () => {
   assertEquals(portsOfWorkers(CLUSTER, [2]), [5010, 5011, 8090]);
   for (const [ports, port] of [[{ api: 5010 }, "5010"], [{ peer: 65_530 }, "65540"]] as const) {
     const cluster = { ...CLUSTER, ports: { ...CLUSTER.ports, ...ports } };

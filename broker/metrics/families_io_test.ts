@@ -140,7 +140,7 @@ Deno.test("worker metrics are summed, process-wide gauges are not", async () => 
   }
 });
 
-Deno.test("the metrics that operators look for are there", async () => {
+Deno.test("the main operational metrics are exported under their expected names", async () => {
   const { types } = await scrape(createBrokerMetrics({ tenantMetricsMax: 1 }));
   for (
     const name of [

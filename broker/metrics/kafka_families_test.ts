@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import type { Stream } from "../core/mod.ts";
 import { kafkaFamilies } from "./kafka_families.ts";
 
-Deno.test("leaders report ends, and series beyond the bound are counted", () => {
+Deno.test("Kafka metrics report end offsets of led shards and cap the number of groups", () => {
   const groups = ["c", "a", "b"].map((name) => {
     const positions = [{ topic: "orders", partition: 0, offset: name === "a" ? -1 : 4 }];
     return { tenant: "t", namespace: "n", name, state: "Stable", members: 1, positions };

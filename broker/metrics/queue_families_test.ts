@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { combineParts } from "./queue_families.ts";
 
-Deno.test("shards are combined, and queues beyond the bound share one series", () => {
+Deno.test("queue metrics sum over shards, and queues beyond the limit share one series", () => {
   const parts = ["c", "a", "b", "a"].map((queue, at) => (
     { queue, group: "workers", state: "dead", value: 10 ** at }
   ));

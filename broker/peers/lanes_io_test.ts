@@ -10,7 +10,7 @@ const FORWARDS = [1, 11, 22, 23, 34];
 const CONTROL = [5, 27, 29, 31, 33, 37, 38, 1000, 1001, 1002, 1010, 1012];
 const REPLICATION = [7, 10, 14, 15, 16, 17, 18, 19, 20, 21, 24, 25, 26, 32, 36];
 
-Deno.test("every request kind is assigned its stream", () => {
+Deno.test("control, forwarding and replication requests use separate streams", () => {
   for (const { kind, frame } of VECTORS) {
     const { message } = decodeFrame({ kind, body: frame.subarray(12) });
     const lane = laneOf(message, 4);

@@ -191,7 +191,7 @@ clusterTest("requests above the cap are shed [PT5]", async (cluster) => {
 });
 
 for (const [setting, cap] of [["maxInbound", "total"], ["maxInboundPerSource", "per_source"]]) {
-  clusterTest("excess connections are closed [PT6], above " + setting, async (cluster) => {
+  clusterTest("[PT6] connections are closed above " + setting, async (cluster) => {
     const [a, c] = [await cluster.start("broker-a"), await cluster.start("broker-c")];
     const b = await cluster.start("broker-b", { settings: { [setting!]: 1 } });
     assert(await fence(a, "broker-b") !== null);

@@ -22,7 +22,7 @@ clusterTest("lease requests, grants and releases arrive intact", async (cluster)
   }
 });
 
-clusterTest("a broker without the capability receives plain fences", async (cluster) => {
+clusterTest("a broker without read leases is sent fences without lease fields", async (cluster) => {
   const a = await cluster.start("broker-a");
   const { cert, key } = await issueCertificate(authority, { names: ["older"] });
   const address = { hostname: "127.0.0.1", port: 0 };

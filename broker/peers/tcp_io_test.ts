@@ -61,7 +61,7 @@ clusterTest(
 for (const [name, connect] of Object.entries({ refused: tcpTransport.connect, blocked })) {
   for (const first of ["TCP", "QUIC"]) {
     clusterTest(
-      `tcp: falls back where it is ${name}; the ${first} broker dials first`,
+      `tcp: QUIC is used when TCP is ${name}; the ${first} broker dials first`,
       async (cluster) => {
         const options = overTcp(connect);
         const a = await cluster.start("broker-a", {
@@ -87,7 +87,7 @@ clusterTest("tcp: works where only one direction is open", async (cluster) => {
   assertEquals([b.peers.counters.inbound, b.peers.counters.overTcp], [1, 1]);
 });
 
-clusterTest("tcp: a peer that was still starting is not left on QUIC", async (cluster) => {
+clusterTest("tcp: a peer that refused TCP while starting ends up on TCP", async (cluster) => {
   let dials = 0;
   const options = overTcp((options) =>
     dials++ === 0

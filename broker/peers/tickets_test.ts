@@ -3,7 +3,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { isProof, newChallenge, proofOf, Tickets } from "./tickets.ts";
 
-Deno.test("a ticket delivers one challenge to its issuer", () => {
+Deno.test("a ticket can be redeemed only once, and passes the challenge to its issuer", () => {
   const tickets = new Tickets();
   const heard: Uint8Array[] = [];
   const ticket = tickets.issue((challenge) => void heard.push(challenge));
@@ -19,7 +19,7 @@ Deno.test("a ticket delivers one challenge to its issuer", () => {
   assertEquals(heard, [challenge]);
 });
 
-Deno.test("a proof is for one challenge and one listener", () => {
+Deno.test("a proof is valid only for its own challenge and the broker that it names", () => {
   const challenge = newChallenge();
   const proof = proofOf(challenge, "broker-b");
   assert(isProof(proofOf(challenge, "broker-b"), proof));

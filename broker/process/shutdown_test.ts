@@ -69,7 +69,7 @@ async function settle(): Promise<void> {
   for (let turn = 0; turn < 30; turn++) await Promise.resolve();
 }
 
-Deno.test("readiness fails first, then drain, then close", async () => {
+Deno.test("a shutdown fails readiness first, then drains, then closes", async () => {
   const { begin, steps, state, metrics, lines } = stage();
   metrics.ready = 1;
   const shutdown = begin();
@@ -80,7 +80,7 @@ Deno.test("readiness fails first, then drain, then close", async () => {
   assertEquals(metrics.drainForced["connections"], 0);
 });
 
-Deno.test("keeps serving for the predrain time; a second request skips it", async () => {
+Deno.test("the broker serves through the predrain delay, unless told to stop again", async () => {
   const waits = stage();
   const shutdown = waits.begin({ predrainMs: 500 });
   await settle();

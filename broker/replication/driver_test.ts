@@ -21,7 +21,7 @@ async function refusalOf({ driver }: TestDriver, node: string, generation: numbe
   return answer.kind === "refused" ? answer.code : answer.kind;
 }
 
-Deno.test("driver: a leader and its followers open the log; the leader reports them", async () => {
+Deno.test("driver: a shard's leader reports the offsets of all its replicas", async () => {
   const [brokers, a, b] = await three();
   await brokers.assign({});
   const { next } = await a!.write([record("x"), record("y")]);
@@ -66,7 +66,7 @@ Deno.test("driver: a broker accepts no fence for a shard that it does not know",
   assertEquals(await refusalOf(b!, "a", 1, { ...SHARD, incarnation: 6 }), "stale_route");
 });
 
-Deno.test("driver: a fenced replica sends its log before its assignment arrives", async () => {
+Deno.test("driver: a fenced replica lets the new leader fetch before it is assigned", async () => {
   const [brokers, a] = await three();
   await brokers.assign({});
   await a!.write([record("x")]);
@@ -92,7 +92,7 @@ Deno.test("driver: a removed replica closes its log and still knows the leader",
   assertEquals((await c!.write([record("x")])).next, 1, "the last copy is led on");
 });
 
-Deno.test("driver: a failed log is reopened, and leads only in a new generation", async () => {
+Deno.test("driver: after its log fails, a leader resumes only in a new generation", async () => {
   const [brokers, a] = await three();
   await brokers.assign({});
   await a!.write([record("x")]);
@@ -126,7 +126,7 @@ Deno.test("driver: a leader that cannot open its log reports itself as halted", 
   assertEquals(a!.report?.offsets["a"], 0, "which takes its word back");
 });
 
-Deno.test("driver: a leader with lost history reports it while peers are down", async () => {
+Deno.test("driver: a leader that lost its generation history reports itself halted", async () => {
   const [brokers, a] = await three();
   await brokers.assign({});
   await a!.write([record("x")]);
@@ -163,7 +163,7 @@ Deno.test("driver: a damaged replica is left untouched until it no longer votes"
   assertEquals(a!.report?.caughtUp.includes("b"), true);
 });
 
-Deno.test("driver: a shard is drained once its successor has all of it", async () => {
+Deno.test("driver: a moving shard is drained once the destination has every record", async () => {
   const [brokers, a] = await three();
   await brokers.assign({});
   await a!.write([record("x")]);

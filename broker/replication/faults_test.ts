@@ -59,7 +59,7 @@ Deno.test("faults: a lagging replica catches up before it leads [FO14 FO16]", as
   assertEquals([phase, ends?.committed, await held(b)], ["active", 3, "xy!"]);
 });
 
-Deno.test("faults: a lagging replica leads after retention has emptied the best log", async () => {
+Deno.test("faults: a lagging replica can lead if retention emptied the longest log", async () => {
   const { brokers, pass, a, b, c } = await three();
   await pass("b");
   await write(a, "y");
@@ -120,7 +120,7 @@ Deno.test("faults: after any change of leader, earlier leaders are refused [FE4]
   }
 });
 
-Deno.test("faults: a batch racing a fence is reported in it or refused [FE8]", async () => {
+Deno.test("faults: a batch racing a fence is refused or counted in its reply [FE8]", async () => {
   const seen = new Set<string>();
   for (let turns = 0; !seen.has("stored 2"); turns++) {
     assert(turns < 500);
@@ -135,7 +135,7 @@ Deno.test("faults: a batch racing a fence is reported in it or refused [FE8]", a
   assertEquals([...seen], ["refused 1", "refused 2", "stored 2"]);
 });
 
-Deno.test("faults: shipping resumes if a follower restarts, empty or ahead [SH1]", async () => {
+Deno.test("faults: replication resumes after a follower restarts, even empty [SH1]", async () => {
   const { brokers, pass, a, c } = await three();
   let expected = "x";
   for (const disk of [c.disk.afterCrash({ names: "lost", data: "lost" }), undefined]) {
@@ -155,7 +155,7 @@ Deno.test("faults: shipping resumes if a follower restarts, empty or ahead [SH1]
   }
 });
 
-Deno.test("faults: a halted replica is reported, not as lag, and rebuilt [SH4 SH8]", async () => {
+Deno.test("faults: a halted replica is reported as halted, then rebuilt [SH4 SH8]", async () => {
   const { pass, a, c } = await three();
   const shown = () => [a.driver.standing(), a.report?.halted];
   await pass("c");
@@ -196,7 +196,7 @@ Deno.test("faults: a replica that has committed different records stays halted [
   assertEquals([tail, c.logged, a.throttle.rebuilding], [2, ["replica_damaged"], 0]);
 });
 
-Deno.test("faults: retention waits for a majority only where writes do [SH6]", async () => {
+Deno.test("faults: only Quorum shards hold back retention for a majority [SH6]", async () => {
   for (const isQuorum of [true, false]) {
     const { pass, a } = await three(isQuorum);
     await pass("a");
@@ -274,7 +274,7 @@ Deno.test("faults: replication continues after retention deletes unshipped recor
   assertEquals([await held(b), await held(c)], ["z", "z"]);
 });
 
-Deno.test("faults: the rebuild of an empty log releases its slot", async () => {
+Deno.test("faults: rebuilding a replica from an empty log frees the rebuild slot", async () => {
   const { pass, a, c } = await three();
   await pass("c");
   await write(a, "y");
@@ -293,7 +293,7 @@ Deno.test("faults: a replica is not reported as halted while it is rebuilt", asy
   assertEquals([a.throttle.rebuilding, a.report!.halted], [1, []]);
 });
 
-Deno.test("faults: of two replicas, the shorter never leads over a damaged one", async () => {
+Deno.test("faults: a replica is not elected if its damaged peer has a longer log", async () => {
   const own = { node: "a", lastGeneration: 1, end: 5, commit: 0 };
   const failsBeside = async (end: number) => {
     const answer = { kind: "fenced", lastGeneration: null, end, commit: 0 } as const;

@@ -65,7 +65,7 @@ Deno.test("group logs: entries that only a deposed leader holds never reappear",
   assertEquals(await cursorsOf(a), "!!!");
 });
 
-Deno.test("group logs: a learner's journal of an abandoned history is replaced", async () => {
+Deno.test("group logs: a rejoining replica discards its abandoned group journal", async () => {
   const { brokers, pass, a } = await three();
   await pass("b");
   await a.write(record("x"), CURSORS);
@@ -86,7 +86,7 @@ Deno.test("group logs: followers of the previous release do not block an electio
   assertEquals(await cursorsOf(a), "!x!y");
 });
 
-Deno.test("group logs: a cursor is replicated only after earlier dead letters", async () => {
+Deno.test("group logs: a cursor is replicated only after the dead letters before it", async () => {
   const { brokers, pass, a, b } = await three(false);
   for (const name of [CURSORS, LETTERS] as const) await a.leader!.open(name);
   brokers.intercept = (_, log) => log === LETTERS ? null : undefined;

@@ -95,7 +95,7 @@ Deno.test("health: if all replicas were restored, an election needs them all", a
   assertEquals(brokers.of("a").report?.caughtUp, ["b", "c"]);
 });
 
-Deno.test("health: a restored leader finds a generation that no replica has seen", async () => {
+Deno.test("health: after a restore, a leader serves only in an unused generation", async () => {
   const { brokers, pass, restart } = await three();
   brokers.stop("a");
   const { disk } = await restart("b", brokers.of("b").disk);
@@ -163,7 +163,7 @@ Deno.test("health: committed records that a leader contradicts are set aside", a
   assertEquals([await held(b), b.logged.includes("log_set_aside")], ["xy", true]);
 });
 
-Deno.test("health: a damaged journal that no other voter has does not stop a move", async () => {
+Deno.test("health: a sole replica's damaged group journal does not block a move", async () => {
   const brokers = new TestDrivers();
   const [a] = [await brokers.start("a"), await brokers.start("b")];
   await (await a.store.openLog("groups", SHARD)).append(record("cursor"));
@@ -216,7 +216,7 @@ Deno.test("a restarted leader needs a new generation with Leader consistency too
   assertEquals(await held(b), "xnew");
 });
 
-Deno.test("a follower that restarts as the only replica starts its generation", async () => {
+Deno.test("a follower that restarts as the sole replica records its new generation", async () => {
   const { brokers, restart, b } = await three(false);
   const alone = { ...LED_BY_B, replicas: [] };
   const again = await restart("b", b.disk);

@@ -4,7 +4,7 @@ import { assertEquals, assertThrows } from "@std/assert";
 import { LogStore, RecordRun, SimulatedDisk, StorageError } from "@felix/storage";
 import { ReplicaLog } from "./replica_log.ts";
 
-Deno.test("a response confirms nothing beyond its batch", async () => {
+Deno.test("a follower acknowledges only up to the end of the batch that it was sent", async () => {
   const disk = new SimulatedDisk();
   const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });
   const key = { tenant: "t", namespace: "n", name: "s", shard: 0 };

@@ -17,10 +17,10 @@ async function committedWhenOnly(informed: "a" | "b", joining = "c"): Promise<nu
   return started.a.leader!.committed("stream");
 }
 
-Deno.test("a changed set: writes continue whichever replica learns of it first", async () => {
+Deno.test("writes continue whichever replica learns of a replica set change first", async () => {
   assertEquals([await committedWhenOnly("a"), await committedWhenOnly("b")], [1, 1]);
 });
 
-Deno.test("a changed set: a learner does not count under an older assignment", async () => {
+Deno.test("a learner with an outdated assignment does not count towards a commit", async () => {
   assertEquals(await committedWhenOnly("b", "b"), 0);
 });

@@ -31,7 +31,7 @@ Deno.test("ended streams free their slots, and the setting raises the limit", ()
   assertEquals([enter(wide.gate, 100), wide.excesses, excesses], [100, [], []]);
 });
 
-Deno.test("after a good token neither streams nor refusals close the connection", () => {
+Deno.test("the pre-auth limits no longer apply once a token is accepted", () => {
   const { gate, excesses } = gateOf(16);
   gate.accepted();
   enter(gate, 1000);

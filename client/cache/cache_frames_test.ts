@@ -97,7 +97,7 @@ Deno.test("a get that accepts a raw value matches the codec, and the value is de
   }));
 });
 
-Deno.test("cache_ok is recognised, everything else is left to the codec", () => {
+Deno.test("the fast path parses cache_ok and leaves other responses to the general codec", () => {
   const look = (json: string): QuickAnswer =>
     readQuickly(new TextEncoder().encode(json), { kind: "other", id: 0, position: 0 });
   assertEquals(look('{"type":"cache_ok","request_id":77}').kind, "ok");

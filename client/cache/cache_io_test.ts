@@ -131,7 +131,7 @@ networkTest("in-flight requests do not exceed the limit", async () => {
   }
 });
 
-networkTest("an error with a code leaves the stream usable", async () => {
+networkTest("a coded error from the broker fails one request, not the stream", async () => {
   await using broker = await ScriptedBroker.start(
     first(1, (stream) => stream.refuse("forbidden", "fatal")),
   );

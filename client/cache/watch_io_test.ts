@@ -220,7 +220,7 @@ networkTest("no watch is sent to a broker without watches [CA26]", async () => {
   assertEquals((await assertRejects(() => watch(client), UnsupportedError)).feature, "cacheShards");
 });
 
-networkTest("an unreadable start offset and refusals fail with typed errors", async () => {
+networkTest("a watch with a bad start offset or no permission gets a typed error", async () => {
   await using broker = await ScriptedBroker.start({
     message(stream, message) {
       if (message.type !== "cache_watch") return false;

@@ -42,7 +42,7 @@ Deno.test("an empty snapshot is complete at once", () => {
   assertEquals(position.start, from(9n));
 });
 
-Deno.test("a resnapshot is requested again until a newer change arrives", () => {
+Deno.test("a watch interrupted during a resnapshot restarts from its original offset", () => {
   const position = new WatchPosition(from(3n));
   assertEquals(position.start, from(3n));
   position.accepted(from(3n), started(9n, 0n, true));
@@ -53,7 +53,7 @@ Deno.test("a resnapshot is requested again until a newer change arrives", () => 
   assertEquals(position.start, from(10n));
 });
 
-Deno.test("a lag sets the resume offset; a move can only advance it", () => {
+Deno.test("a watch resumes where a lag notice says; a shard move never rewinds it", () => {
   const position = new WatchPosition(from(3n));
   position.accepted(from(3n), started(9n));
   position.see(5n);

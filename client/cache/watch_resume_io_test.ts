@@ -153,7 +153,7 @@ networkTest("a lag is reported and leaves no gap [watch.lag_is_reported, CA23]",
   assertEquals(starts(asked), ["live", 9n]);
 });
 
-networkTest("a lag ends the watch with onLag end", async () => {
+networkTest("with onLag set to `end`, a watch that falls behind ends", async () => {
   const { broker, asked } = await watchBroker(inTurn({
     play: (events) => {
       events.send({ type: "cache_watch_lagged", resume_from: 9n });

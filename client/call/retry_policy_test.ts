@@ -48,7 +48,7 @@ Deno.test("an error of retry class fatal is never retried", () => {
   }
 });
 
-Deno.test("retry or redirect from a cached owner reroutes via the entry broker", () => {
+Deno.test("after a retryable error from a cached shard owner, the entry broker is asked", () => {
   for (const [code, retry] of [["shard_unavailable", "retry"], ["not_leader", "redirect"]]) {
     const error = coded(code!, retry!);
     assertEquals(decide(error, { viaOwner: true }), { kind: "reroute" });
@@ -84,7 +84,7 @@ Deno.test("an unknown outcome is retried only for idempotent calls", () => {
   assertEquals(decide(lost), { kind: "again", delayMs: 100, elsewhere: true });
 });
 
-Deno.test("connection errors and draining are retried on another broker", () => {
+Deno.test("calls that hit a lost connection or a draining broker are retried on another", () => {
   const lost = new ConnectionError("dial", { message: "lost", operation: "test" });
   assertEquals(decide(lost), { kind: "again", delayMs: 100, elsewhere: true });
   assertEquals(decide(coded("draining", "retry")), {

@@ -55,7 +55,7 @@ Deno.test("arguments and values are checked before anything runs", () => {
   assertEquals(refusal("sub events --json=yes"), "--json takes no value");
 });
 
-Deno.test("help covers the command words that were given", () => {
+Deno.test("--help shows the help of the subcommand that it follows", () => {
   assertEquals(parsed(""), "help");
   assertEquals(parsed("--help"), "help");
   assertEquals(parsed("group"), "help group");
@@ -139,7 +139,7 @@ Deno.test("no alias shadows a command or another alias", () => {
   }
 });
 
-Deno.test("start positions and claims are parsed", () => {
+Deno.test("start positions and SHARD:OFFSET claim arguments are parsed", () => {
   assertEquals(["latest", "earliest", "17"].map(readPosition), ["latest", "earliest", 17n]);
   assertThrows(() => readPosition("-1"), InvalidArgumentError);
   assertEquals(readClaim("3:17"), { shard: 3, offset: 17n, attempts: 0 });

@@ -24,7 +24,7 @@ Deno.test("the error names an invalid line", () => {
   }
 });
 
-Deno.test("the contexts file's path is resolved", () => {
+Deno.test("the contexts file is located by flag, variable, XDG_CONFIG_HOME, then HOME", () => {
   const environment = { HOME: "/h", XDG_CONFIG_HOME: "/x", FELIX_CLI_CONFIG: "/f" };
   const flags = new FlagValues(new Map([["config", "/c"]]));
   assertEquals(contextsPath(flags, environment), "/c");

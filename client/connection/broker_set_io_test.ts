@@ -12,7 +12,7 @@ import type { Script } from "../testing/scripted_broker.ts";
 const WITH_OWNERS = (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS | FEATURE_TOPOLOGY) >>> 0;
 
 networkTest(
-  "a lost entry is replaced by another broker [reconnect.survives_broker_loss]",
+  "a lost entry broker is replaced by another [reconnect.survives_broker_loss]",
   async () => {
     const memory = new MemoryBroker();
     const first = await ScriptedBroker.start({}, { memory });
@@ -54,7 +54,7 @@ networkTest("the same broker is retried when there is no other", async () => {
   assertEquals(await sessions.getText("k"), "v");
 });
 
-networkTest("a draining broker is left for another one", async () => {
+networkTest("the client switches to another broker when its broker is draining", async () => {
   const memory = new MemoryBroker();
   let draining = false;
   await using first = await ScriptedBroker.start({

@@ -63,7 +63,7 @@ Deno.test("a stream is paired with its subscriber in either arrival order", asyn
   assertEquals(events.pending, 0);
 });
 
-Deno.test("a stream with a missing or invalid hello is cancelled", async () => {
+Deno.test("an event stream with an invalid or duplicate hello is cancelled", async () => {
   const { router: events, dropped } = router();
   const wrong = streamWith({ type: "ok" });
   await events.accept(wrong);
@@ -75,7 +75,7 @@ Deno.test("a stream with a missing or invalid hello is cancelled", async () => {
   assertEquals(dropped.length, 2);
 });
 
-Deno.test("the number of unpaired entries is bounded", async () => {
+Deno.test("the number of event streams waiting for a subscriber is bounded", async () => {
   const { router: events, dropped } = router(3);
   const streams = [1n, 2n, 3n, 4n].map(hello);
   for (const stream of streams) await events.accept(stream);

@@ -118,7 +118,7 @@ networkTest("dead letters: add, list, redrive, discard [queue.dead_letters]", as
   await assertRejects(() => lapsed!.deadLetter(), StaleClaimError);
 });
 
-networkTest("seek, describe and delete over all shards", async () => {
+networkTest("seek, describe and delete apply to all shards of a group", async () => {
   const memory = new MemoryBroker({ orders: 3 });
   for (const shard of [0, 1, 2]) memory.fill("orders", [`a${shard}`, `b${shard}`], shard);
   await using broker = await ScriptedBroker.start({}, { memory });

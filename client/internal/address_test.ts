@@ -28,7 +28,7 @@ Deno.test("invalid addresses are rejected", () => {
   }
 });
 
-Deno.test("lists keep their order and drop duplicates", () => {
+Deno.test("address lists keep their order and drop duplicates", () => {
   const texts = (input: string | string[]): string[] =>
     parseAddresses(input).map(({ text }) => text);
   assertEquals(texts("b:1, a:2,b:1"), ["b:1", "a:2"]);

@@ -31,7 +31,7 @@ class Held {
 }
 
 networkTest(
-  "acked publishes carry offset, count, shard, broker [ack.carries_the_offset]",
+  "a publish result has the offset, count, shard and broker [ack.carries_the_offset]",
   async () => {
     await using broker = await ScriptedBroker.start();
     await using client = await connectTo(broker);

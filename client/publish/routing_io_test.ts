@@ -14,7 +14,7 @@ import { MemoryBroker } from "../testing/memory_broker.ts";
 import { DEFAULT_FEATURES, ScriptedBroker } from "../testing/scripted_broker.ts";
 
 networkTest(
-  "the shard count is declared once, and fetched again when stale",
+  "the client sends its shard count once, and refetches it when the broker calls it stale",
   async () => {
     const memory = new MemoryBroker({ wide: 4 });
     let stale = 0;
@@ -141,7 +141,7 @@ networkTest("after a quota rejection, the retry goes to the same owner", async (
   assertEquals(entry.of("shard_owners").length, asked);
 });
 
-networkTest("shards beyond the limit share the pooled streams, hashed by name", async () => {
+networkTest("shards beyond the `shardStreams` limit share pooled transport streams", async () => {
   const memory = new MemoryBroker({ wide: 8 });
   const streams = new Map<string, Set<BrokerStream>>();
   await using broker = await ScriptedBroker.start({

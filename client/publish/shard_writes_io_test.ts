@@ -88,7 +88,7 @@ networkTest("records with mixed keys reach their shards and fail independently",
   );
 });
 
-networkTest("a shard count is declared again after another stream's count", async () => {
+networkTest("the shard count is sent again when publishes switch between streams", async () => {
   await using broker = await answering([]);
   const pools = { publish: { connections: 1, streamsPerConnection: 1, shardStreams: 0 } };
   await using client = await connectTo(broker, { pools });

@@ -44,7 +44,7 @@ async function deadAddress(): Promise<string> {
   return broker.address;
 }
 
-networkTest("an unreachable leader is waited for once, and used when it answers", async () => {
+networkTest("only the first call waits for an unreachable leader; others skip it", async () => {
   let target = await deadAddress();
   await using entry = await startEntry();
   await using client = await connectTo(entry, { dialTimeoutMs: 500, mapAddress: () => target });

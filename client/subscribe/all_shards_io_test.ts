@@ -28,7 +28,7 @@ networkTest("a subscription reads all shards, in order within each", async () =>
   assertEquals(await read(all, 1), ["live"]);
 });
 
-networkTest("`shard` selects one shard, and an offset applies to one shard", async () => {
+networkTest("a subscription with `shard` or a start offset reads only one shard", async () => {
   await using broker = await ScriptedBroker.start({}, { memory: wide(3, 4) });
   await using client = await connectTo(broker);
   const stream = client.stream("wide");

@@ -40,7 +40,7 @@ networkTest("buffered events are not requested again", async () => {
   assertEquals(starts, ["earliest", { offset: 3n }]);
 });
 
-networkTest("before any event, a resume uses the original start or original tail", async () => {
+networkTest("a subscription with no events yet resumes where it first started", async () => {
   for (const [start, again] of [["earliest", "earliest"], [0n, { offset: 0n }]] as const) {
     const { broker, starts } = await scripted(() => undefined, (events) => events.texts(["x"], 0));
     await using _broker = broker;
@@ -96,7 +96,7 @@ networkTest(
   },
 );
 
-networkTest("a moved shard is followed to its new address, from the later offset", async () => {
+networkTest("a subscription follows a moved shard to its new broker and offset", async () => {
   const other = await scripted((events) => events.texts(["c"], 5));
   await using _other = other.broker;
   const { broker } = await scripted((events) => {
@@ -157,7 +157,7 @@ networkTest(
 );
 
 networkTest(
-  "a lag resumes after the last event received, not at resume_from",
+  "after a lag notice, a subscription resumes after its last event, not at resume_from",
   async () => {
     const { broker, starts } = await scripted((events) => {
       events.texts(["a", "b"], 0);

@@ -37,7 +37,7 @@ networkTest("every shard is delivered, in order within a shard [sharded.delivers
   assertEquals(all.positions(), new Map([[0, 4n], [1, 4n], [2, 4n]]));
 });
 
-networkTest("a subset of shards can be read, and as plain events", async () => {
+networkTest("a sharded subscription can read a subset of the shards", async () => {
   await using broker = await ScriptedBroker.start({}, { memory: wide(4, 1) });
   await using client = await connectTo(broker);
   const stream = client.stream("wide");

@@ -67,7 +67,7 @@ networkTest("start earliest delivers history, then live events, in order [pubsub
   assertEquals(subscription.stats.delivered, 4n);
 });
 
-networkTest("latest and offset starts are encoded correctly", async () => {
+networkTest("a subscription starts at the given offset, or by default at the tail", async () => {
   await using broker = await ScriptedBroker.start({}, { memory: filled(["a", "b", "c"]) });
   await using client = await connectTo(broker);
   const orders = client.stream("orders");

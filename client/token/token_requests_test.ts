@@ -11,7 +11,7 @@ function failingSource() {
   return { source, requests: new TokenRequests(refreshingToken({ fetch })) };
 }
 
-Deno.test("streams that retry immediately share one exponential backoff", async () => {
+Deno.test("concurrent token requests share one exponential backoff after failures", async () => {
   const { source, requests } = failingSource();
   const began = performance.now();
   await Promise.all(Array.from({ length: 20 }, async () => {

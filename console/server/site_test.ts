@@ -57,7 +57,7 @@ Deno.test("the CSP lists the brokers' hosts and omits malformed addresses", () =
   assertEquals(contentSecurityPolicy({ brokers, relay: true }).split("connect-src ")[1], "'self'");
 });
 
-Deno.test("a link works once, and its session issues tokens until it is ended", async () => {
+Deno.test("a sign-in link works once, and its session issues tokens until sign-out", async () => {
   const links = new SignInLinks({
     namespace: "shop",
     token: (to) => Promise.resolve(to),

@@ -91,7 +91,7 @@ Deno.test("without dev tokens, administrators must be provider principals", asyn
   assertEquals((await admins("ab".repeat(32), "group:https://id.example#ops")).status, 200);
 });
 
-Deno.test("an invalid request initializes nothing", async () => {
+Deno.test("an invalid bootstrap request creates no tenant", async () => {
   const { api, send } = await open();
   const policy = { subject: "role:x", object: "stream:other/a/b", action: "stream.publish" };
   const wrong = [

@@ -7,7 +7,7 @@ import { MemoryStore } from "../store/memory_store.ts";
 import { TestApi } from "./testing/api_fixture.ts";
 import { checkContract } from "./testing/contract_fixture.ts";
 
-Deno.test("every route: no token, wrong audience or permission, 404, success", async () => {
+Deno.test("every route checks token, audience and permission, and serves valid calls", async () => {
   await checkContract(new MemoryStore(() => NOW * 1000), NOW * 1000);
 });
 
@@ -23,7 +23,7 @@ async function checkGroup(size: number, isMeant: (store: RaftStore) => boolean):
   }
 }
 
-Deno.test("every route works on a follower in a group of three", () =>
+Deno.test("every route works on a follower in a Raft group of three", () =>
   checkGroup(3, ({ leads }) => !leads));
 
-Deno.test("every route works in a group of one", () => checkGroup(1, () => true));
+Deno.test("every route works in a Raft group of one member", () => checkGroup(1, () => true));

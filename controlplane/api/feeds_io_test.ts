@@ -51,7 +51,7 @@ async function assign({ store }: TestApi): Promise<void> {
   });
 }
 
-Deno.test("a feed resumes after a snapshot; its path is not read as a resource name", async () => {
+Deno.test("a change feed continues from the sequence number of its snapshot", async () => {
   const { api, viewer } = await open();
   const { body } = await api.ask("GET /v1/tenants/snapshot", viewer);
   assertEquals([body.items.length, body.next_seq], [2, 2]);
@@ -132,7 +132,7 @@ Deno.test("a lagging instance catches up before it reports a feed reset", async 
   assertEquals((await ask("snapshot?min_seq=5")).status, 503);
 });
 
-Deno.test("waiters are counted, and released when their client disconnects", async () => {
+Deno.test("long polls are counted, and released when their client disconnects", async () => {
   const store = new MemoryStore(() => 0);
   const waiters = new StateWaiters(store, new AbortController().signal);
   const client = new AbortController();

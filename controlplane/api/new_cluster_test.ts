@@ -10,7 +10,7 @@ import { MemoryStore } from "../store/memory_store.ts";
 import { ask, TestApi } from "./testing/api_fixture.ts";
 import { createApp } from "./app.ts";
 
-Deno.test("the seed is applied once, and never recreates a deleted resource", async () => {
+Deno.test("the cluster seed file is applied once, and recreates no deleted tenant", async () => {
   const text = (permission: string) => {
     const admin = { name: "admin", permissions: [permission], secret_hash: "0".repeat(64) };
     return JSON.stringify({ tenant_id: "t1", namespace: "default", credentials: [admin] });

@@ -22,7 +22,7 @@ function probing(readinessTimeoutMs: number | null) {
   return { world, probe, code: async () => (await probe())?.code ?? "ok" };
 }
 
-Deno.test("probes share a check until it expires, and a slow check fails", async () => {
+Deno.test("readiness probes share a cached check, and a check that hangs fails", async () => {
   const { world, code } = probing(5);
   assertEquals(await Promise.all([code(), code()]), ["ok", "ok"]);
   Object.assign(world, { nowMs: 999, isHung: true });
@@ -35,7 +35,7 @@ Deno.test("probes share a check until it expires, and a slow check fails", async
   assertEquals(await code(), "draining");
 });
 
-Deno.test("without a timeout a probe makes no round trip", async () => {
+Deno.test("a readiness probe with no timeout configured does not read the store", async () => {
   const { world, code } = probing(null);
   assertEquals([await code(), world.reads], ["ok", 0]);
 });

@@ -78,7 +78,7 @@ Deno.test("an unknown tenant looks like a bad token once the state is loaded", a
   assertEquals(await reasonOf(() => callers().ofCluster(numbered)), "invalid_token");
 });
 
-Deno.test("the header holds one bearer token", () => {
+Deno.test("the Authorization header must hold exactly one bearer token", () => {
   assertEquals(bearerToken("bearer  a.b.c"), "a.b.c");
   const reason = (header: string | null) => assertThrows(() => bearerToken(header), Refused).reason;
   assertEquals([null, "", "  "].map(reason), Array(3).fill("missing_token"));
@@ -116,7 +116,7 @@ Deno.test("special characters in a path cannot widen a permission", () => {
   }
 });
 
-Deno.test("a listing needs some permission and is limited to its scopes", () => {
+Deno.test("a listing is limited to the caller's scopes, and forbidden if it has none", () => {
   const permissions = [parsePermission("t1", "stream.manage:stream:t1/ns/s")!];
   assertEquals(requireScopes(permissions, "stream.manage"), [stream]);
   const refused = assertThrows(() => requireScopes(permissions, "cache.manage"), Refused);

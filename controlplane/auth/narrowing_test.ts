@@ -43,7 +43,7 @@ Deno.test("narrowing to a resource keeps only the part of a grant inside it", ()
   }
 });
 
-Deno.test("a narrowing list keeps what it names; an empty one keeps nothing", () => {
+Deno.test("narrowing keeps only the listed permissions, and none for an empty list", () => {
   const held = ["cache.read:cache:t1/*/*", "cache.write:cache:t1/*/*"];
   assertEquals(narrowed(held, {}), held);
   assertEquals(narrowed(held, { requested: ["cache.read", "fly"] }), [held[0]!]);

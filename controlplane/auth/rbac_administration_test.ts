@@ -72,7 +72,7 @@ Deno.test("a viewer sees the policies in its scope and their groupings", () => {
   assertEquals(visibleGroupings("t1", tenantAdmin, RULES), RULES.groupings);
 });
 
-Deno.test("scopes are the objects of one action", () => {
+Deno.test("scopesOf returns the objects on which a caller holds a given action", () => {
   const held = ["rbac.view:tenant:t1", "rbac.policy.manage:namespace:t1/pay"]
     .map((text) => parsePermission("t1", text)!);
   assertEquals(scopesOf(held, "rbac.policy.manage"), namespaceAdmin);

@@ -66,7 +66,7 @@ const ATTACKS: readonly (readonly [string, Record<string, unknown>, number])[] =
 ];
 
 for (const [name, changes, status] of ATTACKS) {
-  Deno.test(`no delegation: ${name}`, async () => {
+  Deno.test(`delegation is refused: ${name}`, async () => {
     const subject_token = await labToken(RFC_KEY, { ...CLIENT, ...changes });
     const ask = () => delegation().delegate(GATEWAY, { grant_type: GRANT, subject_token });
     assertEquals((await refusalOf(ask, [subject_token])).status, status);

@@ -36,7 +36,7 @@ Deno.test("the refusal names the permission that the caller lacks", () => {
   ) assertThrows(() => pass([held], [wanted]), Refused, `does not have ${wanted}`);
 });
 
-Deno.test("only permissions on the tenant's data are passed on", () => {
+Deno.test("a user token can carry only permissions on its own tenant's data", () => {
   const held = ["tenant.manage:tenant:t", "rbac.view:tenant:t", "node.view:cluster:*"];
   for (const wanted of [...held, "rbac.view:stream:t/ns/a", "stream.read:stream:u/ns/a", "x"]) {
     assertThrows(() => pass(held, [wanted]), Refused, "no permission on data");

@@ -37,7 +37,7 @@ async function open(brokers: number) {
   return { time, store, fleet: heartbeats.fleet, beat };
 }
 
-Deno.test("a broker majority sets the time, without the leader's clock or a write", async () => {
+Deno.test("clock skew is measured against the broker majority, not the Raft leader", async () => {
   const { time, store, beat } = await open(3);
   let writes = 0;
   store.watch(() => writes++);

@@ -75,7 +75,7 @@ Deno.test("a broker's Kafka id is stable, and requires metadata level 7", async 
   assertEquals(machine.state.nodes.get("n1")!.status.kafka_id, 1);
 });
 
-Deno.test("each tenant gets a hidden cache once brokers and a listener exist", async () => {
+Deno.test("each tenant gets a Kafka group cache once enough brokers can host it", async () => {
   const { store, provision, caches } = await open(registration(1, false));
   await provision();
   await store.write(registration(1, true));
@@ -111,7 +111,7 @@ Deno.test("an upgraded cluster has no Kafka metadata until the feature is finali
   assertEquals((await ask(`PATCH ${STREAMS}/a`, { cleanup_policy: "compact" })).status, 409);
 });
 
-Deno.test("no tenant route gives access to the hidden cache", async () => {
+Deno.test("no tenant route gives access to the internal Kafka group cache", async () => {
   const { ask, provision, caches } = await open(registration(1, true));
   await provision();
   const all = "/v1/tenants/t1/namespaces";
@@ -133,7 +133,7 @@ Deno.test("no tenant route gives access to the hidden cache", async () => {
   assertEquals(caches().length, 2);
 });
 
-Deno.test("a restore replaces the hidden cache unless its tenant has other topics", async () => {
+Deno.test("a restore may replace the Kafka group cache only if there are no topics", async () => {
   const { ask, provision } = await open(registration(1, true));
   await provision();
   const resource = { tenant_id: "t1", ...KAFKA_GROUPS, display_name: "" };

@@ -157,7 +157,7 @@ Deno.test("a plan is discarded on a leader change or a pause", async () => {
   assertEquals(state.assignments.size, 1000);
 });
 
-Deno.test("replication is on if the first brokers support it, or once finalized", async () => {
+Deno.test("replication starts enabled only if all initial brokers support it", async () => {
   const store = await fleet();
   const [streams, caches] = ["replicated_streams", "replicated_caches"];
   for (const node of ["n1", "n2"]) await register(store, node, [streams!, "other"]);

@@ -25,7 +25,7 @@ function draining(brokers: number, changes: Partial<Stream> = {}): [Cluster, str
   return [cluster, leader];
 }
 
-Deno.test("moves: a single replica is staged, fenced and cut over", () => {
+Deno.test("moves: a single-replica shard is copied, fenced, then handed to the destination", () => {
   for (const consistency of ["Leader", "Quorum"] as const) {
     const [cluster, old] = draining(2, { consistency });
     const destination = other(cluster);
@@ -89,7 +89,7 @@ Deno.test("moves: an in-sync follower takes over, then the old leader leaves", (
   assert(!replicasOf(cluster).includes(old));
 });
 
-Deno.test("moves: a quorum set swaps exactly one member for the destination", () => {
+Deno.test("moves: a Quorum shard replaces only its old leader with the destination", () => {
   const [cluster, old] = draining(5, QUORUM);
   const followers = cluster.at("s").replicas;
   // The other replicas already lead their share, so the destination is outside the set.
@@ -217,7 +217,7 @@ Deno.test("failover: a leader that merely restarted also leads the next generati
   }
 });
 
-Deno.test("later assignments record the generation that was abandoned", () => {
+Deno.test("after a forced recovery, later assignments record the abandoned generation", () => {
   const [cluster, kept] = draining(3, QUORUM);
   const { replicas } = cluster.at("s");
   cluster.kill(...replicas);
@@ -227,7 +227,7 @@ Deno.test("later assignments record the generation that was abandoned", () => {
   assertEquals([replicasOf(cluster).length, cluster.at("s").abandoned_generation], [3, 1]);
 });
 
-Deno.test("first placement: brokers that are down count towards a quorum", () => {
+Deno.test("first placement: a Quorum shard waits until a majority of its brokers is live", () => {
   const cluster = new Cluster(["a", "b", "c"]);
   cluster.streams = [streamOf("s", QUORUM)];
   cluster.kill("b");
@@ -251,7 +251,7 @@ Deno.test("failover: a halted leader is replaced even if reports are required", 
   assertEquals(cluster.pass(), { "s/0": "place" });
 });
 
-Deno.test("moves: a slow move times out and is requeued after others", () => {
+Deno.test("moves: a slow move times out, and other shards move before it is retried", () => {
   const [cluster] = draining(2);
   cluster.pass();
   const started = cluster.nowMillis;
@@ -371,7 +371,7 @@ Deno.test("failover: a learner never leads a Quorum shard", () => {
   assertEquals(replicasOf(growing), [follower, leader]);
 });
 
-Deno.test("failover: a joining replica stays only if the set had an even size", () => {
+Deno.test("failover: a joining replica is kept only if the replica set had an even size", () => {
   for (const [factor, stays] of [[3, true], [4, false]] as const) {
     const cluster = new Cluster(["a", "b", "c", "d"].slice(0, factor - 1));
     cluster.streams = [streamOf("s", { consistency: "Quorum", replication_factor: factor })];
@@ -401,7 +401,7 @@ Deno.test("failover: Leader consistency elects the longest log and keeps the set
   assertEquals(replicasOf(cluster), [ahead, old, behind]);
 });
 
-Deno.test("failover: the survivor of two Leader replicas leads if recently in sync", () => {
+Deno.test("failover: with two replicas and Leader consistency, a recent follower leads", () => {
   const cluster = new Cluster(["a", "b"]);
   cluster.caches = [cacheOf("s", { replication_factor: 2 })];
   cluster.pass();
@@ -430,7 +430,7 @@ Deno.test("failover: followers that cannot reach a live leader depose it", () =>
   assertEquals(cluster.pass(), {});
 });
 
-Deno.test("failover: works during a join, and when the leader resigns", () => {
+Deno.test("failover: a leader is replaced while a replica joins, or when it is halted", () => {
   const cluster = new Cluster(["a", "b", "c"]);
   cluster.streams = [streamOf("s", { ...QUORUM, replication_factor: 4 })];
   cluster.pass();

@@ -126,7 +126,7 @@ Deno.test("operator: cancel stops a move before the fence and reverts it afterwa
   assertRefused("leader_unavailable", () => cancelMove(cluster.input(), KEY));
 });
 
-Deno.test("operator: abandon is allowed only if no replica can lead", () => {
+Deno.test("operator: a shard can be abandoned only if none of its replicas can lead", () => {
   const cluster = start();
   assertRefused("not_stranded", () => abandonShard(cluster.input(), KEY));
   cluster.kill("a", "b");
@@ -138,7 +138,7 @@ Deno.test("operator: abandon is allowed only if no replica can lead", () => {
   assertRefused("unknown_shard", () => abandonShard(cluster.input(), { ...KEY, stream: "no" }));
 });
 
-Deno.test("operator: replicas awaiting a feature are not listed as missing", () => {
+Deno.test("operator: replicas that wait for a fleet feature are listed with that reason", () => {
   const cluster = new Cluster(["a", "b"]);
   cluster.streams = [
     streamOf("kept", { replication_factor: 2 }),
@@ -160,7 +160,7 @@ Deno.test("operator: replicas awaiting a feature are not listed as missing", () 
   assertEquals(listed({ stream: "copies" }).slice(1), others);
 });
 
-Deno.test("operator: only voting, healthy, serving replicas count [SH4]", () => {
+Deno.test("operator: the replica count includes only healthy, serving voters [SH4]", () => {
   const cluster = start();
   cluster.report("s");
   const list = () => listReplication(cluster.input());
@@ -190,7 +190,7 @@ Deno.test("operator: only voting, healthy, serving replicas count [SH4]", () => 
   });
 });
 
-Deno.test("operator: the last replica can continue after a lost majority", () => {
+Deno.test("operator: after losing a majority, a shard can be forced onto its last replica", () => {
   const cluster = new Cluster(["a", "b", "c", "d"]);
   cluster.streams = [streamOf("s", { replication_factor: 3, consistency: "Quorum" })];
   cluster.assignments.set("t1/ns/s/0/stream", {

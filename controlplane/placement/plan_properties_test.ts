@@ -157,7 +157,7 @@ function settle(cluster: Cluster): void {
   assert(advance(cluster, 600), `no rest: ${JSON.stringify(plan(cluster.input()))}`);
 }
 
-Deno.test("plan: any history converges, in any input order, within max_shards", () => {
+Deno.test("plan: placement converges after any sequence of cluster changes", () => {
   fc.assert(
     fc.property(history, (given) => {
       const cluster = open(given);

@@ -45,7 +45,7 @@ Deno.test("plan: leaders are balanced, and followers are in other zones", () => 
   }
 });
 
-Deno.test("plan: an unplaceable shard has a reason", () => {
+Deno.test("plan: a shard that cannot be placed is reported with the reason", () => {
   const cluster = new Cluster();
   cluster.streams = [streamOf("s")];
   assertEquals(cluster.pass(), { "s/0": "unplaceable: no live node" });

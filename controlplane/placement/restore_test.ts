@@ -61,7 +61,7 @@ Deno.test("restore: a single-replica shard gains replicas while it is written to
   assertEquals([cluster.at("s").joining, cluster.at("s").replicas], [undefined, [joining]]);
 });
 
-Deno.test("restore: a stalled replica is dropped", () => {
+Deno.test("restore: a joining replica that makes no progress for two minutes is dropped", () => {
   const cluster = new Cluster(["a", "b", "c", "d"]);
   cluster.streams = [streamOf("s", QUORUM)];
   cluster.pass();
@@ -111,7 +111,7 @@ Deno.test("restore: a wiped broker is rebuilt in place if there is no spare", ()
   assertEquals([cluster.pass(), replicasOf(cluster).length], [{}, 3]);
 });
 
-Deno.test("restore: a joining replica stays while an even set lacks a live majority", () => {
+Deno.test("restore: a joining replica that dies is kept if it may hold committed records", () => {
   const cluster = new Cluster(["a", "b"]);
   cluster.streams = [streamOf("s", { ...QUORUM, replication_factor: 2 })];
   cluster.pass();
@@ -136,7 +136,7 @@ Deno.test("restore: a joining replica stays while an even set lacks a live major
   assert(!replicasOf(cluster).includes(lost));
 });
 
-Deno.test("a lower factor drops replicas one at a time, keeping a quorum", () => {
+Deno.test("lowering the replication factor drops replicas one at a time, keeping a quorum", () => {
   const cluster = new Cluster(["a", "b", "c"]);
   cluster.streams = [streamOf("s", QUORUM)];
   cluster.pass();

@@ -27,7 +27,7 @@ function reportOf(offset: number | null, changes: Partial<ReplicaReport> = {}): 
   };
 }
 
-Deno.test("stored report: a halt keeps its start time until it ends [SH4]", () => {
+Deno.test("stored report: a replica's halt keeps its first timestamp until it ends [SH4]", () => {
   const halt = (since_millis: number) => ({
     halted: { [follower]: { reason: "diverged" as const, generation: 1, since_millis } },
   });
@@ -49,7 +49,7 @@ Deno.test("stored report: a replica lost with its volume does not count", () => 
   assertEquals<unknown>([fresh.halted, fresh.reported_at_millis], [halted, 0]);
 });
 
-Deno.test("stored report: once a set may change, that holds for its generation", () => {
+Deno.test("stored report: once a majority has caught up, that holds for the generation", () => {
   const behind = keepReport(undefined, reportOf(99), at);
   const later = keepReport(behind, reportOf(100, { leader_offset: 500 }), at);
   const without = keepReport(later, reportOf(null, { leader_offset: 900 }), at);

@@ -123,7 +123,7 @@ function checkSpread(cluster: Cluster, given: Layout, counts: readonly number[])
   }
 }
 
-Deno.test("workers: each stream's leaders are spread, and surplus workers are emptied", () => {
+Deno.test("workers: each stream's leaders stay spread when worker counts change", () => {
   const after = fc.array(workers, { minLength: 4, maxLength: 4 });
   const property = fc.property(layout, after, (given, after) => {
     const cluster = open(given);
@@ -144,7 +144,7 @@ const THREE: Layout = {
   maxConcurrentMoves: 1,
 };
 
-Deno.test("workers: added ones take followers too, and a new stream starts balanced", () => {
+Deno.test("workers: leaders and followers are spread evenly, also over added workers", () => {
   const raised = open(THREE);
   settle(raised);
   for (const at of [0, 1, 2]) resize(raised, THREE, at, 4);

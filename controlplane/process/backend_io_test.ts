@@ -14,7 +14,7 @@ Deno.test("a URL selects PostgreSQL unless another backend is named", () => {
   check({ ...DATABASE, [BACKEND]: "raft" });
 });
 
-Deno.test("a PostgreSQL setting fails the first start, but not a later one", async () => {
+Deno.test("a PostgreSQL backend setting is refused only if no Raft state exists yet", async () => {
   await using folder = await temporaryFolder();
   const any = "127.0.0.1:0";
   const start = (backend: string): Deno.ChildProcess =>

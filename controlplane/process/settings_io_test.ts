@@ -26,7 +26,7 @@ Deno.test("the environment wins over the file, and the file over defaults", () =
   ]);
 });
 
-Deno.test("numeric-looking text is unchanged, and a secret is trimmed", () => {
+Deno.test("text settings that look like numbers are kept verbatim", () => {
   for (const text of ["007", "1e3", "1.10"]) {
     assertEquals(read({}, `region_id: ${text}`).regionId, text);
   }
@@ -116,7 +116,7 @@ Deno.test("YAML lists, aliases and number notations are supported", () => {
   }
 });
 
-Deno.test("upstream variables that have no effect are reported", () => {
+Deno.test("variables that only upstream Felix uses are reported as having no effect", () => {
   const names = [
     "FELIX_CONTROLPLANE_CHANGES_LIMIT",
     "FELIX_CONTROLPLANE_POSTGRES_URL",

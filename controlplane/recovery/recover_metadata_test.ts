@@ -49,7 +49,7 @@ Deno.test("a shard continues on its surviving replicas, whatever state it was in
   }
 });
 
-Deno.test("a lost broker's credential is deleted, and its record unless a shard uses it", () => {
+Deno.test("recovery deletes lost brokers' credentials, and the brokers that no shard uses", () => {
   const { state } = recover({});
   assertEquals(
     [...state.nodes.values()].map(({ node_id, status }) => `${node_id} ${status.lifecycle}`),
@@ -62,7 +62,7 @@ Deno.test("a lost broker's credential is deleted, and its record unless a shard 
   assertEquals(removedMembers(state), [3]);
 });
 
-Deno.test("the workers of a machine survive with it", () => {
+Deno.test("recovery keeps the workers of surviving machines and removes the others", () => {
   const state = new Metadata();
   const ids = ["node-3.worker-2", "node-1.worker-2", "node-2.worker-2"];
   for (const node of new Cluster(ids).nodes.values()) state.putNode(node, "registered");

@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { levelOf } from "./command_level.ts";
 
-Deno.test("cache key permissions require level 4", () => {
+Deno.test("cache key permissions require metadata level 4", () => {
   const level = (object: string, scope: string) => {
     const policy = { subject: "role:app", action: "cache.read", object };
     return levelOf({ op: "add_rbac_policy", tenant_id: "t1", policy, scopes: [scope] });
@@ -13,14 +13,14 @@ Deno.test("cache key permissions require level 4", () => {
   assertEquals(level("cache:t1/ns/c", "cache:t1/ns/c/k*"), 4);
 });
 
-Deno.test("credential commands require level 5", () => {
+Deno.test("credential commands require metadata level 5", () => {
   const target = { tenant_id: "t1", name: "shop", scopes: [], secret_hash: "" };
   assertEquals(levelOf({ op: "create_credential", ...target, permissions: [], created_by: "" }), 5);
   assertEquals(levelOf({ op: "rotate_credential", ...target, grace_secs: 0 }), 5);
   assertEquals(levelOf({ op: "delete_credential", ...target }), 5);
 });
 
-Deno.test("name prefixes and read-only or append-only actions require level 6", () => {
+Deno.test("name prefixes and read-only or append-only actions require metadata level 6", () => {
   const level = (action: string, object: string) => {
     const policy = { subject: "role:app", action, object };
     const shared = { tenant_id: "t1", scopes: ["tenant:t1"] };
@@ -37,7 +37,7 @@ Deno.test("name prefixes and read-only or append-only actions require level 6", 
   assertEquals(level("stream.read", "stream:t1/ns/a"), [6, 6]);
 });
 
-Deno.test("registering a machine's additional workers requires level 6", () => {
+Deno.test("registering a machine's additional workers requires metadata level 6", () => {
   const level = (node_id: string) =>
     levelOf({ op: "register_node", node_id, features: [], spec: null! });
   assertEquals([level("node-1"), level("node-1.worker-2")], [1, 6]);

@@ -118,7 +118,7 @@ Deno.test("generations are never reused, and a stale fencing token is refused", 
   assertEquals([lease, put(token + 1, 3)], [{ token: token + 2 }, "fenced"]);
 });
 
-Deno.test("reports are checked against the current assignment", () => {
+Deno.test("a replica report is accepted only if it matches the current assignment", () => {
   const machine = TestMachine.withBasics();
   machine.create(streamOf("a"));
   const report = (node_id: string, generation: number, leader_offset: number) =>

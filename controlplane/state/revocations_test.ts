@@ -19,7 +19,7 @@ const isRevoked = (state: Metadata, tenant: string, name: string) =>
   state.revocations.has(credentialId(credential(tenant, name)));
 const saved = (state: Metadata) => new Blob([...saveMetadata(state)] as BlobPart[]);
 
-Deno.test("a full list drops the oldest revocation of the tenant with the most", () => {
+Deno.test("a full revocation list evicts the oldest entry of the tenant with the most", () => {
   const state = new Metadata();
   revoke(state, [credential("quiet", "a")], 6);
   revoke(state, Array.from({ length: MAX_REVOCATIONS }, (_, at) => credential("busy", `${at}`)), 6);
@@ -28,7 +28,7 @@ Deno.test("a full list drops the oldest revocation of the tenant with the most",
   assert(!isRevoked(state, "busy", "0"));
 });
 
-Deno.test("a snapshot mentions revocations only from level 6", async () => {
+Deno.test("a snapshot includes revocations only from metadata level 6 on", async () => {
   const [state, restored] = [new Metadata(), new Metadata()];
   revoke(state, [credential("t1", "a")], 5);
   assert(!(await saved(state).text()).includes("revocation"));

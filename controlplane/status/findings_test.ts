@@ -53,7 +53,7 @@ Deno.test("an unreachable replica is reported, and its shard is under-replicated
   assertEquals(codes(), [`replica_halted ${far}`]);
 });
 
-Deno.test("unconfirmed replicas are attributed to moves while any are running", () => {
+Deno.test("while shards move, the advice for unconfirmed replicas is to pause placement", () => {
   const { cluster, found, near } = healthy();
   cluster.wait(60_000);
   const input = cluster.input();
@@ -107,7 +107,7 @@ Deno.test("disks, clocks, certificates and the CA are reported with their machin
   }
 });
 
-Deno.test("mixed versions are a notice, and clocks without a majority a warning", () => {
+Deno.test("mixed versions and disagreeing broker clocks are reported", () => {
   const { found, codes } = healthy();
   const versions = new Map([["a", { version: "1" }], ["b", { version: "2" }]]);
   const findings = found({ health: versions, pendingFeatures: ["head_trim"] });
@@ -145,7 +145,7 @@ Deno.test("silent and non-voting members are reported", () => {
   ]);
 });
 
-Deno.test("low redundancy by design is a notice, except for in-memory streams", () => {
+Deno.test("a durable stream configured with too few replicas causes only a notice", () => {
   assertEquals(healthy(["a", "b"]).codes(), ["few_replicas"]);
   const { cluster, found, codes } = healthy();
   cluster.streams.push(streamOf("ticks", { durable: false }));

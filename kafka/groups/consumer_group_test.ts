@@ -124,7 +124,7 @@ Deno.test("a member id that was issued but never used expires", () => {
   assertEquals(harness.group.nextDeadlineMs, Infinity);
 });
 
-Deno.test("each new member extends the initial delay, and the majority picks the protocol", () => {
+Deno.test("the first rebalance waits for late joiners and picks the majority's protocol", () => {
   const harness = new Harness({ initialRebalanceDelayMs: 500 });
   const first = harness.join({ protocols: protocols("own", "range", "sticky") });
   harness.advance(400);
@@ -175,7 +175,7 @@ Deno.test("K4: the leader's first assignment is stored before members receive it
   assertEquals(harness.group.describe().members![1]!.memberAssignment!.length, 2);
 });
 
-Deno.test("a failed snapshot write starts a rebalance; a stale write is ignored", () => {
+Deno.test("a failure to store the group's assignment starts a rebalance", () => {
   const failed = joined();
   const answers = failed.sync("m1", 2);
   failed.finishStore(ErrorCode.NOT_COORDINATOR);
@@ -274,7 +274,7 @@ Deno.test("a restored group does not fence a static member that its snapshot lac
   assertEquals(harness.heartbeat("m3", 3, "a"), FENCED_INSTANCE_ID);
 });
 
-Deno.test("K3: superseded, waiting and later requests are answered when the group closes", () => {
+Deno.test("K3: every join request gets a response, even when the group closes", () => {
   const harness = stable();
   const [first, second] = [harness.join({ memberId: "m1" }), harness.join({ memberId: "m1" })];
   harness.group.close(ErrorCode.NOT_COORDINATOR);

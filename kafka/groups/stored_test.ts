@@ -25,7 +25,7 @@ Deno.test("a committed offset has a fixed encoding", () => {
   assertThrows(() => decodeCommittedOffset(bytes.with(1, 2)), KafkaError, "format 2");
 });
 
-Deno.test("a snapshot has a fixed encoding", () => {
+Deno.test("a group snapshot has a fixed encoding", () => {
   const member = {
     memberId: "m",
     groupInstanceId: null,

@@ -87,7 +87,7 @@ Deno.test("each kind of malformed batch gets its specific error code", () => {
   assertEquals(refusal(gapped.finish()), ErrorCode.INVALID_RECORD);
 });
 
-Deno.test("K2: records and headers are charged to the budget", () => {
+Deno.test("K2: decoded records and headers count against the memory budget", () => {
   const budget = { remainingBytes: 4 * RECORD_COST_BYTES };
   assertEquals(
     refusal(encodeBatch(SAMPLE), budget.remainingBytes - 1),
@@ -120,7 +120,7 @@ Deno.test("fetched records round-trip with any gaps, timestamps and batch size",
   );
 });
 
-Deno.test("a writer starts a new batch after 1 MiB and needs increasing offsets", () => {
+Deno.test("the batch writer starts a new batch after 1 MiB", () => {
   const writer = new BatchWriter();
   for (const offset of [0, 1, 2]) writer.add(offset, 0, null, new Uint8Array(600_000), NO_HEADERS);
   assertThrows(() => writer.add(2, 0, null, null, NO_HEADERS), RangeError);

@@ -10,7 +10,7 @@ function refusal(codec: number, bytes: Uint8Array, budget = { remainingBytes: 1 
 }
 
 for (const { name, codec, sizeBytes, bytes } of COMPRESSED) {
-  Deno.test(`K2: ${name} needs a budget of exactly its decompressed size`, () => {
+  Deno.test(`K2: ${name} decompresses only if its output fits the byte budget`, () => {
     const budget = { remainingBytes: sizeBytes };
     assertEquals(decompress(codec, bytes, budget), PLAIN.slice(0, sizeBytes));
     assertEquals(budget.remainingBytes, 0);
@@ -34,12 +34,12 @@ Deno.test("Snappy rejects overflowing lengths, wrong sizes and bad copy distance
   }
 });
 
-Deno.test("Snappy reads a four-byte distance", () => {
+Deno.test("Snappy decodes a copy with a four-byte distance", () => {
   const bytes = Uint8Array.of(3, 0, 7, 0x07, 1, 0, 0, 0);
   assertEquals(decompress(CODEC.snappy, bytes, { remainingBytes: 3 }), Uint8Array.of(7, 7, 7));
 });
 
-Deno.test("K2: a failed gzip or zstd attempt exhausts the budget", () => {
+Deno.test("K2: a failed gzip or zstd decompression uses up the whole byte budget", () => {
   for (const codec of [CODEC.gzip, CODEC.zstd]) {
     const budget = { remainingBytes: 1000 };
     assertEquals(refusal(codec, PLAIN, budget), ErrorCode.CORRUPT_MESSAGE);

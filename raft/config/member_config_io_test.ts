@@ -18,7 +18,7 @@ const settings = (changes: Record<string, string | undefined> = {}) =>
     (path) => `what ${path} holds, and that is more than 32 characters\n`,
   );
 
-Deno.test("raft settings: required variables and defaults", () => {
+Deno.test("raft settings: optional variables get their default values", () => {
   const { members, hostname, port, timing, snapshots, initialState, tls, ...rest } = settings();
   assertEquals(members, [{ id: 1, address: "one:8444" }, { id: 2, address: "two:8444" }]);
   assertEquals([hostname, port, initialState, tls], ["0.0.0.0", 8444, "existing", null]);

@@ -109,7 +109,7 @@ Deno.test("journal: every write is durable after exactly one flush", async () =>
   assertEquals(text(restored.entries[29]!.data), "entry 30");
 });
 
-Deno.test("journal: the caller owns the restored state and can release it", async () => {
+Deno.test("journal: the state read at startup is unaffected by writes, until dropped", async () => {
   const disk = new SimulatedDisk();
   await (await open(disk)).write(entries(1, 3));
   const journal = await open(disk.afterCrash({ names: "lost", data: "lost" }));

@@ -56,7 +56,7 @@ function encode(record: StoredRecord): Uint8Array {
 }
 
 for (const [name, record, hex] of GOLDEN) {
-  Deno.test(`journal record, golden bytes: ${name}`, () => {
+  Deno.test(`a journal record encodes to its reference bytes: ${name}`, () => {
     assertEquals(encode(record).toHex(), hex);
     assertEquals(decodeRecord(Uint8Array.fromHex(hex)), record);
   });

@@ -20,7 +20,7 @@ const ENVELOPE: Envelope = {
 };
 const GOLDEN = "01000002" + "00000003" + [4, 5, 6, 7, 2 ** 53 - 1].map(u64).join("") + "abcd";
 
-Deno.test("envelope, golden bytes", () => {
+Deno.test("a command envelope encodes to its reference bytes", () => {
   assertEquals(sealEnvelope(ENVELOPE).toHex(), GOLDEN);
   assertEquals(openEnvelope(Uint8Array.fromHex(GOLDEN)), ENVELOPE);
   const raise = { ...ENVELOPE, kind: "raise_level" as const, command: new Uint8Array(0) };

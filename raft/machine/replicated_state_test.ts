@@ -36,7 +36,7 @@ Deno.test("replicated state: a duplicate command gets the cached response", () =
   assertEquals(machine.get("a"), "3");
 });
 
-Deno.test("replicated state: a command sees its index, its level and the newest clock", () => {
+Deno.test("replicated state: a command gets its log index and a clock that never goes back", () => {
   const seen: CommandContext[] = [];
   const machine = new KeyValueMachine();
   machine.apply = (command, context) => {
@@ -63,7 +63,7 @@ Deno.test("replicated state: a command that needs a newer build changes nothing"
   assertEquals(saved(state), before);
 });
 
-Deno.test("replicated state: the level only rises and locks out older builds", () => {
+Deno.test("replicated state: the feature level only rises, and older builds cannot load it", () => {
   const state = new ReplicatedState(new KeyValueMachine());
   assertEquals(state.level, 1);
   for (const level of [2, 1]) {
@@ -77,7 +77,7 @@ Deno.test("replicated state: the level only rises and locks out older builds", (
   assertEquals(saved(older), before);
 });
 
-Deno.test("replicated state, golden bytes", () => {
+Deno.test("replicated state: the saved form matches its reference bytes", () => {
   const state = new ReplicatedState(new KeyValueMachine());
   state.apply(sealed(PUT, { nowMs: 5 }), 7);
   const answer = new TextEncoder().encode('{"value":"1"}').toBase64();

@@ -7,7 +7,7 @@ import { Proposer } from "./proposer.ts";
 
 const COMMAND = new Uint8Array(0);
 
-Deno.test("proposer: `done` stays below the oldest unanswered command", () => {
+Deno.test("proposer: the `done` watermark never passes an unanswered command", () => {
   const proposer = new Proposer(1, 7, 0);
   const [first, second] = [proposer.begin(COMMAND, 1), proposer.begin(COMMAND, 1)];
   proposer.finish(second);

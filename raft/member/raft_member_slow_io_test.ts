@@ -166,7 +166,7 @@ Deno.test("raft bug 30: the first read after a restart sees every acknowledged w
   }
 });
 
-Deno.test("raft bug 31: a member that lost its volume is not ready at once", async () => {
+Deno.test("raft bug 31: a member that lost its volume is not ready until caught up", async () => {
   await using group = await TestGroup.of(3);
   const members = await group.startAll();
   await ready(members);
@@ -181,7 +181,7 @@ Deno.test("raft bug 31: a member that lost its volume is not ready at once", asy
 });
 
 for (const [by, writes] of [["entries", 20], ["a snapshot", 150]] as const) {
-  Deno.test(`raft member: not ready on an older volume while it lacks ${by}`, async () => {
+  Deno.test(`raft member: after a restore, it is not ready while it lacks ${by}`, async () => {
     await using group = await TestGroup.of(3, { readyMaxLag: 0 });
     const members = await group.startAll();
     await ready(members);

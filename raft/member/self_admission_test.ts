@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { nextAdmissionStep } from "./self_admission.ts";
 
-Deno.test("a new member is added, then promoted; a removed one stays out", () => {
+Deno.test("a new member adds itself as a learner, then as a voter, unless it was removed", () => {
   const [first, own] = [{ id: 1, address: "a:1" }, { id: 2, address: "b:1" }];
   const step = (lastIndex: number, voteWithheld: boolean, voters = [first], learners = [own]) =>
     nextAdmissionStep({ id: 2, lastIndex, voteWithheld }, own.address, { voters, learners });

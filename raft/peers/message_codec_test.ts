@@ -122,7 +122,7 @@ const APPEND: Message = {
   ],
 };
 
-Deno.test("golden bytes: a request to append", () => {
+Deno.test("an append request encodes to its reference bytes", () => {
   const entries = `${u64(5)}00000000026869${u64(5)}0200000000`;
   assertEquals(
     encode(APPEND).toHex(),
@@ -130,7 +130,7 @@ Deno.test("golden bytes: a request to append", () => {
   );
 });
 
-Deno.test("golden bytes: a request for a vote", () => {
+Deno.test("a vote request encodes to its reference bytes", () => {
   const vote: Message = {
     kind: "vote_request",
     from: 3,

@@ -118,7 +118,7 @@ test("malformed data closes only the connection that sent it", async (_hearer, {
   link.close();
 });
 
-test("a half-closed connection is closed", async (_hearer, { port }) => {
+test("the listener closes a connection that the peer half-closed", async (_hearer, { port }) => {
   const connection = await connect(port);
   await connection.read(new Uint8Array(4096));
   await connection.closeWrite();

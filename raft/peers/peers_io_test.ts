@@ -7,7 +7,7 @@ import { Peers } from "./peers.ts";
 import { identityOf, messageOf, Receiver } from "./testing/peers_fixture.ts";
 
 Deno.test({
-  name: "messages follow a member's address and stop after close",
+  name: "messages go to a member's current address, and none is sent after close",
   fn: async () => {
     const [before, after] = [new Receiver(), new Receiver()];
     const listeners = [await before.listen(), await after.listen()];

@@ -33,7 +33,7 @@ function assertRefused(bytes: Uint8Array, name: string): void {
   assertEquals(error.code, "corrupt", name);
 }
 
-Deno.test("snapshot file, golden bytes", () => {
+Deno.test("a snapshot file encodes to its reference bytes", () => {
   const snapshot = encodeSnapshot(POSITION, CONFIGURATION, ascii("state"));
   assertEquals(snapshot.bytes.toHex(), GOLDEN);
   assertEquals(decodeSnapshot(Uint8Array.fromHex(GOLDEN)), snapshot);

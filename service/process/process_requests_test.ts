@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { oncePerRequest } from "./process_requests.ts";
 
-Deno.test("a forwarded signal is a duplicate; a later one is a new request", () => {
+Deno.test("repeats of a signal within one second count as a single request", () => {
   let nowMs = 0;
   const counted: number[] = [];
   const request = oncePerRequest(() => counted.push(nowMs), () => nowMs);

@@ -115,7 +115,7 @@ Deno.test("a restore that a crash interrupted leaves nothing after the next star
   assertEquals([...(await openStore(disk)).directories(), ...disk.list("/data/restoring")!], []);
 });
 
-Deno.test("a snapshot has a fixed end and pins only its unread records", async () => {
+Deno.test("a backup snapshot protects its unread records from trimming", async () => {
   const log = await filled(12);
   const snapshot = log.snapshot();
   await log.append([plain(1000)]);
@@ -129,7 +129,7 @@ Deno.test("a snapshot has a fixed end and pins only its unread records", async (
   assertEquals(log.base, 12);
 });
 
-Deno.test("a snapshot skips only records the reader has, and fails after truncation", async () => {
+Deno.test("a backup snapshot skips known records only if the log still holds them", async () => {
   const log = await filled(3);
   const { next, fingerprint } = await log.snapshot().read(1 << 20);
   const positionAfterSkip = async () => {

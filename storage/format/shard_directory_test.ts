@@ -13,7 +13,7 @@ const rows: [string, string, string, number, string][] = [
 ];
 
 for (const [tenant, namespace, name, shard, expected] of rows) {
-  Deno.test(`the directory of ${JSON.stringify([tenant, namespace, name, shard])}`, () => {
+  Deno.test(`${JSON.stringify([tenant, namespace, name, shard])} maps to a fixed directory`, () => {
     assertEquals(shardDirectoryName({ tenant, namespace, name, shard }), expected);
   });
 }

@@ -80,7 +80,7 @@ Deno.test("fsynced records that have disappeared are reported as missing", async
   assertEquals(found.missing, { segment: 3, position: 0, bytes: 63 });
 });
 
-Deno.test("a failed roll's files are listed for removal; a lost index is not damage", async () => {
+Deno.test("a failed segment roll and a lost index are repairable, not damage", async () => {
   const disk = new SimulatedDisk();
   const directory = await writeTestLog(disk);
   disk.setBytes(segmentPath(directory, 4), new Uint8Array(5));

@@ -88,7 +88,7 @@ Deno.test("a fast disk with rare slow fsyncs still syncs inline", async () => {
   await world.store.close();
 });
 
-Deno.test("a 3 ms delay suspends inline syncs for only four flushes", async () => {
+Deno.test("a 3 ms fsync suspends inline syncing for only four flushes", async () => {
   const world = await World.open();
   await world.append(4);
   for (let round = 0; round < 8; round++) {

@@ -369,7 +369,7 @@ Deno.test("reading a flipped byte in a sealed segment reports its location", asy
   });
 });
 
-Deno.test("nextChange resolves for callers that began waiting before the change", async () => {
+Deno.test("nextChange resolves on the next append, or when the log closes", async () => {
   await withFolder(async (directory) => {
     const log = await SegmentLog.open(environment(), directory, "l");
     const change = log.nextChange();

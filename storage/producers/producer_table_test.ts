@@ -154,7 +154,7 @@ Deno.test("ID10: retrying a partially written batch appends the rest", () => {
   assertEquals(shard.publish(offer(1n, 0, "a", "b", "c")), duplicate);
 });
 
-Deno.test("a retry that differs from a partial batch is sequence_reused", () => {
+Deno.test("a retry that differs from a partly written batch is refused as sequence_reused", () => {
   const shard = new Shard();
   shard.publish(offer(1n, 0, "a", "b", "c"), 2);
   const reused: Admission = { kind: "sequence_reused", first: 0, length: 3, held: 2 };
@@ -179,7 +179,7 @@ Deno.test("a partial batch followed by another record is forgotten", () => {
   }
 });
 
-Deno.test("records outside producer batches need not be observed", () => {
+Deno.test("the table detects an interrupted batch from the gap in observed offsets", () => {
   const table = new ProducerTable();
   const [first, second] = recordsOf(offer(1n, 0, "a", "b"));
   table.observe(5, first!);

@@ -50,7 +50,7 @@ Deno.test("a retry gets the original offset, even after sequence wraparound or r
   }));
 });
 
-Deno.test("a new epoch starts at 0 and fences the old one", () => {
+Deno.test("a new producer epoch starts at sequence 0 and fences the old epoch", () => {
   const shard = new Shard();
   shard.offer(0, 0, 2);
   assertEquals(shard.offer(1, 2, 1).kind, "sequence_gap");

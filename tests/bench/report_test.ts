@@ -55,7 +55,7 @@ Deno.test("the JSON line lists the baseline and third-party systems separately",
   assertEquals(line.beside, result.beside);
 });
 
-Deno.test("the page names the machine, the versions and every contender", () => {
+Deno.test("the report page names the machine, the versions and every contender", () => {
   const machine = {
     cpu: "A processor",
     cores: 2,

@@ -11,7 +11,7 @@ Deno.test("percentile takes the sample at round((n - 1) · p)", () => {
   assertEquals(percentile([], 0.5), null);
 });
 
-Deno.test("median and spread of trials", () => {
+Deno.test("the median and the max/min spread of trials are computed", () => {
   assertEquals(median([3, 1, 2]), 2);
   assertEquals(median([4, 1]), 1);
   assertEquals(median([]), null);

@@ -118,7 +118,7 @@ testWith("chromium", "the console of a cluster", async (test) => {
     await tab.sees("live", tab.row("node-1"));
   });
 
-  await test.step("a move is refused, started and cancelled", async () => {
+  await test.step("an invalid shard move is refused; a valid one can be cancelled", async () => {
     using admin = new AdminClient({ credentials });
     await admin.placement.pause();
     // A broker that never answers, so that the move lasts until it is cancelled.

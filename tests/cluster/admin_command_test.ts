@@ -122,10 +122,9 @@ async function elsewhere(plane: LocalControlPlane): Promise<void> {
 Deno.test("felix: cluster commands work against a control plane", async (test) => {
   await using plane = await LocalControlPlane.start();
   const felix = felixIn(plane.directory);
-  await test.step("commands for tenants, namespaces, streams and caches", () => catalog(felix));
-  await test.step("commands for brokers, shards, keys and permissions", () =>
-    cluster(felix, plane));
-  await test.step("commands for tokens", () => tokens(felix, plane));
-  await test.step("commands for bootstrapping a tenant", () => beginning(felix, plane));
-  await test.step("commands run from another directory", () => elsewhere(plane));
+  await test.step("tenant, namespace, stream and cache commands work", () => catalog(felix));
+  await test.step("broker, shard, key and permission commands work", () => cluster(felix, plane));
+  await test.step("the token commands work", () => tokens(felix, plane));
+  await test.step("the tenant bootstrap commands work", () => beginning(felix, plane));
+  await test.step("the commands work from another directory", () => elsewhere(plane));
 });

@@ -57,7 +57,7 @@ Deno.test("a state directory or address in use is named in the error", async () 
   assertStringIncludes(third.stderr, `${taken} is in use by another process`);
 });
 
-Deno.test("a misspelt setting is logged, and each `_total` gauge has a plain alias", async () => {
+Deno.test("the control plane logs a misspelt setting at startup", async () => {
   await using folder = await temporaryFolder();
   await using plane = new ServerProcess({
     module: "controlplane/main.ts",

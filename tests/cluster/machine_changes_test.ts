@@ -81,7 +81,7 @@ Deno.test("running, dead and never-started machines are removed under load", asy
   await machines.expectRecords(records);
 });
 
-Deno.test("a cluster recovers from one machine, and restores from old directories", async () => {
+Deno.test("a cluster that lost its majority is recovered from one surviving machine", async () => {
   await using folder = await temporaryFolder();
   await using machines = new Machines(folder.path, folder.path);
   const { shell } = machines;

@@ -42,7 +42,7 @@ async function damage({ shell }: Machines, id: number, stream: string) {
   return directory;
 }
 
-Deno.test("every section of the page that has commands is run by a test", async () => {
+Deno.test("every section of docs/operations.md that has commands is run by a test", async () => {
   const read = (path: string) => Deno.readTextFile(new URL(path, REPOSITORY_ROOT));
   const tests = await read("tests/cluster/operations_page_test.ts") +
     await read("tests/cluster/machine_changes_test.ts");
@@ -120,7 +120,7 @@ Deno.test("brokers are added, renamed and removed, and machines restart, under l
   await machines.expectRecords(records);
 });
 
-Deno.test("recovery from copied directories, damaged logs and lost brokers", async () => {
+Deno.test("the guide's recovery steps fix copied data, damaged logs and lost brokers", async () => {
   await using folder = await temporaryFolder();
   await using machines = new Machines(folder.path, folder.path);
   const { shell } = machines;

@@ -5,7 +5,7 @@ import { connectToCluster, startDevCluster } from "../support/clusters/dev_clust
 import { poll } from "../support/poll.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 
-Deno.test("queues are listed and counted across brokers, and followers count no job", async () => {
+Deno.test("every broker lists all queues, and metrics count each job only once", async () => {
   await using folder = await temporaryFolder();
   const { launcher, dev } = await startDevCluster(folder.path);
   await using _launcher = launcher;

@@ -5,7 +5,7 @@ import { AdminClient, AdminError } from "@felix/client/admin";
 import { assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { LocalControlPlane } from "./local_control_plane.ts";
 
-Deno.test("settings of streams and caches", async (test) => {
+Deno.test("stream and cache settings are validated and applied", async (test) => {
   await using plane = await LocalControlPlane.start();
   const token = await plane.token();
   const warnings: string[] = [];

@@ -20,7 +20,7 @@ import { temporaryFolder } from "../support/temporary_folder.ts";
 
 const SOLO_SHARDS = 6;
 
-Deno.test("workers are added, retired across a crash, and removed with a machine", async () => {
+Deno.test("no record is lost as workers are added, retired and removed", async () => {
   await using folder = await temporaryFolder();
   await using machines = new Machines(folder.path, folder.path);
   await installFelix(folder.path);

@@ -6,7 +6,7 @@ import { SIZE_BOUNDS } from "@felix/service";
 import { assertEquals, assertRejects } from "@std/assert";
 import { LocalControlPlane } from "../cluster/local_control_plane.ts";
 
-Deno.test("admin results serialize as JSON, and ensure rejects too few replicas", async () => {
+Deno.test("the admin client's stream and cache results can be serialized as JSON", async () => {
   await using plane = await LocalControlPlane.start();
   const token = await plane.token();
   const admin = new AdminClient({ url: plane.api, token, onWarning() {} });

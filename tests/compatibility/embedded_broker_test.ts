@@ -30,7 +30,7 @@ Deno.test("an in-memory catalog reports changes synchronously", async () => {
   assertEquals((await catalog.apply(list)).added, ["stream t1/default/events"]);
 });
 
-Deno.test("a broker starts with the original settings, catalog and grants", async () => {
+Deno.test("an embedded broker still starts with only the original API's options", async () => {
   const { ca, cert, key } = await testCertificates();
   const file = new FileCatalog({ streams: {}, cacheMemoryBytes: 1024 * 1024 });
   file.apply({ tenants: ["t1"], streams: [EVENTS], caches: [SESSIONS] });

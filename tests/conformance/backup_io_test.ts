@@ -78,7 +78,7 @@ Deno.test("a standalone broker is restored with its records, values and jobs", a
   }
 });
 
-Deno.test("a damaged backup is reported, not restored, and repaired by the next", async () => {
+Deno.test("a damaged backup fails verification and is not restored", async () => {
   await using folder = await temporaryFolder();
   const { broker, felix } = await start();
   await using _ = broker;
@@ -139,7 +139,7 @@ Deno.test("backups follow retention, and pruning old ones frees their data", asy
   await done(felix, `backup verify ${folder.path}`);
 });
 
-Deno.test("a backup is throttled, blocks a concurrent backup, and needs a permission", async () => {
+Deno.test("a backup obeys its rate limit, and a second one is refused meanwhile", async () => {
   await using folder = await temporaryFolder();
   const { broker, felix } = await start();
   await using _ = broker;

@@ -48,7 +48,7 @@ async function runRow(connection: RawConnection, row: BadInputRow): Promise<void
 }
 
 Deno.test({
-  name: "bad input on a bidirectional stream",
+  name: "bad input on a bidirectional stream leaves the connection usable",
   fn: async (test) => {
     await using broker = await DevBroker.start();
     await using connection = await RawConnection.connect(broker);

@@ -147,7 +147,7 @@ const KINDS = [{ name: "in-memory caches", durable: false }, {
 
 KINDS.forEach(({ name, durable }) =>
   Deno.test({
-    name: `cache requests, ${name}`,
+    name: `cache requests behave as specified, ${name}`,
     fn: async (test) => {
       await using broker = await DevBroker.start({ durable });
       await using connection = await RawConnection.connect(broker);
@@ -163,7 +163,7 @@ KINDS.forEach(({ name, durable }) =>
   })
 );
 
-Deno.test("an in-memory cache gives 0.8 clients versions that change on restart", async () => {
+Deno.test("an in-memory cache never reuses an entry version, even after a restart", async () => {
   await using broker = await DevBroker.start();
   let before = 0;
   for (const life of [1, 2]) {

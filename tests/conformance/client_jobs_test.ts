@@ -262,7 +262,7 @@ testsOnOneBroker("job queues", { durable: true }, {
   }),
 });
 
-Deno.test("timers, ids, schedules, limits, claims and results survive a kill", async () => {
+Deno.test("delayed jobs, schedules, claims and results survive a broker kill", async () => {
   await using broker = await DevBroker.start({ durable: true, port: await freeUdpPort() });
   await using client = await connectTo(broker);
   const queue = client.queue("wide");

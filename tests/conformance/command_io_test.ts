@@ -189,14 +189,14 @@ Deno.test("felix: every subcommand works against a broker", async (test) => {
   const felix = felixIn(folder.path);
   const task = felixTaskIn(folder.path);
   await test.step("pub and sub publish and read records", () => streams(felix, task));
-  await test.step("group commands", () => groups(felix));
+  await test.step("the consumer group commands work", () => groups(felix));
   await test.step("a polling worker counts as active", () => waitingWorker(felix, broker));
-  await test.step("cache and counter commands", () => caches(felix));
-  await test.step("topology, help, log, raft and refusals", () => elsewhere(felix, task, broker));
+  await test.step("the cache and counter commands work", () => caches(felix));
+  await test.step("topology, help, log and raft all run", () => elsewhere(felix, task, broker));
   await test.step("sub exits cleanly when its output pipe closes", async () => {
     assertEquals(await cutShort(folder.path), "0 hello\n");
   });
-  await test.step("contexts and completions", async () => {
+  await test.step("contexts can be managed, and bash completes commands", async () => {
     await using away = await temporaryFolder();
     await contexts(away.path, broker);
     assertEquals(await completed(felix), "redrive\n");

@@ -50,7 +50,7 @@ Deno.test("ID12 a commit's event and its state become visible atomically", async
   await writing;
 });
 
-Deno.test("state lives on its entity's shard and needs read permission", async () => {
+Deno.test("committed state is stored on the shard of its entity key", async () => {
   await using broker = await DevBroker.start({ durable: true });
   await using client = await BaselineClient.connect(broker, "wide");
   const entities = ["a", "b", "c", "d", "e"].map((key) => ({
@@ -79,7 +79,7 @@ Deno.test("state lives on its entity's shard and needs read permission", async (
   }
 });
 
-Deno.test("ID14 an in-memory broker accepts 0.8 clients but refuses log requests", async () => {
+Deno.test("ID14 an in-memory broker refuses requests that need a durable log", async () => {
   await using broker = await DevBroker.start();
   await using client = await BaselineClient.connect(broker);
   const members = { event: "", payloads: [""], expected_offset: 0, from: 0, at_micros: 0, key: "" };

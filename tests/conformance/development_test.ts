@@ -68,7 +68,7 @@ testWithPermissions(
       assertThrows(() => plain.stream("new", { create: {} as never }), Error, "true or false");
     });
 
-    await test.step("the admin API updates and deletes, and rejects bad calls", async () => {
+    await test.step("the admin API updates and deletes streams and caches", async () => {
       const { retention } = await admin.streams.update("mail", {
         retention: { maxAgeSeconds: 60 },
       });

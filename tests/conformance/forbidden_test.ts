@@ -23,7 +23,7 @@ Deno.test("a forbidden request does not change the outcome of those after it", a
   assertEquals(await allowed, "accepted");
 });
 
-Deno.test("forbidden names the missing permission", async () => {
+Deno.test("a `forbidden` error names the missing permission", async () => {
   await using broker = await DevBroker.start({ durable: true });
   const token = await broker.mintToken(["stream.trim:stream:t1/default/events"]);
   await using client = await connectTo(broker, { token });

@@ -22,7 +22,7 @@ Deno.test("getOrSet", async (test) => {
   await using second = await connectTo(broker);
   const [a, b] = [first.cache("wide"), second.cache("wide")];
 
-  await test.step("runs one loader for all callers, and its value gets the TTL", async () => {
+  await test.step("concurrent getOrSet calls run the loader only once", async () => {
     let loads = 0;
     const load = () => sleep(50).then(() => `load ${++loads}`);
     const calls = [a, b, a, b, a].map((cache) => text(cache.getOrSet("k", load, { ttlMs: 1000 })));
@@ -32,7 +32,7 @@ Deno.test("getOrSet", async (test) => {
     await assertRejects(() => a.getOrSet("k", load, { lockMs: 0 }), InvalidArgumentError);
   });
 
-  await test.step("renews the lock of a slow loader", async () => {
+  await test.step("getOrSet renews the lock while a slow loader runs", async () => {
     const slow = heldLoader();
     const call = text(a.getOrSet("slow", slow.load, { lockMs: 600 }));
     await slow.started;
@@ -53,7 +53,7 @@ Deno.test("getOrSet", async (test) => {
     assertEquals((await a.keys({ prefix: "failed" })).keys, []);
   });
 
-  await test.step("takes over from a crashed loader", async () => {
+  await test.step("getOrSet takes over the lock of a crashed loader", async () => {
     const crashing = await connectTo(broker);
     const { load, started, finish } = heldLoader();
     const call = assertRejects(() => crashing.cache("wide").getOrSet("c", load, { lockMs: 300 }));
@@ -64,7 +64,7 @@ Deno.test("getOrSet", async (test) => {
     await call;
   });
 
-  await test.step("does not overwrite a put, a delete, or the loss of its lock", async () => {
+  await test.step("a loaded value is not stored after a put, a delete or a lost lock", async () => {
     const writes = [
       [(key: string) => b.put(key, "new"), "new"],
       [(key: string) => a.delete(key), null],
@@ -80,7 +80,7 @@ Deno.test("getOrSet", async (test) => {
     }
   });
 
-  await test.step("a timeout ends one wait; the last timeout also aborts the load", async () => {
+  await test.step("the loader is aborted only when its last caller stops waiting", async () => {
     const { load, started } = heldLoader();
     const abort = new AbortController();
     const waiting = assertRejects(() => a.getOrSet("hung", load, { signal: abort.signal }));

@@ -163,7 +163,7 @@ async function declaredLengths(broker: DevBroker): Promise<void> {
 }
 
 Deno.test({
-  name: "huge declared lengths and non-QUIC datagrams cost nothing",
+  name: "huge declared frame lengths and non-QUIC datagrams do not harm the broker",
   fn: async (test) => {
     await using broker = await DevBroker.start();
     await test.step(

@@ -231,7 +231,7 @@ const TESTS: Record<string, Test> = {
   },
 };
 
-Deno.test("job steps", async (context) => {
+Deno.test("multi-step jobs behave as specified", async (context) => {
   await using broker = await start(Object.keys(TESTS).map((_, at) => `own-${at}`));
   for (const [at, [name, test]] of Object.entries(TESTS).entries()) {
     await using client = await connectTo(broker, { namespace: `own-${at}` });
@@ -239,7 +239,7 @@ Deno.test("job steps", async (context) => {
   }
 });
 
-Deno.test("a parent survives a deploy and a restart of the broker", async () => {
+Deno.test("a parent job resumes after its worker and the broker are restarted", async () => {
   await using broker = await start(["own"]);
   const connect = () => connectTo(broker, { namespace: "own" });
   const runs: string[] = [];

@@ -24,7 +24,7 @@ async function dial(broker: DevBroker, alpn: readonly string[]): Promise<void> {
 }
 
 Deno.test({
-  name: "by default ALPN is optional, and a client that stops reading loses no response",
+  name: "a default broker accepts clients without ALPN and applies backpressure",
   fn: async (test) => {
     await using broker = await DevBroker.start();
     await test.step("a client without ALPN can connect", () => dial(broker, []));

@@ -132,10 +132,10 @@ Deno.test({
   fn: async (test) => {
     await using broker = await DevBroker.start();
     await using connection = await RawConnection.connect(broker);
-    await test.step("an empty offer gets a plain auth response", () => plainAuth(connection));
-    await test.step("an empty offer gets plain binary acks", () => plainAcks(connection));
-    await test.step("an empty offer gets plain JSON responses", () => plainJson(connection));
-    await test.step("an empty offer gets plain events", () => plainEvents(connection));
+    await test.step("with no features offered, auth gets a plain ok", () => plainAuth(connection));
+    await test.step("with no features offered, binary acks are plain", () => plainAcks(connection));
+    await test.step("with no features offered, JSON stays plain", () => plainJson(connection));
+    await test.step("with no features offered, events are plain", () => plainEvents(connection));
     await test.step("the published client's offer is negotiated", () => fullOffer(connection));
     await test.step("partial offers are negotiated", () => partialOffers(connection));
     await test.step("an in-memory stream sends no offsets", () => noOffsetsInMemory(connection));

@@ -111,7 +111,7 @@ Deno.test("finished jobs count in felix_queue_unlimited_bytes only without reten
   }
 });
 
-testWithPermissions("felix lists, drains and promotes, and shows a job's record", async () => {
+testWithPermissions("the CLI lists, drains and promotes jobs, and shows job details", async () => {
   await using broker = await DevBroker.start({ durable: true });
   await using folder = await temporaryFolder();
   await Deno.symlink(broker.state, `${folder.path}/.felix`);

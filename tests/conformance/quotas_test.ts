@@ -68,7 +68,7 @@ function writesOf(client: FelixClient, data = "x"): Record<string, () => Promise
 for (const scope of SCOPES) {
   for (const rate of ["MSGS", "BYTES"]) {
     const setting = `FELIX_${scope}_PUBLISH_${rate}_PER_SEC`;
-    Deno.test(`quotas: ${setting} admits a large batch, then refuses`, async () => {
+    Deno.test(`quotas: ${setting} admits a large batch but refuses the next write`, async () => {
       await using broker = await start({ [setting]: "1" });
       await using ada = await connectAs(broker, "user:ada");
       await using bob = await connectAs(broker, "user:bob");
@@ -105,7 +105,7 @@ for (const scope of SCOPES) {
     await eventually(visit("user:ada"));
   });
 
-  Deno.test(`quotas: subscriptions and watches per ${scope.toLowerCase()}`, async () => {
+  Deno.test(`quotas: subscriptions are limited per ${scope.toLowerCase()}`, async () => {
     const setting = `FELIX_${scope}_MAX_SUBSCRIPTIONS`;
     await using broker = await start({ [setting]: "2" });
     await using ada = await connectAs(broker, "user:ada");

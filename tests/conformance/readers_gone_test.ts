@@ -42,7 +42,7 @@ function broker(env: Record<string, string> = {}): Promise<DevBroker> {
 }
 
 Deno.test({
-  name: "departed readers of an idle stream are detected; live ones stay",
+  name: "on an idle stream, the broker releases departed readers and keeps live ones",
   fn: async () => {
     await using dev = await broker();
     await using connection = await RawConnection.connect(dev);

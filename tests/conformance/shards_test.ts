@@ -56,7 +56,7 @@ async function owners(stream: RawStream): Promise<void> {
 }
 
 Deno.test({
-  name: "topology and shards of a standalone broker",
+  name: "a standalone broker reports its topology and shards",
   fn: async (test) => {
     await using broker = await DevBroker.start();
     await using connection = await RawConnection.connect(broker);

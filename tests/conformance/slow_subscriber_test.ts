@@ -178,7 +178,7 @@ Deno.test({
 });
 
 Deno.test({
-  name: "under `block` a blocked shard buffers little before backpressure",
+  name: "under `block` a stalled subscriber causes backpressure before much is buffered",
   fn: () =>
     besideSlowReader({ FELIX_PUB_INGRESS_WAIT: "true" }, async (broker, publisher, events) => {
       const total = 640; // 40 MiB
@@ -231,7 +231,7 @@ Deno.test({
 });
 
 Deno.test({
-  name: "under `block` even a publisher with one record in flight gets a timely response",
+  name: "under `block` a publisher to a stalled shard gets a refusal instead of hanging",
   fn: () =>
     besideSlowReader({}, async (_broker, publisher) => {
       let answer: Ack | null = null;
@@ -246,7 +246,7 @@ Deno.test({
 });
 
 Deno.test({
-  name: "under `block` a blocked shard sheds unacked publishes; others work",
+  name: "under `block` a stalled shard drops unacked publishes, and other streams keep working",
   fn: () =>
     besideSlowReader({}, async (broker, publisher) => {
       for (let sent = 1; sent <= 640; sent++) {

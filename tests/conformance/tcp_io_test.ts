@@ -69,7 +69,7 @@ Deno.test("a dial waits for a starting broker, and reports why it gave up", asyn
   await client.close();
 });
 
-Deno.test("a TCP port in use is only a warning, unless TCP is required or off", async () => {
+Deno.test("a TCP port in use fails the start only if the TCP listener is required", async () => {
   const port = await freeUdpPort();
   using _taken = Deno.listen({ hostname: "127.0.0.1", port });
   const start = (mode: string) => DevBroker.start({ port, env: { FELIX_TCP_LISTENER: mode } });

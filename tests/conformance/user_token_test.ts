@@ -8,7 +8,7 @@ import { testWithPermissions } from "../support/permissions.ts";
 
 const codeOf = (call: Promise<unknown>) => call.then(() => "accepted", (error) => error.code);
 
-testWithPermissions("a user's token reaches its own rooms and keys only", async () => {
+testWithPermissions("a user token grants only the streams and cache keys it lists", async () => {
   await using felix = await startFelix();
   const backend = felix.client;
   for (const name of ["room-7", "lobby"]) await backend.stream(name, { create: true }).publish("a");

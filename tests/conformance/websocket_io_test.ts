@@ -56,7 +56,7 @@ async function proxyFor(broker: DevBroker, user: string) {
 }
 
 for (const [proxies, isListed] of [["127.0.0.0/8", true], ["192.0.2.1", false]] as const) {
-  Deno.test(`the per-IP limit counts ${isListed ? "users" : "an unlisted proxy"}`, async () => {
+  Deno.test(`the per-IP limit applies to ${isListed ? "users" : "an unlisted proxy"}`, async () => {
     const env = { FELIX_MAX_CONNECTIONS_PER_IP: "1", FELIX_WEB_TRUSTED_PROXIES: proxies };
     await using broker = await DevBroker.start({ env });
     await using ada = await proxyFor(broker, "203.0.113.1");

@@ -246,7 +246,7 @@ Deno.test("no test vector is missing", () => {
 });
 
 for (const vector of vectors<FrameVector>("wire_v1.json")) {
-  Deno.test(`wire vector ${vector.name}`, () => {
+  Deno.test(`the wire vector ${vector.name} decodes as specified`, () => {
     const bytes = Uint8Array.fromHex(vector.frame_hex);
     const frame = readFrame(bytes);
     assertEquals(frame.flags, vector.flags);
@@ -311,7 +311,7 @@ function decodeWith({ decoder, expect }: MalformedVector, bytes: Uint8Array): vo
 }
 
 for (const vector of vectors<MalformedVector>("wire_v1_malformed.json")) {
-  Deno.test(`malformed vector ${vector.name}`, () => {
+  Deno.test(`the malformed vector ${vector.name} is rejected`, () => {
     const bytes = Uint8Array.fromHex(vector.bytes_hex);
     const error = verdict(() => decodeWith(vector, bytes));
     assertInstanceOf(error, WireError, `${vector.name} was read`);

@@ -101,7 +101,7 @@ Deno.test("the Compose cluster becomes healthy, stores a record and drains", asy
   await expectDrain(machines, 1);
 });
 
-Deno.test("the unit's server stores a record, drains and restarts", async () => {
+Deno.test("a server run as its systemd unit says keeps a record across a restart", async () => {
   await using folder = await temporaryFolder();
   const prepared = await prepare(folder.path);
   await using machines = prepared.machines;

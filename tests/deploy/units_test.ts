@@ -11,7 +11,7 @@ function read(path: string): Promise<string> {
   return Deno.readTextFile(new URL(path, REPOSITORY_ROOT));
 }
 
-Deno.test("units start the commands of docs/cluster-manual.md with its settings", async () => {
+Deno.test("the systemd units use the commands and settings of docs/cluster-manual.md", async () => {
   const page = await read("docs/cluster-manual.md");
   for (const server of SERVERS) {
     const unit = await read(`deploy/felix-${server}.service`);

@@ -6,7 +6,7 @@ import { LogStore, RealDisk } from "@felix/storage";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 import { expected, unpack } from "./archive.ts";
 
-Deno.test("a replicated 0.1.0 log keeps its records, generations and promises", async () => {
+Deno.test("a replicated 0.1.0 log keeps its records, generation history and vote", async () => {
   await using folder = await temporaryFolder();
   await unpack("library", folder.path);
   const store = await LogStore.open({

@@ -21,7 +21,7 @@ Deno.test("R7: detects values that flip back and forth", () => {
   assertBreaks("R7", ...writes, get("a", 10), get("b", 20), get("a", 30));
 });
 
-Deno.test("R7: allows late or lost unknown writes, and overlaps in any order", () => {
+Deno.test("R7: allows writes of unknown outcome to apply late or never", () => {
   const late = put("b", 5, unknown);
   assertGood(put("a", 0), late, get("a", 50), get("b", 90));
   assertGood(put("a", 0), late, get("a", 50), put("c", 60), get("c", 90));

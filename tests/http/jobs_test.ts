@@ -5,7 +5,7 @@ import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/as
 import { poll, sleep } from "../support/poll.ts";
 import { apiOf, codeOf, headOf, RawHttp, startBroker } from "./api.ts";
 
-Deno.test("jobs over HTTP", async (test) => {
+Deno.test("jobs can be added, claimed and completed over HTTP", async (test) => {
   await using broker = await startBroker();
   const api = apiOf(broker);
   const { tenant, token, caFile } = broker;
@@ -43,7 +43,7 @@ Deno.test("jobs over HTTP", async (test) => {
     assertEquals([(await awaited).json.state, (await awaited).json.result], ["completed", [1]]);
   });
 
-  await test.step("a failure is stored, retried after the job's back-off, then dead", async () => {
+  await test.step("a failed job is retried after its backoff, then dead-lettered", async () => {
     const backoff = { baseMs: 1, maxMs: 1 };
     await api("POST queues/mail/jobs", { id: "f", data: 1, attempts: 2, backoff });
     for (const attempts of [1, 2]) {

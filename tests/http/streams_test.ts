@@ -4,11 +4,11 @@ import { assertEquals, assertMatch } from "@std/assert";
 import { poll } from "../support/poll.ts";
 import { apiOf, codeOf, headOf, RawHttp, startBroker } from "./api.ts";
 
-Deno.test("streams and caches over HTTP", async (test) => {
+Deno.test("streams and caches can be read and written over HTTP", async (test) => {
   await using broker = await startBroker();
   const api = apiOf(broker);
 
-  await test.step("pages return records with keys and headers", async () => {
+  await test.step("a paged read returns records with their keys and headers", async () => {
     const records = [{ data: { a: 1 }, key: "k", headers: { h: "é" } }, { text: "<b>" }, {
       base64: "/w==",
     }];
@@ -68,7 +68,7 @@ Deno.test("streams and caches over HTTP", async (test) => {
     await poll(async () => await broker.metric("felix_sub_connection_subscribers") === 0);
   });
 
-  await test.step("records without a key are spread on request", async () => {
+  await test.step("with spread=true, records without a key go to all shards", async () => {
     const shards = new Set<number>();
     await poll(async () => {
       const { json } = await api("POST streams/wide/records?spread=true", { text: "x" });

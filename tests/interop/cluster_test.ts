@@ -27,7 +27,7 @@ Deno.test("the published client finds the shards of every worker", async () => {
   await usesEveryShard({ address, tenant, token, ca_file: caFile }, namespace, 8);
 });
 
-Deno.test("the published client uses three brokers through the only reachable one", async () => {
+Deno.test("the published client reaches all shards through one forwarding broker", async () => {
   await using cluster = await ReplicatedCluster.start({
     hasOneEntry: true,
     settings: LONG_TIMEOUTS,

@@ -42,7 +42,7 @@ def before_call(context, case, kwargs):
             part["waitMs"] = 1
 `;
 
-Deno.test("schemathesis finds no server error and no mismatch", async () => {
+Deno.test("schemathesis finds no server error and no deviation from the OpenAPI spec", async () => {
   await using folder = await temporaryFolder();
   const run = async (command: string, ...args: string[]) => {
     const env = { SCHEMATHESIS_HOOKS: `${folder.path}/hooks.py` };

@@ -16,7 +16,7 @@ async function login(broker: DevBroker, token = broker.token, user = "t1"): Prom
   return client;
 }
 
-Deno.test("authentication and permissions of Kafka clients", async (test) => {
+Deno.test("Kafka clients are authenticated and authorized", async (test) => {
   await using broker = await start({ FELIX_AUTH_TIMEOUT_MS: "3000" });
   const dial = () => KafkaClient.connect(broker.kafka, broker.ca);
   const topicsOf = async (client: KafkaClient) =>
@@ -125,7 +125,7 @@ Deno.test("authentication and permissions of Kafka clients", async (test) => {
     assertStringIncludes(errorMessage, "catalog");
   });
 
-  await test.step("a client that does not read costs little memory", async () => {
+  await test.step("a client that reads no responses costs the broker little memory", async () => {
     await using client = await login(broker);
     await client.produce("events", batchOf(Array(100).fill("x".repeat(10_000))));
     const before = await broker.residentBytes();

@@ -56,7 +56,7 @@ Deno.test("a crash loses no offset, member or producer sequence", async () => {
   assertEquals((await kafka.offsetAt("events")).offset, 1);
 });
 
-Deno.test("groups through the Kafka listener", async (test) => {
+Deno.test("consumer groups work through the Kafka listener", async (test) => {
   await using broker = await start();
   await using kafka = await KafkaClient.connect(broker.kafka);
   const stateOf = async () =>

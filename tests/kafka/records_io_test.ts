@@ -7,7 +7,7 @@ import { poll, sleep } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 import { batchOf, bytes, KafkaClient, KafkaClosed, text } from "./client.ts";
 
-Deno.test("records and topics through the Kafka listener", async (test) => {
+Deno.test("records and topics work through the Kafka listener", async (test) => {
   await using broker = await DevBroker.start({ durable: true, launcher: true, kafka: true });
   const { tenant, token, caFile } = broker;
   await using felix = await connect({ addresses: broker.broker, tenant, token, tls: { caFile } });
@@ -104,7 +104,7 @@ Deno.test("records and topics through the Kafka listener", async (test) => {
     assertEquals(all, values);
   });
 
-  await test.step("the next page is read ahead, and used only if it still applies", async () => {
+  await test.step("a prefetched page is served only if it matches the next fetch", async () => {
     await create("ahead");
     const values = Array.from({ length: 5000 }, (_, at) => `${at}`.padEnd(300));
     await kafka.produce("ahead", batchOf(values));
@@ -135,7 +135,7 @@ Deno.test("records and topics through the Kafka listener", async (test) => {
     assertEquals((await fetched).values, ["late"]);
   });
 
-  await test.step("a trailing trim record is not in the end offset, nor out of range", async () => {
+  await test.step("the end offset excludes a trailing trim record", async () => {
     await create("trimmed");
     await kafka.produce("trimmed", batchOf(["a", "b", "c"]));
     await felix.stream("trimmed").trim(1n, { expectedOffset: 3n });
@@ -181,7 +181,7 @@ Deno.test("records and topics through the Kafka listener", async (test) => {
     }
   });
 
-  await test.step("a too-new ApiVersions gets the API list; bad requests disconnect", async () => {
+  await test.step("an unsupported ApiVersions version gets the supported API list", async () => {
     await using other = await KafkaClient.connect(broker.kafka);
     const newer = await other.exchange(Uint8Array.of(0, 0, 0, 8, 0, 18, 0, 99, 0, 0, 0, 1));
     const { errorCode, apiKeys } = decodeResponse("ApiVersions", 0, newer).body;

@@ -38,12 +38,12 @@ const expected: [string, string[]][] = [
 
 for (const [module, packages] of expected) {
   const which = packages.length === 0 ? "no package" : packages.join(" and ");
-  Deno.test(`${module} needs ${which}`, async () => {
+  Deno.test(`the module ${module} depends on ${which}`, async () => {
     assertEquals(await packagesOf(module), packages);
   });
 }
 
-Deno.test("all packages share one version, and ship the Deno of .ci/run", async () => {
+Deno.test("all packages share one version, and require the Deno version that CI uses", async () => {
   const read = async (path: string) =>
     JSON.parse(await Deno.readTextFile(new URL(path, REPOSITORY_ROOT)));
   const { workspace } = await read("deno.json");

@@ -73,7 +73,7 @@ Deno.test("only entry points may use console", () => {
   }
 });
 
-Deno.test("machine-specific text is refused", () => {
+Deno.test("machine-specific paths and registry hosts are refused", () => {
   const path = ["", "home", "someone", "felix"].join("/");
   const host = ["registry", "npmjs", "org"].join(".");
   assertEquals(check(checkMachineText, "docs/a.md", `See ${path}.\nFrom ${host}.\n`), [
@@ -105,7 +105,7 @@ Deno.test("a public symbol needs docs, even if it is re-exported indirectly", ()
   ]);
 });
 
-Deno.test("one documented overload documents a function", () => {
+Deno.test("an overloaded function counts as documented if one overload is", () => {
   const text = "/** Yes. */\nexport function f(a: 1): 1;\nexport function f(a: 2): 2;\n";
   assertEquals(exportedDeclarations(text).every((entry) => entry.documented), true);
 });

@@ -81,7 +81,7 @@ Deno.test("qmux: reads and writes the bytes captured from other implementations"
 
 const SMALL = { connectionWindowBytes: 16, maxBidirectionalStreams: 10 };
 
-Deno.test("qmux: a violation closes the connection with its code", () => {
+Deno.test("qmux: a protocol violation closes the connection with the matching error code", () => {
   const nineStreams = Array.from(
     { length: 9 },
     (_, index) => `08 ${(4 * index).toString(16).padStart(2, "0")} 0102`,

@@ -52,7 +52,7 @@ Deno.test("arbitrary bytes never throw, and ids stay within the datagram", () =>
   }));
 });
 
-Deno.test("only an Initial may start a connection", () => {
+Deno.test("only a QUIC Initial packet may start a connection", () => {
   for (const [first, expected] of [[0xc0, true], [0xd0, false], [0xe0, false], [0x80, false]]) {
     const packet = initial(new Uint8Array(8), new Uint8Array(8), 1200);
     packet[0] = first as number;

@@ -6,7 +6,7 @@ import { ChunkQueue } from "./chunk_queue.ts";
 const chunk = (mark: number, bytes = 65_536) => new Uint8Array(bytes).fill(mark);
 const nextTurn = () => new Promise((resolve) => setTimeout(resolve));
 
-Deno.test("readers run between large chunks, which stay in order and are freed", async () => {
+Deno.test("chunks are delivered in order, and the reader runs between large ones", async () => {
   const seen: (number | string)[] = [];
   const queue = new ChunkQueue((bytes) => {
     seen.push(bytes[0]!);
@@ -19,7 +19,7 @@ Deno.test("readers run between large chunks, which stay in order and are freed",
   assertEquals(chunks.map(({ length }) => length), [0, 10, 0]);
 });
 
-Deno.test("small chunks and flush deliver immediately; a shared buffer is not freed", async () => {
+Deno.test("small chunks are delivered at once, and flush delivers the queued ones", async () => {
   const seen: number[] = [];
   const queue = new ChunkQueue((bytes) => void seen.push(bytes[0]!));
   const shared = chunk(3);

@@ -9,7 +9,7 @@ import { reuseCiphertextBuffer } from "./ciphertext_buffer.ts";
 
 const ignore = Deno.build.os !== "linux";
 
-Deno.test("ciphertext buffer: sockets share it and lose nothing", { ignore }, async () => {
+Deno.test("sockets share one ciphertext buffer without losing data", { ignore }, async () => {
   const { cert, key } = certificates.server;
   const server = createServer({ cert, key }, (socket) => {
     socket.once("data", ([mark]) => socket.end(Buffer.alloc(1_000_000, mark)));

@@ -57,7 +57,7 @@ for (const tls of [null, certificates.server]) {
   });
 }
 
-Deno.test("a connection that is not admitted is closed; chunks arrive in order", async () => {
+Deno.test("a connection that the listener does not admit is closed", async () => {
   await using server = await start(null);
   using first = await server.dial();
   await poll(() => server.seen.sockets.length === 1);

@@ -23,7 +23,7 @@ function decode(role: "client" | "server", bytes: ArrayLike<number>, chunkBytes 
   return { framing, records, losses };
 }
 
-Deno.test("websocket framing: masked, fragmented and empty messages", () => {
+Deno.test("websocket framing: masked, fragmented and empty messages are decoded", () => {
   assertEquals(decode("server", [0x82, ...MASKED_HELLO]).records, [[0x40, 5, ...HELLO]]);
   const [start, ping, end] = [[2, 3, 72, 101, 108], [0x89, 1, 7], [0x80, 2, 108, 111]];
   const { records } = decode("client", [0x82, 0, ...start, ...ping, ...end]);
@@ -36,7 +36,7 @@ Deno.test("websocket framing: only the latest ping is answered", () => {
   assertEquals(framing.owesPong, false);
 });
 
-Deno.test("websocket framing: a violation in a header closes with its status", () => {
+Deno.test("websocket framing: an invalid frame header closes with the matching status", () => {
   const mask = [0, 0, 0, 0];
   const cases: [what: string, bytes: number[], status: number][] = [
     ["close", [0x88, 0x80, ...mask], 1000],

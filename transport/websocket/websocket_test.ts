@@ -185,7 +185,7 @@ Deno.test("browser dialer: transfers bulk data both ways and delivers the close 
     assertEquals({ ...await server.closed }, { by: "peer", applicationCode: 7, reason: "enough" });
   }, { server: PLAIN, client: PLAIN }));
 
-Deno.test("the ping interval for WebSocket clients follows the idle timeout only", async () => {
+Deno.test("WebSocket pings are timed by the idle timeout, not by keepAliveMs", async () => {
   const Original = WebSocket;
   let messages = 0;
   globalThis.WebSocket = class extends Original {
@@ -200,7 +200,7 @@ Deno.test("the ping interval for WebSocket clients follows the idle timeout only
   assert(messages > 0 && messages < 6, `${messages} messages`);
 });
 
-Deno.test("browser dialer: only a server that was reached before counts as down", async () => {
+Deno.test("browser dialer: a failed dial means `down` only if it once connected", async () => {
   const transport = browserTransport();
   let port = 0;
   await withPair(transport, ({ listener }) => Promise.resolve(void (port = listener.port)), {

@@ -55,7 +55,7 @@ function codeOf(flags: number, payload: Uint8Array): string {
   return "read";
 }
 
-Deno.test("any batch round-trips, with its events as views", () => {
+Deno.test("any event batch round-trips, and decoding does not copy its events", () => {
   fc.assert(fc.property(batches, (batch) => {
     const { flags, payload } = frameOf(batch);
     const { count, payloads: events, ...decoded } = decodeEventBatch(flags, payload);

@@ -136,7 +136,7 @@ Deno.test("the example messages and acks re-encode to the same bytes", () => {
   }
 });
 
-Deno.test("empty blocks encode as a plain frame and decode as no blocks", () => {
+Deno.test("a batch whose record blocks are all empty is encoded as a plain frame", () => {
   const plain: wire.PublishInput = { ...TNS, payloads: [utf8("p")] };
   for (const encode of [wire.encodePublish, wire.encodeEventBatch]) {
     assertEquals(encoded(encode, { ...plain, blocks: [NONE] }), encoded(encode, plain));

@@ -117,7 +117,7 @@ Deno.test("fields that are invalid on a failed ack are not sent", () => {
   });
 });
 
-Deno.test("text that is not UTF-8 is refused on a failure and skipped on a success", () => {
+Deno.test("a non-UTF-8 message is rejected in a failed ack and ignored in a successful one", () => {
   const rest = "0000000000000001" + "0002c328";
   assertEquals(codeOf(0x0010, Uint8Array.fromHex(`01${rest}`)), "malformed");
   assertEquals(codeOf(0x0010, Uint8Array.fromHex(`00${rest}`)), "read");

@@ -223,7 +223,7 @@ Deno.test("null counts as absent for an optional member and is malformed otherwi
   assertEquals(extension.body, null);
 });
 
-Deno.test("a nullable value must still be present", () => {
+Deno.test("a required nullable member may be null, but not missing", () => {
   const value = (members: string): string =>
     `{"type":"cache_value","tenant_id":"t","namespace":"n","cache":"c","key":"k"${members}}`;
   assertMalformed(value(',"request_id":1'));

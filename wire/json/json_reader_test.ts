@@ -102,7 +102,7 @@ Deno.test("JSON with one byte changed, lost or added is read when JSON.parse rea
   assert(read > 100, "the property saw both sides");
 });
 
-Deno.test("each method moves exactly past its value", () => {
+Deno.test("each reader method consumes exactly its value", () => {
   const rows: [string, (reader: JsonReader) => unknown, unknown][] = [
     ["65535", (reader) => reader.u32(0xffff), 65535],
     ["4294967295", (reader) => reader.u32(0xffff_ffff), 4294967295],

@@ -37,7 +37,7 @@ Deno.test("control plane: a request that one instance fails goes to the next", a
   assertEquals([away.status, asked.slice(4)], [null, ["b/z", "a/z"]]);
 });
 
-Deno.test("keys: fetched from any instance, else from the cache for a limited time", async () => {
+Deno.test("keys come from any instance, or for a limited time from the local cache", async () => {
   const hosts: Record<string, number | null> = { a: null, b: 200 };
   let saved: string | null = null;
   let nowMs = 0;
@@ -66,7 +66,7 @@ Deno.test("keys: fetched from any instance, else from the cache for a limited ti
   await assertRejects(ask, TypeError);
 });
 
-Deno.test("keys: a 404 from one instance is not final", async () => {
+Deno.test("keys: after a 404 from one instance, the others are still asked", async () => {
   const hosts: Record<string, number | null> = { a: 404, b: 200 };
   const { asked, fetch } = network(hosts);
   const keys = keyFailover({ urls: URLS, fetch, memory: null, maxAgeMs: 0, wallMs: () => 0 });

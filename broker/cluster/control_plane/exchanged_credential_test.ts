@@ -5,7 +5,7 @@ import type { Logger } from "@felix/service";
 import { ControlPlaneError } from "./control_plane_client.ts";
 import { ExchangedCredential } from "./exchanged_credential.ts";
 
-Deno.test("a token is renewed early, survives an outage, and recovers a month later", async () => {
+Deno.test("a token is renewed before it expires, and again after a month-long outage", async () => {
   const world = { nowMs: 0, isUp: true, issued: 0 };
   const credential = new ExchangedCredential({
     read: () => ({ tenant: "t1", name: "b1", secret: "s" }),

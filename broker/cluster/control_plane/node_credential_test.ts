@@ -115,7 +115,7 @@ Deno.test("credential: a rejected refresh token is not sent again", async () => 
   assertEquals(asked.length, 2);
 });
 
-Deno.test("credential: a refusal logs the remedy, and a timeout is not a refusal", async () => {
+Deno.test("credential: a refused renewal logs an error with the remedy", async () => {
   const { state, lines, credential } = world(tokenUntil(0));
   for (const answer of ["away", "refused"] as const) {
     state.answer = answer;
@@ -139,7 +139,7 @@ Deno.test("credential: a renewed token is used only after it is stored", async (
   assertEquals([state.file, credential.expiresInSeconds()], ["r1\n", 900]);
 });
 
-Deno.test("credential: a replaced token is used, unless it has expired", () => {
+Deno.test("credential: a newly supplied token is adopted, unless it has expired", () => {
   const { state, counters, credential } = world(tokenUntil(5));
   const [first, second] = [state.given!, tokenUntil(0)];
   assertEquals(credential.token(), first);
@@ -155,7 +155,7 @@ Deno.test("credential: a replaced token is used, unless it has expired", () => {
   assertEquals(counters.rotations, { ok: 1, rejected: 3 });
 });
 
-Deno.test("credential: clocks that differ by hours make no difference", async () => {
+Deno.test("credential: the renewal schedule is unaffected by an hour of clock skew", async () => {
   const { state, asked, runUntil } = world();
   state.skewMs = -3_600_000;
   await runUntil(1300);

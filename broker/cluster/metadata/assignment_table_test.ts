@@ -15,7 +15,7 @@ function start(next_seq = 5): AssignmentTable {
 
 const changedIn = (table: AssignmentTable) => [...table.changed.values()].map((key) => key.stream);
 
-Deno.test("assignment table: changes apply by generation", () => {
+Deno.test("assignment table: a change from an older generation is ignored", () => {
   const table = start();
   const newer = assignmentOf("s", { generation: 3, leader: "b" });
   const older = assignmentOf("s", { generation: 2, leader: "c" });
@@ -35,7 +35,7 @@ Deno.test("assignment table: an unassigned shard is removed, and may come back",
   assertEquals(table.get(S), again);
 });
 
-Deno.test("assignment table: a gap or a reset requires a snapshot", () => {
+Deno.test("assignment table: a gap or reset in the change feed requires a new snapshot", () => {
   assertEquals(new AssignmentTable().applyChanges({ items: [], next_seq: 0 }), "gap_in_history");
   const table = start();
   const page = { items: [changeOf(6, assignmentOf("s", { generation: 2 }))], next_seq: 7 };

@@ -7,7 +7,7 @@ const key = { tenant_id: "t1", namespace: "ns", stream: "s" };
 const life = (incarnation: number) => ({ ...key, incarnation });
 const change = (seq: number, stream: object | null) => ({ seq, key, stream });
 
-Deno.test("catalog: a deletion applies even if the name is reused at once", () => {
+Deno.test("catalog: a stream's deletion is reported even if its name is reused at once", () => {
   const table = new CatalogTable("stream");
   table.applySnapshot({ items: [life(1)], next_seq: 0 });
   table.applyChanges({ items: [change(0, null), change(1, life(2))], next_seq: 2 });
@@ -15,7 +15,7 @@ Deno.test("catalog: a deletion applies even if the name is reused at once", () =
   assertEquals([table.takeDeleted(), table.get(key)], [[], life(2)]);
 });
 
-Deno.test("catalog: another incarnation in a snapshot deletes nothing", () => {
+Deno.test("catalog: a stream replaced by a snapshot is not reported as deleted", () => {
   const table = new CatalogTable("stream");
   table.applySnapshot({ items: [life(1)], next_seq: 5 });
   table.applySnapshot({ items: [life(2)], next_seq: 0 }, true);

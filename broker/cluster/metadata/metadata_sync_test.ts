@@ -108,7 +108,7 @@ function world() {
   return { state, start, change };
 }
 
-Deno.test("member: it learns the catalog, its own shards and who leads the others", async () => {
+Deno.test("a broker learns the catalog, its own shards and the other shards' leaders", async () => {
   const { start, state } = world();
   const { map, placed, applied, listed } = await start();
   assertEquals([applied, placed.length], [[["s"]], 2]);
@@ -125,7 +125,7 @@ Deno.test("member: it learns the catalog, its own shards and who leads the other
   assertEquals(later.map.brokers().length, 1);
 });
 
-Deno.test("member: adding or deleting one stream does not touch the others", async () => {
+Deno.test("adding or deleting one stream does not touch the others", async () => {
   const { start, state, change } = world();
   state.answers["streams"] = Array.from({ length: 3000 }, (_, at) => inMemory(`s${at}`));
   const { applied, catalog, follow } = await start();
@@ -138,7 +138,7 @@ Deno.test("member: adding or deleting one stream does not touch the others", asy
   assertEquals(catalog.streams.find("t1", "ns", "s7"), undefined);
 });
 
-Deno.test("member: a refused stream is tried again with each change", async () => {
+Deno.test("a stream that the broker cannot create is retried on every catalog change", async () => {
   const { start, change } = world();
   // `s` is durable, and the catalog has no store.
   const { applied, follow } = await start();
@@ -150,7 +150,7 @@ Deno.test("member: a refused stream is tried again with each change", async () =
   assertEquals(applied, [["s"], ["s", "a"], ["s", "b"], ["s"], ["c"]]);
 });
 
-Deno.test("member: a later snapshot removes missing and recreated entries", async () => {
+Deno.test("a later snapshot removes the streams that were deleted or recreated", async () => {
   const { start, state } = world();
   state.answers["streams"] = ["gone", "anew", "same"].map(inMemory);
   const { map, catalog } = await start();
@@ -164,7 +164,7 @@ Deno.test("member: a later snapshot removes missing and recreated entries", asyn
   assertEquals((await catalog.apply(map.takeCatalog())).removed, ["cache t1/ns/c"]);
 });
 
-Deno.test("member: without the control plane it serves from cached metadata", async () => {
+Deno.test("without the control plane, a broker serves from cached metadata", async () => {
   const { start, state } = world();
   state.isUnreachable = true;
   assertEquals((await start()).isStopped(), true, "it waits when it knows nothing");
@@ -176,14 +176,14 @@ Deno.test("member: without the control plane it serves from cached metadata", as
   assertEquals(map.ownerOf(shard(1)).node_id, "other");
 });
 
-Deno.test("member: it knows the enabled features before it has registered again", async () => {
+Deno.test("a restarted broker knows the enabled fleet features before it registers", async () => {
   const { start, state } = world();
   const { map } = await start();
   state.saved = JSON.stringify({ map: { ...map.save(), features: ["deno_jobs"] } });
   for (const _restart of [1, 2]) assertEquals([...(await start()).map.features], ["deno_jobs"]);
 });
 
-Deno.test("member: every broker counts as reachable while the control plane is not", async () => {
+Deno.test("while the control plane is unreachable, all brokers count as reachable", async () => {
   const { start, state } = world();
   state.nodes = [node("me"), node("other", false)];
   const { map, follow } = await start();
@@ -193,7 +193,7 @@ Deno.test("member: every broker counts as reachable while the control plane is n
   assertEquals(map.ownerOf(shard(1)).addr, "other:5");
 });
 
-Deno.test("member: a shard that cannot be opened is tried again", async () => {
+Deno.test("a shard that cannot be opened is tried again", async () => {
   const { start, state } = world();
   state.isDiskFull = true;
   const { placed, follow } = await start();
@@ -202,7 +202,7 @@ Deno.test("member: a shard that cannot be opened is tried again", async () => {
   assertEquals(placed, [shard(0), shard(1), shard(0), shard(1)]);
 });
 
-Deno.test("member: no file is removed if the control plane has lost its state", async () => {
+Deno.test("no file is removed if the control plane has lost its state", async () => {
   const { start, state } = world();
   for (const incarnation of [7, 7, 8]) {
     state.answers["streams"] = [{ ...STREAM, incarnation }];
@@ -213,7 +213,7 @@ Deno.test("member: no file is removed if the control plane has lost its state", 
   assertEquals([applied, deleted], [[[]], []]);
 });
 
-Deno.test("member: shards stored in a missing data directory are refused", async () => {
+Deno.test("shards stored in a missing data directory are refused", async () => {
   const { start, state } = world();
   const stores = (me: string) => [assignmentOf("s", { leader: "me", stores: { me } })];
   state.answers["shard-assignments"] = stores("disk 1");
@@ -235,7 +235,7 @@ Deno.test("member: shards stored in a missing data directory are refused", async
   assertEquals(await refused("disk 2"), [true, 0, "served"], "there is nothing on disk of it");
 });
 
-Deno.test("member: shards are placed again when their stream is raised to Quorum", async () => {
+Deno.test("a stream's assignments are reapplied when it changes to Quorum", async () => {
   const { start, change } = world();
   const { placed, follow } = await start();
   for (const expected of [[shard(0), shard(1)], []]) {
@@ -246,7 +246,7 @@ Deno.test("member: shards are placed again when their stream is raised to Quorum
   }
 });
 
-Deno.test("member: revocations are known after a restart without the control plane", async () => {
+Deno.test("revocations are known after a restart without the control plane", async () => {
   const { start, state } = world();
   state.answers["revocations"] = [{ id: "a" }];
   await start();
@@ -255,7 +255,7 @@ Deno.test("member: revocations are known after a restart without the control pla
   assertEquals([map.isRevoked("a"), map.isRevoked("b")], [true, false]);
 });
 
-Deno.test("member: it follows a control plane that has no feed of revocations", async () => {
+Deno.test("a broker works with a control plane that has no revocation feed", async () => {
   const { start, state } = world();
   delete state.answers["revocations"];
   const { map, isStopped } = await start();

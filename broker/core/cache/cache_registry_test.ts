@@ -18,7 +18,7 @@ Deno.test("the same definition returns the same cache; another shard count is re
   assertEquals(registry.list(), [cache]);
 });
 
-Deno.test("removal frees the memory of the cache's entries; its name can be used again", () => {
+Deno.test("removing a cache frees its entries' memory and its name", () => {
   const registry = new CacheRegistry({ budgetBytes: 10_000 });
   const cache = registry.register(definition);
   cache.shards[0]!.put("a", new Uint8Array(10), null, 0);
@@ -29,7 +29,7 @@ Deno.test("removal frees the memory of the cache's entries; its name can be used
   assert(registry.register({ ...definition, shards: 5 }) !== cache);
 });
 
-Deno.test("repeated sweeps reach every shard of every cache", () => {
+Deno.test("repeated expiry sweeps reach every shard of every cache", () => {
   const registry = new CacheRegistry({ budgetBytes: 100_000 });
   assertEquals(registry.sweep(0, 10), 0);
   for (const cache of ["a", "b", "c"]) {

@@ -45,7 +45,7 @@ Deno.test("an entry that can never fit gets a typed error and leaves the key unc
   assertEquals([memory.bytes, memory.evicted], [memory.budgetBytes, 0]);
 });
 
-Deno.test("the least recently used entry is evicted, from any store", () => {
+Deno.test("stores that share memory evict the least recently used entry among them all", () => {
   const each = ENTRY_OVERHEAD_BYTES + 2 + 1;
   const memory = new CacheMemory(3 * each);
   const [first, second] = [new CacheStore(memory), new CacheStore(memory)];

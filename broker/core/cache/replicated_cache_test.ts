@@ -22,12 +22,12 @@ function newCache(isInMemory: boolean) {
   return { cache, state };
 }
 
-Deno.test("a read from memory under a lease needs no timer and no quorum round", async () => {
+Deno.test("a cached read under a read lease needs no timer and no quorum check", async () => {
   const { cache, state } = newCache(true);
   assertEquals([await cache.get("key", 0), state.calls], [FOUND, []]);
 });
 
-Deno.test("a lease that ends during a read from disk does not cover it", async () => {
+Deno.test("a disk read that outlasts the read lease needs a quorum check", async () => {
   const { cache, state } = newCache(false);
   await cache.get("key", 0);
   assertEquals(state.calls.splice(0), ["timer"]);

@@ -34,7 +34,7 @@ Deno.test("a tenant is guaranteed its share and may borrow all but the last shar
   assertEquals(queue.queued, 9);
 });
 
-Deno.test("B8: a shard queue in use is skipped; only its user takes more or releases it", () => {
+Deno.test("B8: a shard's queue is not handed out again until it is released", () => {
   const queue = new FairQueue<TestJob>({ share: 8, executors: 2 });
   const lane = queue.lane("a");
   for (let id = 0; id < 3; id++) queue.push(lane, { id, cost: 1 });
@@ -53,7 +53,7 @@ Deno.test("B8: a shard queue in use is skipped; only its user takes more or rele
   assertEquals([queue.next(), queue.peek(lane), queue.queued], [null, undefined, 0]);
 });
 
-Deno.test("a parked shard queue is skipped, keeps its order, and earns no credit", () => {
+Deno.test("a paused shard queue is skipped, keeps its order, and gains no extra turns", () => {
   const queue = new FairQueue<TestJob>({ share: 64, executors: 2 });
   const [parked, other, rival] = [queue.lane("a"), queue.lane("a"), queue.lane("b")];
   for (let id = 0; id < 3; id++) queue.push(parked, { id, cost: QUANTUM });
@@ -75,7 +75,7 @@ Deno.test("a parked shard queue is skipped, keeps its order, and earns no credit
   assertEquals(order, [20, 0, 21, 1, 22, 2, 23, 3]);
 });
 
-Deno.test("a tenant that overdraws its credit skips later turns", () => {
+Deno.test("a tenant that took more than its share of one turn skips later turns", () => {
   const queue = new FairQueue<TestJob>({ share: 64, executors: 2 });
   const [greedy, modest] = [queue.lane("greedy"), queue.lane("modest")];
   for (let id = 0; id < 5; id++) queue.push(greedy, { id, cost: QUANTUM });
@@ -98,7 +98,7 @@ const costs = fc.oneof(
   fc.constant(1_000_000),
 );
 
-Deno.test("backlogged tenants' bytes differ by at most a quantum plus two largest jobs", () => {
+Deno.test("two backlogged tenants are served the same bytes, within a fixed bound", () => {
   const tenant = fc.record({
     lanes: fc.integer({ min: 1, max: 3 }),
     costs: fc.array(costs, { minLength: 1, maxLength: 4 }),

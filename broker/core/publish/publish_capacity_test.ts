@@ -35,7 +35,7 @@ Deno.test("a burst larger than the queue is accepted while its shard keeps up", 
   assertEquals(counters.ingressDropped + counters.queueFull + counters.connBytesFull, 0);
 });
 
-Deno.test("refusals are counted by exhausted budget, and outcomes by tenant", () => {
+Deno.test("each refused publish is counted under the limit that it hit, and its tenant", () => {
   const settings = {
     queueDepth: 2,
     executors: 2,
@@ -60,7 +60,7 @@ Deno.test("refusals are counted by exhausted budget, and outcomes by tenant", ()
   assertEquals(counters.tenantQueueFull, new Map([["acme", { refused: 1, dropped: 3 }]]));
 });
 
-Deno.test("a publish larger than a whole budget runs alone", () => {
+Deno.test("a publish larger than the whole in-flight byte budget is admitted alone", () => {
   const { pipeline, budget } = newPipeline({ connectionInflightBytes: 100, inflightBytes: 100 });
   const shard = newShard();
   const blocker = blockShard(shard);
@@ -212,7 +212,7 @@ Deno.test("the next deadline is that of the publish that is due first", () => {
   assertEquals([jobs[1]!.result, pipeline.nextDeadline()], ["written 2", null]);
 });
 
-Deno.test("tenants beyond the limit share one row of counters", () => {
+Deno.test("tenants beyond the first 100 share one overflow counter", () => {
   const { pipeline, counters } = newPipeline({ connectionInflightBytes: 1, queueWaitMs: 0 });
   const registry = new StreamRegistry();
   for (let at = 0; at < 130; at++) {

@@ -214,7 +214,7 @@ function checkOutcomes(world: World): void {
   });
 }
 
-Deno.test("B9, B10: one correct outcome per job, budgets return to 0, offsets in order", () => {
+Deno.test("B9, B10: in any run, each publish gets one correct outcome and frees its budget", () => {
   const steps = fc.array(step, { maxLength: 150, size: "max" });
   const wait = fc.constantFrom(0, 1000, 2000);
   fc.assert(

@@ -45,7 +45,7 @@ Deno.test("an append takes at most 1 MiB after its first publish", () => {
   assertEquals([counters.claimJobs[3], counters.claimJobs[1]], [1, 1]);
 });
 
-Deno.test("empty records are not free: they cost 1 each, and their bytes bound an append", () => {
+Deno.test("empty records count against byte budgets and the size limit of an append", () => {
   const { pipeline, counters, budget } = newPipeline();
   const registry = new StreamRegistry();
   const shard = streamIn(registry).shards[0]!;
@@ -61,7 +61,7 @@ Deno.test("empty records are not free: they cost 1 each, and their bytes bound a
   assertEquals([counters.claimJobs[2], counters.claimJobs[1]], [1, 2]);
 });
 
-Deno.test("an empty publish is written at the tail, alone, and nothing overtakes it", () => {
+Deno.test("a publish without records keeps its place in order and takes no offset", () => {
   const { pipeline, counters, budget } = newPipeline();
   const shard = newShard();
   const subscriber = subscribed(shard);
@@ -183,7 +183,7 @@ Deno.test("records that were appended before a failure are not reported as unwri
   assertEquals(drain(subscriber), ["0:x"]);
 });
 
-Deno.test("a throwing callback affects no other publish; without onFault, pump throws", () => {
+Deno.test("a publish whose outcome callback throws does not affect the others", () => {
   const { pipeline, counters, budget } = newPipeline();
   const shard = newShard();
   const jobs = [1, 2, 3].map(() => new TestPublish(shard, batchOf("x"), budget));

@@ -15,7 +15,7 @@ const writes = fc.array(
 );
 const ONE_A_SECOND = { publishMsgsPerSec: 1, publishBytesPerSec: 0, publishBurstMs: 1000 };
 
-Deno.test("rates: no interval admits more than its rate, the burst and one write", () => {
+Deno.test("rates: no interval admits more than the rate allows, plus a burst and one write", () => {
   fc.assert(fc.property(limits, writes, (limits, writes) => {
     const table = new RateTable(10, Infinity);
     const admitted: { atMs: number; messages: number; bytes: number }[] = [];
@@ -37,7 +37,7 @@ Deno.test("rates: no interval admits more than its rate, the burst and one write
   }));
 });
 
-Deno.test("rates: the wait is exact, sweeps change nothing, and keys are independent", () => {
+Deno.test("rates: a throttled key is admitted again exactly after the reported wait", () => {
   fc.assert(fc.property(limits, writes, (limits, writes) => {
     const [table, swept] = [new RateTable(10, Infinity), new RateTable(10, Infinity)];
     let nowMs = 0;
@@ -72,7 +72,7 @@ Deno.test("rates: a writer within its rates is never refused", () => {
   }));
 });
 
-Deno.test("rates: a batch larger than the burst is paid for afterwards, up to the cap", () => {
+Deno.test("rates: a batch larger than the burst delays later writes, up to a maximum wait", () => {
   for (const [maxDebtMs, waitMs] of [[Infinity, 99_000], [5000, 5000]] as const) {
     const table = new RateTable(10, maxDebtMs);
     table.charge("a", ONE_A_SECOND, 100, 1e9, 0);

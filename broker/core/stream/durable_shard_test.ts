@@ -53,7 +53,7 @@ Deno.test("after a failed fsync, no record is acked or delivered any more [ST29]
   assertEquals(await again.publish("after"), written(again.shard.tail - 1));
 });
 
-Deno.test("a full disk: refused, then success at the same offset [ST30]", async () => {
+Deno.test("a publish refused by a full disk does not use up its offset [ST30]", async () => {
   const { disk, publish } = await world();
   assertEquals(await publish("kept"), written(0));
   disk.capacityBytes = 0;
@@ -63,7 +63,7 @@ Deno.test("a full disk: refused, then success at the same offset [ST30]", async 
   assertEquals(await publish("room"), written(1));
 });
 
-Deno.test("one write that fails costs one publish [CD3]", async () => {
+Deno.test("a failed disk write fails only its own publish [CD3]", async () => {
   const { disk, shard, publish } = await world();
   await publish("kept");
   disk.fail({ operation: "write", code: "io", afterBytes: 9 });
@@ -93,7 +93,7 @@ Deno.test("appends that wait for a segment roll keep their order [ST32]", async 
   assert(log.segments > 1);
 });
 
-Deno.test("history joins the live tail at any moment: every offset once [ST10, ST15]", async () => {
+Deno.test("a replay that turns live delivers every offset exactly once [ST10, ST15]", async () => {
   const { shard, publish } = await world(new SimulatedDisk(), 300);
   const texts = Array.from({ length: 100 }, (_, at) => `record ${at}`);
   const expected = texts.map((text, at) => `${at}:${text}`);
@@ -125,7 +125,7 @@ Deno.test("an unread replay holds little memory, for any record size", async () 
   assert(bytes > 0 && bytes <= 2 * 1024 * 1024, `${bytes} bytes`);
 });
 
-Deno.test("ST7: what a full queue drops is a gap, and the subscription continues", async () => {
+Deno.test("ST7: a subscriber with a full queue misses records but stays subscribed", async () => {
   const { shard, publish } = await world();
   const subscriber = subscribed(shard, "latest", { capacityEnvelopes: 3 });
   for (const text of ["a", "b", "c", "d", "e"]) await publish(text);
@@ -134,7 +134,7 @@ Deno.test("ST7: what a full queue drops is a gap, and the subscription continues
   assertEquals([drain(subscriber), subscriber.dropped], [["5:f"], 2]);
 });
 
-Deno.test("ST16: what overflows while a backlog is read is filled from the log", async () => {
+Deno.test("ST16: records that overflow the queue during replay are read from the log", async () => {
   const { shard, publish } = await world(new SimulatedDisk(), 300);
   const text = (at: number) => `record ${at}`;
   let published = 0;
@@ -220,7 +220,7 @@ Deno.test("a full `block` subscriber holds back committed records", async () => 
   assertEquals(await outcomes, [0, 1, 2, 3].map(written));
 });
 
-Deno.test("a subscriber whose range has ended does not become live", async () => {
+Deno.test("a subscriber whose end offset is already reached gets no live records", async () => {
   const { shard, publish } = await world();
   for (const text of ["a", "b", "c"]) await publish(text);
   const past = subscribed(shard, "earliest", { end: 3 });
@@ -245,7 +245,7 @@ Deno.test("ST17: removed history is a typed error, never a silent skip", async (
   assertEquals(result, { kind: "too_old", requested: 0, available: log.base });
 });
 
-Deno.test("readers see only the events of a cluster's commit records [ST18]", async () => {
+Deno.test("readers get a commit record's event, but no generation start [ST18]", async () => {
   const first = await world();
   const bytes = (text: string) => new TextEncoder().encode(text);
   await first.publish("before");

@@ -7,7 +7,7 @@ import type { Envelope } from "./envelope.ts";
 import { recordsAt } from "./record_batch.ts";
 import { StreamRegistry } from "./stream_registry.ts";
 
-Deno.test("each shape is encoded at most once and then shared", () => {
+Deno.test("a batch is encoded at most once per frame format, and the frame is shared", () => {
   const encodeStats = { encodes: 0, shares: 0 };
   const shard = streamIn(new StreamRegistry({ encodeStats })).shards[0]!;
   const envelope = shard.append([batchOf("a")]);
@@ -25,7 +25,7 @@ Deno.test("each shape is encoded at most once and then shared", () => {
   assertEquals(encodeStats, { encodes: 2, shares: 3 });
 });
 
-Deno.test("B2: an envelope holds headroom and a copy of its append's bodies", () => {
+Deno.test("B2: an envelope copies the appended records, after space for a frame header", () => {
   const first = batchOf("a", "bc");
   const envelope = newShard().append([first, batchOf("def")]);
   first.body.fill(0);
@@ -36,7 +36,7 @@ Deno.test("B2: an envelope holds headroom and a copy of its append's bodies", ()
   assertEquals([envelope.from, envelope.bodyStart], [0, HEADROOM_BYTES]);
 });
 
-Deno.test("an envelope tail holds the records from its index on", () => {
+Deno.test("an envelope's tail view holds the records from a given index on", () => {
   const shard = newShard();
   shard.append([batchOf("x")]);
   const tail = new EnvelopeTail(shard.append([batchOf("a", "bc", "def")]), 1);

@@ -41,7 +41,7 @@ async function begin({ shard, log }: DurableWorld, generation: number): Promise<
   shard.log!.proceed();
 }
 
-Deno.test("a page ends at its bounds, and the next one begins where it ended", async () => {
+Deno.test("a page respects its limits, and the next page starts where it ended", async () => {
   const world = await filled();
   assertEquals(await read(world), "0:a@10 1:b@10 2:cc@20 4:d@30 5");
   assertEquals(await read(world, { maxRecords: 2 }), "0:a@10 1:b@10 2");
@@ -53,7 +53,7 @@ Deno.test("a page ends at its bounds, and the next one begins where it ended", a
   assertEquals(await read(world, { from: 6 }), "in_future 5");
 });
 
-Deno.test("offsets without an event are passed over, at the end too [ST18]", async () => {
+Deno.test("a page skips offsets that hold no event, even trailing ones [ST18]", async () => {
   const world = await filled();
   assertEquals(await read(world, { from: 3, maxRecords: 1 }), "4:d@30 5");
   await begin(world, 2);
@@ -90,7 +90,7 @@ Deno.test("nothing is read before it is committed", async () => {
   assertEquals(await read(world, { from: 5 }), "5:e@30 6");
 });
 
-Deno.test("a time finds the first record appended then or later", async () => {
+Deno.test("a lookup by time finds the first record appended at or after that time", async () => {
   const { shard, clock, publish } = await filled();
   for (const [at, offset] of [[0, 0], [10, 0], [11, 2], [20, 2], [30, 4], [31, null]] as const) {
     assertEquals(await offsetForTime(shard, at), offset, `at ${at}`);

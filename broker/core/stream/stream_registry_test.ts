@@ -21,7 +21,7 @@ function refusal(registry: StreamRegistry, change: Partial<StreamDefinition>): s
   return assertThrows(() => registry.register(wanted), CoreError).code;
 }
 
-Deno.test("the same definition returns the same stream, and names do not collide", () => {
+Deno.test("registering the same definition twice returns the same stream", () => {
   const registry = new StreamRegistry();
   const stream = registry.register(definition);
   assertStrictEquals(registry.register({ ...definition }), stream);

@@ -44,7 +44,7 @@ Deno.test("the in-memory buffer keeps its byte limit and drops a batch that exce
   assertEquals(subscriber.queuedBytes, 2004);
 });
 
-Deno.test("subscribe: too old before the buffered records, in the future after the tail", () => {
+Deno.test("a start offset outside the buffered range is refused as too_old or in_future", () => {
   const shard = newShard({ ringRecords: 4 });
   for (let at = 0; at < 10; at++) shard.append([batchOf(`${at}`)]);
   const options = { policy: "drop_new" as const, capacityEnvelopes: 1 };
@@ -64,7 +64,7 @@ Deno.test("subscribe: too old before the buffered records, in the future after t
   assertEquals([at.start, at.live, at.subscriber.queuedEnvelopes], [10, 10, 0]);
 });
 
-Deno.test("B5: a backlog over the queue's bounds causes no drops, old or live", () => {
+Deno.test("B5: a backlog larger than the subscriber's queue is delivered without drops", () => {
   const shard = newShard();
   for (let at = 0; at < 20; at++) shard.append([batchOf(`${at}`)]);
   const policies = ["drop_new", "block"] as const;

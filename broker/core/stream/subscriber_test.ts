@@ -14,7 +14,7 @@ import { CoreError } from "../core_error.ts";
 import { noDeliveries, StreamRegistry } from "./stream_registry.ts";
 import type { QueuePolicy, Subscriber } from "./subscriber.ts";
 
-Deno.test("take returns what fits, but at least one delivery if there is any", () => {
+Deno.test("`take` respects its event and byte limits, but returns at least one batch", () => {
   const shard = newShard();
   const subscriber = subscribed(shard);
   assertEquals(subscriber.take(64, 65_536), []);

@@ -151,7 +151,7 @@ for (const [kinds, members] of MEMBERS) {
   });
 }
 
-Deno.test("records are views of the frame that they came in", () => {
+Deno.test("decoded records share the frame's buffer instead of being copied", () => {
   const out = new ByteWriter();
   const shard = { tenant: "t", namespace: "n", name: "s", shard: 0, generation: 1 };
   const records = RecordRun.of([{ payload: new Uint8Array(1_048_576), timestampMicros: 1 }]);

@@ -70,7 +70,7 @@ for (const [what, frame] of REFUSED) {
   });
 }
 
-Deno.test("only a request for a shard may carry an incarnation envelope", () => {
+Deno.test("only shard requests may be wrapped with an incarnation number", () => {
   for (const what of ["ReplicateOk durable 102", "FenceOk end 102 commit 101 lastgen 7", "Pong"]) {
     const { kind, body } = corrupted(what);
     const wrapped = Uint8Array.of(

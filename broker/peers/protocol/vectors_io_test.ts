@@ -164,7 +164,7 @@ Deno.test("every frame of the specification has its message here", () => {
 });
 
 VECTORS.forEach(({ kind, what, frame }, at) => {
-  Deno.test(`kind ${kind}: ${what}`, () => {
+  Deno.test(`the spec's frame of kind ${kind} round-trips: ${what}`, () => {
     const read: PeerFrame = decodeFrame({ kind, body: frame.subarray(12) });
     assertEquals(read.message, MESSAGES[at]!);
     assertEquals(read.incarnation, kind === Kind.incarnated ? 5 : null);

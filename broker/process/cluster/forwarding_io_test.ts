@@ -243,7 +243,7 @@ Deno.test("forwarding: readers get a redirect that they understand [RO9 RO10]", 
 });
 
 for (const isRequired of [false, true]) {
-  Deno.test(`a peer cannot connect to a client port, ALPN ${isRequired} [PT1]`, async () => {
+  Deno.test(`a client port refuses peers, with ALPN required: ${isRequired} [PT1]`, async () => {
     const env = { FELIX_TLS_REQUIRE_ALPN: `${isRequired}` };
     const { all, brokers: [a] } = await LinkedBrokers.start(["a"], { env });
     await using _ = all;

@@ -140,7 +140,7 @@ Deno.test("caches: compaction reaches every replica and loses no value", async (
   await brokers.close();
 });
 
-Deno.test("caches: a new leader needs both logs, and adopts the longest [FE10]", async () => {
+Deno.test("caches: a new leader first fetches both value and counter logs [FE10]", async () => {
   const { brokers, a, b } = await three();
   brokers.isLost = (node, log) => node === (log === "counters" ? "b" : "c");
   await brokers.assignLeaders({ replicas: ["b", "c"] });

@@ -87,7 +87,7 @@ Deno.test("clients: a write waits while the new leader is still fencing [FE9]", 
   assertEquals(all.a.replicas.logOf(SHARD)!.tail, 1);
 });
 
-Deno.test("clients: history ends at the last event, not a generation start [FE7]", async () => {
+Deno.test("clients: the live offset ignores trailing generation-start records [FE7]", async () => {
   await using all = await three(60_000);
   const lead = async (generation: number) => {
     await all.brokers.assignLeaders({ generation, replicas: ["b", "c"] });

@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import { poll } from "../../../tests/support/poll.ts";
 import { Brokers, SHARD } from "./testing/replicas_fixture.ts";
 
-Deno.test("replicas: a shard is drained only once its groups are replicated [MO13]", async () => {
+Deno.test("replicas: a move completes only once group state is replicated [MO13]", async () => {
   const brokers = new Brokers();
   const [a, b] = [await brokers.start("a"), await brokers.start("b")];
   const move = { replicas: ["b"], successor: "b", successor_is_learner: true };

@@ -35,7 +35,7 @@ function committer() {
   return { committer, commits, stalls, timers, elapse, failed };
 }
 
-Deno.test("commit tracker: a write is committed when the leader commits it", async () => {
+Deno.test("commit tracker: a promptly committed write neither stalls nor times out", async () => {
   const { committer: its, commits, stalls, timers } = committer();
   const done = its.commit({ next: 8 });
   commits[0]!.resolve();

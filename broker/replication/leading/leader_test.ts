@@ -30,7 +30,7 @@ Deno.test("a write is acknowledged by a majority that has accepted the leader", 
   assertEquals([alone.a.leader, alone.a.driver.inspect(SHARD)!.phase], [null, "fencing"]);
 });
 
-Deno.test("a leader that accepts another stops leading, whatever is assigned [FO11]", async () => {
+Deno.test("a leader that accepts a newer leader's fence steps down at once [FO11]", async () => {
   const { brokers, a, log } = await open();
   brokers.cutOff = ["a"];
   const waiting = assertRejects(() => a.write(RECORD), NotLeadingError);
@@ -54,7 +54,7 @@ Deno.test("pending writes survive a change of the replica set", async () => {
   assertEquals([a.leader!.set.generation, log.tail], [2, 2], "its generation began with a record");
 });
 
-Deno.test("a leader learns from its followers that it is deposed, and not before", async () => {
+Deno.test("a leadership check fails if followers reject it, and waits if cut off", async () => {
   const { brokers, a } = await open();
   const leader = a.leader!;
   await leader.confirm();
@@ -87,7 +87,7 @@ Deno.test("writes wait for a majority as soon as the shard is raised to Quorum",
 });
 
 for (const isQuorum of [true, false]) {
-  Deno.test(`followers keep a leader with no lease serving, quorum ${isQuorum}`, async () => {
+  Deno.test(`a leader outlasts its lease while followers answer, quorum ${isQuorum}`, async () => {
     const { brokers, serves } = await open({ isQuorum });
     for (let nowMs = 0; nowMs < 60_000; nowMs += 1000) assert(await serves(nowMs));
     brokers.cutOff = ["a"];
@@ -96,7 +96,7 @@ for (const isQuorum of [true, false]) {
     assertEquals(await serves(64_000, true), true, "the control plane answers again");
   });
 
-  Deno.test(`lease: the strict policy stops Leader shards only, quorum ${isQuorum}`, async () => {
+  Deno.test(`strict lease expiry stops only non-quorum shards, quorum ${isQuorum}`, async () => {
     const { serves } = await open({ isQuorum });
     assertEquals([await serves(0, true, true), await serves(1, false, true)], [true, isQuorum]);
   });

@@ -21,11 +21,11 @@ function newLease() {
   return { lease, state };
 }
 
-Deno.test("a lease ends before its grants, with clocks 10 % slow and fast", () => {
+Deno.test("a read lease expires before the followers' grants, despite 10 % clock drift", () => {
   assert(LEASE_MS / 0.9 < GRANT_MS / 1.1);
 });
 
-Deno.test("a lease needs grants from a majority; a plain fence is not one", async () => {
+Deno.test("a read lease needs a majority of grants; a plain fence reply is no grant", async () => {
   const { lease } = newLease();
   const ask = lease.requesting(
     (node, request) => node === "older" ? Promise.resolve(EMPTY_LOG) : granting(node, request),
@@ -39,7 +39,7 @@ Deno.test("a lease needs grants from a majority; a plain fence is not one", asyn
 });
 
 for (const clock of ["nowMs", "wallMs"] as const) {
-  Deno.test(`a lease runs from its request, and expires by ${clock} alone`, async () => {
+  Deno.test(`a read lease starts at its request and expires by the ${clock} clock`, async () => {
     const { lease, state } = newLease();
     const ask = lease.requesting(granting, 1);
     state[clock] = RENEW_MS - 1;
@@ -67,12 +67,12 @@ for (const end of ["reset", "release"] as const) {
   });
 }
 
-Deno.test("a leadership check without a read requests no lease to release later", () => {
+Deno.test("a leadership check that serves no read does not request a read lease", () => {
   const lease = new ReadLease({ nowMs: () => 0, wallMs: () => 0 }, () => Promise.resolve());
   assertEquals([lease.requesting(granting, 1), lease.release()], [granting, false]);
 });
 
-Deno.test("a grant blocks other candidates until it expires or is released", async () => {
+Deno.test("a follower's lease grant blocks other candidates until expiry or release", async () => {
   let nowMs = 0;
   const grants = new LeaseGrants(() => nowMs, () => () => {});
   assertEquals([grants.blocks(CACHE, "a"), grants.blocks(SHARD, "a")], [true, false]);

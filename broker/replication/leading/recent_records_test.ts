@@ -34,7 +34,7 @@ const append = fc.oneof(
   ]),
 );
 
-Deno.test("recent records equal the stored ones, from the start of any append", async () => {
+Deno.test("records cached in memory for replication equal those in the log", async () => {
   await fc.assert(fc.asyncProperty(fc.array(append, { maxLength: 6 }), async (appends) => {
     const { log } = await openLog();
     const recent = new RecentRecords({ bytes: 0 });

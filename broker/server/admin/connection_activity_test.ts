@@ -20,7 +20,7 @@ Deno.test("a connection remembers the 32 groups that it polled last", () => {
   assertEquals([entry!.age_ms, entry!.groups[0]!.idle_ms, others], [10n, 6n, []]);
 });
 
-Deno.test("a truncated list of connections keeps the consumers", () => {
+Deno.test("a truncated connection listing puts group consumers first", () => {
   const idle = Array.from({ length: 2000 }, () => connection("x".repeat(1000)));
   const entries = listConnections([...idle, connection("worker", ["workers"])], 10);
   assertEquals([entries[0]!.principal, entries[1]!.principal.length], ["worker", 256]);

@@ -10,7 +10,7 @@ function contextOf(cluster: Partial<BrokerContext["cluster"]>): BrokerContext {
   return { advertisedAddress: "b1:5000", cluster } as BrokerContext;
 }
 
-Deno.test("every broker address is shifted by this broker's ALPN port distance", () => {
+Deno.test("on the ALPN port, all advertised broker ports are shifted by the same offset", () => {
   const context = atDistance(
     contextOf({
       serves: () => true,

@@ -9,7 +9,7 @@ function writes(reader: QuietReader, seconds: number, active: readonly number[] 
   return all.filter((second) => reader.due(second * 1000, active.includes(second)));
 }
 
-Deno.test("an idle reader is probed early, then with backoff, two writes each time", () => {
+Deno.test("an idle reader is probed for liveness at growing intervals, up to a maximum", () => {
   assertEquals(writes(new QuietReader(2, 30_000), 120), [
     ...[3, 4, 9, 10, 20, 21, 41, 42, 72, 73, 103, 104],
   ]);

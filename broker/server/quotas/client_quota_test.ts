@@ -29,7 +29,7 @@ Deno.test("quotas: a principal's refused writes cost its tenant nothing", () => 
   assertEquals(users.map(admitted), [5, 0, 5, 1, 5]);
 });
 
-Deno.test("quotas: the retry time is the longest wait, and at least a tenth of the burst", () => {
+Deno.test("quotas: retry-after is the longest wait of any limit, with a minimum", () => {
   let nowMs = 0;
   const env = {
     FELIX_TENANT_PUBLISH_MSGS_PER_SEC: "1000",

@@ -8,7 +8,7 @@ import { makeParts } from "../../process/assemble.ts";
 import { ConnectionSeats, MAX_PRINCIPALS } from "./connection_seats.ts";
 import { Quotas } from "./quotas.ts";
 
-Deno.test("a gateway connection counts for its newest principals, and once per tenant", () => {
+Deno.test("a multi-user connection counts once per tenant and once per recent principal", () => {
   const env = { FELIX_TENANT_MAX_CONNECTIONS: "2", FELIX_PRINCIPAL_MAX_CONNECTIONS: "1" };
   const quotas = Quotas.create(makeParts(load({ env }).settings, null, null, silentLog), () => 0)!;
   const takes = (seats: ConnectionSeats, user: number, tenant = "t1") =>

@@ -32,7 +32,7 @@ function promised(
   return `${ack_at} ${copies} ${fsync}`;
 }
 
-Deno.test("ack durability follows the settings", () => {
+Deno.test("the durability reported for acks reflects the broker's settings", () => {
   assertEquals(promised(), "write leader on_commit");
   assertEquals(promised({ FELIX_ACK_ON_COMMIT: "false" }), "enqueue leader on_commit");
   assertEquals(promised({}, null, false), "write leader undefined");

@@ -32,7 +32,7 @@ async function options(
   return { url, token: typeof token === "string" ? token : "from a file", ...rest };
 }
 
-Deno.test("this directory's control plane is the default", async () => {
+Deno.test("admin commands default to the control plane in the current directory", async () => {
   const local = ["http://127.0.0.1:1", "http://[::1]:2"];
   // The token in the environment is meant for brokers, so it is not used here.
   const environment = { FELIX_AUTH_TOKEN: "broker", FELIX_AUTH_TENANT: "t2" };
@@ -47,7 +47,7 @@ Deno.test("this directory's control plane is the default", async () => {
   ]);
 });
 
-Deno.test("a file that points to another host is used only when named", async () => {
+Deno.test("a control plane file with a remote host is used only if passed by flag", async () => {
   const files = { [CONTROL_PLANE_FILE]: LOCAL.replace("127.0.0.1", "127.example"), bad: "{}" };
   await assertRejects(() => options({}, {}, files), InvalidArgumentError, "no control plane");
   const { url } = await options({ "controlplane-file": CONTROL_PLANE_FILE }, {}, files);

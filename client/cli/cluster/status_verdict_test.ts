@@ -12,7 +12,7 @@ function judged(findings: readonly Partial<Finding>[] | null, third = "follower"
   return verdictOf({ machines, shards: [], findings: complete }, "felix --context c");
 }
 
-Deno.test("healthy only if a machine may be stopped; notices do not fail the command", () => {
+Deno.test("the status is `All is well` only if it is safe to stop a machine", () => {
   const outcome = (findings: readonly Partial<Finding>[] | null) => {
     const { problems, summary, canStopMachine } = judged(findings);
     assertEquals(summary.startsWith("All is well."), canStopMachine);
@@ -36,7 +36,7 @@ Deno.test("a failed member is reported once; advice includes the caller's --cont
   ]);
 });
 
-Deno.test("with no control plane up, each machine and expired certificates are reported", () => {
+Deno.test("with no control plane up, status lists unreachable machines and how to fix them", () => {
   const reason = "invalid peer certificate: Expired";
   const machines = [{ host: "h", member: "unreachable", reason, broker: null }];
   const { problems } = verdictOf({ machines, shards: null, findings: null }, "felix");

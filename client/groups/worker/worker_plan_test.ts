@@ -61,7 +61,7 @@ Deno.test("prefetch ignores broker latency, and resets if a record is released",
   assertEquals(round(7000), 1);
 });
 
-Deno.test("idle shards are long-polled; those with a backlog get the capacity", () => {
+Deno.test("a shard with a backlog is polled for all free capacity, without waiting", () => {
   const plan = new WorkerPlan(6, 6, [0, 1, 2]);
   assertEquals(plan.polls(0).map(({ maxRecords }) => maxRecords), [4, 4, 4]);
   plan.answered(0, 4);
@@ -120,7 +120,7 @@ Deno.test("transient poll failures are retried, permanent ones are not", () => {
   assertEquals(answers, [true, true, true, false]);
 });
 
-Deno.test("a verdict determines the settlement and its redelivery delay", () => {
+Deno.test("a handler's outcome becomes an ack, a nack with backoff, or a dead letter", () => {
   const retry = { baseMs: 100, maxMs: 1000, maxAttempts: 3 };
   const settle = (attempts: number): unknown => settlementOf("nack", retry, attempts, 0.5);
   assertEquals(settle(1), { kind: "nack", delayMs: 50 });

@@ -52,7 +52,7 @@ Deno.test("findings are sorted by urgency, and a shard is reported once", () => 
   ]);
 });
 
-Deno.test("control plane findings are shown and replace brokers' disk findings", () => {
+Deno.test("the control plane's findings are shown, without duplicate disk findings", () => {
   const advice = "enlarge the volume";
   const findings = findingsOf({
     namespace: "shop",

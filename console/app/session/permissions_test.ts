@@ -35,7 +35,7 @@ Deno.test("wildcards, implied actions, groups and keys match as on the servers",
   }
 });
 
-Deno.test("a permission applies only in the token for the server that checks it", () => {
+Deno.test("a permission counts only if it is in the token of the server that enforces it", () => {
   const granted = { "felix-broker": ["stream.manage:stream:t1/*/*"], "felix-controlplane": [] };
   assertEquals(allows(granted, PLACE, ["stream.manage", "a"]), false);
   assertEquals(allows(granted, PLACE, ["group.manage", "a", "g"]), true);

@@ -86,7 +86,7 @@ Deno.test("a secret expires after its grace period, or with its credential or te
   assertEquals(api.store.state.credentials.size, 0);
 });
 
-Deno.test("without a quorum, known secrets work and unknown ones can be retried", async () => {
+Deno.test("without a quorum, known secrets work; unknown ones get cannot_verify", async () => {
   const store = new MemoryStore(() => NOW * 1000);
   const { create, exchange } = await open(store);
   const { secret } = (await create("shop", [PUBLISH])).body;
@@ -156,7 +156,7 @@ Deno.test("an exchanged token has no more permissions than were requested", asyn
   assertEquals(perms, ["stream.subscribe:stream:t1/shop/a"]);
 });
 
-Deno.test("a user's token names its creator, and is not stored", async () => {
+Deno.test("a user token names the credential that minted it, and is not stored", async () => {
   const { api, create, exchange } = await open();
   const { secret } = (await create("shop", ["stream.publish:stream:t1/shop/room-*"])).body;
   const backend = (await exchange("shop", secret, "felix-controlplane")).body.felix_token;
@@ -184,7 +184,7 @@ Deno.test("a user's token names its creator, and is not stored", async () => {
   assertEquals((await Promise.all(refused)).map(({ status }) => status), [400, 400, 403, 401]);
 });
 
-Deno.test("deleting a credential revokes its tokens, but not a recreated one's", async () => {
+Deno.test("deleting a credential revokes its tokens, even if its name is reused", async () => {
   const { api, admin, create, exchange } = await open();
   const viewer = await api.token("ops", "node.view:cluster:*");
   const revoked = async () => (await api.ask("GET /v1/revocations/snapshot", viewer)).body.items;

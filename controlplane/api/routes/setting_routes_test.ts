@@ -26,7 +26,7 @@ Deno.test("a stored setting wins over the configuration until it is reset", asyn
   assertEquals(cache.body.replication_factor, 2);
 });
 
-Deno.test("a bridge is used by placement and shown in the system info", async () => {
+Deno.test("a region bridge is used by placement and shown in the system info", async () => {
   const { api, manager } = await placedApi();
   const bridge = { source: "east", destination: "local" };
   await api.ask("POST /v1/bridges", manager, bridge);

@@ -65,7 +65,7 @@ const CLAIMS: [string, Record<string, unknown>, RefusalReason | null][] = [
 ];
 
 for (const [name, changes, reason] of CLAIMS) {
-  Deno.test(`claims: ${name}`, async () => {
+  Deno.test(`a provider token's claims are validated: ${name}`, async () => {
     const lab = new ProviderLab([key]);
     const token = await providerToken(key, changes);
     const identify = () => lab.providers.identify(token, [labIssuer()]);
@@ -191,7 +191,7 @@ Deno.test("a host that resolves to a private address is not contacted", async ()
   await open.providers.identify(token, [labIssuer()]);
 });
 
-Deno.test("an issuer is checked before it is stored", async () => {
+Deno.test("an issuer with an invalid name, URL or claim mapping is refused", async () => {
   const lab = new ProviderLab([]);
   const refused: Partial<IdpIssuer>[] = [
     { issuer: " " },

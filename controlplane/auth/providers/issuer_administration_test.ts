@@ -51,7 +51,7 @@ const UNEQUAL: Readonly<Record<string, string>> = {
   "/v1/tenants/{tenant}/idp-issuers/{issuer}": "as the test above has it",
 };
 
-Deno.test("adding and removing need the same permission", () => {
+Deno.test("a DELETE route needs the same permission as the POST that it undoes", () => {
   const permissionsOf = (route: string) => ROWS.find((row) => row.route === route)?.rights;
   const removals = ROWS.filter(({ route }) => route.startsWith("DELETE "));
   const unequal = removals.flatMap(({ route, rights }) => {

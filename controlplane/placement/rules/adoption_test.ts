@@ -21,7 +21,7 @@ function start(changes: Partial<ShardAssignment> = {}): Cluster {
   return cluster;
 }
 
-Deno.test("adoption: the new id takes the old one's role at the next generation", () => {
+Deno.test("adoption: the adopting broker takes the old broker's role in a new generation", () => {
   const parts: ((id: string) => Partial<ShardAssignment>)[] = [
     (id) => ({ leader: id, replicas: [] }),
     (id) => ({ replicas: ["b", id] }),

@@ -54,7 +54,7 @@ Deno.test("a shard whose only replica is gone suggests a recovery command", () =
   );
 });
 
-Deno.test("the command suggested for restored replicas missing a peer is accepted", () => {
+Deno.test("the recovery command suggested for a stuck restored shard is accepted", () => {
   const cluster = start(["a", "b", "c"]);
   const lost = cluster.at("s").replicas[0]!;
   cluster.kill(lost);

@@ -13,7 +13,7 @@ const BOOTSTRAP = {
   groupings: [{ user: "p:admin", role: "role:tenant-admin" }],
 } as const;
 
-Deno.test("reinitializing keeps the key, and is refused once an administrator logs in", () => {
+Deno.test("a tenant can be bootstrapped again only until an administrator logs in", () => {
   const machine = TestMachine.withBasics();
   const issuer = {
     issuer: "https://mistyped.example",
@@ -57,7 +57,7 @@ Deno.test("a tenant from an earlier release cannot be reinitialized", () => {
   assertEquals(machine.run(BOOTSTRAP), "already_initialized");
 });
 
-Deno.test("keys are staged, activated and retired", () => {
+Deno.test("signing keys are staged, activated and retired", () => {
   const machine = TestMachine.withBasics();
   const tenant_id = "t1";
   const keys = (current: string, ...verifying: string[]) => ({ current, verifying });

@@ -35,7 +35,7 @@ Deno.test("restored shards get the chosen replicas and a generation above the ba
   assertEquals(stores, { n1: "disk 1", n2: "disk 2" });
 });
 
-Deno.test("a restore replaces an unfinished one, and never a stream that is served", () => {
+Deno.test("a restore may replace an unfinished restore, but never a live stream", () => {
   const { machine, begin, finish } = restoring();
   begin(2);
   assertEquals([finish(1), finish(2), begin(3)], ["conflict", null, "already_exists"]);
@@ -52,7 +52,7 @@ Deno.test("a restore does not finish with a lost disk or a shard without replica
   assertEquals(machine.text(), before);
 });
 
-Deno.test("restored entries add what is missing and replace nothing", () => {
+Deno.test("restoring metadata adds missing entries and overwrites no existing one", () => {
   const machine = TestMachine.withBasics();
   const tenant = { type: "tenant", display_name: "", bootstrapped: true } as const;
   const policy = { subject: "role:app", object: "stream:t2/ns/*", action: "stream.publish" };

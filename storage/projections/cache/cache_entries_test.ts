@@ -5,7 +5,7 @@ import { CacheEntries } from "./cache_entries.ts";
 import { CacheEntry } from "./cache_entry.ts";
 import { ValueMemory } from "./value_memory.ts";
 
-Deno.test("each expired entry is reported once, also after its row has moved", () => {
+Deno.test("each expired entry is reported once, even after other entries are removed", () => {
   const entries = new CacheEntries(new ValueMemory(0));
   for (let at = 0; at < 1000; at++) {
     entries.set(new CacheEntry(`${at}`, at, at, at < 500 ? 0 : at, 20));
@@ -18,7 +18,7 @@ Deno.test("each expired entry is reported once, also after its row has moved", (
   assertEquals(entries.get("700")!.expiresAtMs, 700);
 });
 
-Deno.test("an index and the entries given to ValueMemory.hold evict each other's values", () => {
+Deno.test("indexed and unindexed cache values share one memory budget and evict each other", () => {
   const values = new ValueMemory(200);
   const entries = new CacheEntries(values);
   const [indexed, loose] = [new CacheEntry("a", 0, 0, 0, 20), new CacheEntry("b", 1, 1, 0, 20)];

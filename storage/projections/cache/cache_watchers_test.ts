@@ -89,7 +89,7 @@ Deno.test("CA19: a watch from a compacted offset receives the current values ins
   await world.stop();
 });
 
-Deno.test("CA20: a watch delivers current values before live changes, even if none", async () => {
+Deno.test("CA20: a watch delivers the current values, if any, before live changes", async () => {
   const world = await World.open({ valueBytes: 0 });
   await world.put("a", "1");
   await world.put("b", "2");

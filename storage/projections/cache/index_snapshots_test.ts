@@ -152,7 +152,7 @@ Deno.test("S18: a snapshot is ignored if another leader rewrote the same last re
   assertEquals(restored, 0);
 });
 
-Deno.test("a compaction is followed by a snapshot", async () => {
+Deno.test("an index snapshot is written after a compaction", async () => {
   await using shard = await Shard.open();
   while (shard.cache.compactions === 0) await shard.fill(KEYS);
   assertEquals(await shard.restart(), KEYS.length);

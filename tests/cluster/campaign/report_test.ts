@@ -37,7 +37,7 @@ Deno.test("a campaign is conclusive only with calls of every kind and a fault", 
   assertEquals(lackingIn(enough, [strike], ["Kill", "Isolate"]), ["no Isolate took effect"]);
 });
 
-Deno.test("the longest outage is per list and ignores unacknowledged appends", () => {
+Deno.test("the longest outage is the largest gap between acked appends to one list", () => {
   const history = [append(0), append(100), append(2500, "unknown"), append(4100), append(4200)];
   assertEquals(longestOutage(history), { list: "history-0", ms: 4000 });
 });

@@ -69,6 +69,6 @@ Deno.test("a replicated stream survives a lost leader and lossy links", async (c
   await strikeAll(context, FAULTS, { canBeSlow: true });
 });
 
-Deno.test("a replicated stream is handed over at restarts and moves", async (context) => {
+Deno.test("a replicated stream stays available through restarts and moves", async (context) => {
   await strikeAll(context, UNNOTICED, { settings: LONG_TIMEOUTS });
 });

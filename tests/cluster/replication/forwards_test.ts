@@ -89,6 +89,6 @@ Deno.test("a client of one broker keeps publishing when the leader is killed", a
   await publishThrough((leader) => leader.kill());
 });
 
-Deno.test("a client of one broker does not notice that the leader is stopped", async () => {
+Deno.test("forwarded publishes do not fail when the leader shuts down gracefully", async () => {
   assertEquals(await publishThrough((leader) => leader.terminate()), 0);
 });
