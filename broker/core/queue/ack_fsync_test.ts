@@ -1,5 +1,5 @@
-// Acks with periodic fsync: which a power loss can undo, and which it cannot, because an operator's
-// command or a dead letter depends on them.
+// Tests which acks a power loss can undo when acks are fsynced periodically. An ack must survive if
+// an operator's command or a dead letter depends on it.
 
 import { assertEquals } from "@std/assert";
 import { GroupWorld, resultOf } from "./testing/group_fixture.ts";

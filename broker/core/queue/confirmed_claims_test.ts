@@ -5,7 +5,7 @@ import { assertEquals, assertRejects } from "@std/assert";
 import { CommitUnknownError } from "../committer.ts";
 import { GroupWorld, settled } from "./testing/group_fixture.ts";
 
-/** A shard of one record whose leadership is confirmed when a test says so. */
+/** Opens a shard with one record. The test decides when its leadership is confirmed. */
 async function replicatedShard() {
   const world = await GroupWorld.open(1, { maxAttempts: 2 });
   const asked: PromiseWithResolvers<void>[] = [];

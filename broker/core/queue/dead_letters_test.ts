@@ -1,5 +1,5 @@
-// Dead letters, retention, seeks and named members: the queue scenarios of spec/semantics.md §12
-// that are about what an operator does and what a log loses.
+// Tests the queue scenarios of spec/semantics.md §12 that involve an operator or removed records:
+// dead letters, retention, seeks and named members.
 
 import { assert, assertEquals } from "@std/assert";
 import { RecordKind } from "@felix/storage";
@@ -20,13 +20,13 @@ function test(
   });
 }
 
-/** Delivers `offsets`, which are next, and makes them dead letters. */
+/** Claims the next records, which must be at `offsets`, and dead-letters them. */
 async function setAside(world: GroupWorld, ...offsets: number[]): Promise<void> {
   await world.poll(offsets.length);
   for (const offset of offsets) await world.group().deadLetter(offset);
 }
 
-test("QU26, QU28 a redriven record has all its attempts again", 3, async (world) => {
+test("QU26, QU28 redriving a dead letter resets its attempts", 3, async (world) => {
   await setAside(world, 0, 1, 2);
   const group = world.group();
   assertEquals([group.describe().committed, group.deadLetters()], [3, [0, 1, 2]]);
@@ -109,7 +109,7 @@ test(
   SMALL,
 );
 
-test("claims of records that retention removes vanish", 10, async (world) => {
+test("a claim is dropped when retention removes its record", 10, async (world) => {
   await world.poll(5);
   await world.group().ack(3);
   await world.log.roll();
@@ -191,7 +191,7 @@ test("QU58 an ack in flight does not undo a seek", 4, async (world) => {
   assertEquals(await world.poll(4), "2#1 3#1");
 });
 
-test("a seek whose write fails leaves the stored position in effect", 4, async (world) => {
+test("a seek whose write fails does not move the group", 4, async (world) => {
   await world.poll(2);
   await world.group().ack(0);
   world.disk.fail({ operation: "write", code: "full" });

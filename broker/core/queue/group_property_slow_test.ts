@@ -1,6 +1,6 @@
-// Consumer groups over long random histories, restarts and power losses included, against a naive
-// model (spec/semantics.md §12 QU69), and invariants that hold independently of the model: one
-// holder for a record at a time, nothing lost, nothing left in flight.
+// Runs long random histories, with restarts and power losses, on a consumer group and on a naive
+// model, and compares them (spec/semantics.md §12 QU69). Also checks that a record has one holder
+// at a time, that no record is lost, and that none stays in flight.
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -73,7 +73,7 @@ class Pair {
       case "crash":
         if (world.mayConvert) model.restart();
         else model.restartLegacy();
-        // Nothing awaits the journal write of an expired claim, so let it settle.
+        // An expired claim is journaled in the background, so wait for that write.
         await settled();
         this.#heldUntil.clear();
         return await world[step.kind]();

@@ -1,5 +1,5 @@
-// The queue scenarios of spec/semantics.md §12 that need no network, by number: claims, settling,
-// visibility, attempts and what a restart finds.
+// Tests the numbered queue scenarios of spec/semantics.md §12 that need no network: claims, acks
+// and nacks, visibility timeouts, attempts and restarts.
 
 import { assertEquals } from "@std/assert";
 import { GroupWorld, PLAIN_POLL, resultOf } from "./testing/group_fixture.ts";
@@ -73,7 +73,7 @@ test("QU7, QU8 nacked records are delivered before new ones", 2, async (world) =
   assertEquals(await world.poll(3), "0#2 1#3 2#1");
 });
 
-test("QU9, QU10 the first ack or nack of a record counts", 2, async (world) => {
+test("QU9, QU10 only the first ack or nack of a record takes effect", 2, async (world) => {
   await world.poll(2);
   const group = world.group();
   assertEquals(await resultOf(() => group.ack(0)), "ok");
@@ -112,7 +112,7 @@ test("QU14, QU16 a nack with a delay redelivers after that delay", 1, async (wor
 
 for (const [maxAttempts, expected] of [[5, "0#2"], [1, ""]] as const) {
   test(
-    `a repeated nack is stale only once the first is committed: ${maxAttempts} attempts`,
+    `a resent nack is refused only after the first commits: ${maxAttempts} attempts`,
     1,
     async (world) => {
       await world.poll(1);
@@ -129,7 +129,7 @@ for (const [maxAttempts, expected] of [[5, "0#2"], [1, ""]] as const) {
   );
 }
 
-test("a repeated nack waits for the dead letter of the first", 1, async (world) => {
+test("a resent nack waits until the first one's dead letter is written", 1, async (world) => {
   await world.poll(1);
   world.disk.capacityBytes = 0;
   const nack = (attempts: number) => resultOf(() => world.group().nack(0, attempts, 0));
@@ -148,7 +148,7 @@ test("QU15 delayed records do not count against the in-flight limit", 3, async (
   assertEquals(world.counters.capped, 1);
 }, { maxInFlight: 1 });
 
-test("QU17, QU18, QU19 extending a claim", 1, async (world) => {
+test("QU17, QU18, QU19 only a current claim can be extended, up to a limit", 1, async (world) => {
   await world.poll(1);
   const group = world.group();
   await world.time.pass(25_000);
@@ -300,7 +300,7 @@ test("QU47, QU48 a poll's response holds about 4 MiB at most", 0, async (world) 
   assertEquals(sizes, [["0#1 3", "1#1 3"], ["2#1 3"], ["3#1 8"], ["4#1 1"]]);
 });
 
-test("unclaimed records between claimed ones are all delivered", 200, async (world) => {
+test("nacked records scattered among claimed ones are all redelivered", 200, async (world) => {
   await world.poll(200);
   const group = world.group();
   const returned = [0, 1, 2, 30, 31, 90, 150, 199];

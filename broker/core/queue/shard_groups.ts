@@ -1,6 +1,6 @@
-// The consumer groups of one shard. Rules: a group with no record in flight can be evicted from
-// memory (spec/semantics.md §8.11), so an unused group costs only its journal entries; state past
-// the end of the log is removed before it is used.
+// The consumer groups of one shard. A group with no record in flight can be evicted from memory
+// (spec/semantics.md §8.11), so an unused group costs only its journal entries. Group state for
+// offsets past the end of the log is removed when the shard is opened.
 
 import { TrimmedError } from "@felix/storage";
 import type { SegmentLog } from "@felix/storage";
@@ -27,21 +27,23 @@ const IDLE_MS = 10 * 60_000;
 const SWEEP_MS = 60_000;
 /** Maximum groups in memory; beyond it, the least recently used idle ones are evicted. */
 const MAX_GROUPS = 4096;
-/** Groups that one eviction examines, at most. */
+/** Maximum number of groups that one eviction examines. */
 const MAX_EVICTION_CHECKS = 16;
-/** Maximum dead jobs of a group that are expired per second. */
+/** Maximum dead jobs per group that `dead_retention_ms` discards each second. */
 const MAX_EXPIRED = 1024;
 /** Maximum queues per shard that get metrics; equal to the limit on groups with settings. */
 const MAX_MEASURED = 256;
 
-/** One queue on one shard, for metrics. */
+/** The metrics of one queue on one shard. */
 export interface QueueReading {
   readonly group: string;
   readonly counts: Record<
     "waiting" | "active" | "retrying" | "parked" | "delayed" | "dead",
     number
   >;
-  /** Age of its oldest waiting job, as of the last second; 0: none waits, or it is paused. */
+  /**
+   * Age of the queue's oldest waiting job, refreshed each second; 0 if it has none or is paused.
+   */
   readonly oldestWaitingMs: number;
 }
 
@@ -60,9 +62,12 @@ export class ShardGroups {
   readonly #slots = new Map<string, Slot>();
   #newest: Slot | null = null;
   #sweptMs: number;
-  /** Retention of dead letters without a timestamp (before version 4) counts from this time. */
+  /**
+   * Unix time at which the shard was opened. Dead letters from before journal version 4 have no
+   * timestamp, so their age counts from this time.
+   */
   readonly #openedWallMs: number;
-  /** The oldest waiting job and its Unix time, by queue; paused queues have none. */
+  /** The offset and append time of each queue's oldest waiting job. Paused queues are left out. */
   #oldest = new Map<string, { readonly offset: number; readonly timeMs: number }>();
 
   private constructor(parts: Omit<GroupShard, "steps">) {
@@ -83,8 +88,9 @@ export class ShardGroups {
   }
 
   /**
-   * Serves the groups in `journal` on `shard`, whose log is `log`. @throws {StorageError} state
-   * past the end of the log could not be removed from the journal
+   * Opens the consumer groups of `shard`. `log` is the shard's stream log.
+   * @throws {StorageError} if group state past the end of the log cannot be removed from the
+   * journal
    */
   static async open(
     shard: StreamShard,
@@ -119,13 +125,15 @@ export class ShardGroups {
     return this.#on.journal.oldestRetained;
   }
 
-  /** Age of the oldest waiting job of the groups with settings, as of the last second, or 0. */
+  /** Age of the oldest waiting job in any group with settings; 0 if none. Refreshed each second. */
   get oldestWaitingMs(): number {
     const names = this.#on.journal.jobs.settings.keys();
     return Math.max(0, ...names.map((name) => this.#waitedMs(name)));
   }
 
-  /** Bytes of finished jobs that no `retention_ms` will remove, estimated from their number. */
+  /**
+   * Estimated bytes of finished jobs that stay in the stream because a queue has no `retention_ms`.
+   */
   get unlimitedBytes(): number {
     const { journal, log: { base, tail, bytes } } = this.#on;
     const keeping = [...journal.jobs.settings.values()].filter(({ keep }) => keep);
@@ -138,19 +146,19 @@ export class ShardGroups {
     return this.#on.journal.cache.sizes.liveBytes;
   }
 
-  /** Groups held in memory. */
+  /** Number of groups in memory. */
   get size(): number {
     return this.#slots.size;
   }
 
-  /** Records in flight, over all groups. */
+  /** Number of records in flight, summed over all groups. */
   get inFlight(): number {
     let sum = 0;
     for (const { group } of this.#slots.values()) sum += group.inFlight;
     return sum;
   }
 
-  /** Names of the groups that hold anything; those with settings come first. */
+  /** Names of the groups with settings, stored state or claims. Groups with settings come first. */
   names(): Set<string> {
     const { groups, jobs: { settings } } = this.#on.journal;
     const names = new Set([...settings.keys(), ...groups.keys()]);
@@ -158,12 +166,15 @@ export class ShardGroups {
     return names;
   }
 
-  /** The groups that are job queues: all of them, once the shard is used for jobs. */
+  /**
+   * Names of the shard's job queues. Once the shard is used for jobs, every group counts as a
+   * queue.
+   */
   queueNames(): string[] {
     return this.#on.journal.jobs.checkpoint === null ? [] : [...this.names()];
   }
 
-  /** The counts of the shard's queues, as of now. */
+  /** Returns the current job counts of each queue, for metrics. */
   readQueues(): QueueReading[] {
     return this.#measured().map((group) => ({
       group,
@@ -172,7 +183,7 @@ export class ShardGroups {
     }));
   }
 
-  /** The group of this name, which `isGroupName` accepts. */
+  /** Returns the group with this name, loading or creating it. The name must pass `isGroupName`. */
   group(name: string): Group {
     const touchedMs = this.#on.environment.nowMs();
     const known = this.#slots.get(name);
@@ -221,7 +232,7 @@ export class ShardGroups {
     this.#on.watchers.end();
   }
 
-  /** Ends waiting polls and what runs in the background; the logs stay open. */
+  /** Ends waiting polls and stops background work. The logs stay open. */
   async close(): Promise<void> {
     this.#on.shard.onPublished = null;
     this.jobs.close();
@@ -242,7 +253,7 @@ export class ShardGroups {
       const group = this.group(name);
       const discards = old.map(([offset]) => group.discard(offset));
       for (const result of await Promise.allSettled(discards)) {
-        // A job that was retried meanwhile is refused.
+        // Ignore `GroupRefused`, which means that the job is no longer dead, as after a redrive.
         if (result.status === "rejected" && !(result.reason instanceof GroupRefused)) {
           throw result.reason;
         }
@@ -261,7 +272,8 @@ export class ShardGroups {
 
   async #findOldest(): Promise<void> {
     const { journal, pages } = this.#on;
-    // All groups are read before the first await, after which the shard may have another leader.
+    // Read all groups before the first await, because this broker may lose the leadership during
+    // it.
     const firsts = this.#measured().flatMap((name) => {
       if (journal.jobs.settings.get(name)?.paused) return [];
       const offset = this.group(name).jobs.firstWaiting;
@@ -326,7 +338,8 @@ async function clamp(
     if (position !== null && finished.runs(tail).length > 0) {
       report(`group ${name} had acknowledged records past the end of the log at ${tail}`);
       finished.delete(tail, Infinity);
-      // Rewrite the last valid bitmap page first: later ones may also cover offsets below the tail.
+      // Rewrite the page at the end of the log before deleting the later pages. Those may be the
+      // only record that some earlier offsets are finished.
       const last = pageOf(tail - 1);
       if (last >= 0) await journal.setPage(name, position.epoch, last, finished);
       const pages = past(group.pages, last + 1);

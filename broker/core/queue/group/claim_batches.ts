@@ -1,6 +1,6 @@
-// Stores the first deliveries of one poll as one journal entry (a batch), which costs far less than
-// an entry per job (spec/jobs.md §5). Rule: a later entry that retries or finishes a job overrides
-// the batch for that job, and the batch is deleted once all its jobs are overridden.
+// Journals the first-time claims of one poll as a single entry, a batch. That costs far less than
+// an entry per job (spec/jobs.md §5). A later entry that retries or finishes a job overrides the
+// batch for that job. The batch is deleted once all its jobs are overridden.
 
 import type { ClaimBatch } from "../journal/journal_format.ts";
 
@@ -10,7 +10,7 @@ interface OpenBatch {
   next: number;
 }
 
-/** The batches of one group, by their first offset. Pure. */
+/** The claim batches of one group, keyed by their first offset. Does no I/O. */
 export class ClaimBatches {
   readonly #open = new Map<number, OpenBatch>();
   readonly #dirty = new Set<number>();
@@ -19,7 +19,7 @@ export class ClaimBatches {
     return this.#open.size;
   }
 
-  /** Whether `takeChanges` has a batch to write. */
+  /** Whether a batch is waiting to be written to the journal or deleted from it. */
   get isDirty(): boolean {
     return this.#dirty.size > 0;
   }
@@ -32,7 +32,8 @@ export class ClaimBatches {
   }
 
   /**
-   * The batches to write, or to delete if `null`. `stands`: whether no later entry overrides a job.
+   * Returns the batches that changed since the last call; `null` means that the batch must be
+   * deleted. `stands` tells whether the batch is still the newest journal entry for a job.
    */
   takeChanges(stands: (offset: number) => boolean): [first: number, batch: ClaimBatch | null][] {
     for (const [first, open] of this.#open) {
@@ -51,7 +52,10 @@ export class ClaimBatches {
   }
 }
 
-/** Advances to the first job that is not overridden; returns whether there is one. */
+/**
+ * Moves `open.next` to the batch's first job that has no newer journal entry. Returns false if
+ * there is no such job.
+ */
 function advance(open: OpenBatch, stands: (offset: number) => boolean): boolean {
   for (const [from, to] of open.batch.runs) {
     for (open.next = Math.max(open.next, from); open.next < to; open.next++) {

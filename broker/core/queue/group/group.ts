@@ -29,7 +29,7 @@ import { WaitingPolls } from "./waiting_polls.ts";
 
 /** Maximum records in one response (spec/semantics.md §8.12). */
 const MAX_RECORDS = 1000;
-/** A worker must start or return a prefetched job within this time. */
+/** Time within which a worker must start a prefetched job or give it back. */
 const RESERVE_MS = 250;
 /** Time after delivery within which a worker must report whether it started a prefetched job. */
 const REPORTED_MS = 750;
@@ -41,23 +41,26 @@ export class Group {
   readonly #name: string;
   readonly #on: GroupShard;
   readonly #waiting: WaitingPolls;
-  /** The group's tracker and unwritten progress, loaded lazily. A seek or delete replaces it. */
+  /**
+   * The group's claims and progress, loaded on first use. A seek or a group deletion replaces it.
+   */
   #state: GroupProgress | null = null;
   #scanning: Promise<void> | null = null;
   #operations = 0;
-  /** The log's oldest offset when dead letters of removed records were last deleted. */
+  /** The log's start offset when `#trim` last ran. It must run again once the log starts later. */
   #trimmedTo = 0;
   readonly #workers = new KnownWorkers();
   #lastToken: number;
   /** When a worker last got a job. */
   #deliveredMs = -Infinity;
-  /** By offset: cancel requests that wait for a worker to return the prefetched job. */
+  /** Cancel requests that are waiting for a worker to give back a prefetched job, by offset. */
   readonly #cancels = new Map<number, PromiseWithResolvers<void>>();
 
   constructor(name: string, on: GroupShard) {
     this.#name = name;
     this.#on = on;
-    // Seed the claim tokens by time, so that another leader or a reloaded group repeats none.
+    // Derive the first claim token from the clock. Then a new leader, or a reloaded group, is
+    // unlikely to reuse the tokens of its predecessor.
     this.#lastToken = Math.imul(on.environment.wallMs() % 2 ** 32, 0x9e3779b1) >>> 0;
     const policy = this.policy = new GroupPolicy(name, on);
     this.#waiting = new WaitingPolls(on.environment, {
@@ -68,7 +71,7 @@ export class Group {
     });
   }
 
-  /** Records that are claimed, delayed or being dead-lettered. */
+  /** Number of records that are claimed, delayed or being dead-lettered. */
   get inFlight(): number {
     return this.#state?.tracker.inFlight ?? 0;
   }
@@ -86,12 +89,15 @@ export class Group {
     return this.#current().stepOwner;
   }
 
-  /** A token that identifies the claims of one poll of a worker; never 0. */
+  /** Returns a new non-zero token, which identifies the claims that a worker gets in one poll. */
   nextToken(): number {
     return this.#lastToken = this.#lastToken % 0xffff_ffff + 1;
   }
 
-  /** Hands out records, or waits for some. @throws {GroupRefused | StorageError} */
+  /**
+   * Claims and returns available records, waiting if there are none.
+   * @throws {GroupRefused | StorageError}
+   */
   async poll(request: PollRequest): Promise<readonly GroupRecord[]> {
     const { nowMs, settings } = this.#on.environment;
     const endMs = nowMs() + Math.min(request.waitMs, settings.maxWaitMs);
@@ -110,9 +116,11 @@ export class Group {
   }
 
   /**
-   * Finishes a record; rejects with a `StorageError`. Acks in one event-loop turn share a promise.
-   * `attempts` and `token`, unless 0, identify the delivery. Storing a result requires
-   * `ShardJobs.enable`; a string `result` explains why the job has none. @throws {GroupRefused}
+   * Marks a record as finished. Resolves when that is committed, or rejects with a `StorageError`.
+   * Acks in one event-loop turn share a promise. `attempts` and `token` identify the delivery; 0
+   * matches any. `result` is the job's result, or a string that explains why it has none. Storing a
+   * result requires `ShardJobs.enable`.
+   * @throws {GroupRefused}
    */
   ack(offset: number, attempts = 0, result?: Uint8Array | string, token = 0): Promise<void> {
     const state = this.#current();
@@ -130,8 +138,9 @@ export class Group {
   }
 
   /**
-   * Finishes a job that is not running, or with `force` any unfinished job; resolves to whether it
-   * is cancelled now. Needs `ShardJobs.enable`. @throws {StorageError}
+   * Cancels a job. A running job is cancelled only with `force`. Resolves to true if the job ends
+   * up cancelled, even by an earlier call. Requires `ShardJobs.enable`.
+   * @throws {StorageError}
    */
   cancel(offset: number, force = false): Promise<boolean> {
     return this.#operate(async () => {
@@ -146,8 +155,8 @@ export class Group {
   }
 
   /**
-   * Cancels the unfinished jobs at `offsets`, claimed ones only with `force`. Returns their
-   * offsets.
+   * Cancels the unfinished jobs at `offsets`. Claimed jobs are cancelled only with `force`.
+   * Resolves to the offsets that were cancelled.
    */
   cancelAll(offsets: readonly number[], force = false): Promise<number[]> {
     return this.#operate(async () => {
@@ -165,7 +174,10 @@ export class Group {
     });
   }
 
-  /** Ends a job's back-off; resolves to whether it had one. @throws {StorageError} */
+  /**
+   * Makes a job in back-off due now. Resolves to false if it was not in back-off.
+   * @throws {StorageError}
+   */
   async promote(offset: number): Promise<boolean> {
     const state = this.#current();
     const wasRetrying = state.tracker.promote(offset);
@@ -174,22 +186,20 @@ export class Group {
     return wasRetrying;
   }
 
-  /** Resolves once every job prefetched before this call has been started or given up. */
+  /** Waits until workers have had time to start or give back the jobs that they have prefetched. */
   reservesEnded(): Promise<void> {
     const { nowMs, after } = this.#on.environment;
     const leftMs = this.#deliveredMs + RESERVE_MS - nowMs();
     return leftMs > 0 ? new Promise((resolve) => after(leftMs, resolve)) : Promise.resolve();
   }
 
-  /**
-   * Applies changed settings. Resolves once existing claims are journaled, if the settings need it.
-   */
+  /** Applies changed settings. If they make claims durable, this journals the existing claims. */
   reconfigured(): Promise<void> {
     const state = this.#current();
     if (this.policy.isDurable) {
       const nowMs = this.#on.environment.nowMs();
       for (const [offset, { untilMs }] of state.tracker.held) {
-        // Skip claims that are still being delivered: their poll journals them.
+        // Skip claims whose poll has not responded yet; that poll journals them.
         if (untilMs !== Infinity) state.claimed(offset, untilMs - nowMs);
       }
     }
@@ -208,7 +218,8 @@ export class Group {
   /**
    * Returns a record for redelivery after `delayMs`, or dead-letters it if that was its last
    * attempt. A non-zero `attempts` must match the current delivery. Resolves when committed, or
-   * rejects with a `StorageError`. @throws {GroupRefused}
+   * rejects with a `StorageError`.
+   * @throws {GroupRefused}
    */
   nack(offset: number, attempts: number, delayMs: number, report: Report = {}): Promise<void> {
     const state = this.#current();
@@ -218,7 +229,8 @@ export class Group {
     const delay = report.isExact ? delayMs : Math.min(delayMs, settings.maxVisibilityMs);
     const claim = tracker.held.get(offset);
     const released = tracker.release(offset, attempts, delay, nowMs(), report.token);
-    // Commit before refusing: a client that resends a nack takes `stale` to mean it was applied.
+    // A client that resends a nack takes a `stale` error to mean that its first nack was applied.
+    // So commit the first nack before reporting that error.
     if (released === "stale") {
       return state.commitWithLetter(offset).then(() => Promise.reject(stale(offset, attempts)));
     }
@@ -252,7 +264,8 @@ export class Group {
    */
   checkClaim({ offset, attempts, token }: WorkerClaim): string {
     const { tracker, stepOwner, epochs: { epoch } } = this.#current();
-    // Require the group's epoch to be in the journal, or the job's steps would be swept as stale.
+    // Steps may be saved only once the group's current epoch is journaled. The sweeper deletes
+    // steps of any other epoch.
     const isStored = this.#on.journal.groups.get(this.#name)?.position?.epoch === epoch;
     if (!isStored || !tracker.isHeldBy(offset, attempts, token)) throw stale(offset, attempts);
     return stepOwner;
@@ -260,23 +273,27 @@ export class Group {
 
   /**
    * Ends a worker's claim without using an attempt, so that the job can sleep, await its children
-   * or retry later. @throws {GroupRefused | StorageError}
+   * or retry later.
+   * @throws {GroupRefused | StorageError}
    */
   async park({ offset, attempts, token }: WorkerClaim, parking: Parking): Promise<void> {
     const state = this.#current();
     const isHeld = state.tracker.isHeldBy(offset, attempts, token);
-    // A job that sleeps or awaits children must have steps, since its memory is charged with them.
+    // Only a job with saved steps may sleep or await children, because the memory budget accounts
+    // for a suspended job through its steps.
     const hasSteps = this.#on.journal.jobs.steps.sizesOf(state.stepOwner, offset) !== undefined;
     if (isHeld && parking.wakes !== undefined && !hasSteps) throw invalid("the job has no steps");
     if (isHeld) state.tracker.park(offset, attempts, parking, this.#on.environment.nowMs());
     this.#waiting.changed();
-    // Commit before refusing: a client that resends the request takes `stale` to mean success.
+    // A client that resends this request takes a `stale` error to mean that the first one
+    // succeeded. So commit before reporting that error.
     await state.commit();
     if (!isHeld) throw stale(offset, attempts);
   }
 
   /**
-   * Adds `count` wake-ups to a job that awaits its children; resolves to whether they end its wait.
+   * Sends `count` wake-ups to a job that is waiting for its child jobs. Resolves to true if the job
+   * resumes as a result.
    * @throws {StorageError}
    */
   async wake(offset: number, count: number): Promise<boolean> {
@@ -299,8 +316,9 @@ export class Group {
   }
 
   /**
-   * Extends a claim to `extendMs` from now; returns the granted time. `hasStarted`: the handler of
-   * a worker's claim is running. Await `claimCommitted` before responding.
+   * Extends a claim to `extendMs` from now, and returns the duration granted. `hasStarted` tells
+   * whether the worker has started the job's handler. The caller must await `claimCommitted` before
+   * it responds.
    * @throws {GroupRefused}
    */
   extend(offset: number, attempts: number, extendMs: number, token = 0, hasStarted = true): number {
@@ -318,7 +336,10 @@ export class Group {
     return granted;
   }
 
-  /** Resolves when the claim on `offset` is committed, if it is durable. @throws {StorageError} */
+  /**
+   * Waits until the claim on `offset` is committed. Returns `null` if the claim is not journaled.
+   * @throws {StorageError}
+   */
   claimCommitted(offset: number): Promise<void> | null {
     const state = this.#current();
     return this.#isJournaled(state, offset) ? state.commit() : null;
@@ -347,12 +368,15 @@ export class Group {
     return dead.map(([offset]) => offset).sort((one, other) => one - other);
   }
 
-  /** A page of dead letters from offset `from` on, with their records. @throws {StorageError} */
+  /**
+   * Reads one page of dead letters with their records, starting at offset `from`.
+   * @throws {StorageError}
+   */
   readDeadLetters(from: number): Promise<DeadLetter[]> {
     return readDeadLetters(this.#on, this.#name, this.deadLetters().filter((at) => at >= from));
   }
 
-  /** Forgets a dead letter. @throws {GroupRefused} @throws {StorageError} */
+  /** Deletes a dead letter. @throws {GroupRefused} @throws {StorageError} */
   async discard(offset: number): Promise<void> {
     this.#checkDead(offset);
     // Record a cancellation: a finished job without a stored outcome is reported as completed.
@@ -379,8 +403,9 @@ export class Group {
   }
 
   /**
-   * Moves the cursor in either direction, voiding all claims but retaining dead letters. With
-   * `ifNew`, a group that has a position or has had a delivery is not moved. @throws {GroupRefused}
+   * Moves the cursor forwards or backwards. All claims become invalid; dead letters stay. With
+   * `ifNew`, only a group that has never been used is moved.
+   * @throws {GroupRefused}
    */
   async seek(start: GroupStart, ifNew: boolean): Promise<{ offset: number; moved: boolean }> {
     const { shard: { base, tail }, journal } = this.#on;
@@ -394,7 +419,8 @@ export class Group {
       throw invalid(`offset ${offset} is outside the log, which holds ${base} to ${tail}`);
     }
     const epochs = journal.nextEpochs(this.#state?.epochs ?? journal.epochsOf(this.#name));
-    // Report earlier jobs as expired: without a visible outcome they would appear completed.
+    // Make the jobs below the new cursor report `expired`. A finished job without a stored outcome
+    // would otherwise report `completed`.
     if (this.policy.isConfigured && journal.hasRecords) journal.jobs.expireBelow(offset);
     await this.#beginAt({ ...epochs, cursor: offset }, async () => {
       await journal.moveCursor(this.#name, { ...epochs, cursor: offset });
@@ -446,7 +472,7 @@ export class Group {
     this.#waiting.end();
   }
 
-  /** Ends waiting polls and timers. */
+  /** Stops the group's timer and ends its waiting polls. */
   close(): void {
     this.#waiting.close();
   }
@@ -456,7 +482,8 @@ export class Group {
   }
 
   async #discard(offset: number): Promise<void> {
-    // Commit progress first: until then only the dead letter may show that the record is finished.
+    // Commit the group's progress first. Until then, the dead letter may be the only journal entry
+    // that marks the record as finished.
     await this.#current().commit();
     this.#checkDead(offset);
     await this.#removeLetter(offset);
@@ -499,7 +526,8 @@ export class Group {
   }
 
   /**
-   * Handles a late ack: a job dead-lettered because its worker seemed lost is completed after all.
+   * Handles a worker's ack that arrives after the job has ended. If the job was dead-lettered only
+   * because this worker's claim expired, it is completed after all.
    */
   async #ackLate(
     state: GroupProgress,
@@ -525,7 +553,9 @@ export class Group {
       state.isJournaled(offset));
   }
 
-  /** Whether an ack must store an outcome. */
+  /**
+   * Whether an ack must write the job's outcome (that it completed, and its result) to the journal.
+   */
   #needsOutcome(
     state: GroupProgress,
     offset: number,
@@ -533,13 +563,17 @@ export class Group {
     hasResult: boolean,
   ): boolean {
     if (this.#on.journal.hasRecords) return isOpen;
-    // A finished job keeps its first outcome. An open job can have one after a torn append.
+    // Never replace the outcome of a finished job. An unfinished job may have one too, if a crash
+    // cut a journal append short; that one must be replaced.
     if (!isOpen) return hasResult && !state.hasOldOutcome(offset);
     const mayLookExpired = offset < this.#on.journal.jobs.expiredBelow && this.policy.isConfigured;
     return hasResult || mayLookExpired || state.hasOldOutcome(offset);
   }
 
-  /** Refuses a late ack or nack, which would free the concurrency slot of a newer delivery. */
+  /**
+   * Refuses an ack or dead-letter request if a newer delivery has claimed the record. Accepting it
+   * would free that delivery's concurrency slot.
+   */
   #checkHolder(tracker: GroupTracker, offset: number, attempts: number, token: number): void {
     if (attempts === 0 || (token === 0 && !this.policy.isDurable)) return;
     if (tracker.isClaimedByOther(offset, attempts, token)) throw stale(offset, attempts);
@@ -565,7 +599,7 @@ export class Group {
     return state;
   }
 
-  /** Voids every claim and continues from `start`, while `write` records that in the journal. */
+  /** Drops all claims and restarts the group at `start`. `write` must journal that change. */
   async #beginAt<Result>(start: Position, write: () => Promise<Result>): Promise<Result> {
     this.#replace(new GroupProgress(this.#name, this.#on, start));
     try {
@@ -585,7 +619,7 @@ export class Group {
 
   /**
    * Whether a record is unfinished.
-   * @throws {GroupRefused} it does not exist or was not delivered
+   * @throws {GroupRefused} if the record does not exist or has not been delivered
    */
   #isOpen(tracker: GroupTracker, offset: number): boolean {
     const { tail } = this.#on.log;
@@ -640,7 +674,8 @@ export class Group {
         nowMs: nowMs(),
         tail: shard.tail,
         max: Math.min(request.maxRecords, MAX_RECORDS, policy.allowance()),
-        // The timeout starts at delivery; a claim that lapsed earlier would waste an attempt.
+        // The real timeout is set below, just before responding. A claim that expired sooner would
+        // waste an attempt.
         visibilityMs: Infinity,
         holder: request.holder,
         reclaim: request.reclaim,
@@ -654,10 +689,12 @@ export class Group {
         const committed = state.commit();
         const records = await this.#read(state, claimed);
         if (spent !== null) spent.count -= claimed.claims.length - records.length;
-        // Commit before redelivering, so that an attempt count that a client saw never decreases.
+        // Commit the attempt counts before a redelivery, so that a crash cannot lower a count that
+        // a client has seen.
         if (records.some(({ attempts }) => attempts > 1)) await committed;
         if (records.length === 0) {
-          // Retry if jobs may follow skipped non-event records, or lie in the unscanned log.
+          // Try again if the claimed offsets held only internal records, or if the scan of the log
+          // may find more jobs.
           const mayFindMore = tracker.lanes !== null && request.maxRecords > 0 && this.#hasWork();
           if (claimed.claims.length > 0 || mayFindMore) continue;
           return records;
@@ -689,7 +726,7 @@ export class Group {
   }
 
   /**
-   * Journals the claims and their use of the rate limit, if the group or worker wants them durable.
+   * Journals the claims and the rate limit's state, if the group or the worker uses durable claims.
    */
   #storeClaims(
     state: GroupProgress,
@@ -743,7 +780,9 @@ export class Group {
     this.#operate(() => this.#writeDeadLetters(state!, spent)).catch(() => this.#waiting.changed());
   }
 
-  /** Writes dead letters for records that the tracker withholds (`buried`), then finishes them. */
+  /**
+   * Writes dead letters for records in the tracker's `buried` state, then marks them as finished.
+   */
   async #writeDeadLetters(
     state: GroupProgress,
     offsets: readonly number[],

@@ -1,5 +1,5 @@
-// The records of a shard as the jobs of one group: their states, counts and outcomes (spec/jobs.md
-// §1). Changes nothing. Rule: a job is reported as finished only once that is committed.
+// A read-only view of a shard's records as the jobs of one group: their states, counts and outcomes
+// (spec/jobs.md §1). A job is reported as finished only once that is committed.
 
 import { EventKind, type JobEvent } from "../journal/history_format.ts";
 import { decodeOutcome, outcomeKey, resultTtlMsOf } from "../journal/job_format.ts";
@@ -18,7 +18,7 @@ export type RecordState = "waiting" | "active" | "retrying" | "parked" | "dead" 
 
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 
-/** A view of one group; made by `Group.jobs`. */
+/** Reports the states and counts of one group's jobs. Created by `Group.jobs`. */
 export class GroupJobs {
   readonly #name: string;
   readonly #on: GroupShard;
@@ -38,11 +38,15 @@ export class GroupJobs {
       return state === "waiting" ? state : stateOfHeld(tracker.held.get(offset)!);
     }
     const letter = this.#on.journal.deadLetters(this.#name).get(offset);
-    // A redriven job stays active until the deletion of its dead letter commits its ack.
+    // The ack of a redriven job takes effect only when its dead-letter entry is deleted. Until
+    // then, report the job as active.
     return letter === undefined ? state : letter.state === "dead" ? "dead" : "active";
   }
 
-  /** @throws {StorageError} */
+  /**
+   * Returns the state, attempts, errors and result of the job at `offset`.
+   * @throws {StorageError}
+   */
   async statusOf(offset: number): Promise<JobStatus> {
     const progress = this.#progress;
     const open = this.#openStatusOf(offset);
@@ -66,7 +70,7 @@ export class GroupJobs {
     };
   }
 
-  /** Unfinished and dead jobs by state. */
+  /** Counts the unfinished and dead jobs, by state. */
   counts(): Record<Exclude<RecordState, "finished">, number> {
     const counts = { waiting: this.#unfinished().size, active: 0, retrying: 0, parked: 0, dead: 0 };
     for (const held of this.#progress.tracker.held.values()) {
@@ -79,13 +83,16 @@ export class GroupJobs {
     return counts;
   }
 
-  /** The lowest offset of a waiting job. Parked jobs below it are skipped without a scan. */
+  /** The offset of the oldest waiting job, if there is one. */
   get firstWaiting(): number | undefined {
     return this.#unfinished(this.#progress.tracker.firstUnparked).members(0)
       .find((offset) => this.stateOf(offset) === "waiting");
   }
 
-  /** A superset of the offsets of jobs in `state`, starting at `from`. Iterate without awaiting. */
+  /**
+   * Iterates over the offsets of jobs that may be in `state`, starting at `from`. The caller must
+   * check each job's state, and must not await while iterating.
+   */
   candidates(state: JobState, from: number, isDescending = false): IteratorObject<number> {
     if (state === "completed" || state === "cancelled" || state === "expired") {
       return this.#finished(state).members(from, isDescending);
@@ -103,13 +110,13 @@ export class GroupJobs {
       .sort((one, other) => sign * (one - other)).values();
   }
 
-  /** Outcomes up to this Unix time have expired. */
+  /** Expiry cutoff: the outcome of a job that ended at or before this Unix time has expired. */
   get #horizonMs(): number {
     const { journal, environment } = this.#on;
     return environment.wallMs() - resultTtlMsOf(journal.jobs.settings.get(this.#name));
   }
 
-  /** A job's status from memory; `null`: it is finished. */
+  /** Returns the status of an unfinished or dead job, from memory; `null` for any other job. */
   #openStatusOf(offset: number): JobStatus | null {
     const { journal, environment: { nowMs, wallMs } } = this.#on;
     const { tracker } = this.#progress;
@@ -119,7 +126,8 @@ export class GroupJobs {
       const { attempts, reason, sinceMs } = journal.deadLetters(this.#name).get(offset)!;
       return { state, attempts, reason, ...sinceMs !== undefined && { finishedMs: sinceMs } };
     }
-    // A parked (suspended) job's attempt was refunded but will resume, so count it here.
+    // Suspending (parking) a job takes one off its attempt count, because the same attempt resumes
+    // later. Add it back for display.
     const isParked = state === "parked";
     const attempts = tracker.attemptsOf(offset) - (held?.isPrefetched ? 1 : 0) + (isParked ? 1 : 0);
     if (state === "retrying" || isParked) {
@@ -144,7 +152,10 @@ export class GroupJobs {
     return { state: isExpired ? "expired" : "completed" };
   }
 
-  /** The unfinished jobs that are still stored, from `first` on, and the redriven ones. */
+  /**
+   * Returns the offsets of the unfinished jobs from `first` on, plus all redriven jobs. Jobs that
+   * retention has removed are left out.
+   */
   #unfinished(first = 0): OffsetSet {
     const { shard: { base, tail }, journal, log: { generations, landmarks } } = this.#on;
     const { tracker, tracker: { committed } } = this.#progress;
@@ -161,14 +172,14 @@ export class GroupJobs {
       if (state === "redriven") addIfOpen(offset);
     }
     if (Math.max(committed, first) < base) journal.jobs.moved.keys().forEach(addIfOpen);
-    // These offsets hold a generation start or a trim instead of a job.
+    // Leave out internal records, which mark the start of a generation or a trim of the log.
     for (const at of [...generations.history.map(({ start }) => start), landmarks.trim?.offset]) {
       if (at && !tracker.held.has(at)) open.delete(at);
     }
     return open;
   }
 
-  /** A superset of the offsets of finished jobs in `state`. */
+  /** Returns the offsets of finished jobs that may be in `state`. The caller must check each. */
   #finished(state: "completed" | "cancelled" | "expired"): OffsetSet {
     const { shard: { base, tail }, journal: { jobs } } = this.#on;
     const { tracker, owner } = this.#progress;

@@ -1,4 +1,4 @@
-// The committed settings of one group, and what they allow now (spec/jobs.md §4).
+// Applies one group's queue settings, such as pause, concurrency and rate limits (spec/jobs.md §4).
 
 import { encodeJson, hasDurableClaims, hasLimits, PREFIX } from "../journal/job_format.ts";
 import type { QueueSettings } from "../journal/job_format.ts";
@@ -9,12 +9,17 @@ import { SEPARATOR } from "../journal/journal_format.ts";
 import { KeyRate } from "./key_rate.ts";
 
 const DEFAULTS: QueueSettings = {};
-/** A per-key limit that is never reached, used when jobs only need to be queued by key. */
+/**
+ * A per-key concurrency limit that is never reached. It turns on per-key queues without a limit.
+ */
 const NO_KEY_LIMIT = Number.MAX_SAFE_INTEGER;
-/** Extra lifetime of journaled deliveries, to cover clock skew between successive leaders. */
+/**
+ * How long the journal retains per-key rate data after its window, to allow for clock skew between
+ * leaders.
+ */
 const CLOCK_MARGIN_MS = 10_000;
 
-/** The policy of one group on one shard. */
+/** Decides from its settings how many jobs a group may deliver on one shard. */
 export class GroupPolicy {
   readonly #name: string;
   readonly #on: GroupShard;
@@ -22,7 +27,7 @@ export class GroupPolicy {
   #keyRate: KeyRate | null = null;
   /** A counter that keeps journal keys of per-key rate entries unique within a millisecond. */
   #entries = 0;
-  /** The inputs of the last `applyTo`. */
+  /** The inputs of the last `applyTo` call, which lets it return early if nothing has changed. */
   #applied:
     | { tracker: GroupTracker; settings: QueueSettings; isRanked: boolean; needsKeys: boolean }
     | null = null;
@@ -45,7 +50,9 @@ export class GroupPolicy {
     return hasDurableClaims(this.settings);
   }
 
-  /** Whether prefetching could delay a job that has priority, or exceed a limit. */
+  /**
+   * Whether the group has priorities or delivery limits, which a prefetching worker could violate.
+   */
   get isLimited(): boolean {
     return this.#isRanked || hasLimits(this.settings) || this.#applied?.needsKeys === true;
   }
@@ -55,12 +62,15 @@ export class GroupPolicy {
     return Math.min(this.#rate?.opensMs ?? Infinity, this.#keyRate?.opensMs ?? Infinity);
   }
 
-  /** Whether priorities apply. Their queues cost memory, so only groups with settings get them. */
+  /**
+   * Whether jobs are delivered by priority. That costs memory, so it requires a group with
+   * settings.
+   */
   get #isRanked(): boolean {
     return this.#on.journal.jobs.hasPriorities && this.isConfigured;
   }
 
-  /** Brings the tracker and the rate up to date with the settings. */
+  /** Updates the tracker and the rate limiters to match the current settings. */
   applyTo(tracker: GroupTracker): void {
     const { settings } = this;
     const isRanked = this.#isRanked;
@@ -81,7 +91,7 @@ export class GroupPolicy {
     if (used !== undefined) this.#rate?.restore(used, nowMs(), wallMs());
   }
 
-  /** Deliveries that the pause and the rate allow now. */
+  /** Number of jobs that the rate limits allow to be delivered now; 0 while the group is paused. */
   allowance(): number {
     const { nowMs } = this.#on.environment;
     this.#keyRate?.advance(nowMs(), (key) => this.#applied!.tracker.lanes?.reopened(key));
@@ -89,14 +99,14 @@ export class GroupPolicy {
     return this.settings.paused ? 0 : Math.min(allowance, this.#keyRate?.allowance ?? Infinity);
   }
 
-  /** Counts deliveries against the rate, if there is one. */
+  /** Counts deliveries against the group's rate limit, if it has one. */
   spend(count: number): RateBucket | null {
     return count === 0 ? null : this.#rate?.spend(count, this.#on.environment.nowMs()) ?? null;
   }
 
   /**
-   * Journals the used rate allowance, so that a failover grants no new burst. @throws
-   * {StorageError}
+   * Journals the rate limiters' state, so that a failover does not reset them.
+   * @throws {StorageError}
    */
   storeRate(): Promise<unknown> | null {
     const [rate, keyRate] = [this.#rate, this.#keyRate];

@@ -1,7 +1,7 @@
-// Restores the tracker of one group from the journal, and writes its changes back. Rules: all
-// changes of one event-loop turn share one append; a failed write is retried with the next write; a
-// job is never stored as finished without its outcome; after a seek or a delete has replaced it, it
-// writes nothing.
+// Restores a group's tracker from the journal, and writes the tracker's changes back. All changes
+// of one event-loop turn share one append. A failed write is retried with the next write. A job is
+// never stored as finished without its outcome. A seek or a group deletion replaces this object,
+// and the old one then writes nothing.
 
 import { EventKind, type JobEvent, NO_DATA, ownerKey } from "../journal/history_format.ts";
 import { encodeOutcome, outcomeKey, resultTtlMsOf } from "../journal/job_format.ts";
@@ -18,10 +18,12 @@ import { stepOwner } from "../journal/stored_steps.ts";
 const COMMITTED = Promise.resolve();
 const encoder = new TextEncoder();
 
-/** The error of an attempt whose worker stopped responding. */
+/** The error text recorded for an attempt whose worker stopped responding. */
 export const WORKER_LOST = "the claim expired: its worker crashed, hung or lost its connection";
 
-/** The journaled progress of one group within one epoch, which a seek or a delete ends. */
+/**
+ * Persists one group's progress in the journal. A seek or a group deletion creates a new instance.
+ */
 export class GroupProgress implements TrackerObserver {
   readonly tracker: GroupTracker;
   readonly epochs: Epochs;
@@ -32,13 +34,16 @@ export class GroupProgress implements TrackerObserver {
   readonly #name: string;
   readonly #on: GroupShard;
   /**
-   * Finished offsets. Unlike the tracker's set it includes redriven ones, so that rewriting a
-   * journal page never drops an offset.
+   * The finished offsets, from which the journal's bitmaps are written. Unlike the tracker's set,
+   * this one includes redriven offsets, so that rewriting a bitmap never clears a bit.
    */
   readonly #finished: OffsetSet;
   /** Retry entries by offset that are in the journal or about to be written. */
   readonly #retried = new Map<number, Retry>();
-  /** Changes not yet written. With a legacy-format journal they stay here until it is converted. */
+  /**
+   * Finished offsets that are not journaled yet. The legacy journal format cannot store them, so
+   * they stay here until the journal is converted.
+   */
   #dirtyFinished = new OffsetSet();
   readonly #dirtyRetries = new Set<number>();
   readonly #batches = new ClaimBatches();
@@ -46,12 +51,14 @@ export class GroupProgress implements TrackerObserver {
   readonly #events: JobEvent[] = [];
   /** How many of the oldest `#events` are currently being written. */
   #submitted = 0;
-  /** Settles with the write of outcomes that is in flight, which later writes must not overtake. */
+  /** The write of job outcomes that is in flight, if any. The next write waits for it. */
   #writingOutcomes: Promise<void> | null = null;
   #hasFailedOutcomes = false;
   /** Writes of dead letters in flight, by offset. */
   readonly #letterWrites = new Map<number, Promise<unknown>>();
-  /** Dead letters that the next write submits after its events. */
+  /**
+   * Dead-letter writes that are postponed, so that they follow the queued `#events` in the journal.
+   */
   readonly #deferredLetters: (() => void)[] = [];
   /** The cursor that was last passed to the journal for writing. */
   #cursor: number;
@@ -64,7 +71,10 @@ export class GroupProgress implements TrackerObserver {
   /** The last result of `wallOf`. */
   #converted = { sinceMs: NaN, wallMs: 0 };
 
-  /** Continues from the journal, or from `start`, which the caller writes. */
+  /**
+   * Restores the group's state from the journal. If `start` is given, the group starts afresh at
+   * that position instead, and the caller must journal it.
+   */
   constructor(name: string, on: GroupShard, start?: Position) {
     const { journal, log, environment: { settings: { maxAttempts, maxInFlight } } } = on;
     const stored = start === undefined ? journal.groups.get(name) : undefined;
@@ -90,7 +100,7 @@ export class GroupProgress implements TrackerObserver {
     this.#restoreBatches(stored);
   }
 
-  /** Whether no write is in flight and no storable change is waiting for one. */
+  /** Whether every change that the journal can store has been committed. */
   get isCommitted(): boolean {
     return this.#writing === null && !this.#isDirty;
   }
@@ -111,7 +121,7 @@ export class GroupProgress implements TrackerObserver {
     return hasEntries && this.#on.journal.isUnified;
   }
 
-  /** Whether the job has an outcome in the format of journal version 3, committed or not. */
+  /** Whether the job already has an outcome, either pending or stored in the version 3 format. */
   hasOldOutcome(offset: number): boolean {
     if (this.#events.some((event) => event.offset === offset)) return true;
     const { outcomes } = this.#on.journal.jobs;
@@ -119,8 +129,9 @@ export class GroupProgress implements TrackerObserver {
   }
 
   /**
-   * Queues a history event for the next commit, ahead of the job's finish or retry entry. `claim`:
-   * the delivery that the event ends. Journals before version 4 store only outcomes.
+   * Queues an event for the job's history. The next commit writes it before the entry that finishes
+   * or retries the job. `claim` is the delivery that the event ends. Journals before version 4
+   * store only completions and cancellations.
    */
   record(kind: number, offset: number, attempts: number, claim?: HeldView, data = NO_DATA): void {
     const endedMs = Math.floor(this.#on.environment.wallMs());
@@ -155,7 +166,10 @@ export class GroupProgress implements TrackerObserver {
     this.record(EventKind.failed, offset, attempts, claim, encoder.encode(text));
   }
 
-  /** Converts a claim's start to Unix time. Cached, so that the claims of one poll agree. */
+  /**
+   * Converts the time at which a claim was made from the monotonic clock to Unix time. The result
+   * is cached, so that all claims of one poll get the same value.
+   */
   wallOf({ sinceMs }: Pick<HeldView, "sinceMs">): number {
     if (sinceMs !== this.#converted.sinceMs) {
       const { wallMs, nowMs } = this.#on.environment;
@@ -253,7 +267,8 @@ export class GroupProgress implements TrackerObserver {
     for (const offset of this.#retried.keys()) {
       if (offset < base && tracker.stateOf(offset) === "finished") this.finished(offset, false);
     }
-    // An unfinished job can keep the cursor below `base`, so journal removed ranges as finished.
+    // Journal the ranges that retention removed as finished. The cursor may not cover them, because
+    // an older job can still be unfinished.
     for (const [from, to] of tracker.finishedRuns(tracker.committed, base)) {
       if (from >= to || this.#finished.gapFrom(from) >= to) continue;
       this.#finished.add(from, to);
@@ -261,7 +276,9 @@ export class GroupProgress implements TrackerObserver {
     }
   }
 
-  /** Resolves when every change so far is committed. The promise may be ignored. */
+  /**
+   * Writes all pending changes, and resolves when they are committed. Callers need not await it.
+   */
   commit(): Promise<void> {
     if (this.#gathering !== null) return this.#gathering.promise;
     if (this.#isReplaced || !this.#isDirty) return this.#writing ?? COMMITTED;
@@ -271,7 +288,7 @@ export class GroupProgress implements TrackerObserver {
     return promise;
   }
 
-  /** Writes a dead letter of this group, ordered after all queued events. @throws {StorageError} */
+  /** Journals a dead letter, after any queued job history events. @throws {StorageError} */
   setLetter(offset: number, letter: Omit<Letter, "epoch">): Promise<unknown> {
     const { journal, environment } = this.#on;
     const time = journal.hasRecords && { sinceMs: Math.floor(environment.wallMs()) };
@@ -292,13 +309,13 @@ export class GroupProgress implements TrackerObserver {
     return written;
   }
 
-  /** Like `commit`, and waits for a dead letter of `offset` that is being written. */
+  /** Like `commit`, but first waits for any dead letter that is being written for `offset`. */
   commitWithLetter(offset: number): Promise<void> {
     const written = this.#letterWrites.get(offset);
     return written === undefined ? this.commit() : written.then(() => this.commit());
   }
 
-  /** Retires this object after a seek or delete: flushes the pending write, then writes no more. */
+  /** Starts any scheduled write, then stops writing. Called when the group seeks or is deleted. */
   replace(): void {
     this.#flush();
     this.#isReplaced = true;
@@ -324,8 +341,8 @@ export class GroupProgress implements TrackerObserver {
         // Cap the delay, because the clock that set the due time may have been wrong.
         const maxMs = detail?.delayMs ?? settings.maxVisibilityMs;
         const delayMs = Math.min(Math.max(retry.dueMs - wall, 0), maxMs);
-        // The number of wake-ups that a parked job awaits is not stored, so the first one resumes
-        // it.
+        // The journal does not store how many wake-ups a suspended (parked) job was waiting for. So
+        // let the first wake-up resume it.
         const parking = { wakes: detail?.isParked ? 1 : undefined, blocksKey: detail?.blocksKey };
         this.tracker.schedule(offset, attempts, delayMs, now, parking);
       }
@@ -427,7 +444,8 @@ export class GroupProgress implements TrackerObserver {
     );
     this.#dirtyFinished = new OffsetSet();
     this.#dirtyRetries.clear();
-    // For each range of finished offsets, write only the last bitmap page; it covers the range.
+    // Write only the last bitmap page of each range of finished offsets. A page also stores where
+    // its range starts, so the earlier pages are not needed.
     const pages = new Set(runs.map(([from]) => pageOf(finished.gapFrom(from) - 1)));
     try {
       await Promise.all([
@@ -435,7 +453,8 @@ export class GroupProgress implements TrackerObserver {
         ...retries.map((offset, at) => journal.setRetry(name, offset, values[at] ?? null)),
         ...batches.map(([first, batch]) => journal.setClaims(name, first, batch)),
       ]);
-      // A job may stay parked for a long time, so share the journal's retry entry to save memory.
+      // Suspended (parked) jobs can stay in memory for a long time. Point to the journal's copy of
+      // each one's retry entry, instead of holding a second copy.
       retries.forEach((offset, at) => {
         if (!values[at]?.detail?.isParked || this.#retried.get(offset) !== values[at]) return;
         this.#retried.set(offset, journal.groups.get(name)?.retries.get(offset) ?? values[at]);

@@ -1,8 +1,8 @@
-// Tracks one consumer group on one shard (spec/semantics.md §8.1): the cursor, the records that are
-// held (claimed, delayed or otherwise not deliverable) and those that are owed (awaiting
-// redelivery). Pure: time is an argument. Rules: a record has one holder until its claim lapses;
-// the cursor never passes an unfinished record; a record that is never acked or nacked is
-// redelivered.
+// The in-memory state of one consumer group on one shard (spec/semantics.md §8.1). A record is
+// "held" while it cannot be delivered, for example because it is claimed or delayed. It is "owed"
+// while it awaits redelivery. A record has one holder until its claim expires. The cursor never
+// passes an unfinished record. A record that is never acked or nacked is redelivered. Does no I/O;
+// the caller passes in the time.
 
 import type { Claim, Claimed, ClaimRequest, Holder } from "../shared/claim.ts";
 import { Lanes } from "./priority_lanes.ts";
@@ -10,56 +10,67 @@ import { LostJobs } from "./lost_jobs.ts";
 import { OffsetSet } from "../journal/offset_set.ts";
 import type { KeyRate } from "./key_rate.ts";
 
-/** A record that cannot be delivered at present. */
+/** The state of an unfinished record that cannot be delivered now, such as a claimed one. */
 interface Held {
-  /** Deliveries so far. */
+  /** Number of times that the record has been delivered. */
   readonly attempts: number;
   /**
-   * `claimed`: a holder works on it; `delayed`: returned for later; `parked`: waits for wake-ups or
-   * the end of a sleep; `lost`: waits in `LostJobs`; `buried`: its dead letter is being written.
+   * Why the record cannot be delivered. `claimed`: a consumer has it. `delayed`: it is in back-off.
+   * `parked`: the job sleeps or awaits its children. `lost`: its worker stopped responding, and it
+   * is queued in `LostJobs`. `buried`: its dead letter is being written.
    */
   readonly state: "claimed" | "delayed" | "parked" | "lost" | "buried";
   readonly sinceMs: number;
   /** When the record becomes due for redelivery. */
   untilMs: number;
   readonly holder: Holder | null;
-  /** The named member's new connection that gets this record next; -1: none. */
+  /**
+   * If the consumer has reconnected, the new connection that takes over this claim; otherwise -1.
+   */
   reservedFor: number;
-  /** Identifies a worker's claim, even after it expires; 0 if the consumer is not a worker. */
+  /**
+   * The token of the worker's claim, retained after expiry; 0 if the consumer is not a job worker.
+   */
   readonly token: number;
-  /** Whether the claim counts as an attempt. A worker's does once its handler has started. */
+  /**
+   * Whether the claim counts as an attempt. A worker's claim counts only once its handler starts.
+   */
   started: boolean;
   /** Whether the worker had no free handler at delivery and has not yet reported a start. */
   isPrefetched: boolean;
   /** Whether the worker of the previous delivery stopped responding. */
   readonly wasLost: boolean;
   /**
-   * Wake-ups from finished children: received so far if claimed, still awaited if parked. A parked
-   * job with 0 ignores them.
+   * Number of wake-ups, which child jobs send when they finish. For a claimed job, this is how many
+   * have arrived. For a parked job, it is how many are still needed; 0 means that wake-ups are
+   * ignored.
    */
   wakes: number;
 }
 
-/** How a job waits after its worker has ended the claim without using an attempt. */
+/** Options for suspending (parking) a job, which ends its claim without using an attempt. */
 export interface Parking {
   readonly delayMs: number;
   /**
-   * Wake-ups needed to end the delay early; 0 ignores wake-ups. Absent for an ordinary back-off.
+   * Number of wake-ups from child jobs that end the delay early. With 0, the job sleeps for the
+   * whole delay. If absent, the delay is an ordinary back-off.
    */
   readonly wakes?: number | undefined;
-  /** No other job of its key is delivered meanwhile. */
+  /** Whether other jobs with the same key must also wait until the delay ends. */
   readonly blocksKey?: boolean | undefined;
 }
 
-/** A read-only view of a `Held`. */
+/** A read-only view of the state of a claimed, delayed or otherwise undeliverable record. */
 export type HeldView = Readonly<Omit<Held, "holder" | "reservedFor">>;
 
-/** Stands in for the token of a claim that was journaled without one. It matches every token. */
+/** The token given to a restored claim whose journal entry has none. It matches every token. */
 export const ANY_TOKEN = -1;
 
 const ALL_WAKES = 2 ** 30;
 
-/** Maximum number of named members for which the last reclaiming connection is remembered. */
+/**
+ * Maximum size of `#reclaims`, which remembers the newest connection of each named group member.
+ */
 const MAX_RECLAIMS = 1024;
 /** The interval between scans for expired claims grows by 1 ms per this many records in flight. */
 const HELD_PER_MS = 1000;
@@ -69,29 +80,33 @@ export const MAX_DELAYED = 100_000;
 
 /** Receives the tracker's state changes that must be persisted. */
 export interface TrackerObserver {
-  /** A record is finished; `isAhead`: the cursor has not passed it. */
+  /** Called when a record is finished. `isAhead` is true if the cursor has not passed it yet. */
   finished(offset: number, isAhead: boolean): void;
-  /** A delivery failed, and the record is due again after `delayMs`. */
+  /** Called when a record is returned for redelivery after `delayMs`. */
   returned(offset: number, attempts: number, delayMs: number): void;
-  /** A claim that counted as an attempt has lapsed. */
+  /** Called when a claim expires, if it counted as an attempt. */
   lapsed(offset: number, claim: HeldView): void;
-  /** The records below `base` were removed, except those that are still open. */
+  /**
+   * Called after retention has removed the records below `base`. Jobs that were copied into the
+   * journal may still be unfinished.
+   */
   trimmed(base: number): void;
 }
 
-/** The group settings that its tracker applies. */
+/** The group settings that `GroupTracker` enforces. */
 export interface TrackerRules {
-  /** Replaces the broker's delivery limit. */
+  /** Maximum delivery attempts per record. If undefined, the broker's limit applies. */
   readonly attempts: number | undefined;
   readonly concurrency: number;
   /**
-   * Maximum jobs of one key in flight; `null`: no priority queues, so delivery is in offset order.
+   * Maximum jobs in flight per key. `null` turns off ordering by key and priority, so that records
+   * are delivered in offset order.
    */
   readonly perKey: number | null;
   readonly keyRate?: KeyRate | null;
 }
 
-/** The state of one group on one shard. */
+/** Tracks the cursor, claims and pending redeliveries of one group on one shard. */
 export class GroupTracker {
   /** The cursor: every offset below it is finished. */
   committed: number;
@@ -100,11 +115,11 @@ export class GroupTracker {
   readonly #observer: TrackerObserver | undefined;
   #rules: TrackerRules = { attempts: undefined, concurrency: Infinity, perKey: null };
   #lanes: Lanes | null = null;
-  /** Delivery limits of unfinished jobs that have their own. */
+  /** Maximum attempts by offset, for unfinished jobs that override the group's limit. */
   readonly #limits = new Map<number, number>();
-  /** Next offset that was never handed out by this tracker. */
+  /** The offset after the highest one that this tracker has delivered. */
   #highWater: number;
-  /** A previous tracker may have delivered the records below this offset. */
+  /** Records below this offset may have been delivered before a restart or a change of leader. */
   readonly #inheritedBelow: number;
   readonly #held = new Map<number, Held>();
   /** Offsets awaiting redelivery, lowest first. */
@@ -113,30 +128,36 @@ export class GroupTracker {
   readonly #attempts = new Map<number, number>();
   /** Finished offsets at or above the cursor. */
   readonly #finished = new OffsetSet();
-  /** By offset: how many offsets directly below it were skipped because they hold no event. */
+  /**
+   * For each offset, the number of internal or removed records that were skipped just before it.
+   */
   readonly #skippedBefore = new Map<number, number>();
-  /** By named member, the newest connection that has taken over the member's claims. */
+  /** For each named group member, the newest connection that has asked to take over its claims. */
   readonly #reclaims = new Map<string, number>();
-  /** Number of records in `#held` that are reserved for a reclaiming connection. */
+  /** Number of claims that are reserved for the new connection of a member that has reconnected. */
   #reserved = 0;
-  /** Delayed records in `#held`, which do not count against the in-flight limit. */
+  /** Number of records in back-off. They do not count against the in-flight limit. */
   #delayed = 0;
-  /** Parked records in `#held`, which count against no limit. */
+  /** Number of jobs that sleep or await children. They do not count against the in-flight limit. */
   #parked = 0;
-  /** Every offset from the cursor up to this one is finished or parked. */
+  /** Caches `firstUnparked`: all jobs below this offset are finished or suspended (parked). */
   #parkedBelow = 0;
-  /** Delayed records that block their key. */
+  /** Offsets of delayed jobs that also hold back the other jobs with the same key. */
   readonly #blocking = new Set<number>();
-  /** Whether a delayed job has ever blocked its key, so that jobs must be queued by key. */
+  /**
+   * Set once any delayed job has held back the other jobs of its key. From then on, the group needs
+   * per-key queues.
+   */
   needsKeys = false;
   readonly #lost = new LostJobs((offset) => this.attemptsOf(offset) + 1 >= this.#limitOf(offset));
-  /**
-   * Retention has removed the records below this offset, except unfinished ones that `trim` spared.
-   */
+  /** The `base` of the last `trim` call, which finished the records that retention had removed. */
   #trimmedTo = 0;
-  /** Redeliveries below this offset are already in the priority queues; log scans skip them. */
+  /**
+   * Records below this offset that await redelivery were added to `#lanes` directly, because the
+   * log scan starts here and will not find them.
+   */
   #placedBelow = 0;
-  /** Records in `#held` whose last delivery lapsed, and which await their dead letter. */
+  /** Offsets whose last attempt has expired, and which still have to be dead-lettered. */
   #spent: number[] = [];
   /** No record in `#held` becomes due for redelivery before this time. */
   #nextLapseMs = Infinity;
@@ -144,8 +165,8 @@ export class GroupTracker {
   #nextSpentMs = Infinity;
 
   /**
-   * `inheritedBelow`: acks and nacks of lower offsets are accepted, since a previous leader may
-   * have delivered them. `owed`: finished records that an operator redrove.
+   * Acks and nacks below `inheritedBelow` are accepted without a claim, since a previous leader may
+   * have delivered those records. `owed` lists the dead letters that an operator has redriven.
    */
   constructor(options: {
     readonly committed: number;
@@ -167,12 +188,12 @@ export class GroupTracker {
     this.#advance();
   }
 
-  /** Finished records above the cursor. */
+  /** Number of finished records above the cursor. */
   get finishedAhead(): number {
     return this.#finished.size;
   }
 
-  /** Records that are claimed, delayed or being dead-lettered. */
+  /** Number of records that are claimed, delayed or being dead-lettered. */
   get inFlight(): number {
     return this.#held.size - this.#lost.size;
   }
@@ -214,7 +235,7 @@ export class GroupTracker {
     return this.#held.size === 0 ? Infinity : this.#nextSpentMs;
   }
 
-  /** Whether a poll might get something. */
+  /** Whether a poll might find a record to deliver. `tail` is the end of the log. */
   hasWork(tail: number): boolean {
     if (this.#freeSlots <= 0) return false;
     if (this.#lost.next !== undefined) return true;
@@ -224,17 +245,20 @@ export class GroupTracker {
     return this.#takesNew && (this.#lanes.hasReady || this.#lanes.needsScan(tail));
   }
 
-  /** Records that wait for the end of their back-off. */
+  /** Number of records in back-off. */
   get delayed(): number {
     return this.#delayed;
   }
 
-  /** The queues by key and priority, which the caller fills before `claim`; `null` if unused. */
+  /**
+   * The queues that order jobs by key and priority; `null` if the group delivers in offset order.
+   * The caller must fill them from the log before calling `claim`.
+   */
   get lanes(): Lanes | null {
     return this.#lanes;
   }
 
-  /** Applies to later deliveries. */
+  /** Sets the limits for future deliveries. Existing claims are not revoked. */
   setRules(rules: TrackerRules): void {
     const before = this.#rules;
     this.#rules = rules;
@@ -244,14 +268,15 @@ export class GroupTracker {
     const lanes = this.#lanes = rules.perKey === null ? null : new Lanes(rules.perKey);
     if (lanes !== null) [lanes.blocking, lanes.keyRate] = [this.#blocking, rules.keyRate ?? null];
     for (const offset of this.#held.keys()) lanes?.held(offset);
-    // The log scan queues redeliveries from this offset on, so queue the earlier ones here.
+    // The log scan refills the new queues only from this offset on. Records below it that await
+    // redelivery must be added here.
     this.#placedBelow = Math.max(this.committed, this.#trimmedTo);
     for (const [from, to] of this.#owed.runs(0, this.#placedBelow)) {
       for (let offset = from; offset < to; offset++) lanes?.owed(offset);
     }
   }
 
-  /** Gives an unfinished job its own delivery limit. */
+  /** Overrides the group's maximum attempts for one unfinished job. */
   setLimit(offset: number, attempts: number): void {
     if (this.stateOf(offset) === "finished") return;
     this.#limits.set(offset, attempts);
@@ -259,12 +284,15 @@ export class GroupTracker {
     if (held !== undefined) this.#lapsesAt(offset, held);
   }
 
-  /** A job's own delivery limit; 0: it has none. */
+  /** The maximum attempts set for this job; 0 if the group's limit applies. */
   ownLimit(offset: number): number {
     return this.#limits.get(offset) ?? 0;
   }
 
-  /** A record's state. `retrying` is delayed or parked; `active` is claimed, lost or buried. */
+  /**
+   * Returns a record's state. `retrying` includes suspended (parked) jobs. `active` includes jobs
+   * whose worker stopped responding, and records that are being dead-lettered.
+   */
   stateOf(offset: number): "waiting" | "active" | "retrying" | "finished" {
     const held = this.#held.get(offset);
     if (held !== undefined) {
@@ -279,24 +307,30 @@ export class GroupTracker {
     return this.#held;
   }
 
-  /** The lowest offset from `from` and the cursor on that is not finished. */
+  /**
+   * The first unfinished offset at or after `from`. Offsets below the cursor are not considered.
+   */
   unfinishedFrom(from: number): number {
     return this.#finished.gapFrom(Math.max(from, this.committed));
   }
 
-  /** The lowest offset from the cursor on that is neither finished nor parked. */
+  /**
+   * The first offset at or after the cursor whose job is neither finished nor suspended (parked).
+   */
   get firstUnparked(): number {
     let offset = this.unfinishedFrom(this.#parkedBelow);
     while (this.#held.get(offset)?.state === "parked") offset = this.unfinishedFrom(offset + 1);
     return this.#parkedBelow = offset;
   }
 
-  /** Whether a delayed record blocks its key. */
+  /** Whether the delayed job at `offset` also holds back the other jobs with the same key. */
   blocksKey(offset: number): boolean {
     return this.#blocking.has(offset);
   }
 
-  /** Runs of offsets between `from` and `to` that have been finished, redriven ones included. */
+  /**
+   * The ranges of finished offsets in [from, to). Redriven records below the cursor are included.
+   */
   finishedRuns(from: number, to: number): [from: number, to: number][] {
     const runs = [[0, this.committed] as const, ...this.#finished.runs(from, to)];
     return runs.map(([start, end]) => [Math.max(start, from), Math.min(end, to)]);
@@ -306,11 +340,15 @@ export class GroupTracker {
   restoreClaim(offset: number, claim: Omit<HeldView, "state" | "isPrefetched" | "wakes">): void {
     this.#drop(offset);
     const holder = { connection: -1, member: null };
-    // Wake-ups from children are not journaled, so assume that all have arrived.
+    // The journal does not record which child jobs have already sent a wake-up. Assume that all
+    // have, so that the parent does not wait for one in vain.
     this.#hold(offset, { ...unheld("claimed", 0), ...claim, holder, wakes: ALL_WAKES });
   }
 
-  /** Queues a record for redelivery after its worker stopped responding; it has used `attempts`. */
+  /**
+   * Queues a job for redelivery because its worker stopped responding. `attempts` is the number of
+   * attempts that it has used.
+   */
   lose(offset: number, attempts: number, token: number): void {
     this.#drop(offset);
     this.#hold(offset, { ...unheld("lost", attempts), token, wasLost: true });
@@ -335,7 +373,7 @@ export class GroupTracker {
     this.#maxAttempts = Math.max(this.#maxAttempts, maxAttempts);
   }
 
-  /** Expires lapsed claims and back-offs. */
+  /** Releases the records whose claim or back-off has ended by `nowMs`. */
   expire(nowMs: number): void {
     this.#lost.advance(nowMs);
     if (nowMs < this.#nextLapseMs) return;
@@ -343,8 +381,8 @@ export class GroupTracker {
     let nextSpent = Infinity;
     for (const [offset, held] of this.#held) {
       const { attempts, untilMs, state, started, token } = held;
-      // Only a claim counts as a last attempt. After a restart, a delayed record may exceed the
-      // attempt limit until a poll raises that limit again.
+      // Only an expired claim can use up the last attempt, never an expired delay. A poll can raise
+      // the attempt limit, but a restart resets it, so a delayed record may be over the limit.
       const isLast = state === "claimed" && attempts >= this.#limitOf(offset);
       if (untilMs > nowMs) {
         next = Math.min(next, untilMs);
@@ -362,13 +400,14 @@ export class GroupTracker {
       else this.#owe(offset, used);
       if (state === "claimed") this.#observer?.returned(offset, used, 0);
     }
-    // Space out scans when many records are in flight, so that each handles several lapses.
+    // With many records in flight, scan less often, so that each scan expires several claims.
     this.#nextLapseMs = Math.max(next, nowMs + Math.floor(this.#held.size / HELD_PER_MS));
     this.#nextSpentMs = Math.max(nextSpent, this.#nextLapseMs);
   }
 
   /**
-   * The records that ran out of attempts since the last call. Dead-letter them, then finish them.
+   * Returns the offsets that ran out of attempts since the last call. The caller must dead-letter
+   * them and then call `finish`.
    */
   takeSpent(): number[] {
     if (this.#spent.length === 0) return [];
@@ -378,8 +417,8 @@ export class GroupTracker {
   }
 
   /**
-   * Claims records in this order: those reserved for a reconnected member, one whose worker was
-   * lost, redeliveries, new ones.
+   * Claims records for a consumer. A member that has reconnected first gets its old claims back.
+   * Next come jobs whose worker stopped responding, then other redeliveries, then new records.
    */
   claim(request: ClaimRequest): Claimed {
     const { nowMs, tail, max, holder, token = 0, free = Infinity } = request;
@@ -448,7 +487,7 @@ export class GroupTracker {
 
   readonly #isWaiting = (offset: number): boolean => this.stateOf(offset) === "waiting";
 
-  /** Takes back claims that never reached their holder: no attempt is counted. */
+  /** Undoes claims that never reached the consumer, so that they do not count as attempts. */
   takeBack(claims: readonly Claim[]): void {
     for (const { offset, attempts } of claims) {
       if (this.#held.get(offset)?.attempts === attempts) this.#undo(offset, attempts);
@@ -456,7 +495,8 @@ export class GroupTracker {
   }
 
   /**
-   * Undoes a record's latest delivery unless its worker was lost. `false` if it is not the latest.
+   * Undoes a delivery, so that it does not count as an attempt. Returns false if it is not the
+   * record's latest delivery, or if it was a worker's claim that has expired.
    */
   refund(offset: number, attempts: number, token = 0): boolean {
     const held = this.#held.get(offset);
@@ -465,18 +505,22 @@ export class GroupTracker {
       : isClaim(held, attempts, token);
     if (attempts === 0 || !isLatest) return false;
     this.#undo(offset, attempts);
-    // The lapse was journaled as a used attempt, so journal the corrected count.
+    // The claim had already expired and was journaled as an attempt. Journal the lower count.
     if (held === undefined) this.#observer?.returned(offset, attempts - 1, 0);
     return true;
   }
 
-  /** Whether the record is claimed by a delivery other than (`attempts`, `token`). */
+  /**
+   * Whether the record is now claimed by a different delivery than `attempts` and `token` identify.
+   */
   isClaimedByOther(offset: number, attempts: number, token: number): boolean {
     const held = this.#held.get(offset);
     return held?.state === "claimed" && !isClaim(held, attempts, token);
   }
 
-  /** The handler of a claim has started, so the claim counts as an attempt. */
+  /**
+   * Records that a worker has started the job's handler, which makes the claim count as an attempt.
+   */
   start(offset: number, nowMs: number): void {
     const held = this.#held.get(offset);
     if (held?.state !== "claimed" || held.started) return;
@@ -484,17 +528,18 @@ export class GroupTracker {
     this.#lost.started(offset, nowMs);
   }
 
-  /** Whether a worker's claim is current, or has lapsed and the record was not delivered since. */
+  /** Whether this worker's claim is the job's latest delivery, even if the claim has expired. */
   isHeldBy(offset: number, attempts: number, token: number): boolean {
     const held = this.#held.get(offset);
     return token !== 0 && (isCurrentClaim(held, attempts, token, 0) || wasLostBy(held, token));
   }
 
-  /** Suspends a job: ends a claim for which `isHeldBy` is true, without using an attempt. */
+  /** Suspends a job, ending its claim without using an attempt. Check `isHeldBy` first. */
   park(offset: number, attempts: number, parking: Parking, nowMs: number): void {
     const { state, wakes: received } = this.#held.get(offset)!;
     const { wakes } = parking;
-    // Wake-ups were discarded when the job's claim lapsed, so resume such a job at once.
+    // Resume at once if enough child jobs have sent wake-ups. Also resume if the claim had expired,
+    // because the count of wake-ups was lost with it.
     const isWoken = !!wakes && (state === "lost" || received >= wakes);
     const delayMs = isWoken ? 0 : parking.delayMs;
     this.schedule(offset, attempts - 1, delayMs, nowMs, {
@@ -504,7 +549,9 @@ export class GroupTracker {
     this.#observer?.returned(offset, attempts - 1, delayMs);
   }
 
-  /** Adds wake-ups from a job's finished children; returns whether they end its wait. */
+  /**
+   * Counts wake-ups sent by a job's finished children. Returns true if the job resumes as a result.
+   */
   wake(offset: number, count: number): boolean {
     const held = this.#held.get(offset);
     if (held?.state === "claimed") held.wakes = Math.min(held.wakes + count, ALL_WAKES);
@@ -514,7 +561,7 @@ export class GroupTracker {
     return true;
   }
 
-  /** Ends a back-off now; returns whether there was one. */
+  /** Makes a record in back-off due now. Returns false if it was not in back-off. */
   promote(offset: number): boolean {
     const held = this.#held.get(offset);
     if (held?.state !== "delayed") return false;
@@ -523,7 +570,10 @@ export class GroupTracker {
     return true;
   }
 
-  /** Classifies an offset from a client's request; `tail`: the end of the log. */
+  /**
+   * Classifies an offset that a client has sent, for example in an ack. `tail` is the end of the
+   * log.
+   */
   whereIs(offset: number, tail: number): "finished" | "open" | "not_handed_out" | "outside" {
     if (offset >= tail) return "outside";
     if (this.#held.has(offset) || this.#owed.has(offset)) return "open";
@@ -532,17 +582,17 @@ export class GroupTracker {
     return known ? "open" : "not_handed_out";
   }
 
-  /** How many offsets directly below `offset` were skipped because they hold no event. */
+  /** Number of internal or removed records that were skipped just before `offset`. */
   skippedBefore(offset: number): number {
     return this.#skippedBefore.get(offset) ?? 0;
   }
 
-  /** Whether `trim(base)` would have any record to finish. */
+  /** Whether the group may still have unfinished records below `base`, so that `trim` must run. */
   reachesBelow(base: number): boolean {
     return this.#trimmedTo < base && Math.min(this.committed, this.#owed.first ?? base) < base;
   }
 
-  /** Finishes a record, regardless of its holder. */
+  /** Marks a record as finished, even if a consumer has claimed it. */
   finish(offset: number): void {
     this.#drop(offset);
     this.#lanes?.finished(offset);
@@ -555,7 +605,9 @@ export class GroupTracker {
     this.#observer?.finished(offset, offset >= this.committed);
   }
 
-  /** Finishes an offset that holds no event, and counts it in the next one's `skippedBefore`. */
+  /**
+   * Finishes an internal record without delivering it. The next offset's `skippedBefore` counts it.
+   */
   skip(offset: number): void {
     const before = this.#skippedBefore.get(offset) ?? 0;
     this.finish(offset);
@@ -563,8 +615,9 @@ export class GroupTracker {
   }
 
   /**
-   * Finishes everything below `base`, except `spared`, which can still be read. Returns how many of
-   * the removed records were unfinished.
+   * Marks the records below `base` as finished, because retention has removed them. The offsets in
+   * `spared` are exempt, since they can still be read. Returns how many records were lost
+   * unfinished.
    */
   trim(base: number, spared: Iterable<number> = []): number {
     const removed = new OffsetSet();
@@ -572,7 +625,7 @@ export class GroupTracker {
     for (const offset of spared) {
       const state = offset < base ? this.stateOf(offset) : "finished";
       if (state !== "finished") removed.delete(offset);
-      // Log scans start at `base`, so explicitly queue a waiting record that survives below it.
+      // The log scan starts at `base` and will not find a spared job, so queue it here.
       const isPlaced = this.#owed.has(offset) && offset < this.#placedBelow;
       if (state === "waiting" && !isPlaced) this.#owe(offset, this.attemptsOf(offset));
     }
@@ -604,9 +657,9 @@ export class GroupTracker {
   }
 
   /**
-   * Releases a record, at once or after `delayMs`. With `attempts`, only if that delivery is
-   * current; otherwise `stale`. `spent`: it was the last delivery, and the record needs a dead
-   * letter.
+   * Handles a nack: makes the record due for redelivery after `delayMs`, and returns `owed`.
+   * Returns `stale` if `attempts` is non-zero and does not match the current delivery. Returns
+   * `spent` if no attempts are left; the caller must then dead-letter the record.
    */
   release(
     offset: number,
@@ -631,7 +684,7 @@ export class GroupTracker {
     return "owed";
   }
 
-  /** Makes an open record that has had `attempts` deliveries due after `delayMs`. */
+  /** Makes an unfinished record due for delivery after `delayMs`, and sets its attempt count. */
   schedule(
     offset: number,
     attempts: number,
@@ -663,7 +716,7 @@ export class GroupTracker {
     return this.#held.get(offset)?.attempts ?? this.#attempts.get(offset) ?? 0;
   }
 
-  /** Withholds an open record while its dead letter is written. */
+  /** Prevents delivery of an unfinished record while its dead letter is being written. */
   bury(offset: number, wasLost = false): void {
     const attempts = this.attemptsOf(offset);
     this.#drop(offset);
@@ -686,7 +739,10 @@ export class GroupTracker {
     if (offset < this.#trimmedTo) this.#trimmedTo = 0;
   }
 
-  /** Whether a previous leader may have made this delivery, and none has followed it. */
+  /**
+   * Whether delivery number `attempts` could be an unjournaled one made by a previous leader. That
+   * is possible only if this leader has not delivered the record since.
+   */
   #isInherited(offset: number, attempts: number): boolean {
     const state = this.#held.get(offset)?.state;
     return offset < this.#inheritedBelow && state !== "claimed" && state !== "parked" &&
@@ -700,7 +756,7 @@ export class GroupTracker {
     if (attempts > 0) this.#attempts.set(offset, attempts);
   }
 
-  /** Makes a record wait as it did before delivery number `attempts`. */
+  /** Requeues a record as if delivery number `attempts` had never happened. */
   #undo(offset: number, attempts: number): void {
     if (this.#held.get(offset)?.wasLost) this.lose(offset, attempts - 1, 0);
     else this.#owe(offset, attempts - 1);
@@ -747,7 +803,10 @@ export class GroupTracker {
     this.#highWater = Math.max(this.#highWater, end);
   }
 
-  /** Reserves a named member's claims on older connections for its newest connection, once. */
+  /**
+   * Reserves the claims that a named member holds on older connections for its new `connection`.
+   * Repeated calls for the same connection do nothing.
+   */
   #reserve(member: string, connection: number): void {
     const last = this.#reclaims.get(member) ?? -1;
     if (connection <= last) return;
@@ -776,8 +835,8 @@ export class GroupTracker {
 }
 
 /**
- * The state of a job that sleeps or awaits children. There may be very many, so constant members
- * are on the prototype.
+ * The state of a job that sleeps or awaits children. To save memory when there are many such jobs,
+ * the fields that never vary are on the prototype.
  */
 class Parked {
   constructor(readonly attempts: number, public untilMs: number, public wakes: number) {}
@@ -809,7 +868,8 @@ function isClaim(held: Held, attempts: number, token: number): boolean {
 }
 
 /**
- * Whether this delivery's claim is still valid. A worker's stays valid until `expire` removes it.
+ * Whether `attempts` and `token` identify the record's current, unexpired claim. A worker's claim
+ * (non-zero `token`) stays valid past its deadline, until `expire` removes it.
  */
 function isCurrentClaim(
   held: Held | undefined,

@@ -1,4 +1,4 @@
-// A group that delays every record stays within its bounds, and resumes when they are due.
+// Tests the limit on delayed records, nacks after a change of leader, and suspended (parked) jobs.
 
 import { assertEquals } from "@std/assert";
 import { GroupTracker, MAX_DELAYED } from "./group_tracker.ts";
@@ -37,7 +37,7 @@ Deno.test("a nack of the previous leader's delivery is applied once", () => {
   assertEquals([claim(DELAY_MS - 1), claim(DELAY_MS)], [[], [{ offset: 0, attempts: 2 }]]);
 });
 
-Deno.test("parked jobs do not block deliveries; firstUnparked finds a woken one", () => {
+Deno.test("suspended jobs do not block deliveries; firstUnparked finds a resumed one", () => {
   const settings = { maxAttempts: 1, maxInFlight: 1 };
   const tracker = new GroupTracker({ committed: 0, inheritedBelow: 0, owed: [], ...settings });
   const holder = { connection: 1, member: null };

@@ -1,31 +1,37 @@
-// Limits the deliveries per key with an exact sliding window (spec/jobs.md §4). Pure: time is an
-// argument. A key is represented by its hash.
+// Limits the deliveries per key with an exact sliding window (spec/jobs.md §4). Keys are
+// represented by their hashes. Does no I/O; the caller passes in the time.
 
 import { FieldReader, FieldWriter } from "../journal/fields.ts";
 import { Ring } from "../../ring.ts";
 
-/** Maximum deliveries tracked per window. At this bound, the group waits for old ones to expire. */
+/**
+ * Maximum deliveries remembered per window. At this limit, the group delivers nothing until older
+ * deliveries leave the window.
+ */
 const MAX_DELIVERIES = 500_000;
-/** For windows up to this length, a new leader ignores its clock and assumes no time has passed. */
+/**
+ * When restoring a window up to this long, a new leader assumes that no time has passed since the
+ * last delivery. Its clock may differ from the old leader's.
+ */
 const UNTRUSTED_MS = 60_000;
 const TIME_BYTES = 6;
 const KEY_BYTES = 8;
 
-/** The deliveries of one group within the last `perMs`. */
+/** A per-key rate limiter that allows each key `max` deliveries in any `perMs` milliseconds. */
 export class KeyRate {
-  /** Time and key of each delivery, oldest first, in two rings of equal length. */
+  /** The time of each delivery, oldest first. `#keys` has its key at the same index. */
   readonly #times = new Ring<number>();
   readonly #keys = new Ring<number>();
   readonly #counts = new Map<number, number>();
   /** Number of keys that have reached `max`. */
   #spent = 0;
   #nowMs = 0;
-  /** Deliveries that `takeEntry` has not returned yet. */
+  /** The keys of the deliveries that have not been journaled yet. */
   #unstored: number[] = [];
 
   constructor(readonly max: number, readonly perMs: number) {}
 
-  /** Deliveries that the memory bound allows now. */
+  /** How many more deliveries can be remembered before `MAX_DELIVERIES` is reached. */
   get allowance(): number {
     return MAX_DELIVERIES - this.#keys.length;
   }
@@ -42,7 +48,10 @@ export class KeyRate {
     return (this.#counts.get(key) ?? 0) >= this.max;
   }
 
-  /** Moves the window, and calls `reopened` for each key that is allowed again. */
+  /**
+   * Slides the window forward to `nowMs`. Calls `reopened` for each key that is no longer
+   * throttled.
+   */
   advance(nowMs: number, reopened: (key: number) => void): void {
     this.#nowMs = nowMs;
     while (this.#times.length > 0 && this.#times.front! + this.perMs <= nowMs) {
@@ -57,13 +66,13 @@ export class KeyRate {
     }
   }
 
-  /** Counts a delivery at the time of the last `advance`. */
+  /** Counts one delivery for `key`, dated at the `nowMs` of the last `advance` call. */
   spend(key: number): void {
     this.#add(key, this.#nowMs);
     this.#unstored.push(key);
   }
 
-  /** A journal entry with the deliveries since the last call; `null`: there were none. */
+  /** Encodes the deliveries since the last call as a journal entry; `null` if there were none. */
   takeEntry(wallMs: number): Uint8Array | null {
     if (this.#unstored.length === 0) return null;
     const out = new FieldWriter(TIME_BYTES + KEY_BYTES * this.#unstored.length);
@@ -73,7 +82,9 @@ export class KeyRate {
     return out.written;
   }
 
-  /** Counts the deliveries of stored entries, in any order. Call it before `spend`. */
+  /**
+   * Restores the window from journal entries, which may be in any order. Call it before `spend`.
+   */
   restore(entries: readonly Uint8Array[], nowMs: number, wallMs: number): void {
     const timeOf = (entry: Uint8Array): number => new FieldReader(entry).uint(TIME_BYTES);
     const sorted = entries.toSorted((one, other) => timeOf(one) - timeOf(other));

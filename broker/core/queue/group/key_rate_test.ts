@@ -1,4 +1,4 @@
-// Limits per key: a rate, and a job that delays its whole key (spec/jobs.md §4).
+// Tests per-key rate limits, and delays that hold back all jobs of a key (spec/jobs.md §4).
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -6,7 +6,7 @@ import { GroupWorld } from "../testing/group_fixture.ts";
 import { add, claim, keyed } from "../testing/job_fixture.ts";
 import { KeyRate } from "./key_rate.ts";
 
-Deno.test("a key is refused exactly when its window is full, also after a restore", () => {
+Deno.test("a key is throttled exactly when its window is full, also after a restore", () => {
   const step = fc.tuple(fc.nat(60_000), fc.constantFrom(1, 2, 2 ** 52 - 1), fc.boolean());
   fc.assert(fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
     const [max, perMs] = [2, 100_000];
@@ -30,7 +30,7 @@ Deno.test("a key is refused exactly when its window is full, also after a restor
   }));
 });
 
-Deno.test("a rate per key holds through a power loss, and wakes a waiting poll", async () => {
+Deno.test("a per-key rate limit survives a power loss; a poll wakes when it reopens", async () => {
   const world = await GroupWorld.open();
   await add(world, ...[..."aaab"].map((key, at) => keyed(`${at}`, key)));
   await world.groups.configure("workers", { key_rate_max: 2, key_rate_per_ms: 10_000 });
@@ -42,7 +42,7 @@ Deno.test("a rate per key holds through a power loss, and wakes a waiting poll",
   assertEquals((await waiting).got, "2#1");
 });
 
-Deno.test("a job that delays its key blocks it through a power loss", async () => {
+Deno.test("a delay that holds back all jobs of a key survives a power loss", async () => {
   const world = await GroupWorld.open();
   await add(world, ...[..."aab"].map((key, at) => keyed(`${at}`, key)));
   const { token } = await claim(world, 1);

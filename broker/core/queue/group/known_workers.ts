@@ -1,5 +1,5 @@
-// The workers that have polled a group, so that their next poll fails once it is deleted. Otherwise
-// the group would restart at the oldest record, and they would handle everything twice. Pure.
+// Remembers which workers have polled a group, so that their polls fail once the group is deleted.
+// Otherwise a poll would recreate the group at the oldest record, and every job would run again.
 
 /** Maximum workers tracked; beyond it, the oldest are forgotten. */
 const MAX_WORKERS = 16_384;
@@ -8,7 +8,10 @@ const MAX_WORKERS = 16_384;
 export class KnownWorkers {
   readonly #isRemoved = new Map<number, boolean>();
 
-  /** Notes a poll; returns false if the group was deleted since this worker's first. */
+  /**
+   * Registers a polling worker. Returns false if the group was deleted after the worker's first
+   * poll.
+   */
   admit(id: number): boolean {
     const isRemoved = this.#isRemoved.get(id);
     if (isRemoved !== undefined) return !isRemoved;

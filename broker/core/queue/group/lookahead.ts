@@ -1,7 +1,8 @@
-// Finds high-priority jobs beyond the part of the log that the main scan has loaded into a group's
-// lanes, its in-memory queues by key (spec/jobs.md §4). Pure. Rules: each priority has its own
-// cursor and quota, so no backlog hides a higher priority; a job is placed (enters its lane) only
-// after its predecessors, the earlier waiting jobs of its key.
+// Finds high-priority jobs behind a large backlog (spec/jobs.md §4). The main scan loads jobs from
+// the log into in-memory queues by key (lanes), and pauses when those are full. The lookahead reads
+// on from there. Each priority has its own cursor and quota, so a backlog cannot hide a higher
+// priority. A job is queued (placed) only after all earlier waiting jobs with the same key. Does no
+// I/O.
 
 /** Bits of the Bloom filter: 4 MiB, and 0.5 % false positives at two million keys. */
 const FILTER_BITS = 2 ** 25;
@@ -9,35 +10,45 @@ const FILTER_BITS = 2 ** 25;
 /** A waiting job. */
 export interface LaneJob {
   readonly offset: number;
-  /** The id of the job's queue (lane): its key's hash, or negative if its key does not matter. */
+  /**
+   * The id of the job's in-memory queue. It is the key's hash, or a negative number if the job has
+   * no key or the group ignores keys.
+   */
   readonly lane: number;
   readonly priority: number;
 }
 
 interface Entry extends LaneJob {
   /**
-   * `blocked`: an earlier job of its key may not be queued yet. `placed`: it is queued. `taken`: it
-   * has left the queue and uses no quota.
+   * `blocked`: the job is held back, because an earlier job with the same key may not be queued
+   * yet. `placed`: the job is queued. `taken`: the job has left its queue and no longer counts
+   * against the quota.
    */
   state: "blocked" | "placed" | "taken";
 }
 
 interface Level {
-  /** Jobs of this priority below this offset have been admitted. */
+  /** The next offset to read for this priority. Its jobs below this offset are already loaded. */
   cursor: number;
   used: number;
-  /** Set when the quota fills and cleared when half is free, so that the log is read in batches. */
+  /**
+   * Whether reading is paused for this priority. It pauses when the quota is full and resumes when
+   * half is free, so that the log is read in batches.
+   */
   isPaused: boolean;
 }
 
-/** What a `Lookahead` needs of the group's job queues (`Lanes`). */
+/** The operations that a `Lookahead` needs from the group's job queues (`Lanes`). */
 export interface LaneTarget {
   /** The main scan's position: all waiting jobs below this offset are queued. */
   scanned(): number;
   enqueue(job: LaneJob): void;
 }
 
-/** One pass over the log that finds, for each job found ahead, the previous job of its key. */
+/**
+ * A pass over the log that preserves key order. For each job that the lookahead has found, it looks
+ * for an earlier waiting job with the same key.
+ */
 export interface OrderCheck {
   /** The offset at which the pass ends. */
   readonly end: number;
@@ -53,13 +64,18 @@ export class Lookahead {
   readonly #quota: number;
   /** The lookahead state of each priority above 0; index 0 is priority 1. */
   readonly #levels: Level[];
-  /** Jobs found ahead, by offset, until they finish or the main scan reaches them. */
+  /**
+   * The jobs that the lookahead has found, by offset. Each stays until it finishes or the main scan
+   * reaches it.
+   */
   readonly #entries = new Map<number, Entry>();
-  /** Jobs that may have to wait for an earlier job of their key, which is not identified yet. */
+  /**
+   * Jobs that are held back until an `OrderCheck` has looked for earlier jobs with the same key.
+   */
   readonly #unchecked = new Set<Entry>();
-  /** Jobs that wait for the previous job of their key to be queued, by that job's offset. */
+  /** Maps a job's offset to the next job with the same key, which must not be queued before it. */
   readonly #successors = new Map<number, Entry>();
-  /** Bloom filter of the keys with a job below `#front` that was read but not queued. */
+  /** Bloom filter of the keys of jobs that the lookahead has read past without queuing them. */
   #filter: Uint8Array | null = null;
   #front = 0;
 
@@ -87,9 +103,12 @@ export class Lookahead {
     return this.#unchecked.size;
   }
 
-  /** Takes all waiting jobs from the offset `from`, which `cursor` returned, up to `to`. */
+  /**
+   * Processes `jobs`, which must be all waiting jobs in [from, to). `from` must come from `cursor`.
+   */
   read(from: number, to: number, jobs: readonly LaneJob[]): void {
-    // Skip priorities that resumed during the read: their cursor may be below `from`.
+    // Skip any priority that was unpaused while the caller was reading. Its cursor may be below
+    // `from`, and advancing it would miss the jobs in between.
     const scanned = this.#lanes.scanned();
     const reading = this.#levels.map(({ cursor }) => Math.max(cursor, scanned) >= from);
     for (const job of jobs) {
@@ -107,7 +126,8 @@ export class Lookahead {
   }
 
   /**
-   * Starts a pass that finds earlier same-key jobs for the `unchecked` jobs. One pass at a time.
+   * Starts a pass that looks for earlier jobs with the same keys as the `unchecked` jobs. Only one
+   * pass may run at a time.
    */
   check(isWaiting: (offset: number) => boolean): OrderCheck {
     const batch = new Set(this.#unchecked);
@@ -147,7 +167,7 @@ export class Lookahead {
     this.#place(this.#takeSuccessor(offset));
   }
 
-  /** Frees the filter if the scan has caught up. */
+  /** Frees the Bloom filter once the main scan has caught up with the lookahead. */
   shrink(): void {
     if (this.#lanes.scanned() >= this.#front) this.#filter = null;
   }
@@ -158,7 +178,10 @@ export class Lookahead {
     if (entry?.state === "placed") this.#release(entry);
   }
 
-  /** Forgets a finished job. The next job of its key is rechecked for other earlier jobs. */
+  /**
+   * Forgets a finished job. If a later job with the same key was waiting for it, that job needs a
+   * new `OrderCheck`.
+   */
   finished(offset: number): void {
     if (this.#entries.size === 0) return;
     this.#forget(offset);
@@ -166,7 +189,7 @@ export class Lookahead {
     if (successor !== undefined) this.#unchecked.add(successor);
   }
 
-  /** The records below `base` were removed. */
+  /** Forgets the jobs below `base`, which retention has removed. */
   trim(base: number): void {
     for (const offset of [...this.#entries.keys(), ...this.#successors.keys()]) {
       if (offset < base) this.finished(offset);
@@ -186,7 +209,7 @@ export class Lookahead {
     return offset < this.#lanes.scanned() || this.has(offset);
   }
 
-  /** Queues a job, and the later jobs of its key that waited for it. */
+  /** Queues a job, followed by the later jobs with the same key that were waiting for it. */
   #place(first: Entry | undefined): void {
     for (let entry = first; entry !== undefined; entry = this.#takeSuccessor(entry.offset)) {
       entry.state = "placed";
@@ -226,7 +249,7 @@ export class Lookahead {
   }
 }
 
-/** Three positions in the filter, by double hashing of a 52-bit hash. */
+/** Derives three bit positions in the Bloom filter from a 52-bit hash, by double hashing. */
 function bitsOf(hash: number): number[] {
   const [first, step] = [hash % FILTER_BITS, Math.floor(hash / FILTER_BITS) | 1];
   return [first, (first + step) % FILTER_BITS, (first + 2 * step) % FILTER_BITS];

@@ -1,4 +1,4 @@
-// Priorities and key order behind a backlog that does not fit into the in-memory job queues.
+// Tests that priorities and key order hold when the backlog does not fit in the in-memory queues.
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -23,7 +23,7 @@ function blockOf(key: number | null): Uint8Array {
     .written;
 }
 
-/** Job queues that run one job per key at a time, over an in-memory log read record by record. */
+/** Builds job queues over an in-memory log, with at most one running job per key. */
 function model(limits: LaneLimits) {
   const lanes = new Lanes(1, limits);
   const jobs: ModelJob[] = [];
@@ -58,7 +58,7 @@ function model(limits: LaneLimits) {
       job.state = state;
       lanes[state === "waiting" ? "owed" : "finished"](job.offset);
     },
-    /** The jobs that key order allows to start. */
+    /** The jobs that may start now, because no earlier job with the same key is unfinished. */
     heads: (): ModelJob[] =>
       jobs.filter(({ offset, key, state }) =>
         state === "waiting" &&
@@ -114,7 +114,7 @@ Deno.test("with full quotas, retries and cancels, key order holds and no job is 
   }));
 });
 
-Deno.test("a backlog of one priority does not hide a higher one", async () => {
+Deno.test("a backlog of one priority does not delay jobs of a higher priority", async () => {
   const { add, take, settle } = model({ waiting: 4, lanes: 4, ahead: 4 });
   for (const priority of [0, 3, 7]) for (let n = 0; n < 20; n++) add(null, priority);
   const order: number[] = [];
@@ -122,7 +122,7 @@ Deno.test("a backlog of one priority does not hide a higher one", async () => {
   assertEquals(order, [7, 3, 0].flatMap((priority) => Array(20).fill(priority)));
 });
 
-Deno.test("an urgent job passes 110,000 keys but not its own, also after a restart", async () => {
+Deno.test("an urgent job overtakes 110,000 jobs, but none with its own key", async () => {
   const world = await GroupWorld.open();
   let sequence = 0;
   const add = async (keys: number[], priority: number): Promise<number> => {

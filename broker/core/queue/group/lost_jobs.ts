@@ -1,23 +1,30 @@
-// Jobs whose worker stopped responding (spec/jobs.md §4). One of them may have crashed the worker,
-// so they are redelivered one at a time. Pure. Rule: each waits until the earlier ones have ended
-// or have run for a delay (the gap). The gap is long only around a last attempt, so that a crashing
-// job does not use up the last attempt of another.
+// Paces the redelivery of lost jobs, whose worker stopped responding (spec/jobs.md §4). One of them
+// may have crashed the worker, so they are redelivered one at a time. Each waits until the earlier
+// ones have ended or have run for a while; that wait is the "gap". The gap is long only before and
+// after a job's last attempt, so that a crashing job does not use up another job's last attempt.
+// Does no I/O.
 
-/** The delay between redeliveries after a job with no used attempt, and its factor per attempt. */
+/**
+ * Base delay between two redeliveries. It is multiplied by `GAP_FACTOR` for each attempt that the
+ * earlier job has used.
+ */
 const FIRST_GAP_MS = 50;
 const GAP_FACTOR = 5;
 /** The delay between two redeliveries if either is a job's last attempt. */
 const LAST_GAP_MS = 60_000;
-/** Caps on the sum of all delays, so that even many lost jobs are redelivered in bounded time. */
+/**
+ * Each delay is capped at this time divided by the number of lost jobs, which bounds the total
+ * wait. `last` applies if a last attempt is involved.
+ */
 const SHARED_MS = { usual: 60_000, last: 600_000 };
-/** How long to wait for the handler of a redelivered job to start. */
+/** A redelivered job is assumed to start after this long, until its worker reports the start. */
 const START_MS = 1000;
 
 interface Delivery {
   /** Attempts that the job had used before this delivery. */
   readonly attempts: number;
   readonly isLast: boolean;
-  /** When its handler started, or is expected to have. */
+  /** When the job's handler started; an estimate until the worker reports it. */
   startMs: number;
 }
 
@@ -25,11 +32,11 @@ interface Delivery {
 export class LostJobs {
   readonly #isLast: (offset: number) => boolean;
   readonly #offsets = new Set<number>();
-  /** Redelivered jobs, tracked until they end or the longest gap has passed. */
+  /** Recently redelivered jobs. Each stays until it ends or has run for `LAST_GAP_MS`. */
   readonly #delivered = new Map<number, Delivery>();
   #nowMs = 0;
 
-  /** `isLast`: whether the next attempt of a job that waits here is its last. */
+  /** `isLast` tells whether the next attempt of the job at an offset is its last. */
   constructor(isLast: (offset: number) => boolean) {
     this.#isLast = isLast;
   }
@@ -38,13 +45,13 @@ export class LostJobs {
     return this.#offsets.size;
   }
 
-  /** The job to deliver, as of the last `advance`. */
+  /** The offset of the job that may be redelivered now, if any. Call `advance` first. */
   get next(): number | undefined {
     if (this.#offsets.size === 0 || this.dueMs !== Infinity) return undefined;
     return this.#offsets.values().next().value;
   }
 
-  /** When the first job may be delivered, if it has to wait; otherwise `Infinity`. */
+  /** When the next job may be redelivered; `Infinity` if it is already due or there is none. */
   get dueMs(): number {
     if (this.#offsets.size === 0) return Infinity;
     const isNextLast = this.#isLast(this.#offsets.values().next().value!);
@@ -68,7 +75,7 @@ export class LostJobs {
     this.#delivered.delete(offset);
   }
 
-  /** A job that had used `attempts` is being delivered. */
+  /** Records that a job is being redelivered. `attempts` is the number that it has already used. */
   delivered(offset: number, attempts: number, isLast: boolean): void {
     this.#delivered.set(offset, { attempts, isLast, startMs: this.#nowMs + START_MS });
   }

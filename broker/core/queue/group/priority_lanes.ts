@@ -1,7 +1,7 @@
-// Chooses the next job of a group that has priorities or a limit per key (spec/jobs.md §4). A lane
-// holds the waiting offsets of one key, or the keyless ones of one priority. Pure, and derived from
-// the log. Rules: a lane delivers its lowest offset first; ready lanes of the highest priority take
-// turns.
+// Chooses the next job for a group that has priorities or per-key limits (spec/jobs.md §4). Waiting
+// jobs are held in queues called lanes: one per key, and one per priority for jobs without a key. A
+// lane delivers its lowest offset first. Among the lanes that can deliver, those of the highest
+// priority are served round-robin. Lanes are rebuilt from the log and do no I/O.
 
 import { Ring } from "../../ring.ts";
 import { type LaneJob, Lookahead } from "./lookahead.ts";
@@ -9,23 +9,29 @@ import type { KeyRate } from "./key_rate.ts";
 
 const PRIORITIES = 8;
 
-/** Bounds on the memory of one group's lanes. */
+/** Limits on the memory that one group's job queues (lanes) may use. */
 export interface LaneLimits {
-  /** The log scan pauses at this many waiting jobs, or at `lanes` distinct queues. */
+  /** Maximum waiting jobs in memory. The log scan pauses at this limit, or at `lanes` queues. */
   readonly waiting: number;
   readonly lanes: number;
-  /** Maximum waiting jobs loaded from beyond the scan position, for each priority above 0. */
+  /** Maximum jobs per priority above 0 that the lookahead may load while the log scan is paused. */
   readonly ahead: number;
 }
 
 const LIMITS: LaneLimits = { waiting: 1_000_000, lanes: 100_000, ahead: 20_000 };
 
 interface Lane {
-  /** The key's hash, or for keyless jobs -1 - priority. */
+  /**
+   * The hash of the key that this lane's jobs share. If the jobs have no key, or the group ignores
+   * keys, they share a lane by priority, and its id is `-1 - priority`.
+   */
   readonly id: number;
-  /** A min-heap of `offset * PRIORITIES + priority`. Some may no longer be waiting. */
+  /**
+   * The lane's jobs as a min-heap, each encoded as `offset * PRIORITIES + priority`. A job that
+   * stops waiting is not removed until it reaches the top.
+   */
   readonly waiting: number[];
-  /** Jobs that are claimed or in their back-off. */
+  /** Number of this lane's jobs that are claimed or in back-off. */
   held: number;
   /** Number of delayed jobs that block delivery of the key's other jobs. */
   blocked: number;
@@ -38,27 +44,35 @@ interface HeldJob {
   blocks: boolean;
 }
 
-/** The waiting jobs of one group, in one queue (lane) per key or, if keyless, per priority. */
+/**
+ * The waiting jobs of one group, in one queue (lane) per key. Jobs without a key share one lane per
+ * priority.
+ */
 export class Lanes {
-  /** The scan position: every unfinished job below it is in its lane. */
+  /** How far the log has been scanned. Every unfinished job below this offset is in its lane. */
   scanned = 0;
   /**
-   * In-flight or requeued jobs whose key is not read yet. They block all deliveries until `place`.
+   * Offsets of in-flight or requeued jobs whose key has not been read from the log yet. Nothing is
+   * delivered until `place` has been called for all of them.
    */
   readonly unplaced = new Set<number>();
-  /** Prioritized jobs from `scanned` on. */
+  /** Finds high-priority jobs in the part of the log that has not been scanned yet. */
   readonly ahead: Lookahead;
   /** Whether any job of the shard has a priority; set by the scan. */
   hasPriorities = (): boolean => false;
-  /** The running log pass that checks the key order of the jobs in `ahead`, if any. */
+  /**
+   * The running search of the log for earlier jobs with the same keys as those in `ahead`, if any.
+   */
   checking: Promise<void> | null = null;
-  /** Offsets of delayed jobs that block their key; the tracker maintains the set. */
+  /**
+   * Offsets of delayed jobs that hold back the other jobs of their key. `GroupTracker` updates it.
+   */
   blocking: ReadonlySet<number> = new Set();
   keyRate: KeyRate | null = null;
   readonly #limits: LaneLimits;
   readonly #lanes = new Map<number, Lane>();
   readonly #held = new Map<number, HeldJob>();
-  /** Highest priority first. */
+  /** The lanes that can deliver a job, in one round-robin queue per priority, highest first. */
   readonly #ready = Array.from({ length: PRIORITIES }, () => new Ring<Lane>());
   #waiting = 0;
 
@@ -88,7 +102,7 @@ export class Lanes {
     return this.hasPriorities() && (this.ahead.cursor < tail || this.ahead.unchecked > 0);
   }
 
-  /** The id of a job's lane. */
+  /** Returns the id of the queue (lane) for a job with this key and priority. */
   idOf(key: Uint8Array | null, priority: number): number {
     return key === null || this.perKey === Infinity ? -1 - priority : hashOf(key);
   }
@@ -105,7 +119,10 @@ export class Lanes {
     if (offset < this.scanned) this.ahead.scanned(offset);
   }
 
-  /** Removes the next offset to deliver. It counts towards its key's limit from now on. */
+  /**
+   * Dequeues the next job to deliver and returns its offset. The job then counts against the
+   * concurrency limit of its key.
+   */
   take(isWaiting: (offset: number) => boolean): number | undefined {
     while (this.unplaced.size === 0) {
       const lane = this.#ready.find(({ length }) => length > 0)?.shift();
@@ -127,7 +144,7 @@ export class Lanes {
     return undefined;
   }
 
-  /** Reports that a job is claimed or delayed, whether or not `take` returned it. */
+  /** Records that a job is claimed or delayed. The job need not have come from `take`. */
   held(offset: number): void {
     const held = this.#held.get(offset);
     if (held === undefined) this.unplaced.add(offset);
@@ -200,7 +217,7 @@ export class Lanes {
   }
 }
 
-/** A 52-bit hash. Colliding keys share a limit, which is stricter than configured but safe. */
+/** Hashes a key to 52 bits. Keys that collide share one limit, so a limit is never exceeded. */
 function hashOf(key: Uint8Array): number {
   let [low, high] = [0x811c9dc5, key.length];
   for (const byte of key) {

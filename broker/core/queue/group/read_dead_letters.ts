@@ -11,7 +11,11 @@ const MAX_RECORDS = 256;
 /** A dead letter with its record. */
 export type DeadLetter = ClaimedRecord & DeadLetterCause;
 
-/** Reads a page of the dead letters at `offsets` that are still stored. @throws {StorageError} */
+/**
+ * Reads the dead letters at `offsets`, as many as fit in one response. Skips those whose record
+ * retention has removed.
+ * @throws {StorageError}
+ */
 export async function readDeadLetters(
   { journal, pages, shard }: GroupShard,
   group: string,

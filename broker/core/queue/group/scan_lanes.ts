@@ -1,6 +1,6 @@
-// Reads keys and priorities from the log into a group's job queues (lanes). Rule: if the shard has
-// priorities, a scan ends only when it has looked as far as the tail, so that the next delivery
-// respects them.
+// Reads the keys and priorities of jobs from the log into a group's in-memory queues (lanes). If
+// any job has a priority, the scan looks as far as the end of the log, so that the most urgent job
+// is delivered next.
 
 import { TrimmedError } from "@felix/storage";
 import { keyIn, priorityIn } from "../journal/job_stamp.ts";
@@ -11,10 +11,14 @@ import type { LaneJob } from "./lookahead.ts";
 import { blockAt, type RecordPage } from "../shared/record_pages.ts";
 
 /**
- * Maximum disk reads per call if no job has a priority, so a new leader delivers while it scans.
+ * Maximum disk reads per scan, so that a new leader can deliver before it has read the whole
+ * backlog. It does not apply if any job has a priority.
  */
 const MAX_READS = 256;
-/** If this many jobs need their key order checked, deliveries wait; fewer are checked meanwhile. */
+/**
+ * Once this many high-priority jobs await the search for earlier jobs with the same key, deliveries
+ * wait for that search. With fewer, it runs in the background.
+ */
 const BULK_CHECK = 1000;
 
 /** Reads more of the log into the group's job queues. One call at a time. @throws {StorageError} */
@@ -49,7 +53,7 @@ export async function scanLanes(
     }
     if (lanes.hasPriorities()) await lookAhead(on, tracker, lanes, tail);
   } catch (error) {
-    // Retention removed the records first; the next call starts at the new base.
+    // Retention removed the records before they were read. The next scan starts after them.
     if (!(error instanceof TrimmedError)) throw error;
   }
 }
@@ -85,7 +89,10 @@ async function checkOrder(on: GroupShard, tracker: GroupTracker, lanes: Lanes): 
   check.finish();
 }
 
-/** Reads one page and passes its waiting jobs to `use` before their state can change. */
+/**
+ * Reads one page of the log and calls `use` with its waiting jobs. The call is synchronous, so
+ * their state cannot change in between.
+ */
 async function readWaiting(
   { shard, pages }: GroupShard,
   tracker: GroupTracker,

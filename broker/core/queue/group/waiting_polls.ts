@@ -1,5 +1,5 @@
-// The long polls of one group. Rules: waiting costs nothing until there is work; then only the
-// oldest poll is woken, and it wakes the next if work remains.
+// The long polls of one group. A waiting poll uses no CPU. When there is work, only the oldest poll
+// is woken. It wakes the next one if work remains.
 
 import type { GroupEnvironment } from "../shared/group_environment.ts";
 
@@ -8,13 +8,16 @@ const MAX_TIMER_MS = 86_400_000;
 
 /** The group's state, as waiting polls need to see it. */
 export interface Awaited {
-  /** Whether a poll might get something now. */
+  /** Whether a poll might find a record to deliver now. */
   hasWork(): boolean;
   /** No claim or back-off lapses before this time. */
   nextLapseMs(): number;
-  /** No final attempt expires before this time. Its expiry is handled even if no poll waits. */
+  /**
+   * Earliest time at which a record's last attempt can expire. The record must then be
+   * dead-lettered, even if no poll is waiting.
+   */
   nextSpentMs(): number;
-  /** Expires what has lapsed by `nowMs`. */
+  /** Releases the records whose claim or back-off has ended by `nowMs`. */
   expire(nowMs: number): void;
 }
 
@@ -31,7 +34,7 @@ export class WaitingPolls {
     this.#awaited = awaited;
   }
 
-  /** Polls that wait now. */
+  /** Number of polls that are waiting. */
   get size(): number {
     return this.#wakes.size;
   }
@@ -86,7 +89,8 @@ export class WaitingPolls {
   }
 
   /**
-   * Arms the expiry timer: for any claim or back-off if a poll waits, else for last attempts only.
+   * Sets the timer for the next expiry of a claim or back-off. If no poll is waiting, only last
+   * attempts need the timer, because their expiry creates a dead letter.
    */
   #armLapse(): void {
     const isAwaited = this.#wakes.size > 0;

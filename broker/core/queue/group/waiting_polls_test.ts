@@ -1,4 +1,4 @@
-// Polls that wait: what wakes them, whom a record goes to, and that they cost nothing while idle
+// Tests long polls: what wakes them, which one gets a record, and that they cost nothing while idle
 // (spec/semantics.md §8.2, §12).
 
 import { assertEquals } from "@std/assert";
@@ -21,7 +21,7 @@ class Poll {
     world.poll(max, request).then((result) => this.result = result);
   }
 
-  /** The client goes away. */
+  /** Simulates a disconnect of the polling client. */
   cancel(): void {
     this.#gone.abort();
   }
@@ -103,7 +103,7 @@ test("QU45 a poll at the in-flight limit is woken by an ack", 3, async (world) =
   assertEquals(poll.result, "2#1");
 }, { maxInFlight: 2 });
 
-test("one record wakes one poll, the one that waits longest", 0, async (world) => {
+test("a new record wakes only the poll that has waited longest", 0, async (world) => {
   const polls = Array.from({ length: 5 }, () => new Poll(world, 2));
   await settled();
   await world.append(1);

@@ -1,5 +1,5 @@
-// Decides what one `add` request writes (spec/jobs.md §3). Rules: a refused request writes nothing;
-// a repeated one writes only what is missing, and gets the same answer.
+// Decides what one `add` request writes (spec/jobs.md §3). A refused request writes nothing. A
+// retried request writes only what is missing, and gets the same response.
 
 import { crc32 } from "@felix/storage";
 import { invalid } from "../shared/group_refused.ts";
@@ -21,10 +21,13 @@ import { allEnded } from "./key_locks.ts";
 export interface NewJob extends JobBody {
   readonly id: string | null;
   readonly dedupeMs: number;
-  /** Unix time; `null`: at once. Needs an id. */
+  /**
+   * Unix time at which a delayed job is due; `null` for no delay. A delayed job must have an id.
+   */
   readonly dueMs: number | null;
   /**
-   * Adds the job even if its id is taken, replacing a delayed job with that id. Needs a due time.
+   * Whether to add the job even if its id is in use. A delayed job with that id is replaced.
+   * Requires `dueMs`.
    */
   readonly replace: boolean;
 }
@@ -41,19 +44,24 @@ export interface AddedJob {
   /** The job's offset; `null` if it is not in the stream, as for a delayed job. */
   readonly offset: number | null;
   readonly isDuplicate: boolean;
-  /** For a job without an offset, distinguishes it from other jobs with the same id. */
+  /**
+   * Set if `offset` is `null`: the hash of the request that added the job. It distinguishes jobs
+   * that have had the same id.
+   */
   readonly request?: number;
 }
 
 /**
- * Share of the job memory that producer entries may fill. It exceeds the share of delayed jobs, so
- * that plain jobs can still be added when those have filled theirs.
+ * Fraction of the job memory budget up to which new producers are accepted. It is higher than the
+ * fraction for delayed jobs, so that ordinary jobs can still be added when delayed ones are
+ * refused.
  */
 const PRODUCER_SHARE = 0.9;
 const encoder = new TextEncoder();
 
 /**
- * Resolves when the jobs are committed. @throws {GroupRefused | StorageError | CommitUnknownError}
+ * Adds the jobs of one request, and resolves when they are committed.
+ * @throws {GroupRefused | StorageError | CommitUnknownError}
  */
 export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Promise<AddedJob[]> {
   const { producer, sequence, jobs } = add;
@@ -65,7 +73,9 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
   const identity = encoder.encode(`${producer} ${sequence}`);
   const request = crc32(identity, 0, identity.length);
 
-  /** Offsets of this request's id-less jobs that an earlier try has already appended. */
+  /**
+   * If this request is a retry, the offsets at which its jobs without an id were already appended.
+   */
   const plainOffsets = (): number[] => {
     const entry = entries.get(producerKey);
     if (entry?.type !== "producer" || entry.sequence < sequence) return [];
@@ -85,7 +95,7 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
     const timers = new Map<string, Timer>();
     const seen = new Set<string>();
     const replaced: ArchivedId[] = [];
-    /** For each duplicate job id, the request that added the original job. */
+    /** For each duplicate job id, the hash of the request that added the original job. */
     const requests = new Map<string, number>();
     let present = plainOffsets().length;
     let newBytes = 0;
@@ -122,7 +132,8 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
       return false;
     });
 
-    // Delayed jobs go to the journal, which is exempt from the free-space check, so check here.
+    // Check free disk space here, because delayed jobs go to the journal, whose writes skip that
+    // check.
     if (timers.size > 0) {
       on.log.checkSpace(jobs.reduce((sum, { payload }) => sum + payload.length, 0));
     }

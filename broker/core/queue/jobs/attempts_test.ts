@@ -1,5 +1,5 @@
-// What counts as an attempt, and who holds a job through crashes of workers and of the broker
-// (spec/jobs.md §4).
+// Tests which deliveries count as attempts, and what happens to claims when a worker or the broker
+// crashes (spec/jobs.md §4).
 
 import { assert, assertEquals } from "@std/assert";
 import { GroupWorld, resultOf, settled } from "../testing/group_fixture.ts";
@@ -20,7 +20,7 @@ function start(world: GroupWorld, offset: number, attempts: number, token: numbe
   return world.group().claimCommitted(offset);
 }
 
-Deno.test("only the job that kills its worker dies, and the others use no attempt", async () => {
+Deno.test("only the job that crashes its worker uses attempts and is dead-lettered", async () => {
   const world = await worldWith(4, 1);
   assertEquals((await claim(world, 4)).got, "0#1 1#1 2#1 3#1");
   await world.time.pass(CLAIM_MS);
@@ -48,7 +48,7 @@ Deno.test("only the job that kills its worker dies, and the others use no attemp
   assertEquals([reason, errors!.map(({ text }) => text)], [WORKER_LOST, [WORKER_LOST]]);
 });
 
-Deno.test("a job that crashes its worker makes no other die, however long it runs", async () => {
+Deno.test("a job that crashes its worker never gets another job dead-lettered", async () => {
   for (const [attempts, killsAfterMs] of [[1, 0], [2, 3000], [3, 3000], [5, 20_000]] as const) {
     const world = await worldWith(8, attempts);
     const killer = 3;
@@ -61,7 +61,7 @@ Deno.test("a job that crashes its worker makes no other die, however long it run
       }
       const hasEnded = ({ endMs }: { endMs: number }) => endMs <= world.time.nowMs;
       const isKilled = running.some((job) => job.offset === killer && hasEnded(job));
-      // A worker killed immediately has reported no start, except for a redelivered lost job.
+      // A worker that is killed at once has no time to report that its handlers have started.
       for (const job of isKilled && second === 0 ? [] : running) {
         if (job.offset === killer || !hasEnded(job)) {
           await start(world, job.offset, job.attempts, job.token);
@@ -81,7 +81,7 @@ Deno.test("a job that crashes its worker makes no other die, however long it run
   }
 });
 
-Deno.test("a slow lost job delays the next one briefly, and new jobs not at all", async () => {
+Deno.test("a slow redelivery delays the next one briefly, and new jobs not at all", async () => {
   const world = await worldWith(2);
   await claim(world, 2);
   await world.time.pass(CLAIM_MS);
@@ -94,7 +94,7 @@ Deno.test("a slow lost job delays the next one briefly, and new jobs not at all"
   assertEquals((await second).got, "1#1");
 });
 
-Deno.test("a job whose worker was lost keeps its order within its key", async () => {
+Deno.test("a job whose worker crashed still runs before later jobs with its key", async () => {
   const world = await GroupWorld.open();
   await world.groups.configure("workers", { key_concurrency: 1 });
   await add(world, keyed("0", "a"), keyed("1", "b"), keyed("2", "b"));
@@ -141,7 +141,7 @@ Deno.test("a worker's late outcome is accepted until another worker has the job"
   assertEquals(group.jobs.counts(), { waiting: 0, active: 1, retrying: 1, parked: 0, dead: 0 });
 });
 
-Deno.test("a job dead from an expired claim is completed when its worker reports", async () => {
+Deno.test("a late ack completes a job that was dead-lettered when its claim expired", async () => {
   const world = await worldWith(1, 1);
   const { token } = await claim(world, 1);
   await start(world, 0, 1, token);
@@ -171,7 +171,7 @@ Deno.test("a prefetched job counts as waiting, can be cancelled, and delays a pa
   assertEquals([await cancels, isPaused], [[false, true, false], true]);
 });
 
-Deno.test("a back-off of days survives a crash in full, and promote ends it", async () => {
+Deno.test("a back-off lasting days survives a crash, and promote ends it", async () => {
   const world = await worldWith(1);
   const { token } = await claim(world, 1);
   await world.group().nack(0, 1, 30 * DAY_MS, { token, isExact: true });

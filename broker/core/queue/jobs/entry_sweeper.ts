@@ -1,19 +1,22 @@
-// Once a second, deletes some job ids, producer entries and outcomes that are no longer needed.
-// Rule: an entry outlives every retry of its request, measured on the monotonic clock; an id is
-// archived before its entry is deleted.
+// Deletes expired job ids, outcomes and producer entries from the journal, a batch each second. Ids
+// and producer entries detect retried requests, so each must outlive its request's retries, as
+// measured on the monotonic clock. An id is archived before its entry is deleted.
 
 import type { GroupShard } from "../shared/group_types.ts";
 import { type Entry, outcomeKey, PREFIX, resultTtlMsOf } from "../journal/job_format.ts";
 import type { JobLedger } from "./job_ledger.ts";
 import { allEnded } from "./key_locks.ts";
 
-/** An entry is deleted when two passes this far apart have found it unneeded and unchanged. */
+/**
+ * Interval between sweeps. An entry is deleted once two consecutive sweeps find it unneeded and
+ * unchanged.
+ */
 export const PASS_MS = 60_000;
 /**
- * Maximum job outcomes per shard in journal version 3; those closest to expiry are evicted first.
+ * Maximum job outcomes that a version 3 journal stores. Those closest to expiry are evicted first.
  */
 export const MAX_OUTCOMES = 100_000;
-/** Entries examined per step, and per event-loop turn. */
+/** Maximum entries examined per `step` call. They are processed `TURN_ENTRIES` at a time. */
 const STEP_ENTRIES = 32_768;
 const TURN_ENTRIES = 1024;
 
@@ -32,7 +35,10 @@ export class EntrySweeper {
     this.#ledger = ledger;
   }
 
-  /** Runs one sweep step. One call at a time. @throws {StorageError} */
+  /**
+   * Examines the next batch of entries and deletes the expired ones. Calls must not overlap.
+   * @throws {StorageError}
+   */
   async step(): Promise<void> {
     const { journal: { cache, jobs: { entries, outcomes, settings } }, environment } = this.#on;
     const isTrusted = environment.isClockTrusted?.() ?? true;

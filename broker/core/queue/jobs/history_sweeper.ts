@@ -1,7 +1,7 @@
-// Compacts and expires the job history of a shard. A page is a range of offsets, and a part is one
-// journal entry with events of a page. Rules: a job's errors stay while it is unfinished, dead or
-// has an outcome; a merged part replaces the last of its inputs before the others are deleted, so
-// no crash point loses an event.
+// Compacts and expires the job history of a shard. A "page" is a range of offsets. A "part" is one
+// journal entry with events of one page. A job's errors are retained while it is unfinished, dead
+// or has an outcome. A merge overwrites its last input before it deletes the others, so a crash
+// loses no event.
 
 import type { GroupShard } from "../shared/group_types.ts";
 import { PAGE_OFFSETS } from "../journal/journal_format.ts";
@@ -11,11 +11,14 @@ import { resultTtlMsOf } from "../journal/job_format.ts";
 import { MAX_ERRORS, PART_BYTES } from "../journal/job_history.ts";
 import { allEnded } from "./key_locks.ts";
 
-/** Limits of one sweep: offset ranges examined, bytes read, and history entries deleted unread. */
+/** Limits for one `step` call: offset ranges examined, bytes read, and history entries deleted. */
 const STEP = { pages: 16_384, bytes: 16 * 1024 * 1024, deletes: 8192 };
-/** An offset range that still gets events is compacted once it has this many small entries. */
+/**
+ * Number of small history entries at which an offset range is merged even though it is still
+ * active.
+ */
 const CROWDED_PARTS = 64;
-/** An offset range without an event for this long is compacted, however few entries it has. */
+/** After this long without a new event, the history entries of an offset range are merged. */
 const QUIET_MS = 10_000;
 
 interface Page {
@@ -25,7 +28,7 @@ interface Page {
 
 export class HistorySweeper {
   readonly #on: GroupShard;
-  /** Writes the job ledger's checkpoint, which stores the offset below which outcomes expired. */
+  /** Journals `expiredBelow`, the offset below which job outcomes may have been deleted. */
   readonly #checkpoint: () => Promise<void>;
   #pass: Iterator<Page> | null = null;
 
@@ -34,7 +37,10 @@ export class HistorySweeper {
     this.#checkpoint = checkpoint;
   }
 
-  /** Runs one sweep step. One call at a time. @throws {StorageError} */
+  /**
+   * Merges or deletes the next batch of history entries. Calls must not overlap.
+   * @throws {StorageError}
+   */
   async step(): Promise<void> {
     const pass = this.#pass ??= this.#pages();
     const doomed: Part[] = [];
@@ -54,7 +60,9 @@ export class HistorySweeper {
   }
 
   /**
-   * Removes events at offsets from `tail` on, since those will be reused. @throws {StorageError}
+   * Deletes the history of offsets at or after `tail`, because new jobs will reuse those offsets.
+   * Resolves to whether there was any.
+   * @throws {StorageError}
    */
   async clamp(tail: number): Promise<boolean> {
     let wasAhead = false;
@@ -77,7 +85,10 @@ export class HistorySweeper {
     return this.#on.journal.jobs.history.partsAt(owner, index * PAGE_OFFSETS);
   }
 
-  /** Adds history entries that can be deleted unread to `doomed`; returns the groups to merge. */
+  /**
+   * Plans the cleanup of one offset range. Adds the history entries that can be deleted outright to
+   * `doomed`. Returns the lists of entries to merge.
+   */
   #plan(page: Page, doomed: Part[]): Part[][] {
     const { journal, history, environment: { wallMs } } = this.#on;
     const { group, created } = parseOwner(page.owner);
@@ -145,8 +156,8 @@ export class HistorySweeper {
   }
 
   /**
-   * Whether a job's errors must stay: it is unfinished, dead, a child that its parent may still
-   * read, or may have an unexpired outcome.
+   * Whether a job's errors must be retained. They must if the job is unfinished or dead, if its
+   * outcome may not have expired yet, or if a parent job may still read them.
    */
   #keepsErrors(owner: string, offset: number): boolean {
     const { journal } = this.#on;
@@ -162,13 +173,16 @@ export class HistorySweeper {
     );
   }
 
-  /** Outcomes up to this Unix time have expired. */
+  /** Expiry cutoff: the outcome of a job that ended at or before this Unix time has expired. */
   #horizonMs(group: string): number {
     const { journal, environment } = this.#on;
     return environment.wallMs() - resultTtlMsOf(journal.jobs.settings.get(group));
   }
 
-  /** Advances `expiredBelow` before outcomes are deleted, so their jobs do not appear completed. */
+  /**
+   * Advances `expiredBelow` past the outcomes in `parts`, which are about to be deleted. Without
+   * that, those jobs would be reported as completed instead of expired.
+   */
   async #expiring(parts: readonly Part[]): Promise<void> {
     const { jobs } = this.#on.journal;
     for (const { kinds, to } of parts) if (kinds & OUTCOMES) jobs.expireBelow(to);

@@ -1,5 +1,6 @@
-// Archives released job ids, so that finished jobs can still be found by id (spec/jobs.md §3). They
-// are stored in blocks; memory holds a Bloom filter of each, two bytes for an id.
+// Archives released job ids, so that finished jobs can still be found by id (spec/jobs.md §3). The
+// ids are stored on disk in blocks. Memory holds only each block's Bloom filter, which costs two
+// bytes per id.
 
 import { keyHash } from "@felix/storage";
 import type { GroupJournal } from "../journal/group_journal.ts";
@@ -13,9 +14,13 @@ import {
 import { PREFIX } from "../journal/job_format.ts";
 
 const BLOCK_IDS = 1024;
-/** A block with fewer ids is rewritten with the next ones, so that blocks stay few. */
+/**
+ * New ids are merged into the last block if it has fewer ids than this, to avoid many tiny blocks.
+ */
 const SMALL_BLOCK_IDS = 64;
-/** Maximum unwritten ids; further ones are dropped while journal writes fail. */
+/**
+ * Maximum ids waiting to be written. Further ids are dropped, for example while writes are failing.
+ */
 const MAX_PENDING = 64 * BLOCK_IDS;
 
 /** The archive of one shard. */
@@ -58,7 +63,11 @@ export class IdArchive {
     await Promise.all(writes);
   }
 
-  /** The newest job of an id, or the one that `request` added. @throws {StorageError} */
+  /**
+   * Finds the newest archived job with this id. If `request` is given, finds the job that the
+   * request with this hash added.
+   * @throws {StorageError}
+   */
   async find(id: string, request?: number): Promise<ArchivedId | undefined> {
     const matches = (each: ArchivedId): boolean =>
       each.id === id && (request ?? each.request) === each.request;

@@ -1,5 +1,5 @@
-// What an application or operator does to jobs that are not running: cancel, discard, drain and
-// promote (spec/jobs.md §4). Rule: the id of a cancelled job is free when the cancel is answered.
+// Cancels, discards, drains and promotes jobs for an application or operator (spec/jobs.md §4). A
+// cancelled job's id can be reused as soon as the cancel is acknowledged.
 
 import { TrimmedError } from "@felix/storage";
 import type { Group } from "../group/group.ts";
@@ -9,13 +9,13 @@ import type { JobQueries, JobReference } from "./job_queries.ts";
 import { kindIn, stampIn, StampKind } from "../journal/job_stamp.ts";
 import type { ShardJobs } from "./shard_jobs.ts";
 
-/** Jobs that one step of a drain cancels. */
+/** Maximum waiting jobs, and maximum retrying jobs, that one `drain` call cancels. */
 const DRAIN_JOBS = 8192;
 
-/** The result of one step of a drain. */
+/** The result of one `drain` call, which cancels one batch of jobs. */
 export interface Drained {
   readonly count: number;
-  /** Whether another step may find more. */
+  /** Whether another `drain` call may find more jobs to cancel. */
   readonly hasMore: boolean;
 }
 
@@ -31,7 +31,9 @@ export class JobActions {
     this.#queries = queries;
   }
 
-  /** Resolves to whether the job is cancelled now; `force`: even if it is running. */
+  /**
+   * Cancels a job, and resolves to whether it ends up cancelled. A running job requires `force`.
+   */
   async cancel(group: Group, job: JobReference, force = false): Promise<boolean> {
     if (typeof job !== "number") await this.#jobs.cancelTimer(job.id, job.request);
     const place = await this.#queries.locate(job);
@@ -43,14 +45,17 @@ export class JobActions {
     return isCancelled;
   }
 
-  /** Forgets a dead letter. @throws {GroupRefused} */
+  /** Deletes a dead letter and frees its job's id. @throws {GroupRefused} */
   async discard(group: Group, offset: number): Promise<void> {
     const ids = await this.#idsOf([offset]);
     await group.discard(offset);
     await this.#jobs.releaseIds(ids);
   }
 
-  /** Cancels some waiting and retrying jobs below `before`, or else some delayed ones. */
+  /**
+   * Cancels one batch of the waiting and retrying jobs below offset `before`. If none are left and
+   * `withDelayed` is set, cancels one batch of delayed jobs instead.
+   */
   async drain(group: Group, before: number, withDelayed: boolean): Promise<Drained> {
     await this.#jobs.enable();
     const { jobs } = group;
@@ -65,7 +70,7 @@ export class JobActions {
     return { count, hasMore: count > 0 };
   }
 
-  /** Makes a delayed or retrying job due now; resolves to whether it was one. */
+  /** Makes a delayed or retrying job due now. Resolves to false if the job is in another state. */
   async promote(group: Group, job: JobReference): Promise<boolean> {
     if (typeof job !== "number" && await this.#jobs.promoteTimer(job.id, job.request)) return true;
     const place = await this.#queries.locate(job);
@@ -73,8 +78,8 @@ export class JobActions {
   }
 
   /**
-   * The ids of the jobs at `offsets`. Call before cancelling: retention may then remove the
-   * records.
+   * Reads the ids of the jobs at `offsets`. Call it before cancelling them, because retention may
+   * remove a cancelled job's record.
    */
   async #idsOf(offsets: readonly number[]): Promise<Map<string, number>> {
     const { journal, pages, shard } = this.#on;

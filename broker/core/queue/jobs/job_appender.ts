@@ -11,9 +11,9 @@ import { FieldWriter } from "../journal/fields.ts";
 import type { JobBody } from "../journal/job_format.ts";
 import { type Stamp, stampedBytes, writeStamped } from "../journal/job_stamp.ts";
 
-/** A job on its way into the stream. */
+/** A job that is ready to be appended to the stream, with its metadata header (stamp). */
 export interface StampedJob {
-  /** The journal key of the job id, producer or schedule that this job updates. */
+  /** The journal key of the id, producer or schedule entry that appending this job updates. */
   readonly key: string;
   readonly body: JobBody;
   readonly stamp: Stamp;
@@ -24,12 +24,15 @@ interface Append extends Omit<PromiseWithResolvers<void>, "promise"> {
   first: number;
 }
 
-/** The job appends of one shard, in order. */
+/** Appends jobs to one shard, in call order. */
 export class JobAppender {
   readonly #shard: StreamShard;
   readonly #committed: (job: StampedJob, offset: number) => void;
   readonly #queued = new Ring<Append>();
-  /** Staged appends, oldest first. A `Set` would retain removed ones until a full GC. */
+  /**
+   * Appends that await their commit, oldest first. This is an array because a `Set` would keep
+   * removed ones alive until a full garbage collection.
+   */
   readonly #staged: Append[] = [];
   #failure: CommitFailure | null = null;
 
@@ -40,17 +43,20 @@ export class JobAppender {
     shard.onJobCapacity = (): void => this.#stageQueued();
   }
 
-  /** Why nothing can be appended any more. */
+  /** The error that has permanently stopped all appends; `null` while appends are possible. */
   get failure(): CommitFailure | null {
     return this.#failure;
   }
 
-  /** `committed` has been called for every job below this offset. */
+  /** The offset below which the `committed` callback has run for every appended job. */
   get reportedBelow(): number {
     return Math.min(this.#staged[0]?.first ?? Infinity, this.#shard.tail);
   }
 
-  /** Appends jobs of one publisher. @throws {StorageError | CommitUnknownError} */
+  /**
+   * Appends jobs as one batch. All must have the same publisher.
+   * @throws {StorageError | CommitUnknownError}
+   */
   append(jobs: readonly StampedJob[]): Promise<void> {
     if (this.#failure !== null) return Promise.reject(this.#failure);
     const { promise, resolve, reject } = Promise.withResolvers<void>();
@@ -59,7 +65,7 @@ export class JobAppender {
     return promise;
   }
 
-  /** Fails every append, now and from now on. */
+  /** Rejects all pending and future appends with `failure`. */
   close(failure: CommitFailure): void {
     this.#failure ??= failure;
     for (const { reject } of this.#staged) reject(failure);

@@ -1,5 +1,5 @@
-// Appends delayed jobs and the ticks of schedules when the wall clock says that they are due
-// (spec/jobs.md §3). Rule: the append alone decides that one has fired.
+// Appends delayed jobs and scheduled jobs to the stream when they are due by the wall clock
+// (spec/jobs.md §3). A job counts as fired exactly when its append commits.
 
 import type { CacheEntry } from "@felix/storage";
 import type { GroupShard } from "../shared/group_types.ts";
@@ -12,13 +12,16 @@ import type { TimerSlot } from "../journal/timer_heap.ts";
 import { nextTickOf } from "./next_tick.ts";
 
 /**
- * Maximum timers, schedules and bytes fired in one batch (round). Finding a schedule's next tick
- * takes a fraction of a millisecond.
+ * Maximum delayed jobs, schedules and bytes to fire in one batch. The limit on schedules is low
+ * because computing a next tick takes a fraction of a millisecond.
  */
 const ROUND = { timers: 1024, schedules: 64, bytes: 4 * 1024 * 1024 };
-/** Longest timer, because the wall clock may be stepped. Also the pause after a failure. */
+/**
+ * Maximum sleep between checks of the wall clock, which may jump. Also the retry delay after a
+ * failure.
+ */
 const MAX_WAIT_MS = 1000;
-/** With `missed: "none"`, a tick that is later than this is skipped. */
+/** With `missed: "none"`, a schedule skips a tick that is overdue by more than this. */
 const GRACE_MS = 60_000;
 /** With `missed: "all"`, the maximum number of consecutive missed ticks to catch up on. */
 const MAX_MISSED = 1000;
@@ -53,14 +56,14 @@ export class JobClock {
     return Math.min(this.#firingMs, this.#on.journal.jobs.timers.nextMs, this.#nextTickMs);
   }
 
-  /** Whether timers have filled a whole batch since the last call, which indicates a burst. */
+  /** Whether a full batch of delayed jobs was due at once since the last call. Resets the flag. */
   takeBurst(): boolean {
     const hadBurst = this.#hadBurst;
     this.#hadBurst = false;
     return hadBurst;
   }
 
-  /** Call at the start, and when a schedule has changed. */
+  /** Recomputes when the next schedule is due. Call at startup and whenever a schedule changes. */
   reschedule(): void {
     this.#nextTickMs = Infinity;
     for (const { nextMs } of this.#on.journal.jobs.schedules.values()) {
@@ -69,7 +72,9 @@ export class JobClock {
     this.wake();
   }
 
-  /** Call when a timer was added, or the ledger was closed. */
+  /**
+   * Resets the timeout for the next due job. Call after adding a delayed job or closing the ledger.
+   */
   wake(minWaitMs = 0): void {
     this.#cancel?.();
     this.#cancel = null;
@@ -86,7 +91,8 @@ export class JobClock {
     if (isClockTrusted?.() === false) return this.wake(MAX_WAIT_MS);
     let pauseMs = 0;
     try {
-      // Fire a backlog in a loop: a timeout between batches would take as long as a batch.
+      // Fire overdue jobs in a loop. Setting a timeout between batches would take as long as a
+      // batch.
       for (let fired = Infinity; fired >= ROUND.timers && this.#ledger.appender.failure === null;) {
         const [nowMs, before] = [wallMs(), timers.size];
         this.#firingMs = Math.min(timers.nextMs, this.#nextTickMs);
@@ -156,12 +162,13 @@ export class JobClock {
   #isSkipped({ rule, nextMs, fired }: Schedule, nowMs: number): boolean {
     if (rule.missed === "none" && nowMs - nextMs > GRACE_MS) return true;
     const { journal, shard } = this.#on;
-    // Check the tail too: after a restore, the schedule's previous job may no longer exist.
+    // With `skip_overlap`, skip the tick while the previous job is unfinished. After a restore from
+    // backup, that job's offset may lie past the end of the log; then it no longer exists.
     return rule.skip_overlap === true && fired !== undefined && fired.offset < shard.tail &&
       journal.isOpen(fired.offset);
   }
 
-  /** The tick that follows the one that is due, once the schedule has added `fired` jobs. */
+  /** Computes a schedule's next tick after the one now due. `fired` is its total of jobs added. */
   #tickAfter(key: string, { rule, nextMs }: Schedule, nowMs: number, fired: number): number {
     const missed = (this.#missed.get(key) ?? 0) + 1;
     const makesUp = rule.missed === "all" && missed < MAX_MISSED;

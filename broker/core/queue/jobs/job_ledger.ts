@@ -1,7 +1,7 @@
-// The timers, ids, producers and schedules of one shard (spec/jobs.md §2). Rules: the stream is the
-// source of truth, so a committed stamp (a record's job metadata) takes effect in memory at once
-// and reaches the journal with the next checkpoint; a key is changed only under its lock; applying
-// a stamp is idempotent.
+// Tracks the delayed jobs (timers), job ids, producers and schedules of one shard (spec/jobs.md
+// §2). The stream is the source of truth. Each job record has a metadata header, its "stamp". A
+// committed stamp takes effect in memory at once, and reaches the journal with the next checkpoint.
+// Applying a stamp twice changes nothing. A key is changed only under its lock.
 
 import { type CacheEntry, keyHash, StorageError } from "@felix/storage";
 import { blockOf } from "../../stream/event_of.ts";
@@ -29,28 +29,26 @@ import { allEnded, KeyLocks } from "./key_locks.ts";
 import type { StoredJobs } from "../journal/stored_jobs.ts";
 import type { TimerSlot } from "../journal/timer_heap.ts";
 
-/** Bytes charged per entry, covering its key, the object and its slot in the journal's index. */
+/** Estimated memory per entry: its key, the object and its slot in the journal's index. */
 const ENTRY_BYTES = 350;
 /** Journal entries that a checkpoint writes per event-loop turn. */
 const WRITES_PER_TURN = 1024;
 /** Journal key prefixes, indexed by `StampKind`. */
 const STAMP_PREFIXES = [PREFIX.producer, PREFIX.id, PREFIX.schedule];
 
-/** The bytes charged for `entry`, or for a timer if it is omitted. */
+/** The bytes that `entry` counts against the job memory budget. Omit `entry` for a delayed job. */
 export function chargeOf(entry?: Entry): number {
   return ENTRY_BYTES + (entry?.type === "schedule" ? bodyBytes(entry.body) : 0);
 }
 
-/** The job state of one shard. */
+/** Tracks the delayed jobs, job ids, producers and schedules of one shard. */
 export class JobLedger {
   readonly locks: KeyLocks = new KeyLocks();
   readonly appender: JobAppender;
   readonly archive: IdArchive;
   readonly #on: GroupShard;
   readonly #stored: StoredJobs;
-  /**
-   * Id, producer and schedule entries that appended jobs changed since the last checkpoint began.
-   */
+  /** The id, producer and schedule entries that the next checkpoint must write. */
   #dirty = new Map<string, Entry>();
   /** Entries that the running or failed checkpoint has yet to write. */
   #flushing = new Map<string, Entry>();
@@ -65,19 +63,20 @@ export class JobLedger {
     this.archive = new IdArchive(on.journal);
     this.#applied = Math.min(this.#stored.checkpoint?.applied ?? Infinity, on.shard.tail);
     this.appender = new JobAppender(on.shard, ({ key, stamp }, offset) => {
-      // The id is locked during the append, so it has a timer only if this record fires it.
+      // `link > 0` means that the record comes from a delayed job. Otherwise the id has no delayed
+      // job, because it was locked during the append.
       this.#apply(key, stamp, offset, stamp.kind === StampKind.id && stamp.link > 0);
     });
   }
 
-  /** Delayed jobs. */
+  /** Number of delayed jobs. */
   get timerCount(): number {
     return this.#timerCount;
   }
 
   /**
-   * Replays the job metadata (stamps) of records after the last checkpoint. Nothing is appended
-   * meanwhile.
+   * Rebuilds the ledger by replaying the job records after the last checkpoint. Nothing may be
+   * appended meanwhile.
    */
   async recover(): Promise<void> {
     const { log, journal } = this.#on;
@@ -110,14 +109,18 @@ export class JobLedger {
     return this.#timerAt(key) !== undefined;
   }
 
-  /** The journal entry of a timer, unless it has fired or was replaced or cancelled. */
+  /**
+   * The journal entry of a delayed job; `undefined` if the job has fired or was replaced or
+   * cancelled.
+   */
   entryOf({ hash, version }: TimerSlot): CacheEntry | undefined {
     const entry = this.#on.journal.cache.versions!.withVersion(hash, version);
     return entry === undefined || this.#stored.entries.has(entry.key) ? undefined : entry;
   }
 
   /**
-   * Checks that the shard may use `bytes` more: at most `share` of the memory other shards leave.
+   * Throws unless the shard may use `bytes` more of the broker's job memory budget. A shard may use
+   * the fraction `share` of whatever the other shards are not using.
    * @throws {GroupRefused}
    */
   admit(bytes: number, share = 0.75): void {
@@ -129,14 +132,18 @@ export class JobLedger {
     throw new GroupRefused("limit_exceeded", "fatal", message);
   }
 
-  /** Charges `bytes` of the shard's memory to the budget; a negative value releases them. */
+  /** Counts `bytes` against the broker's job memory budget. A negative value releases them. */
   charge(bytes: number): void {
     if (this.#isClosed) return;
     this.#bytes += bytes;
     this.#on.environment.jobs.usedBytes += bytes;
   }
 
-  /** Journals a timer, under the key's lock; `hadTimer`: it replaces one. @throws {StorageError} */
+  /**
+   * Journals a delayed job. The caller must hold the lock on `key`. `hadTimer` tells whether the
+   * job replaces another delayed job.
+   * @throws {StorageError}
+   */
   putTimer(key: string, timer: Timer, hadTimer: boolean): Promise<void> {
     const { dueMs } = timer;
     return this.#on.journal.write(key, encodeTimer(timer)).then(({ version }) => {
@@ -150,7 +157,10 @@ export class JobLedger {
     });
   }
 
-  /** Archives the ids at `keys`, which timers are about to overwrite. @throws {StorageError} */
+  /**
+   * Archives the id entries at `keys` before new delayed jobs overwrite them.
+   * @throws {StorageError}
+   */
   archiveIds(keys: Iterable<string>): Promise<void> | null {
     let isAnyUsed = false;
     for (const key of keys) {
@@ -162,7 +172,10 @@ export class JobLedger {
     return isAnyUsed ? this.#flushArchive() : null;
   }
 
-  /** Journals or deletes an entry, under the key's lock. @throws {StorageError} */
+  /**
+   * Journals an entry, or deletes it if `null`. The caller must hold the lock on `key`.
+   * @throws {StorageError}
+   */
   async put(key: string, entry: Entry | null): Promise<void> {
     if (this.archive.hasPending) await this.#flushArchive();
     const hadTimer = this.hasTimer(key);
@@ -171,14 +184,16 @@ export class JobLedger {
   }
 
   /**
-   * Writes the entries that appended jobs have changed, then the checkpoint. One call at a time.
+   * Journals the entries changed since the last checkpoint, then a new checkpoint. Calls must not
+   * overlap.
    */
   async checkpoint(): Promise<void> {
     const applied = this.appender.reportedBelow;
     if (this.#flushing.size === 0) this.#flushing = this.#dirty;
     else for (const [key, entry] of this.#dirty) this.#flushing.set(key, entry);
     this.#dirty = new Map();
-    // Make the stream durable first: an id entry overwrites the timer, the job's only other copy.
+    // Make the stream durable first. Writing a fired job's id entry overwrites the delayed job in
+    // the journal, which leaves the stream record as its only copy.
     if (applied > this.#applied || this.#flushing.size > 0) await this.#on.secureStream();
     while (this.#flushing.size > 0) {
       const keys = this.#flushing.keys().take(WRITES_PER_TURN).toArray();
@@ -217,7 +232,10 @@ export class JobLedger {
     this.#isClosed = true;
   }
 
-  /** Commits archived ids. Call before overwriting an id's entry, or its previous job is lost. */
+  /**
+   * Commits the archived ids. Call it before overwriting an id's entry; otherwise a crash could
+   * make the id's previous job impossible to find.
+   */
   #flushArchive(): Promise<void> {
     return this.archive.flush(this.#on.environment.wallMs());
   }
@@ -238,7 +256,8 @@ export class JobLedger {
   #replay(key: string, stamp: Stamp, offset: number): void {
     if (stamp.priority > 0) this.#stored.hasPriorities = true;
     const timer = stamp.kind === StampKind.id ? this.#timerAt(key) : undefined;
-    // A timer other than the one that this record fired is newer, and takes precedence.
+    // If the id's delayed job is not the one that produced this record, it was added later. Do not
+    // let the record overwrite it.
     if (timer !== undefined && timer.version !== stamp.link - 1) return;
     this.#apply(key, stamp, offset, timer !== undefined);
   }
@@ -261,7 +280,8 @@ export class JobLedger {
     const before = this.#stored.entries.get(key);
     if (hadTimer || before !== undefined) this.charge(-chargeOf(before));
     if (entry !== null) this.charge(chargeOf(entry));
-    // Archive a reused id, so that a handle to its previous job still finds that job.
+    // A new job is taking over this id. Archive the old entry, so that clients can still look up
+    // the previous job.
     if (before !== undefined && "request" in before && isReused(before, entry)) {
       this.archive.add({ ...before, id: key.slice(PREFIX.id.length) });
     }
@@ -272,7 +292,7 @@ export class JobLedger {
   }
 }
 
-/** Whether `entry` gives the id in `before` to a different job. */
+/** Whether `entry` belongs to a different job than `before`, the previous entry of the same id. */
 function isReused(before: IdEntry, entry: Entry | null): boolean {
   return entry !== null && "request" in entry && entry.request !== before.request;
 }
@@ -284,7 +304,10 @@ function endOf(entry: Entry): number {
   return entry.type === "placed" ? entry.offset + 1 : entry.offset;
 }
 
-/** The entry after applying the job record at `offset`; `null` if the entry already reflects it. */
+/**
+ * Returns the id, producer or schedule entry as updated by the job record at `offset`. Returns
+ * `null` if `before` already reflects that record.
+ */
 function entryAfter(before: Entry | undefined, stamp: Stamp, offset: number): Entry | null {
   const { kind, request, timeMs, link } = stamp;
   if (kind === StampKind.schedule) {

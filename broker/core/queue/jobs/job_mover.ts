@@ -1,6 +1,7 @@
-// Copies (moves) dead and stuck jobs into the journal, so that retention can remove the finished
-// jobs around them (spec/jobs.md §4). Rules: a backlog is never copied; a copy is deleted when no
-// group with the `keep` setting needs it.
+// Copies dead and stuck jobs from the stream into the journal, so that retention can remove the
+// finished jobs around them (spec/jobs.md §4). These copies are called "moved jobs". A backlog of
+// consecutive unfinished jobs is never copied. A copy is deleted once no group with the `keep`
+// setting needs it.
 
 import { TrimmedError } from "@felix/storage";
 import type { GroupShard } from "../shared/group_types.ts";
@@ -8,13 +9,13 @@ import { blockAt } from "../shared/record_pages.ts";
 import { encodeMoved, PREFIX } from "../journal/job_format.ts";
 import { allEnded } from "./key_locks.ts";
 
-/** Bounds of one `move`; the next one continues. */
+/** Maximum jobs and bytes that one `move` call copies. */
 const STEP = { jobs: 16_384, bytes: 64 * 1024 * 1024 };
 /** Bytes that are written per event-loop turn. */
 const TURN_BYTES = 1024 * 1024;
-/** Maximum number of moved jobs that one sweep checks for deletion. */
+/** Maximum number of job copies that one `sweep` call checks for deletion. */
 const SWEEP_JOBS = 4096;
-/** Jobs are moved only if that frees this many records for each of them. */
+/** Jobs are copied only if retention can then remove at least this many records per copied job. */
 const MIN_GAIN = 2;
 
 /** Copies the jobs that block retention on one shard into its journal. */
@@ -27,7 +28,8 @@ export class JobMover {
   }
 
   /**
-   * Copies still-needed jobs below `until` into the journal, until all copies total `maxBytes`.
+   * Copies unfinished and dead jobs below offset `until` into the journal. Stops when the copies,
+   * including earlier ones, reach `maxBytes`.
    * @throws {StorageError}
    */
   async move(until: number, maxBytes: number): Promise<void> {
@@ -69,7 +71,10 @@ export class JobMover {
     await allEnded(doomed.map((offset) => journal.write(PREFIX.moved + offset, null)));
   }
 
-  /** The longest prefix of the needed offsets whose move frees `MIN_GAIN` records per job. */
+  /**
+   * Chooses the jobs to copy: as many of the oldest unfinished and dead jobs as possible, provided
+   * that retention can then remove `MIN_GAIN` records per copied job.
+   */
   #worthMoving(until: number): number[] {
     const { journal, shard: { base, tail } } = this.#on;
     const end = Math.min(until, tail);

@@ -20,7 +20,7 @@ async function finishMany(world: GroupWorld): Promise<void> {
 }
 
 for (const restarts of [false, true]) {
-  Deno.test(`moved jobs stay whole and in order${restarts ? " through crashes" : ""}`, async () => {
+  Deno.test(`jobs moved to the journal survive${restarts ? " through crashes" : ""}`, async () => {
     const world = await GroupWorld.open();
     const step = () => restarts ? world.crash() : undefined;
     await world.groups.configure("workers", { keep: true, key_concurrency: 1 });
@@ -68,7 +68,7 @@ Deno.test("a job copied to the journal is queued for its retry after a crash", a
   assertEquals(await world.poll(1), "0=due#2");
 });
 
-Deno.test("a backlog is never moved, and moved jobs stay within the size limit", async () => {
+Deno.test("a backlog is never copied to the journal, and copies obey the size limit", async () => {
   const world = await GroupWorld.open();
   await addNumbered(world, 10);
   await retain(world);
@@ -99,7 +99,7 @@ Deno.test("dead jobs are discarded after their retention, and by default never",
   assertEquals(await listed(world, "cancelled"), [0, 1]);
 });
 
-Deno.test("the stream follows the longest retention of the groups that keep jobs", async () => {
+Deno.test("the stream uses the longest retention of the groups with the keep setting", async () => {
   const world = await GroupWorld.open();
   const retentionMs = () => world.journal.jobs.checkpoint!.retention_ms;
   await world.groups.configure("workers", { retention_ms: 1000 });

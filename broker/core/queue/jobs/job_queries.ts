@@ -21,39 +21,47 @@ import type { ChangePage, JobChange } from "../shared/job_changes.ts";
 /** A job's status and data. A field is absent if it does not apply or is no longer stored. */
 export interface JobView extends JobStatus {
   readonly id?: string;
-  /** A newer job has reused the id. */
+  /** Whether a newer job has reused this job's id. */
   readonly isSuperseded?: boolean;
-  /** For a job that is not in the stream, a hash that distinguishes it from others with its id. */
+  /**
+   * The hash of the request that added the job, which distinguishes jobs with the same id. Set only
+   * if the job is not in the stream.
+   */
   readonly request?: number;
   readonly offset?: number;
   readonly payload?: Uint8Array;
   readonly block?: Uint8Array;
   readonly priority?: number;
-  /** Unix time at which it was added. */
+  /** Unix time at which the job was added. */
   readonly addedMs?: number | undefined;
 }
 
-/** An offset, or an id: its newest job, or the one that `request` added. */
+/**
+ * Identifies a job by offset or by id. An id refers to the newest job with that id, unless
+ * `request` gives the hash of the request that added a particular one.
+ */
 export type JobReference = number | { readonly id: string; readonly request?: number | undefined };
 
-/** An offset, or the state of a job that has none; `null`: it is unknown. */
+/** A job's offset, or its state if it never entered the stream; `null` if the job is unknown. */
 export type JobPlace = number | "delayed" | "cancelled" | null;
 
-/** Part of a list. */
+/** One page of a paginated list. */
 export interface ListPage<Item> {
   readonly items: readonly Item[];
   /** The cursor of the next page; `null` if this is the last. */
   readonly next: string | null;
 }
 
-/** A page ends at either bound. */
+/** Maximum number of items and of bytes in one page of a list. */
 export const PAGE = { items: 100, bytes: 1024 * 1024 } as const;
 
 /** Maximum number of offsets examined for one page. */
 const MAX_EXAMINED = 1024;
 const FINAL = ["dead", "finished"];
 
-/** A job's location. A job that is not in the stream is identified by id and request. */
+/**
+ * The result of a job lookup: the offset, or for a job outside the stream its state and identity.
+ */
 type Found = { readonly place: number } | {
   readonly place: "delayed" | "cancelled";
   readonly id: string;
@@ -71,26 +79,26 @@ export class JobQueries {
     this.#ledger = ledger;
   }
 
-  /** Where a job is. @throws {StorageError} */
+  /** Finds a job's offset, or its state if it is not in the stream. @throws {StorageError} */
   async locate(job: JobReference): Promise<JobPlace> {
     return (await this.#find(job))?.place ?? null;
   }
 
-  /** A job with its payload. @throws {StorageError} */
+  /** Reads a job's status and payload; `null` if the job is unknown. @throws {StorageError} */
   async get(group: Group, job: JobReference): Promise<JobView | null> {
     for (;;) {
       const found = await this.#find(job);
       if (found === null || !("id" in found)) return found && this.#inStream(group, found.place);
       const { place: state, id, request } = found;
       if (state === "cancelled") return { state, id, request };
-      // Without a timer, the job has fired or was cancelled since the lookup, so look again.
+      // The delayed job may have fired or been cancelled during the lookup. If so, look again.
       if (this.#ledger.hasTimer(PREFIX.id + id)) return (await this.#delayed([PREFIX.id + id]))[0]!;
     }
   }
 
   /**
-   * The status of a job once it has finished, `hasChanged` is true for its offset, `waitMs` have
-   * passed or `stopWaiting` fires.
+   * Waits for a job to finish, and returns its status. Returns early after `waitMs`, when
+   * `stopWaiting` fires, or when `hasChanged` is true for the job's offset.
    */
   async wait(
     group: Group,
@@ -114,13 +122,16 @@ export class JobQueries {
       }
       const { place: state, id, request } = found;
       if (!mayWait || state === "cancelled") return { state, request };
-      // The timer may have fired during the lookup.
+      // The delayed job may have entered the stream during the lookup.
       if (!this.#ledger.hasTimer(PREFIX.id + id)) continue;
       mayWait = await watchers.wait(PREFIX.id + id, endMs - nowMs(), stopWaiting);
     }
   }
 
-  /** Jobs in one state, by offset or due time. @throws {GroupRefused | StorageError} */
+  /**
+   * Lists one page of the jobs in `state`. Delayed jobs are sorted by due time, others by offset.
+   * @throws {GroupRefused | StorageError}
+   */
   async list(
     group: Group,
     state: JobState,
@@ -149,7 +160,9 @@ export class JobQueries {
     return { items, next: null };
   }
 
-  /** A group's committed state changes after a cursor; see `JobChanges.read`. */
+  /**
+   * Returns the state changes of a group's jobs after the cursor `after`; see `JobChanges.read`.
+   */
   async changes(
     name: string,
     group: Group,
@@ -182,7 +195,7 @@ export class JobQueries {
     return { ...page, changes };
   }
 
-  /** Schedules by name. */
+  /** Lists one page of schedules, sorted by name and starting after the name `after`. */
   schedules(after = ""): ListPage<readonly [name: string, Schedule]> {
     const { schedules } = this.#on.journal.jobs;
     const names = [...schedules.keys()].map((key) => key.slice(PREFIX.schedule.length));
@@ -213,7 +226,10 @@ export class JobQueries {
     return { place: "cancelled", id, request: entry.request };
   }
 
-  /** The request that added a timer. Reads are serialized, since each loads a whole job. */
+  /**
+   * Reads the hash of the request that added a delayed job. These reads run one at a time, because
+   * each loads the job's whole payload.
+   */
   #requestOf(key: string): Promise<number | undefined> {
     const read = this.#reading.then(async () =>
       this.#ledger.hasTimer(key) ? (await this.#delayed([key]))[0]!.request : undefined
@@ -256,7 +272,9 @@ export class JobQueries {
     });
   }
 
-  /** `null` if the offset holds no job, or one that is not in the `wanted` state. */
+  /**
+   * Reads the job at `offset`; `null` if the record is not a job or is not in the `wanted` state.
+   */
   async #inStream(group: Group, offset: number, wanted?: JobState): Promise<JobView | null> {
     const job = { ...await group.jobs.statusOf(offset), offset };
     if (job.state !== (wanted ?? job.state)) return null;

@@ -1,6 +1,6 @@
-// Stores the steps and progress of running jobs, and deletes those of finished ones (spec/jobs.md
-// §8). Rules: a step is written only under the job's latest claim; a load returns every step that
-// was acknowledged before; the steps of an unfinished or dead job are never deleted.
+// Stores the results of a running job's steps and its progress, and deletes them after the job has
+// finished (spec/jobs.md §8). Only the job's latest claim may save a step. A read returns every
+// step acknowledged before it. The steps of an unfinished or dead job are not deleted.
 
 import type { Group } from "../group/group.ts";
 import { resultTtlMsOf } from "../journal/job_format.ts";
@@ -10,16 +10,19 @@ import type { GroupShard, WorkerClaim } from "../shared/group_types.ts";
 import type { JobLedger } from "./job_ledger.ts";
 import { allEnded } from "./key_locks.ts";
 
-/** Bytes charged for a job that has steps, and for each of its stored steps or progress entries. */
+/**
+ * Bytes counted against the job memory budget: per job with steps, and per step or progress entry.
+ */
 const CHARGE = { job: 800, slot: 50 };
 /** Maximum finished jobs per shard whose steps stay readable. */
 const MAX_FINISHED = 1000;
 /**
- * Jobs checked per sweep for having ended, and jobs whose steps are deleted per event-loop turn.
+ * `checks`: jobs that one sweep checks for having finished. `deletes`: jobs whose steps are deleted
+ * in one batch.
  */
 const SWEEP = { checks: 64, deletes: 1024 };
 
-/** The stored entries of one job. */
+/** The saved steps and the latest progress report of one job. */
 export interface StepEntries {
   readonly steps: readonly Uint8Array[];
   readonly progress?: Uint8Array | undefined;
@@ -30,7 +33,7 @@ interface StepJob {
   readonly offset: number;
 }
 
-/** The steps of one shard. All methods may throw a `StorageError`. */
+/** Stores the steps of one shard's jobs. All methods may throw a `StorageError`. */
 export class JobSteps {
   readonly #on: GroupShard;
   readonly #ledger: JobLedger;
@@ -49,7 +52,10 @@ export class JobSteps {
     return this.#on.journal.jobs.steps.jobCount === 0;
   }
 
-  /** Deletes the steps of offsets that the stream has lost, and queues those of finished jobs. */
+  /**
+   * Cleans up when the shard is opened. Deletes the steps of jobs past the end of a truncated
+   * stream, and schedules the steps of finished jobs for deletion.
+   */
   async recover(): Promise<void> {
     const { journal, log: { tail } } = this.#on;
     const lost: StepJob[] = [];
@@ -62,7 +68,9 @@ export class JobSteps {
   }
 
   /**
-   * Appends steps and replaces the progress; resolves to their key prefix. @throws {GroupRefused}
+   * Appends to a job's steps and replaces its progress. Resolves to the journal key prefix of the
+   * group's steps.
+   * @throws {GroupRefused}
    */
   save(group: Group, claim: WorkerClaim, { steps, progress }: StepEntries): Promise<string> {
     const { journal, log, watchers, changes } = this.#on;
@@ -77,7 +85,8 @@ export class JobSteps {
       checkLimit(first - 1 + steps.length, STEP_LIMITS.steps, "steps");
       checkLimit(storedBytes + bytes, STEP_LIMITS.stepBytes, "bytes of steps");
       checkLimit(progress?.length ?? 0, STEP_LIMITS.progressBytes, "bytes of progress");
-      // Only a job's first save needs admission: letting started jobs finish frees memory.
+      // Check the memory budget only on a job's first save. Refusing later saves would keep the job
+      // from finishing, and finishing is what frees its memory.
       if (sizes.length === 0) this.#ledger.admit(CHARGE.job);
       log.checkSpace(bytes);
       await allEnded([
@@ -93,7 +102,7 @@ export class JobSteps {
     });
   }
 
-  /** A job's committed progress entry, and with `withSteps` its steps. */
+  /** Reads a job's committed progress. Also reads its steps if `withSteps` is set. */
   async read(owner: string, offset: number, withSteps: boolean): Promise<StepEntries> {
     const { cache, jobs } = this.#on.journal;
     const sizes = jobs.steps.sizesOf(owner, offset);
@@ -133,7 +142,8 @@ export class JobSteps {
   async sweep(): Promise<void> {
     const { journal: { groups, jobs: { steps, settings } }, environment: { nowMs } } = this.#on;
     if (steps.jobCount === 0) return this.#ended.clear();
-    // Check a few jobs each time: retention and failed writes end jobs without calling `ended`.
+    // Look for finished jobs, a few per sweep. A job can finish without a call to `ended`, through
+    // retention or after a failed write.
     for (let checks = 0; checks < SWEEP.checks; checks++) {
       const job = (this.#pass ??= this.#all()).next().value;
       if (job === undefined) this.#pass = null;
@@ -163,7 +173,11 @@ export class JobSteps {
     }
   }
 
-  /** Whether the job is committed as finished and not dead, or a seek or delete ended its epoch. */
+  /**
+   * Whether a job's steps are no longer needed, for one of two reasons. Either the journal shows
+   * the job as finished and not dead-lettered, or a seek or a deletion has reset the group since
+   * the steps were saved.
+   */
   #isOver({ owner, offset }: StepJob): boolean {
     const { group, epoch } = parseStepOwner(owner);
     const stored = this.#on.journal.groups.get(group);

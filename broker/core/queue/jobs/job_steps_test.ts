@@ -1,4 +1,4 @@
-// Steps, parking and the outcomes of children, in simulated time and through power losses
+// Tests job steps, suspended (parked) jobs and child jobs, in simulated time and with power losses
 // (spec/jobs.md §8).
 
 import { assertEquals } from "@std/assert";
@@ -40,7 +40,7 @@ Deno.test("steps survive a power loss, and only the latest claim may store one",
   assertEquals(await stepsOf(world), [1, 2, 3, 5]);
 });
 
-Deno.test("a parked job returns after its last wake-up, with the same attempt", async () => {
+Deno.test("a suspended job resumes the same attempt after its last wake-up", async () => {
   const { world, first } = await claimed();
   await save(world, first);
   await world.group().wake(0, 1);
@@ -81,7 +81,7 @@ Deno.test("a sleep survives a power loss, and no wake-up ends it", async () => {
   assertEquals((await claim(world, 1)).got, "0#1");
 });
 
-Deno.test("steps are deleted after the job's outcome, but stay while it is dead", async () => {
+Deno.test("a job's steps are deleted after it finishes, but not while it is dead", async () => {
   const { world, first } = await claimed(3);
   await world.groups.configure("workers", { result_ttl_ms: 5000 });
   for (const offset of [0, 1, 2]) await save(world, { ...first, offset });

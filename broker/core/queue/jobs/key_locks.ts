@@ -1,12 +1,13 @@
 // Serializes operations that share a key, first come first served. An operation queues for all its
 // keys at once, so there is no deadlock.
 
-/** Locks by name. */
+/** A set of mutexes, one per string key. */
 export class KeyLocks {
-  /** Resolves when the last operation that queued for the key has ended. */
+  /** For each key, a promise that resolves when the last operation in its queue has ended. */
   readonly #last = new Map<string, Promise<void>>();
   /**
-   * Fast path for a lone operation: its keys, often a thousand, enter `#last` only on contention.
+   * The running operation, if it is the only one. Its keys, often a thousand, are added to `#last`
+   * only if another caller needs to check them.
    */
   #alone: { readonly keys: readonly string[]; readonly promise: Promise<void> } | null = null;
 
@@ -16,7 +17,7 @@ export class KeyLocks {
     return this.#last.has(key);
   }
 
-  /** Runs `work` with the keys held; synchronously if they are free. */
+  /** Runs `work` while holding the locks on `keys`. It starts synchronously if all are free. */
   async run<Result>(
     keys: readonly string[],
     work: (hasWaited: boolean) => Promise<Result>,

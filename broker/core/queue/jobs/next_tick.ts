@@ -1,10 +1,13 @@
-// Applies the start, end and count of a schedule to its pattern (spec/jobs.md §3).
+// Computes a schedule's next tick, honouring its start, end and job count (spec/jobs.md §3).
 
 import { NEVER_MS } from "../journal/job_format.ts";
 import type { TickRule } from "../journal/job_format.ts";
 import type { JobEnvironment } from "../shared/job_environment.ts";
 
-/** The first tick after `afterMs` of a schedule that has added `fired` jobs, or `NEVER_MS`. */
+/**
+ * Returns a schedule's first tick after `afterMs`, or `NEVER_MS` if the schedule has ended. `fired`
+ * is the number of jobs that it has added.
+ */
 export function nextTickOf(
   jobs: JobEnvironment,
   rule: TickRule,

@@ -1,4 +1,4 @@
-// The pure parts of jobs, against models.
+// Property tests for job encodings, the timer heap, rate limits and per-key queues.
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -43,7 +43,7 @@ Deno.test("a timer is read back as it was written", () => {
   }));
 });
 
-Deno.test("timers leave the heap in order, and the smallest items are found", () => {
+Deno.test("the timer heap pops in due order, and Smallest finds the lowest items", () => {
   fc.assert(fc.property(fc.array(fc.nat(20), { size: "medium" }), fc.nat(5), (times, pruned) => {
     const timers = times.map((dueMs, version) => ({ dueMs, version, hash: -version }));
     const [heap, smallest] = [new TimerHeap(), new Smallest(3, compareTimers)];

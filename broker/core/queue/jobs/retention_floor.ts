@@ -1,5 +1,5 @@
-// Tells retention which records jobs still need (spec/jobs.md §4). It reads the logs themselves, so
-// leaders and followers decide alike.
+// Finds the records that retention must not remove because jobs still need them (spec/jobs.md §4).
+// It reads the logs instead of the leader's memory, so it also works on followers.
 
 import { decodeChange, type SegmentLog } from "@felix/storage";
 import { recordsAt } from "../../stream/record_batch.ts";
@@ -10,12 +10,13 @@ import { stampIn } from "../journal/job_stamp.ts";
 const STEP_RECORDS = 4096;
 const SHAPE = { maxRecords: 1024, maxBytes: 1024 * 1024 };
 
-/** The checkpoint assumed for a partly unreadable journal. It makes retention remove no record. */
+/** The checkpoint to assume if part of the journal is unreadable. It stops retention entirely. */
 const KEEP_ALL: Checkpoint = { applied: 0, floor: 0, expired: 0, priorities: false };
 
 /**
  * The lowest offset that retention must spare, from the journal's newest checkpoint; `null` if
- * there is no checkpoint. @throws {StorageError}
+ * there is no checkpoint.
+ * @throws {StorageError}
  */
 export async function floorIn(journal: SegmentLog): Promise<number | null> {
   return (await checkpointIn(journal))?.floor ?? null;
@@ -23,7 +24,8 @@ export async function floorIn(journal: SegmentLog): Promise<number | null> {
 
 /** A journal's newest checkpoint from offset `start` on, or `null`. @throws {StorageError} */
 export async function checkpointIn(journal: SegmentLog, start = 0): Promise<Checkpoint | null> {
-  // Fix the range first: if compaction moves the checkpoint meanwhile, the read fails visibly.
+  // Capture the range before reading. If compaction moves the checkpoint meanwhile, the read then
+  // fails instead of silently missing it.
   const [base, readable] = [Math.max(journal.base, start), journal.readable];
   for (let until = readable; until > base; until -= STEP_RECORDS) {
     let newest: Uint8Array | null = null;
@@ -41,7 +43,11 @@ export async function checkpointIn(journal: SegmentLog, start = 0): Promise<Chec
   return null;
 }
 
-/** An offset, at most `until`, below which a stream holds no job. @throws {StorageError} */
+/**
+ * Searches the stream for its first job record. Returns an offset at or before that record, or
+ * `until` if there is none below it.
+ * @throws {StorageError}
+ */
 export async function firstJobIn(stream: SegmentLog, until: number): Promise<number> {
   for (let from = stream.base; from < until;) {
     const { bodies, next } = await stream.readBodies(from, { until }, SHAPE);

@@ -1,6 +1,5 @@
-// Everything that writes jobs on one shard (spec/jobs.md): adds, schedules, settings, and their
-// background maintenance. Rule: a shard that never had a job stores nothing and runs no timer for
-// them.
+// Handles all job writes on one shard (spec/jobs.md): adding jobs, schedules, settings and
+// background maintenance. A shard that never had a job stores no job state and runs no job timer.
 
 import { GroupRefused, invalid } from "../shared/group_refused.ts";
 import type { GroupShard, WorkerClaim } from "../shared/group_types.ts";
@@ -22,14 +21,19 @@ import { CHILD_ID_PREFIX } from "../journal/stored_steps.ts";
 
 /** Interval between checkpoints. It bounds how much of the stream a new leader must replay. */
 const UPKEEP_MS = 1000;
-/** Maximum checkpoints skipped during a burst of timers, since they would double its cost. */
+/**
+ * Maximum consecutive checkpoints to skip while many delayed jobs are firing. Checkpoints would
+ * double the cost of such a burst.
+ */
 const MAX_SKIPPED_UPKEEPS = 3;
-/** Limit on the bytes of uncommitted requests, and the overhead charged per job. */
+/**
+ * Maximum total size of uncommitted requests. Each job counts `JOB_BYTES` on top of its own size.
+ */
 const MAX_PENDING_BYTES = 64 * 1024 * 1024;
 const JOB_BYTES = 512;
 const MAX_SCHEDULES = 10_000;
 const MAX_CONFIGURED_GROUPS = 256;
-/** Limits of one `cancelTimers` call: timers cancelled and bytes read. */
+/** Maximum delayed jobs cancelled, and bytes read, by one `cancelTimers` call. */
 const CANCELLED = { timers: 1024, bytes: 4 * 1024 * 1024 };
 
 /** The jobs of one shard; made by `ShardGroups`. */
@@ -61,18 +65,23 @@ export class ShardJobs {
     this.#mover = new JobMover(on);
   }
 
-  /** Whether `enable` has nothing to do: jobs are started and the journal needs no upgrade. */
+  /** Whether the shard is already set up for jobs, and its journal needs no format upgrade. */
   get isEnabled(): boolean {
     const { journal } = this.#on;
     return this.#isStarted && (journal.jobs.recordedFrom !== Infinity || !journal.mayRecord);
   }
 
-  /** Whether the journal has version 4, or `enable` would upgrade it to that. */
+  /**
+   * Whether the journal stores job history (format version 4), or `enable` can upgrade it to do so.
+   */
   get mayRecord(): boolean {
     return this.#on.journal.mayRecord;
   }
 
-  /** Removes job state for offsets past the end of the stream, then recovers the ledger. */
+  /**
+   * Restores the shard's job state on opening. Drops any state for offsets past the end of the
+   * stream.
+   */
   async recover(): Promise<void> {
     const { journal, log: { tail } } = this.#on;
     const { moved, idBlocks } = journal.jobs;
@@ -86,12 +95,14 @@ export class ShardJobs {
     if (wasAhead || lost.length > 0 || idBlocks.size < blocks) await journal.secure();
   }
 
-  /** How long ago the earliest timer or tick that has not fired was due. */
+  /** How many milliseconds overdue the oldest unfired delayed job or schedule is; 0 if none is. */
   get lateMs(): number {
     return this.#isStarted ? Math.max(0, this.#on.environment.wallMs() - this.#clock.nextMs) : 0;
   }
 
-  /** Starts timers and upkeep if the shard has jobs. Call after `recover`. */
+  /**
+   * Starts firing due jobs and running maintenance, if the shard has jobs. Call after `recover`.
+   */
   start(): void {
     if (this.#isStarted || this.#on.journal.jobs.checkpoint === null) return;
     this.#isStarted = true;
@@ -100,8 +111,8 @@ export class ShardJobs {
   }
 
   /**
-   * Prepares the journal for jobs. Unless some group has the `keep` setting, sets it for `group`,
-   * so that retention spares its unfinished jobs.
+   * Prepares the journal for jobs. If no group has the `keep` setting yet, turns it on for `group`,
+   * so that retention does not remove that group's unfinished jobs.
    */
   async enable(group: string | null = null): Promise<void> {
     const { journal } = this.#on;
@@ -130,12 +141,15 @@ export class ShardJobs {
     });
   }
 
-  /** Cancels the delayed job with this id, if there is one and `request` added it. */
+  /**
+   * Cancels the delayed job with this id, if any. If `request` is given, it must match the hash of
+   * the request that added the job.
+   */
   async cancelTimer(id: string, request?: number): Promise<void> {
     await this.#changeTimer(id, request, (key, timer) => this.#cancelled(key, timer));
   }
 
-  /** Cancels some delayed jobs; resolves to their number. */
+  /** Cancels one batch of delayed jobs, and resolves to the number cancelled. */
   async cancelTimers(): Promise<number> {
     const { ledger } = this;
     const { cache, jobs: { timers } } = this.#on.journal;
@@ -170,9 +184,13 @@ export class ShardJobs {
     });
   }
 
-  /** Frees job ids for reuse. An id is freed only if it still names the job at its given offset. */
+  /**
+   * Frees job ids for reuse. `ids` maps each id to its job's offset; an id that a different job has
+   * since taken is left alone.
+   */
   releaseIds(ids: ReadonlyMap<string, number>): Promise<void> {
-    // Child ids stay taken, because the parent must still be able to read the cancellation.
+    // Do not free the ids of child jobs. The parent looks a child up by id to learn that it was
+    // cancelled.
     return this.#takeUntil(0, new Map([...ids].filter(([id]) => !id.startsWith(CHILD_ID_PREFIX))));
   }
 
@@ -189,7 +207,10 @@ export class ShardJobs {
     return this.#bounded(bytes, () => this.steps.save(group, claim, entries));
   }
 
-  /** Sets when ids become free. An id with a non-null offset changes only if it names that job. */
+  /**
+   * Sets the time until which these job ids cannot be reused. If `ids` maps an id to an offset, the
+   * id is changed only if it still belongs to the job at that offset.
+   */
   async #takeUntil(takenUntilMs: number, ids: ReadonlyMap<string, number | null>): Promise<void> {
     if (ids.size === 0) return;
     const { journal: { jobs: { entries } }, secureStream } = this.#on;
@@ -214,7 +235,8 @@ export class ShardJobs {
     return this.#change([key], JOB_BYTES + bodyBytes(body), async () => {
       const before = schedules.get(key);
       const lastMs = before?.lastMs ?? 0;
-      // Applications put schedules at every start, so an unchanged rule keeps its pending tick.
+      // Applications register their schedules at every start. That must not move the next tick of
+      // an unchanged schedule.
       const isSame = JSON.stringify(before?.rule) === JSON.stringify(rule);
       const afterMs = Math.max(wallMs(), lastMs);
       const nextMs = isSame ? before!.nextMs : nextTickOf(jobs, rule, afterMs, 0);
@@ -249,8 +271,9 @@ export class ShardJobs {
   }
 
   /**
-   * Merges `change` into a group's settings; 0 restores a default. With `areDefaults`, existing
-   * settings win. @throws {GroupRefused}
+   * Merges `change` into a group's settings. A value of 0 resets a setting to its default. With
+   * `areDefaults`, only settings that are not set yet are changed.
+   * @throws {GroupRefused}
    */
   configure(group: string, change: QueueSettings, areDefaults = false): Promise<void> {
     const { journal, journal: { jobs: { settings: all } } } = this.#on;
@@ -276,7 +299,7 @@ export class ShardJobs {
     });
   }
 
-  /** Deletes a group's settings, so that retention no longer waits for it. */
+  /** Deletes a group's settings. Retention then no longer spares the group's unfinished jobs. */
   async forget(group: string): Promise<boolean> {
     const { journal, journal: { jobs: { settings, rates } } } = this.#on;
     if (!settings.has(group)) return false;
@@ -287,14 +310,16 @@ export class ShardJobs {
     return true;
   }
 
-  /** Journals the lowest offset that retention must spare, because it may have decreased. */
+  /**
+   * Journals the lowest offset that retention must spare. Call after a change that can lower it.
+   */
   async protect(): Promise<void> {
     if (this.#isStarted) await this.ledger.writeCheckpoint();
   }
 
   /**
-   * Copies the few jobs that block retention below `until` into the journal, up to `maxBytes` in
-   * total.
+   * Lets retention advance towards offset `until`, by copying the few jobs that block it into the
+   * journal. All copies together are limited to `maxBytes`.
    * @throws {StorageError}
    */
   makeRoom(until: number, maxBytes: number): Promise<void> {
@@ -307,7 +332,7 @@ export class ShardJobs {
     })().finally(() => this.#moving = null);
   }
 
-  /** Stops timers and upkeep. */
+  /** Stops firing due jobs and running maintenance. */
   close(): void {
     this.ledger.close();
     this.#clock.wake();
@@ -343,8 +368,8 @@ export class ShardJobs {
   ): Promise<Result> {
     return this.#bounded(bytes, () =>
       this.ledger.locks.run(keys, async () => {
-        // After an append with an unknown outcome, only the next leader knows whether a job has
-        // fired.
+        // Refuse the change if an append had an unknown outcome. Only the next leader can tell
+        // whether that append fired a delayed job.
         if (this.ledger.appender.failure !== null) throw this.ledger.appender.failure;
         const result = await write();
         if (this.#on.log.isSynced) await this.#on.journal.syncLikeStream();

@@ -1,4 +1,4 @@
-// Timers, ids, schedules and retention of one shard, in simulated time and through power losses.
+// Tests delayed jobs, job ids, schedules and retention, in simulated time and with power losses.
 
 import { CRASH_SHAPES, type SimulatedDisk } from "@felix/storage";
 import { assert, assertEquals, assertRejects } from "@std/assert";
@@ -136,7 +136,7 @@ Deno.test("a burst of timers postpones the checkpoint by at most four seconds", 
   assertEquals(applied, [0, 0, 0, 4096]);
 });
 
-Deno.test("an outcome that a full disk refused is written with the job's finish", async () => {
+Deno.test("a job outcome that a full disk refused is written once space is free", async () => {
   const world = await GroupWorld.open();
   await add(world, job("acked"), job("cancelled"), job("next"));
   await world.poll(1);
@@ -156,7 +156,7 @@ Deno.test("an outcome that a full disk refused is written with the job's finish"
   assertEquals(await jobs.statusOf(1), { state: "cancelled", attempts: 0, finishedMs });
 });
 
-Deno.test("an id is taken until its job has finished and its window has passed", async () => {
+Deno.test("a job id is reusable only after its job and its dedupe window have ended", async () => {
   const world = await GroupWorld.open();
   const isTaken = async (id: string, dedupeMs = 0) =>
     (await add(world, job(id, { id, dedupeMs })))[0]!.isDuplicate;
@@ -235,7 +235,7 @@ Deno.test("a key stays blocked through a back-off, a restart and a stale ack", a
   assertEquals(await world.poll(2), "1#1");
 });
 
-Deno.test("a restart grants no new rate burst, and a poll wakes when the rate allows", async () => {
+Deno.test("a restart does not reset the rate limit; a poll wakes when it reopens", async () => {
   const world = await GroupWorld.open(5);
   await world.groups.configure("workers", { rate_max: 2, rate_per_ms: 1000 });
   assertEquals(await world.poll(5), "0#1 1#1");

@@ -1,6 +1,7 @@
-// The durable state of the groups of one shard (spec/storage.md §13.3). Rules: writes reach the log
-// in call order and resolve when committed; reads see committed state only; one record decides each
-// operation, so every prefix of the log is valid; a conversion that has started is never undone.
+// The journal stores the durable state of a shard's consumer groups (spec/storage.md §13.3). Writes
+// reach the log in call order, and resolve when committed. Reads see only committed state. Each
+// operation takes effect with a single record, so every prefix of the log is valid. A conversion
+// from the legacy format is never undone once it has started.
 
 import { CacheLog, StorageError } from "@felix/storage";
 import type { CacheEnvironment, LogCommitter, SegmentLog, WriteResult } from "@felix/storage";
@@ -24,14 +25,17 @@ import { LegacyDeadLetters } from "./legacy_dead_letters.ts";
 import { OffsetSet } from "./offset_set.ts";
 import { parseStepOwner } from "./stored_steps.ts";
 
-/** The logs of a journal; only the legacy format uses the second. */
+/** The names of a journal's logs. Only the legacy format uses `group_dead_letters`. */
 export type JournalLogName = "group_cursors" | "group_dead_letters";
 
-/** The leader of a replicated shard, as its journal uses it. */
+/** The operations that a journal needs from the leader of a replicated shard. */
 export interface JournalLeader {
   /** Opens a log, creating it on every replica if necessary. @throws {StorageError} */
   open(name: JournalLogName): Promise<SegmentLog>;
-  /** Commits the writes to one of the shard's logs at the shard's consistency. */
+  /**
+   * Returns the object that commits writes to one of the shard's logs, at the shard's consistency
+   * level.
+   */
   committer(name: JournalLogName | "stream"): LogCommitter;
 }
 
@@ -44,9 +48,9 @@ export interface JournalStorage {
   open(name: JournalLogName): Promise<{ log: SegmentLog; committer?: LogCommitter }>;
   /** Called once a log has been replayed, with a function that pauses writes to it. */
   opened?(name: JournalLogName, pause: () => () => void): void;
-  /** Whether every broker that may get this journal reads the unified (single-log) format. */
+  /** Whether every broker that could host this journal supports the unified (single-log) format. */
   mayConvert(): boolean;
-  /** Whether every broker that may get this journal reads version 4. Default: true. */
+  /** Whether every broker that could host this journal supports format version 4. Default: true. */
   mayRecord?(): boolean;
 }
 
@@ -82,14 +86,20 @@ export class GroupJournal {
   #isClosed = false;
   /** Writes that wait for the format conversion; `null` if no conversion is running. */
   #queued: QueuedWrite[] | null = null;
-  /** Versions of obsolete keys. They are deleted with the next write, whose fsync they share. */
+  /**
+   * Obsolete journal keys, each with the version to delete. The deletes are sent with the next
+   * write, to share its fsync.
+   */
   readonly #obsolete = new Map<string, number>();
 
   private constructor(storage: JournalStorage) {
     this.#storage = storage;
   }
 
-  /** Reads a journal and writes nothing. @throws {StorageError} `corruption`: unknown contents */
+  /**
+   * Opens and replays a journal without writing to it.
+   * @throws {StorageError} `corruption` if an entry is not understood
+   */
   static async open(storage: JournalStorage): Promise<GroupJournal> {
     const journal = new GroupJournal(storage);
     const state = journal.#state;
@@ -101,7 +111,8 @@ export class GroupJournal {
     const { cache } = journal.#main = await journal.#openLog("group_cursors", replay);
     cache.observe((key, value) => journal.jobs.apply(key, value) || state.apply(key, value));
     state.endReplay((key) => journal.#obsolete.set(key, cache.entryOf(key)!.version));
-    // A new group must not inherit the history of a deleted one that is not swept yet.
+    // Raise `lastEpoch` above the epochs of leftover job history. Otherwise a new group could
+    // inherit the history of a deleted group with the same name.
     for (const owner of journal.jobs.history.owners.keys()) {
       state.lastEpoch = Math.max(state.lastEpoch, parseOwner(owner).created);
     }
@@ -118,8 +129,8 @@ export class GroupJournal {
   }
 
   /**
-   * Whether writes use the unified (single-log) format, the first to store retries and acks above
-   * the cursor. Never reverts.
+   * Whether writes use the unified (single-log) format. Unlike the legacy format, it stores retries
+   * and acks above the cursor. Once true, this stays true.
    */
   get isUnified(): boolean {
     return this.#isUnified ||= this.#storage.mayConvert();
@@ -130,17 +141,22 @@ export class GroupJournal {
     return this.#state.version >= Version.records;
   }
 
-  /** Whether the journal has version 4, or `enableJobs` would upgrade it to that. */
+  /**
+   * Whether the journal stores job history (format version 4), or `enableJobs` can upgrade it to do
+   * so.
+   */
   get mayRecord(): boolean {
     return this.hasRecords || (this.#storage.mayRecord?.() ?? true);
   }
 
-  /** The groups that have any entry. Not to be changed. */
+  /** The committed state of each group, by name. Callers must not modify it. */
   get groups(): ReadonlyMap<string, StoredGroup> {
     return this.#state.groups;
   }
 
-  /** For reading the values that are not held in memory. */
+  /**
+   * The key-value store that underlies the journal. Use it to read values that are not in memory.
+   */
   get cache(): CacheLog {
     return this.#main.cache;
   }
@@ -158,8 +174,8 @@ export class GroupJournal {
   }
 
   /**
-   * Offsets in [from, to) that retention must spare: unfinished or dead in a group with the `keep`
-   * setting, and not copied into the journal.
+   * The offsets in [from, to) that retention must not remove. These are the unfinished and dead
+   * jobs of groups with the `keep` setting. Jobs that were copied into the journal may be left out.
    */
   needed(from: number, to: number): OffsetSet {
     const needed = new OffsetSet();
@@ -198,7 +214,11 @@ export class GroupJournal {
     return false;
   }
 
-  /** Upgrades the journal to version 4, or to 3 until all brokers read 4. @throws {StorageError} */
+  /**
+   * Upgrades the journal to a format that stores jobs: version 4 if all brokers support it,
+   * otherwise version 3.
+   * @throws {StorageError}
+   */
   async enableJobs(): Promise<void> {
     this.#isUnified = true;
     const version = this.mayRecord ? Version.records : Version.jobs;
@@ -220,7 +240,10 @@ export class GroupJournal {
     return this.groups.get(group)?.letters ?? NONE;
   }
 
-  /** The epochs (version numbers) that mark a group's valid entries; new ones for a new group. */
+  /**
+   * Returns a group's current epochs, the version numbers that its valid entries carry. Allocates
+   * new ones if the group does not exist.
+   */
   epochsOf(group: string): Epochs {
     const stored = this.groups.get(group);
     // In the legacy format, a group can exist with dead letters but no position.
@@ -228,7 +251,10 @@ export class GroupJournal {
     return stored?.position ?? (isLegacy ? LEGACY_EPOCHS : this.nextEpochs(null));
   }
 
-  /** The epochs after a seek from `previous`, or those of a new group. */
+  /**
+   * Allocates a group's version numbers (epochs) for a seek, or for a new group if `previous` is
+   * `null`.
+   */
   nextEpochs(previous: Epochs | null): Epochs {
     if (!this.isUnified) return LEGACY_EPOCHS;
     const epoch = ++this.#state.lastEpoch;
@@ -241,8 +267,8 @@ export class GroupJournal {
   }
 
   /**
-   * Writes or deletes bitmap page `index` of a group's finished offsets. Needs `isUnified`. @throws
-   * {StorageError}
+   * Writes or deletes bitmap page `index` of a group's finished offsets. Needs `isUnified`.
+   * @throws {StorageError}
    */
   setPage(
     group: string,
@@ -300,8 +326,8 @@ export class GroupJournal {
   }
 
   /**
-   * Fsyncs and replicates at once even under `FELIX_GROUP_ACK_FSYNC=periodic`, since that setting
-   * applies only to acks.
+   * Makes the committed writes as durable as a publish. It fsyncs and replicates them now, even
+   * with `FELIX_GROUP_ACK_FSYNC=periodic`, because that setting is meant only for acks.
    */
   async syncLikeStream(): Promise<void> {
     if (!this.#main.log.isSynced) await this.secure();
@@ -315,7 +341,8 @@ export class GroupJournal {
   }
 
   /**
-   * The open logs, dead letters first, so that those are durable before a cursor that skips them.
+   * Returns the open logs in the order in which to sync them. The legacy dead-letter log is first,
+   * because a dead letter must be durable before the cursor that has passed it.
    */
   async #logs(): Promise<OpenLog[]> {
     const legacy = await this.#legacy?.catch(() => null);
@@ -350,7 +377,10 @@ export class GroupJournal {
     });
   }
 
-  /** Writes or deletes a key, after converting the journal if that is due. */
+  /**
+   * Writes a key, or deletes it if `value` is `null`. A legacy journal is first converted, if
+   * allowed.
+   */
   write(key: string, value: Uint8Array | null): Promise<WriteResult> {
     if (this.#queued === null) {
       if (this.#state.version >= Version.unified || !this.isUnified) {
@@ -389,7 +419,8 @@ export class GroupJournal {
   #deleteObsolete(): Promise<unknown> {
     const obsolete = [...this.#obsolete];
     this.#obsolete.clear();
-    // Delete only the obsolete version: a later epoch may be writing the same key.
+    // Delete each key only if it still has the obsolete version. The group may be writing a new
+    // value to it.
     return Promise.all(
       obsolete.map(([key, version]) =>
         this.#main.cache.deleteIf(key, version, 0).catch((error) => {

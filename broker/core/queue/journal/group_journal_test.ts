@@ -38,14 +38,17 @@ async function pollAll(world: GroupWorld): Promise<string[]> {
   return all;
 }
 
-/** What a client can see of a group; claims all its jobs. */
+/** Summarizes the state of a group as a client sees it. As a side effect, claims all its jobs. */
 async function observe(world: GroupWorld, group = "workers"): Promise<string> {
   const dead = await world.group(group).readDeadLetters(0);
   const causes = dead.map(({ offset, attempts, reason }) => `${offset}#${attempts}:${reason}`);
   return `${await world.poll(100, { group })} | ${causes}`;
 }
 
-/** Restarts from every prefix of what `operation` appends to the journal, shortest first. */
+/**
+ * Simulates a crash after each record that `operation` appends to the journal, and restarts from
+ * there.
+ */
 async function everyPrefix(
   prepare: () => Promise<GroupWorld>,
   operation: (world: GroupWorld) => Promise<unknown>,
@@ -63,7 +66,7 @@ async function everyPrefix(
   }
 }
 
-test("a delayed retry keeps its due time and attempts; no other repeats", 5001, async (world) => {
+test("a crash preserves a delayed retry, and redelivers no acked record", 5001, async (world) => {
   await world.poll(1);
   await world.group().nack(0, 1, 600_000);
   for (let from = 1; from < 5001; from += 500) await ack(world, from, from + 500);
@@ -81,7 +84,7 @@ test("a delayed retry keeps its due time and attempts; no other repeats", 5001, 
   assertEquals([position?.cursor, [...pages.keys()], retries.size], [5001, [4], 0]);
 });
 
-test("a wrong clock delays a job by no more than the longest delay", 1, async (world) => {
+test("a wrong clock delays a retry by at most the maximum nack delay", 1, async (world) => {
   await world.poll(1);
   await world.group().nack(0, 1, 10);
   world.wallOffsetMs = 0;
@@ -100,7 +103,7 @@ test("a restart does not dead-letter a job under a raised attempt limit", 1, asy
   assertEquals(await world.poll(1, { maxAttempts: 3 }), "0#2");
 }, { maxAttempts: 1 });
 
-test("acks above a gap survive eviction", 3, async (world) => {
+test("acks above an unacked record survive the group's eviction from memory", 3, async (world) => {
   await ack(world, 1, 3);
   await world.time.pass(3_600_000);
   world.group("other");
@@ -175,7 +178,9 @@ Deno.test("acks spanning several bitmap pages survive compaction, seeks and cras
   );
 });
 
-/** 0 and 1 are retried, 2 is acknowledged, 3 is dead, 4 is redriven. */
+/**
+ * Builds a group in which offsets 0 and 1 await a retry, 2 is acked, 3 is dead and 4 is redriven.
+ */
 async function busyWorld(options: GroupWorldOptions = {}): Promise<GroupWorld> {
   const world = await GroupWorld.open(5, options);
   const group = world.group();

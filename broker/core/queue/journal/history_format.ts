@@ -6,18 +6,19 @@ import { FieldReader, FieldWriter } from "./fields.ts";
 import { PREFIX } from "./job_format.ts";
 
 /**
- * Kinds of event, as bits. `withoutResult` is `completed`, with the reason for having no result.
+ * The kinds of job event, as bit flags. `withoutResult` includes the `completed` bit; its data
+ * explains why the job has no result.
  */
 export const EventKind = { completed: 1, cancelled: 2, failed: 4, withoutResult: 9 } as const;
-/** The kinds that finish a job. */
+/** Bit mask of the event kinds that finish a job. */
 export const OUTCOMES: number = EventKind.completed | EventKind.cancelled;
 
-/** The end of an attempt, or of a job. */
+/** An event in a job's history: a failed attempt, a completion or a cancellation. */
 export interface JobEvent {
   readonly kind: number;
   readonly offset: number;
   readonly attempts: number;
-  /** Unix time of the delivery; 0: there was none, or it is not known. */
+  /** Unix time at which the job was delivered; 0 if it was not, or the time is unknown. */
   readonly startedMs: number;
   readonly endedMs: number;
   /** The result, or the error as UTF-8. */
@@ -27,7 +28,7 @@ export interface JobEvent {
 /** The in-memory summary of one journal entry of job history (a part). */
 export interface Part {
   readonly key: string;
-  /** Of two events of one job, the one in the part with the higher number is newer. */
+  /** The order in which history entries were written. A higher number means newer events. */
   readonly sequence: number;
   readonly kinds: number;
   /** The offsets of the part's events lie in [from, to). */
@@ -35,7 +36,7 @@ export interface Part {
   readonly to: number;
   readonly newestMs: number;
   readonly bytes: number;
-  /** Jobs whose errors prevented this part from expiring at the last expiry check. */
+  /** Offsets of the jobs that still needed this entry when it was last checked for expiry. */
   pinnedBy: readonly number[] | null;
 }
 
@@ -46,13 +47,14 @@ const HEADER_BYTES = 15;
 const RUN_BYTES = 23;
 
 /**
- * Names the history of a group; `created` distinguishes it from a deleted group of the same name.
+ * Builds the journal key prefix of a group's job history. `created` is the epoch in which the group
+ * was created, which distinguishes it from a deleted group with the same name.
  */
 export function ownerKey(group: string, created: number): string {
   return PREFIX.history + group + SEPARATOR + created;
 }
 
-/** The group and epoch of an `ownerKey`. */
+/** Extracts the group name and its creation epoch from a key prefix built by `ownerKey`. */
 export function parseOwner(owner: string): { group: string; created: number } {
   const [group, created] = owner.slice(PREFIX.history.length).split(SEPARATOR);
   return { group: group!, created: Number(created) };

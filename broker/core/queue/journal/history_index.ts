@@ -1,5 +1,5 @@
-// Indexes the job history entries (parts) of a journal. Pure. Memory grows by one `Part` for each
-// range (page) of 1,024 jobs or 256 KiB of results, since small parts are merged.
+// An in-memory index of the journal entries that hold job history, called parts. Small parts are
+// merged, so the index needs about one `Part` per 1,024 jobs or per 256 KiB of results.
 
 import { pageOf, SEPARATOR } from "./journal_format.ts";
 import { describePart, type Part } from "./history_format.ts";
@@ -10,7 +10,7 @@ const NONE: readonly Part[] = [];
 export class HistoryIndex {
   /** History entries by group (`ownerKey`) and offset range, in sequence number order. */
   readonly owners: Map<string, Map<number, Part[]>> = new Map();
-  /** The highest sequence number of any part, committed or in flight. */
+  /** The highest sequence number given to a history entry, including entries not yet committed. */
   lastSequence = 0;
 
   /** The journal key for a new history entry of group `owner` in offset range `page`. */

@@ -4,7 +4,7 @@ import { keyHash } from "@felix/storage";
 import { FieldReader, FieldWriter } from "./fields.ts";
 import type { IdEntry } from "./job_format.ts";
 
-/** The job that an id once named. */
+/** An archived job id, with the offset of its job and the hash of the request that added it. */
 export type ArchivedId = Omit<IdEntry, "takenUntilMs"> & { readonly id: string };
 
 /** The in-memory summary of a block. */
@@ -31,7 +31,9 @@ function bitOf({ length }: Uint8Array, hash: number, probe: number): number {
   return ((mixed ^ mixed >>> 16) >>> 0) % (8 * length);
 }
 
-/** False only if the block does not have the id with this `keyHash`. */
+/**
+ * Tests a block's Bloom filter for an id's `keyHash`. False means that the id is not in the block.
+ */
 export function mayHold(filter: Uint8Array, hash: number): boolean {
   for (let probe = 0; probe < FILTER_PROBES; probe++) {
     const bit = bitOf(filter, hash, probe);

@@ -1,4 +1,5 @@
-// The journal entries of jobs (spec/jobs.md §5): binary where a shard has many, JSON otherwise.
+// Encodes and decodes the journal entries for jobs (spec/jobs.md §5). Entries that are numerous are
+// binary; the others are JSON.
 
 import { SEPARATOR } from "./journal_format.ts";
 import { FieldReader, FieldWriter } from "./fields.ts";
@@ -17,9 +18,9 @@ export const PREFIX = {
   step: `${SEPARATOR}step${SEPARATOR}`,
   deliveries: `${SEPARATOR}deliveries${SEPARATOR}`,
 } as const;
-/** Holds a `Checkpoint`. */
+/** The journal key under which the `Checkpoint` is stored. */
 export const CHECKPOINT_KEY = `${SEPARATOR}checkpoint`;
-/** The latest time that a field holds; as a due time it means never. */
+/** The largest timestamp that fits in a six-byte field. As a due time, it means never. */
 export const NEVER_MS = 2 ** 48 - 1;
 
 /** The fields from which a job's stream record is built. */
@@ -29,35 +30,41 @@ export interface JobBody {
   readonly block: Uint8Array;
   readonly publisher: string | null;
   readonly priority: number;
-  /** The job's own delivery limit; 0: none. */
+  /** Maximum attempts for this job; 0 if the group's limit applies. */
   readonly attempts: number;
 }
 
 /** A delayed job. */
 export interface Timer {
   readonly dueMs: number;
-  /** Hash of the request that added it. */
+  /** Hash of the request that added the job. */
   readonly request: number;
   readonly dedupeMs: number;
-  /** Unix time at which it was added. Needs version 4. */
+  /** Unix time at which the job was added. Requires journal version 4. */
   readonly addedMs?: number | undefined;
   readonly body: JobBody;
 }
 
-/** An id whose job is in the stream, or whose timer was cancelled. */
+/**
+ * The journal entry of a job id. Its job is in the stream (`placed`), or was cancelled while
+ * delayed.
+ */
 export interface IdEntry {
   readonly type: "placed" | "cancelled";
-  /** The job's record. If cancelled: the tail of the stream at that time. */
+  /** The job's offset. For a job cancelled while delayed, the end of the stream at that time. */
   readonly offset: number;
   readonly request: number;
   readonly takenUntilMs: number;
 }
 
-/** A producer's newest request that contained jobs without an id. */
+/** A producer's latest request that added jobs without an id. It is used to deduplicate retries. */
 export interface ProducerEntry {
   readonly type: "producer";
   readonly sequence: number;
-  /** Offset ranges of those jobs; several if a crash tore the append and a retry completed it. */
+  /**
+   * The offset ranges of the request's jobs that have no id. There are several if a crash
+   * interrupted the append and a retry completed it.
+   */
   readonly runs: readonly (readonly [from: number, to: number])[];
 }
 
@@ -82,15 +89,16 @@ export interface Schedule {
   readonly nextMs: number;
   readonly body: JobBody;
   /**
-   * How many jobs the schedule has added, and the offset of the last; only if its rule needs them.
+   * The number of jobs that the schedule has added, and the offset of the latest. Tracked only if
+   * the rule has `count` or `skip_overlap`.
    */
   readonly fired?: { readonly count: number; readonly offset: number };
 }
 
-/** A journal entry that is derived from job records' metadata. It is replaced, never modified. */
+/** A journal entry that is updated when a job is appended. The objects are immutable. */
 export type Entry = IdEntry | ProducerEntry | Schedule;
 
-/** The settings of a group, as stored and as on the wire; absent: the default. */
+/** A group's queue settings, in their stored and wire form. An absent setting has its default. */
 export interface QueueSettings {
   readonly paused?: boolean;
   readonly keep?: boolean;
@@ -111,16 +119,18 @@ export interface QueueSettings {
 
 /** A record of the stream that was copied into the journal. */
 export interface MovedJob {
-  /** `null` if the record holds no event, such as a generation start. */
+  /** The record's payload; `null` for an internal record, such as a generation start. */
   readonly payload: Uint8Array | null;
   readonly block: Uint8Array;
   readonly publisher: string | null;
   readonly timestampMicros: number;
 }
 
-/** How much of the stream the journal reflects, and what retention may remove. */
+/**
+ * Records how much of the stream has been applied to the journal, and what retention may remove.
+ */
 export interface Checkpoint {
-  /** The journal reflects the ids, producers and schedules of all job records below this offset. */
+  /** Job records below this offset have been applied to the journal. Recovery replays from here. */
   readonly applied: number;
   /** Retention removes no record at or after this offset. */
   readonly floor: number;
@@ -128,13 +138,16 @@ export interface Checkpoint {
   readonly expired: number;
   /** Whether any job has had a priority. */
   readonly priorities: boolean;
-  /** A job from this offset on gets an outcome whenever it finishes. Needs version 4. */
+  /**
+   * The offset from which every finished job has had its outcome stored. Requires journal version
+   * 4.
+   */
   readonly recorded?: number;
   /** Age at which records below `floor` are removed. Needs journal version 4. */
   readonly retention_ms?: number;
 }
 
-/** What version 3 stores about a finished job: its result, or that it was cancelled. */
+/** A finished job's outcome in journal version 3: its result, or that it was cancelled. */
 export type Outcome = Uint8Array | "cancelled";
 
 const Tag = { timer: 0, placed: 1, cancelled: 2, datedTimer: 3 } as const;
@@ -143,12 +156,15 @@ const DEFAULT_RESULT_TTL_MS = 3_600_000;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
-/** Whether a group journals its claims. Limits imply it, or a failover would exceed them. */
+/**
+ * Whether a group journals its claims. A group with delivery limits always does, because a new
+ * leader could otherwise exceed them.
+ */
 export function hasDurableClaims(settings: QueueSettings): boolean {
   return settings.claims === "durable" || hasLimits(settings);
 }
 
-/** Whether a group limits its deliveries. */
+/** Whether a group has a concurrency limit or a rate limit. */
 export function hasLimits(settings: QueueSettings): boolean {
   const { concurrency, key_concurrency, rate_max, key_rate_max } = settings;
   return (concurrency ?? key_concurrency ?? rate_max ?? key_rate_max) !== undefined;
@@ -159,7 +175,10 @@ export function resultTtlMsOf(settings: QueueSettings | undefined): number {
   return settings?.result_ttl_ms ?? settings?.retention_ms ?? DEFAULT_RESULT_TTL_MS;
 }
 
-/** Age at which finished jobs are removed: the longest among groups with the `keep` setting. */
+/**
+ * The age at which finished jobs are removed: the longest `retention_ms` of the groups that retain
+ * jobs. It is `Infinity` if one of them has no `retention_ms`, or there are none.
+ */
 export function retentionMsOf(groups: Iterable<QueueSettings>): number {
   const asked = [...groups].filter(({ keep, retention_ms }) => keep || retention_ms !== undefined);
   if (asked.length === 0) return Infinity;
@@ -179,7 +198,9 @@ export function encodeMoved({ payload, block, publisher, timestampMicros }: Move
   return writeBody(out, body);
 }
 
-/** Decodes a moved job. Its fields are views of `value`. */
+/**
+ * Decodes a job that was copied from the stream into the journal. Its fields are views of `value`.
+ */
 export function decodeMoved(value: Uint8Array): MovedJob {
   const fields = new FieldReader(value, 1);
   const timestampMicros = 1000 * fields.uint(6) + fields.uint(2);
@@ -187,7 +208,7 @@ export function decodeMoved(value: Uint8Array): MovedJob {
   return { payload: value[0] === 0 ? null : payload, block, publisher, timestampMicros };
 }
 
-/** The key of a job's outcome in version 3. It ends with the offset. */
+/** The key of a job's outcome in a version 3 journal. The key ends with the job's offset. */
 export function outcomeKey(group: string, epoch: number, offset: number): string {
   return PREFIX.outcome + [group, epoch, offset].join(SEPARATOR);
 }
@@ -206,12 +227,12 @@ export function encodeJson(value: object): Uint8Array {
   return encoder.encode(JSON.stringify(value));
 }
 
-/** @throws {SyntaxError} */
+/** Parses a journal value as UTF-8 JSON. @throws {SyntaxError} */
 export function decodeJson<Value>(value: Uint8Array): Value {
   return JSON.parse(decoder.decode(value));
 }
 
-/** The value of an id key while its job is delayed. */
+/** Encodes a delayed job, which the journal stores under the job's id. */
 export function encodeTimer({ dueMs, request, dedupeMs, addedMs, body }: Timer): Uint8Array {
   const out = new FieldWriter(HEAD_BYTES + 6 + bodyBytes(body));
   out.uint(1, addedMs === undefined ? Tag.timer : Tag.datedTimer);
@@ -219,7 +240,9 @@ export function encodeTimer({ dueMs, request, dedupeMs, addedMs, body }: Timer):
   return writeBody(addedMs === undefined ? out : out.uint(6, addedMs), body);
 }
 
-/** The due time in the value of an id key; `null`: it holds no timer. */
+/**
+ * Reads the due time from the journal value of a job id; `null` if the value is not a delayed job.
+ */
 export function dueIn(value: Uint8Array): number | null {
   const isTimer = (value[0] === Tag.timer || value[0] === Tag.datedTimer) &&
     value.length > HEAD_BYTES;
@@ -246,7 +269,10 @@ export function encodeEntry(entry: Entry): Uint8Array {
   return out.uint(4, entry.request).uint(6, entry.takenUntilMs).written;
 }
 
-/** Decodes an entry, retaining no view of `value`. @throws {SyntaxError} */
+/**
+ * Decodes an id, producer or schedule entry. The result shares no memory with `value`.
+ * @throws {SyntaxError}
+ */
 export function decodeEntry(key: string, value: Uint8Array): Entry {
   if (key.startsWith(PREFIX.producer)) {
     return { ...decodeJson<ProducerEntry>(value), type: "producer" };

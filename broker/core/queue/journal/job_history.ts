@@ -7,14 +7,17 @@ import { pageOf } from "./journal_format.ts";
 import { decodePart, encodePart, EventKind } from "./history_format.ts";
 import type { JobEvent, Part } from "./history_format.ts";
 
-/** A history entry (part) takes no more events at this size; one event may be larger. */
+/** Size at which a history entry is full. Its last event may take it over this size. */
 export const PART_BYTES = 256 * 1024;
 /** Maximum number of failed attempts retained per job. */
 export const MAX_ERRORS = 5;
 /** Number of decoded history entries to cache, which speeds up listing jobs. */
 const CACHED_PARTS = 4;
 
-/** A history entry below both limits is rewritten with the next events, to avoid a later merge. */
+/**
+ * New events are added to the previous history entry while it is below both limits. That avoids
+ * many tiny entries that would have to be merged later.
+ */
 const OPEN = { events: 16, bytes: 256 };
 
 /** A group's newest history entry (part), while it is small enough to be extended. */
@@ -24,9 +27,9 @@ interface OpenPart {
   readonly events: JobEvent[];
 }
 
-/** What is stored about one job. */
+/** The stored history of one job: its outcome and its failed attempts. */
 export interface JobRecord {
-  /** The event that last finished the job. */
+  /** The job's most recent completion or cancellation, if any. */
   readonly outcome: JobEvent | undefined;
   /** The job's failed attempts, oldest first. */
   readonly failures: readonly JobEvent[];
@@ -36,9 +39,9 @@ export interface JobRecord {
 export class JobHistory {
   readonly #journal: GroupJournal;
   readonly #cached = new Map<Part, readonly JobEvent[]>();
-  /** Reads in flight, which the jobs of one request share. */
+  /** Reads of history entries that are in flight, so that concurrent lookups can share them. */
   readonly #reading = new Map<Part, Promise<readonly JobEvent[]>>();
-  /** By group, the small history entry that may be extended. Its last write is committed. */
+  /** For each group, its newest history entry, if that is committed and small enough to extend. */
   readonly #open = new Map<string, OpenPart>();
   /** Keys of the small history entries that are being written. */
   readonly #writing = new Set<string>();
@@ -47,7 +50,11 @@ export class JobHistory {
     this.#journal = journal;
   }
 
-  /** Starts writing `events`, oldest first, before it returns. @throws {StorageError} */
+  /**
+   * Journals `events`, which must be oldest first. The writes are submitted synchronously, so they
+   * precede any later journal write.
+   * @throws {StorageError}
+   */
   append(owner: string, events: readonly JobEvent[]): Promise<unknown> {
     const first = pageOf(events[0]!.offset);
     if (isSmall(events) && events.every(({ offset }) => pageOf(offset) === first)) {
@@ -72,7 +79,10 @@ export class JobHistory {
     return writes.length === 1 ? writes[0]! : Promise.all(writes);
   }
 
-  /** Stops `append` from extending a history entry. Returns false if it is being written. */
+  /**
+   * Stops `append` from adding events to a history entry. Returns false if a write of that entry is
+   * still in flight.
+   */
   seal(owner: string, { key }: Part): boolean {
     if (this.#open.get(owner)?.key === key) this.#open.delete(owner);
     return !this.#writing.has(key);
@@ -99,7 +109,8 @@ export class JobHistory {
   }
 
   /**
-   * Reads the events of history entries. Call it without an `await` after looking `parts` up.
+   * Reads the events of history entries. Do not await between looking up `parts` and this call, or
+   * a merge may delete them.
    * @throws {StorageError}
    */
   read(parts: readonly Part[]): Promise<(readonly JobEvent[])[]> {
@@ -132,7 +143,7 @@ export class JobHistory {
     const written = this.#journal.write(part.key, encodePart(part.events));
     written.then(() => {
       this.#writing.delete(part.key);
-      // Only the newest history entry may be extended, since entry order is event order.
+      // Only the newest history entry may be extended, because readers order events by their entry.
       const isNewest = sequence === this.#journal.jobs.history.lastSequence;
       if (isNewest && isSmall(part.events)) this.#open.set(owner, part);
     }, () => this.#writing.delete(part.key));

@@ -1,4 +1,4 @@
-// The record of a job: outcomes, errors and ids, through merges, expiry and power losses.
+// Tests that a job's outcome, errors and id survive merges and power losses, and then expire.
 
 import { CRASH_SHAPES, type SimulatedDisk } from "@felix/storage";
 import { assert, assertEquals } from "@std/assert";
@@ -15,7 +15,9 @@ const statusOf = (world: GroupWorld, offset: number) => world.group().jobs.statu
 const partsIn = ({ journal }: GroupWorld) =>
   [...journal.jobs.history.owners.values()].flatMap((pages) => [...pages.values()].flat());
 
-/** Advances a second at a time, because a sweep step outlasts the microtasks that `pass` awaits. */
+/**
+ * Advances time one second at a time, because a single `pass` would not wait for each sweep to end.
+ */
 async function sweep(world: GroupWorld, seconds: number) {
   for (let second = 0; second < seconds; second++) await world.time.pass(1000);
 }
@@ -99,7 +101,7 @@ Deno.test("history memory grows per 1,024 jobs, not per job, and is freed on exp
   assertEquals(partsIn(world), []);
 });
 
-Deno.test("an answered outcome survives a power loss at any point of a merge", async () => {
+Deno.test("an acknowledged outcome survives a power loss at any point of a merge", async () => {
   const options = { compactionFloorBytes: 256, log: { segmentBytes: 1024 } };
   const world = await GroupWorld.open(0, options);
   await addNumbered(world, 4);
@@ -128,7 +130,7 @@ Deno.test("a dead letter is never stored without its last error", async () => {
     const crashes: SimulatedDisk[] = [];
     world.disk.beforeOperation = () =>
       crashes.push(...CRASH_SHAPES.map((shape) => world.disk.afterCrash(shape)));
-    // Another job's outcome is being written, which the error has to wait for.
+    // Keep a write of another job's outcome in flight, so that this job's error must wait for it.
     const acked = isBusy && world.group().ack(1, 1, bytes("done"), token);
     await Promise.resolve();
     await world.group().nack(0, 1, 0, { token, reason: "failed", detail: "boom" });
@@ -205,7 +207,7 @@ Deno.test("an archived id finds its job for the whole result TTL", async () => {
   assertEquals(await queries.locate({ id: "id 1000" }), null);
 });
 
-Deno.test("a reference names one job although its id is used again", async () => {
+Deno.test("an id plus request hash finds the same job after the id is reused", async () => {
   const world = await GroupWorld.open();
   const { queries, actions } = world.groups;
   const delayed = async (text: string) => {
@@ -229,7 +231,7 @@ Deno.test("a reference names one job although its id is used again", async () =>
 });
 
 for (const next of ["delayed", "cancelled"]) {
-  Deno.test(`a reference survives a crash just after a ${next} job has taken its id`, async () => {
+  Deno.test(`a job is still found after a ${next} job reuses its id and a crash`, async () => {
     const world = await GroupWorld.open();
     const [first] = await add(world, job("first", { id: "a", dueMs: world.wallMs + 500 }));
     await world.time.pass(2000);

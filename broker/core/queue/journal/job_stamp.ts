@@ -1,11 +1,14 @@
-// The stamp: the first header of a job's record, from which a new leader recovers the job's id,
-// producer or schedule (spec/jobs.md §2). Clients cannot forge it, because `felix.` header names
-// are reserved.
+// Encodes and decodes the "stamp", a metadata header that the broker puts first on each job record
+// (spec/jobs.md §2). A new leader recovers job ids, producers and schedules from the stamps.
+// Clients cannot forge one, because header names that start with `felix.` are reserved.
 
 import { NO_BLOCK } from "../../stream/record_batch.ts";
 import { FieldReader, FieldWriter } from "./fields.ts";
 
-/** Kinds of stamp, which determine the meaning of `Stamp.name`. */
+/**
+ * What `Stamp.name` holds: the producer's name (for a job without an id), the job's id, or the name
+ * of the schedule that added the job.
+ */
 export const StampKind = { producer: 0, id: 1, schedule: 2 } as const;
 
 /** The contents of a stamp: the header that holds a job record's metadata. */
@@ -13,13 +16,23 @@ export interface Stamp {
   readonly kind: number;
   readonly name: string;
   readonly priority: number;
-  /** The job's own delivery limit; 0: none. */
+  /** Maximum attempts for this job; 0 if the group's limit applies. */
   readonly attempts: number;
-  /** For a producer stamp, the request's sequence number; for an id stamp, the request's hash. */
+  /**
+   * Identifies the request that added the job. For a job with an id, this is the request's hash.
+   * For a job without one, it is the producer's sequence number. For a scheduled job, it is 0.
+   */
   readonly request: number;
-  /** Unix time: for an id stamp, when the id becomes free; for a schedule stamp, the tick. */
+  /**
+   * A Unix time. For a job with an id, it is the end of the id's deduplication window. For a
+   * scheduled job, it is the time at which the job was due. Otherwise it is 0.
+   */
   readonly timeMs: number;
-  /** For an id stamp, its timer's journal version plus one, or 0; for a schedule, the next tick. */
+  /**
+   * For a job that was delayed, the version of the journal entry that held it, plus one. Recovery
+   * uses this to tell which delayed job has fired. For a scheduled job, the Unix time at which the
+   * schedule is next due. For any other job, 0.
+   */
   readonly link: number;
   /** Unix time at which a delayed job was added. Needs version 4 of the journal. */
   readonly addedMs?: number | undefined;
@@ -29,15 +42,17 @@ export interface Stamp {
 const NAME = new TextEncoder().encode("\0\x0efelix.deno.job");
 /** Size of the fixed fields that precede `Stamp.name` in the header's value. */
 const FIXED_BYTES = 20;
-/** Set in the kind if six bytes of `addedMs` precede the name. */
+/** A flag in the header's `kind` byte. If set, six bytes of `addedMs` precede the name. */
 const DATED = 0x80;
 
-/** A view of the routing key in a record's encoded key and headers (spec/wire.md §5.7). */
+/**
+ * Returns the key from a record's encoded key and headers (spec/wire.md §5.7), without copying it.
+ */
 export function keyIn(block: Uint8Array): Uint8Array | null {
   return block[0] === 1 ? block.subarray(5, countAt(block)) : null;
 }
 
-/** An upper bound for what `writeStamped` writes. */
+/** An upper bound on the number of bytes that `writeStamped` writes. */
 export function stampedBytes(block: Uint8Array, { name }: Stamp): number {
   return 4 + Math.max(block.length, 5) + NAME.length + 4 + FIXED_BYTES + 6 + 3 * name.length;
 }
@@ -77,17 +92,19 @@ export function stampIn(block: Uint8Array): Stamp | null {
   };
 }
 
-/** `stampIn(block).kind` without decoding the rest; `producer` if there is no stamp. */
+/** Reads only `kind` from a record's job metadata header; `producer` if there is no such header. */
 export function kindIn(block: Uint8Array): number {
   return (fieldsOf(block)?.skip(4).uint(1) ?? StampKind.producer) & ~DATED;
 }
 
-/** `stampIn(block).priority` without decoding the rest; 0 if there is no stamp. */
+/** Reads only the priority from a record's job metadata header; 0 if there is no such header. */
 export function priorityIn(block: Uint8Array): number {
   return fieldsOf(block)?.skip(5).uint(1) ?? 0;
 }
 
-/** `stampIn(block).attempts` without decoding the rest; 0 if there is no stamp. */
+/**
+ * Reads only the attempt limit from a record's job metadata header; 0 if there is no such header.
+ */
 export function attemptsIn(block: Uint8Array): number {
   return fieldsOf(block)?.skip(6).uint(2) ?? 0;
 }
@@ -109,7 +126,10 @@ function countAt(block: Uint8Array): number {
   return block[0] === 1 ? 5 + new FieldReader(block, 1).uint(4) : 1;
 }
 
-/** A reader at the length of the stamp's value. */
+/**
+ * Finds the job metadata header in `block`, and returns a reader positioned at the length prefix of
+ * its value. Returns `null` if there is no such header.
+ */
 function fieldsOf(block: Uint8Array): FieldReader | null {
   if (block.length < NAME.length + FIXED_BYTES) return null;
   const start = countAt(block) + 4;

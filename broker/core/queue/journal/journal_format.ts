@@ -5,20 +5,29 @@ import { getU64, setU64 } from "@felix/storage";
 import { transientBytes } from "../../slab.ts";
 import type { OffsetSet } from "./offset_set.ts";
 
-/** Separates the parts of a key. Typed keys start with it, which no group name does. */
+/** Separates the parts of a journal key. A key that does not start with it is a group's name. */
 export const SEPARATOR = "\u001f";
-/** Its value is one byte; a journal without it has the legacy format. */
+/** The key of the journal's one-byte format version. A journal without it has the legacy format. */
 export const VERSION_KEY = `${SEPARATOR}version`;
 /** Values of `VERSION_KEY`. */
 export const Version = { legacy: 0, converting: 1, unified: 2, jobs: 3, records: 4 } as const;
 /** Number of offsets that one bitmap of finished records (`Page`) covers. */
 export const PAGE_OFFSETS = 1024;
 
-/** Version numbers that a group's entries must match to be valid, so one write can void many. */
+/**
+ * A group's version numbers. Each journal entry of the group carries an epoch, so a seek or a
+ * deletion can invalidate many entries with one write.
+ */
 export interface Epochs {
-  /** Dead letters of earlier epochs belong to a deleted group of the same name. */
+  /**
+   * The epoch in which the group was created. Dead letters with an earlier epoch belong to a
+   * deleted group of the same name.
+   */
   readonly created: number;
-  /** Changes with each seek. Finished-offset bitmaps and retries of other epochs are void. */
+  /**
+   * The current epoch, which each seek increases. Ack bitmaps, retries and claims with any other
+   * epoch are ignored.
+   */
   readonly epoch: number;
 }
 
@@ -31,53 +40,64 @@ export interface Position extends Epochs {
 /** A bitmap of finished offsets above the cursor, for one range of `PAGE_OFFSETS` offsets. */
 export interface Page {
   readonly epoch: number;
-  /** All offsets from this one up to the bitmap's first offset are finished too. */
+  /**
+   * Extends the bitmap backwards: all offsets from `from` up to the start of the bitmap are
+   * finished.
+   */
   readonly from: number;
   readonly bitmap: Uint8Array;
 }
 
-/** A record that was nacked, or whose claim lapsed; or a durable claim. */
+/** The journal entry of an unfinished record that was nacked, timed out, or is durably claimed. */
 export interface Retry {
   readonly epoch: number;
   readonly attempts: number;
-  /** Milliseconds since the Unix epoch; 0: due immediately. */
+  /** Unix time in milliseconds at which the record may be redelivered; 0 means immediately. */
   readonly dueMs: number;
-  /** The job's own delivery limit. Needs version 3. */
+  /**
+   * Maximum attempts for this job, if it overrides the group's limit. Requires journal version 3.
+   */
   readonly limit?: number;
-  /** Set if the record is claimed; a new leader honours the claim this long. Needs version 3. */
+  /**
+   * If the record is claimed, the claim's duration. A new leader waits this long before it
+   * redelivers the record. Requires journal version 3.
+   */
   readonly claimMs?: number;
-  /** Needs version 4. */
+  /** Details of the claim or delay. Requires journal version 4. */
   readonly detail?: RetryDetail;
 }
 
-/** What a retry holds from version 4 on. */
+/** The fields that journal version 4 adds to a retry entry. */
 export interface RetryDetail {
-  /** Token of the current or lost claim; 0 if the consumer is not a worker. */
+  /** The token of the worker's current or expired claim; 0 if the consumer is not a job worker. */
   readonly token: number;
-  /** Unix time of the claim's delivery. */
+  /** Unix time at which the record was claimed; 0 if it is not claimed. */
   readonly sinceMs: number;
   /** The length of the back-off. */
   readonly delayMs: number;
-  /** The claim's handler is known to have started. */
+  /** Whether the worker has reported that it started the job's handler. */
   readonly started: boolean;
-  /** The job's worker was lost, and no handler has reported on it since. */
+  /** Whether the job's worker stopped responding, and no later attempt has reported an outcome. */
   readonly wasLost: boolean;
-  /** The delay is not a back-off: the job waits for its children or sleeps. */
+  /** Whether the job is sleeping or waiting for its children, rather than in back-off. */
   readonly isParked: boolean;
-  /** No other job of its key is delivered during the delay. */
+  /** Whether other jobs with the same key must also wait until the delay ends. */
   readonly blocksKey: boolean;
 }
 
-/** First deliveries of one poll to a worker, none known to have started. Needs version 4. */
+/**
+ * One journal entry for the jobs that a worker claimed in one poll. It covers only first deliveries
+ * whose handler has not been reported as started. Requires journal version 4.
+ */
 export interface ClaimBatch {
   readonly epoch: number;
   readonly token: number;
   readonly claimMs: number;
   /** Unix time of the delivery. */
   readonly sinceMs: number;
-  /** The per-job delivery limit that these jobs share; 0 if they have none. */
+  /** Maximum attempts for each job in the batch; 0 if the group's limit applies. */
   readonly limit: number;
-  /** Their offsets, ascending; at least one. */
+  /** The offsets of the claimed jobs, as ascending ranges. Never empty. */
   readonly runs: readonly (readonly [from: number, to: number])[];
 }
 
@@ -89,20 +109,23 @@ export interface DeadLetterCause {
   readonly reason: string;
 }
 
-/** A dead letter; `redriven`: put back by an operator and not finished yet. */
+/**
+ * The journal entry of a dead letter. Its state is `redriven` from when an operator requeues the
+ * record until the record is finished.
+ */
 export interface Letter extends DeadLetterCause {
   readonly epoch: number;
   readonly state: "dead" | "redriven";
   /** Whether this entry also marks its record as finished, until the group's next seek. */
   readonly finishes: boolean;
-  /** Unix time at which it was written. Needs version 4. */
+  /** Unix time at which this entry was written. Requires journal version 4. */
   readonly sinceMs?: number;
 }
 
-/** The kinds of entry that a group has many of. */
+/** The kinds of journal entry that are keyed by a group and an offset or page number. */
 export type EntryType = "page" | "retry" | "letter" | "claims";
 
-/** The legacy format has no epochs. */
+/** The epochs assumed for a group in the legacy journal format, which stores none. */
 export const LEGACY_EPOCHS: Epochs = { created: 0, epoch: 0 };
 
 const REDRIVEN = 1;
@@ -115,7 +138,7 @@ const BLOCKS_KEY = 8;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 
-/** Whether a group may have this name: keys must stay readable. */
+/** Whether `name` is a valid group name. It must not contain the separator of journal keys. */
 export function isGroupName(name: string): boolean {
   return name !== "" && !name.includes(SEPARATOR);
 }
@@ -130,7 +153,10 @@ export function pageOf(offset: number): number {
   return Math.floor(offset / PAGE_OFFSETS);
 }
 
-/** Encodes a position. A cursor without epochs uses the eight-byte form that all releases read. */
+/**
+ * Encodes a group's cursor and epochs. With epoch 0, only the cursor is written, in the eight-byte
+ * form that older brokers can read.
+ */
 export function encodePosition({ cursor, created, epoch }: Position): Uint8Array {
   return pack(epoch === 0 && cursor !== null ? [cursor] : [epoch, created, (cursor ?? -1) + 1]);
 }
@@ -143,7 +169,7 @@ export function decodePosition(value: Uint8Array): Position | null {
   return { epoch: field(value, 0), created: field(value, 1), cursor: cursor < 0 ? null : cursor };
 }
 
-/** Encodes the members of `finished` within offset range `index` as a bitmap entry. */
+/** Encodes bitmap page `index`, with a bit set for each of its offsets that is in `finished`. */
 export function encodePage(epoch: number, index: number, finished: OffsetSet): Uint8Array {
   const first = index * PAGE_OFFSETS;
   const runs = finished.runs(first, first + PAGE_OFFSETS);
@@ -198,15 +224,15 @@ export function decodeRetry(value: Uint8Array): Retry | null {
   const detail = isParked
     ? parkedDetail(delayMs)
     : { token, sinceMs, delayMs, started, wasLost, isParked, blocksKey };
-  // No spread, which would double the memory of each parked job's retry.
+  // List the fields instead of using object spread, which would double this object's memory.
   return { epoch, attempts, dueMs, limit, claimMs, detail };
 }
 
 const PARKED_DETAILS: RetryDetail[] = [];
 
 /**
- * A retry detail that sleeping or waiting (parked) jobs share to save memory. Its delay is only an
- * upper bound, so it is rounded up to a power of two.
+ * Returns a shared `RetryDetail` for a suspended (parked) job, to save memory. The delay is rounded
+ * up to a power of two, which is safe because it is used only as an upper bound.
  */
 function parkedDetail(exactMs: number): RetryDetail {
   const exponent = Math.ceil(Math.log2(Math.max(exactMs, 1)));

@@ -1,5 +1,6 @@
-// The committed contents of a group journal (spec/storage.md §13.3). Pure. Rule: it depends on the
-// newest value of each key and not on their order, which compaction changes.
+// The committed contents of a group journal, in memory (spec/storage.md §13.3). The state depends
+// only on the newest value of each key. It must not depend on the order of keys, which compaction
+// changes.
 
 import {
   addPage,
@@ -18,7 +19,7 @@ import {
 import type { ClaimBatch, EntryType, Letter, Page, Position, Retry } from "./journal_format.ts";
 import { OffsetSet } from "./offset_set.ts";
 
-/** The entries of one group. */
+/** The committed journal entries of one group. */
 export class StoredGroup {
   position: Position | null = null;
   readonly pages = new Map<number, Page>();
@@ -48,12 +49,12 @@ export class StoredGroup {
 /** All groups of one shard. */
 export class JournalState {
   version: number = Version.legacy;
-  /** The highest epoch of any entry, valid or obsolete. */
+  /** The highest group epoch (version number) seen in any entry, including obsolete entries. */
   lastEpoch = 0;
   readonly groups = new Map<string, StoredGroup>();
   /**
-   * Receives the keys of voided entries. `null` during replay, when an entry may precede the
-   * position that makes it valid.
+   * Called with the key of each entry that becomes obsolete. It is `null` during replay, because an
+   * entry may then be read before the group position that makes it valid.
    */
   #onObsolete: ((key: string) => void) | null = null;
 
@@ -136,7 +137,7 @@ export class JournalState {
     if (position === null && entries === 0) this.groups.delete(name);
   }
 
-  /** Drops what a seek or a delete has voided. */
+  /** Drops the entries that a seek or a deletion of the group has made invalid. */
   #dropVoided(name: string, { position, pages, retries, letters, claims }: StoredGroup): void {
     if (this.#onObsolete === null || this.version < Version.unified) return;
     for (const [index, { epoch }] of pages) {
@@ -153,9 +154,7 @@ export class JournalState {
     }
   }
 
-  /**
-   * Drops the bitmap pages that page `index` makes redundant by marking their range as finished.
-   */
+  /** Drops the earlier bitmap pages whose offsets page `index` already marks as finished. */
   #dropCovered(name: string, group: StoredGroup, index: number): void {
     const page = group.pages.get(index);
     if (page !== undefined) this.#dropPages(name, group, pageOf(page.from - 1) + 1, index);

@@ -1,5 +1,5 @@
-// The separate dead-letter log of a shard whose journal is not converted (spec/storage.md §13.4).
-// Rule: it holds only what released brokers can read.
+// The legacy journal format stores dead letters in a separate log (spec/storage.md §13.4). That log
+// must contain only what older brokers can read.
 
 import { StorageError } from "@felix/storage";
 import type { CacheLog } from "@felix/storage";
@@ -8,10 +8,13 @@ import { type Letter, SEPARATOR } from "./journal_format.ts";
 const DEAD = new Uint8Array(0);
 const REDRIVEN = new TextEncoder().encode("redriven");
 
-/** Reads and writes that log. */
+/** Reads and writes the legacy dead-letter log. */
 export class LegacyDeadLetters {
   readonly #states = new Map<string, Letter["state"]>();
-  /** `attempts:reason` by dead letter. Stored in keys, because old brokers refuse new values. */
+  /**
+   * The cause of each dead letter, as `attempts:reason`. In the log, the cause is part of an extra
+   * key, because older brokers reject values that they do not know.
+   */
   readonly #causes = new Map<string, string>();
 
   /** Applies a record of the log named `label`. @throws {StorageError} `corruption` */
@@ -33,7 +36,7 @@ export class LegacyDeadLetters {
     else this.#states.set(key, value.length === 0 ? "dead" : "redriven");
   }
 
-  /** Yields what was replayed, once. */
+  /** Yields the dead letters found by `replay`, then forgets them. */
   *takeReplayed(): Generator<[group: string, offset: number, letter: Letter]> {
     for (const [key, state] of this.#states) {
       const [group, offset] = key.split(SEPARATOR);
@@ -47,7 +50,8 @@ export class LegacyDeadLetters {
   /** Writes or deletes a dead letter. @throws {StorageError} */
   async write(log: CacheLog, group: string, offset: number, letter: Letter | null): Promise<void> {
     const key = keyOf(group, offset);
-    // In this order no crash leaves a cause without its dead letter.
+    // Delete the old cause first and write the new one last, so that a crash cannot leave a cause
+    // without its dead letter.
     const writes: Promise<unknown>[] = [];
     const before = this.#causes.get(key);
     this.#causes.delete(key);

@@ -1,7 +1,7 @@
 // A set of offsets stored as contiguous ranges, so memory grows with the number of gaps, not of
 // offsets: a million finished records after one stuck record take two numbers.
 
-/** Offsets, in order. */
+/** A sorted set of offsets, stored as ranges. */
 export class OffsetSet {
   /** Alternating starts and exclusive ends of the ranges, strictly ascending. */
   #bounds: number[] = [];
@@ -26,19 +26,19 @@ export class OffsetSet {
     return this.#boundsTo(offset) % 2 === 1;
   }
 
-  /** The lowest offset from `from` on that is no member. */
+  /** The lowest offset at or after `from` that is not in the set. */
   gapFrom(from: number): number {
     const at = this.#boundsTo(from);
     return at % 2 === 1 ? this.#bounds[at]! : from;
   }
 
-  /** End of the last run that ends at `offset` or before; 0 when there is none. */
+  /** The exclusive end of the last range that ends at or before `offset`; 0 if there is none. */
   lastEnd(offset: number): number {
     const at = this.#boundsTo(offset);
     return at < 2 ? 0 : this.#bounds[at % 2 === 0 ? at - 1 : at - 2]!;
   }
 
-  /** Members below `offset`. */
+  /** The number of members below `offset`. */
   sizeBelow(offset: number): number {
     let size = 0;
     for (let at = 0; at < this.#bounds.length && this.#bounds[at]! < offset; at += 2) {
@@ -72,7 +72,9 @@ export class OffsetSet {
     return runs;
   }
 
-  /** The members from `from` on: upwards, or downwards. The set must not change meanwhile. */
+  /**
+   * Iterates over the members, starting at `from`. The set must not change during the iteration.
+   */
   *members(from: number, isDescending = false): Generator<number> {
     if (!isDescending) {
       for (const [start, end] of this.runs(from)) {
@@ -86,8 +88,8 @@ export class OffsetSet {
   }
 
   /**
-   * Adds (`parity` 0) or deletes (1) a range. The bounds inside it are removed, and each of its
-   * ends becomes a bound if membership changes there.
+   * Adds the range [from, to) if `parity` is 0, or deletes it if `parity` is 1. Bounds inside the
+   * range are removed. Each end becomes a bound if membership changes there.
    */
   #assign(from: number, to: number, parity: 0 | 1): void {
     const first = this.#boundsTo(from - 1);
@@ -99,7 +101,7 @@ export class OffsetSet {
     else this.#bounds.splice(first, last - first);
   }
 
-  /** How many bounds are `offset` or less: an odd number for a member. */
+  /** Counts the bounds at or below `offset`. The count is odd exactly if `offset` is in the set. */
   #boundsTo(offset: number): number {
     const bounds = this.#bounds;
     let low = 0;

@@ -1,4 +1,4 @@
-// A set of offsets against a plain set, over random histories.
+// Compares `OffsetSet` with a plain `Set` under random operations.
 
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -33,7 +33,7 @@ Deno.test("an offset set behaves like a plain set under random operations", () =
   }));
 });
 
-Deno.test("a million consecutive offsets are one run", () => {
+Deno.test("a million consecutive offsets are stored as one range", () => {
   const set = new OffsetSet();
   for (let offset = 0; offset < 1_000_000; offset++) set.add(offset);
   assertEquals([set.size, set.gapFrom(0)], [1_000_000, 1_000_000]);

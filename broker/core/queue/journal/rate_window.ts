@@ -1,14 +1,15 @@
-// A sliding-window rate limit: no interval of `perMs` holds more than `max` deliveries. Deliveries
-// that are close together share a bucket, which counts until its last one has left the window.
+// A sliding-window rate limiter that allows at most `max` deliveries in any `perMs` milliseconds.
+// Deliveries that are close in time share a bucket. The whole bucket counts until its newest
+// delivery leaves the window.
 
-/** A window as the journal holds it. */
+/** The state of a rate limiter, as stored in the journal. */
 export interface StoredRate {
   /** Unix time of the write. */
   readonly at: number;
   readonly buckets: readonly (readonly [ageMs: number, count: number])[];
 }
 
-/** Deliveries between two monotonic times. Decrease `count` to refund deliveries. */
+/** Counts the deliveries between two monotonic times. Decrease `count` to undo deliveries. */
 export interface RateBucket {
   readonly firstMs: number;
   lastMs: number;
@@ -17,10 +18,13 @@ export interface RateBucket {
 
 /** Buckets per window. Bucketing wastes at most 1/`BUCKETS` of the allowed rate. */
 const BUCKETS = 32;
-/** A new leader waits out a window up to this long rather than trust another broker's clock. */
+/**
+ * When restoring a window up to this long, a new leader assumes that no time has passed since it
+ * was stored. Its clock may differ from the old leader's.
+ */
 const SHORT_MS = 60_000;
 
-/** The recent deliveries of one group. */
+/** Limits the rate of one group's deliveries. */
 export class RateWindow {
   readonly #max: number;
   readonly #perMs: number;
@@ -31,7 +35,10 @@ export class RateWindow {
     this.#perMs = perMs;
   }
 
-  /** If the last `allowance` was 0, when it may rise; otherwise `Infinity`. */
+  /**
+   * When the limit next allows a delivery; `Infinity` if it is not exhausted. Call `allowance`
+   * first.
+   */
   get opensMs(): number {
     return this.#used < this.#max ? Infinity : this.#buckets[0]!.lastMs + this.#perMs;
   }
@@ -40,7 +47,7 @@ export class RateWindow {
     return this.#buckets.reduce((sum, { count }) => sum + count, 0);
   }
 
-  /** Deliveries that are allowed now. */
+  /** Number of deliveries that the limit allows at `nowMs`. */
   allowance(nowMs: number): number {
     while ((this.#buckets[0]?.lastMs ?? Infinity) + this.#perMs <= nowMs) this.#buckets.shift();
     return Math.max(0, this.#max - this.#used);

@@ -1,4 +1,5 @@
-// What a journal holds of jobs, in memory. Payloads of timers and outcomes stay on disk.
+// The in-memory view of a journal's job entries. Delayed jobs' payloads and job results stay on
+// disk.
 
 import { keyHash } from "@felix/storage";
 import { SEPARATOR } from "./journal_format.ts";
@@ -15,7 +16,7 @@ const CHILD_KEY = PREFIX.id + CHILD_ID_PREFIX;
 
 /** The job entries of one journal. */
 export class StoredJobs {
-  /** `null` until the shard is first used for jobs. */
+  /** The latest committed checkpoint; `null` until the shard is first used for jobs. */
   checkpoint: Checkpoint | null = null;
   hasPriorities = false;
   /** Outcomes of jobs below this offset may have expired. */
@@ -23,33 +24,38 @@ export class StoredJobs {
   /** Queue settings by group name. */
   readonly settings = new Map<string, QueueSettings>();
   readonly rates = new Map<string, StoredRate>();
-  /** Keys of the outcomes that were stored before version 4. */
+  /** Journal keys of the job outcomes that are stored in the older, version 3 format. */
   readonly outcomes = new Set<string>();
   readonly history: HistoryIndex = new HistoryIndex();
   /** Blocks of archived ids, by block number. */
   readonly idBlocks = new Map<number, IdBlock>();
   lastIdBlock = 0;
-  /** Bytes of the jobs that were copied from the stream, by offset. */
+  /** The size in bytes of each job that was copied from the stream into the journal, by offset. */
   readonly moved = new Map<number, number>();
   readonly steps: StoredSteps = new StoredSteps();
-  /** Recent deliveries of the groups that have a rate per key, by journal key. */
+  /** The journal entries that record recent deliveries for per-key rate limits, by journal key. */
   readonly deliveries = new Map<string, Uint8Array>();
-  /** Offsets of the child jobs in `entries`, whose outcomes do not expire. */
+  /** Offsets of the child jobs that still have an id entry. Their outcomes must not expire yet. */
   readonly children = new Set<number>();
   /**
-   * Filled by the replay. Afterwards `JobLedger` updates timers, entries and schedules directly,
-   * ahead of the journal.
+   * The delayed jobs. Replay fills this and the next two fields. After that, `JobLedger` updates
+   * them directly, so they can be ahead of the journal.
    */
   readonly timers: TimerHeap = new TimerHeap();
   readonly entries = new Map<string, Entry>();
   readonly schedules = new Map<string, Schedule>();
 
-  /** A finished job from this offset on that has no outcome has expired. */
+  /**
+   * The offset from which every finished job has had its outcome stored. From here on, a missing
+   * outcome means that it has expired.
+   */
   get recordedFrom(): number {
     return this.checkpoint?.recorded ?? Infinity;
   }
 
-  /** Finished jobs below `offset` that have no outcome no longer count as completed. */
+  /**
+   * Makes finished jobs below `offset` report `expired`, not `completed`, if they have no outcome.
+   */
   expireBelow(offset: number): void {
     this.expiredBelow = Math.max(this.expiredBelow, Math.min(offset, this.recordedFrom));
   }
@@ -68,7 +74,7 @@ export class StoredJobs {
     }
   }
 
-  /** Applies a committed write. Returns false if it is not about jobs. */
+  /** Applies a committed journal write. Returns false if the key is not that of a job entry. */
   apply(key: string, value: Uint8Array | null): boolean {
     if (!key.startsWith(SEPARATOR)) return false;
     if (isLedgerKey(key)) return true;

@@ -1,23 +1,27 @@
-// The index of the steps that a journal holds (spec/jobs.md §5); their contents stay on disk. A job
-// has numbered slots: slot 0 is its progress entry, and each further slot is written once.
+// Indexes the job steps stored in a journal (spec/jobs.md §5); their contents stay on disk. Each
+// job has numbered slots. Slot 0 holds its progress, and each further slot holds one step and is
+// written once.
 
 import { PREFIX } from "./job_format.ts";
 import { SEPARATOR } from "./journal_format.ts";
 
 /** The slot of a job's progress entry. */
 export const PROGRESS_SLOT = 0;
-/** What one job may store. Clients have the same limits in `JOB_LIMITS`. */
+/** Limits on the steps and progress of one job. Clients have the same limits in `JOB_LIMITS`. */
 export const STEP_LIMITS = { steps: 1000, stepBytes: 4 * 1024 * 1024, progressBytes: 65_536 };
 /** The prefix of a child job's id, as in `@felix/wire`. */
 export const CHILD_ID_PREFIX = "felix.child.";
 const SHARED = { slots: 16, arrays: 256 };
 
-/** The key prefix of a group's steps. It includes the epoch, so a seek or delete voids them. */
+/**
+ * Builds the journal key prefix of a group's steps. It includes the group's epoch, which changes
+ * when the group seeks or is deleted. Steps saved before that are then no longer found.
+ */
 export function stepOwner(group: string, epoch: number): string {
   return PREFIX.step + group + SEPARATOR + epoch;
 }
 
-/** The group and epoch of a `stepOwner`. */
+/** Extracts the group name and epoch from a key prefix built by `stepOwner`. */
 export function parseStepOwner(owner: string): { group: string; epoch: number } {
   const [group, epoch] = owner.slice(PREFIX.step.length).split(SEPARATOR);
   return { group: group!, epoch: Number(epoch) };
@@ -29,7 +33,10 @@ export function stepKey(owner: string, offset: number, slot: number): string {
 
 /** The steps of all groups of one shard. */
 export class StoredSteps {
-  /** By `stepOwner` and offset, the size of a job's progress entry and of each step; 0: empty. */
+  /**
+   * The byte sizes of each job's progress entry and steps, by group key prefix and then by offset.
+   * A size of 0 means that the entry is absent.
+   */
   readonly owners: Map<string, Map<number, readonly number[]>> = new Map();
   /** Number of jobs that have steps or progress. */
   jobCount = 0;
@@ -65,7 +72,10 @@ export class StoredSteps {
     else this.owners.delete(owner);
   }
 
-  /** Jobs of one kind tend to have equal sizes, and then share one array. */
+  /**
+   * Returns a shared array equal to `sizes`. This saves memory, as similar jobs have equal step
+   * sizes.
+   */
   #shared(sizes: readonly number[]): readonly number[] {
     if (sizes.length > SHARED.slots) return sizes;
     if (this.#recent.size >= SHARED.arrays) this.#recent.clear();

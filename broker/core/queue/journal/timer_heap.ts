@@ -1,11 +1,14 @@
-// Timers by due time, then in the order they were added: a binary heap in parallel arrays, so that
-// a timer costs 24 bytes here. Replaced and cancelled timers stay until they are popped or pruned.
+// A min-heap of timers, ordered by due time and then by the order of adding. It uses parallel
+// arrays, so that a timer costs only 24 bytes. Replaced and cancelled timers stay in the heap until
+// they are popped or pruned.
 
 /** Where a timer is in the journal, and when it is due. */
 export interface TimerSlot {
   readonly dueMs: number;
   readonly version: number;
-  /** `keyHash` of the timer's journal key; the key itself would dominate the memory use. */
+  /**
+   * The `keyHash` of the timer's journal key. Storing the key itself would take far more memory.
+   */
   readonly hash: number;
 }
 
@@ -32,7 +35,7 @@ export class TimerHeap {
     return this.#due[0] ?? Infinity;
   }
 
-  /** The timer at `index`, in no order. */
+  /** The timer at position `index` of the heap's array, which is not sorted. */
   at(index: number): TimerSlot {
     return {
       dueMs: this.#due[index]!,

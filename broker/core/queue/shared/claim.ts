@@ -4,14 +4,14 @@
 export interface Holder {
   /** The connection's number, which increases with each connection of the broker. */
   readonly connection: number;
-  /** Identity of a named member; `null`: no name was given. */
+  /** The name of the group member, which is stable across reconnects; `null` if it gave none. */
   readonly member: string | null;
 }
 
 /** One delivery of one record. */
 export interface Claim {
   readonly offset: number;
-  /** Deliveries of the record, this one included. */
+  /** Number of times that the record has been delivered, including this time. */
   readonly attempts: number;
 }
 
@@ -20,21 +20,21 @@ export interface ClaimRequest {
   readonly nowMs: number;
   /** Only records below this offset may be delivered. */
   readonly tail: number;
-  /** Maximum records. */
+  /** Maximum number of records to claim. */
   readonly max: number;
   readonly visibilityMs: number;
   readonly holder: Holder;
   /** Whether to take over the claims that the same named member holds on older connections. */
   readonly reclaim: boolean;
-  /** Identifies the claims of a worker, a consumer that reports when its handlers start. */
+  /** Set if the consumer is a job worker. It identifies the claims of this poll. */
   readonly token?: number | undefined;
-  /** The worker's free handlers; claims beyond this number are prefetched. */
+  /** Number of idle handlers that the worker has. Claims beyond this number count as prefetched. */
   readonly free?: number | undefined;
 }
 
 /** The result of a claim request. */
 export interface Claimed {
-  /** In the order of their offsets. */
+  /** The new claims, sorted by offset. */
   readonly claims: readonly Claim[];
   /** Records that ran out of attempts. They are withheld until the caller dead-letters them. */
   readonly exhausted: readonly number[];

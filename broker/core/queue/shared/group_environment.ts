@@ -1,5 +1,5 @@
-// What the groups of one broker share: settings, counters, and time, which comes from outside so
-// that a test can let hours pass.
+// The settings, counters and clocks that all groups of a broker share. The clocks are injected, so
+// that tests can simulate time.
 
 import type { JobEnvironment } from "./job_environment.ts";
 
@@ -7,7 +7,7 @@ import type { JobEnvironment } from "./job_environment.ts";
 export interface GroupSettings {
   /** Default visibility timeout of a claim, in milliseconds. */
   readonly visibilityMs: number;
-  /** Maximum milliseconds of a claim, and of the delay of a nack. */
+  /** Maximum visibility timeout of a claim, and maximum delay of a nack, in milliseconds. */
   readonly maxVisibilityMs: number;
   /** Maximum milliseconds that a poll waits. */
   readonly maxWaitMs: number;
@@ -19,7 +19,7 @@ export interface GroupSettings {
 
 /** Counters of all groups. */
 export interface GroupCounters {
-  /** Polls that got less than they asked for because too much was in flight. */
+  /** Polls that got fewer records than they requested because of the in-flight limit. */
   capped: number;
   /** Records handed out. */
   claims: number;
@@ -40,7 +40,7 @@ export interface GroupEnvironment {
   readonly nowMs: () => number;
   /** Milliseconds since the Unix epoch, for the due times in the journal. */
   readonly wallMs: () => number;
-  /** Whether timers may fire and results may expire; absent: always. */
+  /** Whether the wall clock is reliable enough to fire timers and expire results. Default: true. */
   readonly isClockTrusted?: () => boolean;
   /** Calls `run` after `delayMs`; returns a function that cancels it. */
   readonly after: (delayMs: number, run: () => void) => () => void;

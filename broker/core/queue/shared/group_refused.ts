@@ -1,5 +1,5 @@
-// Why a group did not do what a client asked: codes and retry classes of spec/semantics.md §8. The
-// message is for the client.
+// The error with which a group refuses a client's request. Its codes and retry classes are those of
+// spec/semantics.md §8. Its message is sent to the client.
 
 export class GroupRefused extends Error {
   override readonly name = "GroupRefused";
@@ -15,24 +15,24 @@ export class GroupRefused extends Error {
   }
 }
 
-/** The request makes no sense for this record or group. */
+/** The error for a request that is not valid for this record or group. */
 export function invalid(message: string): GroupRefused {
   return new GroupRefused("invalid_request", "fatal", message);
 }
 
-/** The delivery that the request names is no longer current. */
+/** The error for a request that refers to a claim that has expired or been superseded. */
 export function stale(offset: number, attempts: number): GroupRefused {
   const message = `the claim on offset ${offset} (delivery ${attempts}) is no longer valid`;
   return new GroupRefused("stale_claim", "fatal", message);
 }
 
-/** The record has not been delivered since the group's state was rebuilt; a retry can succeed. */
+/** The error for a request about a record that has not been delivered yet. It is retryable. */
 export function notHandedOut(offset: number): GroupRefused {
   const message = `offset ${offset} has not been delivered yet`;
   return new GroupRefused("stale_claim", "retry", message);
 }
 
-/** The group was deleted after this worker had polled it. */
+/** The error for a worker whose group was deleted after the worker had first polled it. */
 export function removed(group: string): GroupRefused {
   const message = `the group ${group} was deleted while this worker was running`;
   return new GroupRefused("invalid_request", "fatal", message, "group_removed");

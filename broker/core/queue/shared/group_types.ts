@@ -13,38 +13,40 @@ import type { JobChanges } from "./job_changes.ts";
 
 /** A consumer's poll. */
 export interface PollRequest {
-  /** Maximum records. */
+  /** Maximum number of records to return. */
   readonly maxRecords: number;
-  /** Milliseconds to wait while there is none; the broker's bound applies. */
+  /** Milliseconds to wait if no record is available. It is capped at the broker's `maxWaitMs`. */
   readonly waitMs: number;
-  /** Milliseconds that a claim holds; 0 = the broker's default. */
+  /** The visibility timeout of the claims in milliseconds; 0 selects the broker's default. */
   readonly visibilityMs: number;
   readonly holder: Holder;
   /** Whether to take over the claims that the same named member holds on older connections. */
   readonly reclaim: boolean;
-  /** Raises the group's delivery limit. */
+  /** Raises the group's maximum delivery attempts to at least this number. */
   readonly maxAttempts?: number | undefined;
-  /** Set if the consumer reports when its handlers start. */
+  /** Set if the consumer is a job worker, which reports when it starts each job's handler. */
   readonly worker?: WorkerPoll | undefined;
-  /** Fires when the poll should stop waiting; always fires if `gone` does. */
+  /** Fires when the poll should stop waiting and respond. It also fires whenever `gone` does. */
   readonly hurry: AbortSignal;
   /** Fires when the consumer has disconnected. */
   readonly gone: AbortSignal;
 }
 
-/** The additional members of a worker's poll (spec/jobs.md §4). */
+/** The extra fields that a job worker sends with a poll (spec/jobs.md §4). */
 export interface WorkerPoll {
   /** A random id that is the same in all polls of one worker. */
   readonly id: number;
-  /** From `Group.nextToken`; it names the claims of this poll. */
+  /** Identifies the claims of this poll. It comes from `Group.nextToken`. */
   readonly token: number;
-  /** The worker's free handlers; records beyond this number are prefetched. */
+  /**
+   * Number of idle handlers that the worker has. Records beyond this number count as prefetched.
+   */
   readonly free: number;
   /** Whether to journal the worker's claims, if the journal's version supports it. */
   readonly isDurable: boolean;
 }
 
-/** Names one claim of a worker. */
+/** Identifies one delivery of a job to a worker. */
 export interface WorkerClaim {
   readonly offset: number;
   readonly attempts: number;
@@ -53,9 +55,9 @@ export interface WorkerClaim {
 
 /** Details that a consumer sends with a nack or a dead letter. */
 export interface Report {
-  /** Names a worker's claim. */
+  /** The token of the poll in which a worker claimed the job. */
   readonly token?: number | undefined;
-  /** The delay must not be shortened to the broker's maximum. */
+  /** Whether to honour the nack's delay even if it exceeds the broker's maximum. */
   readonly isExact?: boolean | undefined;
   /** A one-line error, stored in the dead letter. */
   readonly reason?: string | undefined;
@@ -73,9 +75,12 @@ export interface FailedAttempt {
 
 /** A record that a group hands out. */
 export interface GroupRecord extends ClaimedRecord {
-  /** How many offsets directly below this record were skipped because they hold no event. */
+  /** Number of internal or removed records that were skipped just before this record. */
   readonly skippedBefore: number;
-  /** The previous worker was lost, so this one must report the start before calling the handler. */
+  /**
+   * Whether the job's previous worker stopped responding. If so, the new worker must report that it
+   * is starting the job before it calls the handler.
+   */
   readonly wasLost: boolean;
 }
 
@@ -85,7 +90,7 @@ export interface GroupView {
   readonly committed: number | null;
   /** The offset after the last record that the group can receive. */
   readonly tail: number;
-  /** Finished records above `committed`. */
+  /** Number of finished records above `committed`. */
   readonly finishedAhead: number;
   readonly inFlight: number;
   readonly owed: number;
@@ -94,7 +99,7 @@ export interface GroupView {
   readonly oldestClaimMs: number;
   /** The highest delivery count of an unfinished record. */
   readonly highestAttempts: number;
-  /** Polls that wait for records. */
+  /** Number of polls that are waiting for records. */
   readonly waiting: number;
 }
 
@@ -120,19 +125,19 @@ export interface JobStatus {
   /** Why a completed job has no result. */
   readonly resultError?: string;
   readonly reason?: string;
-  /** Unix times: of its latest delivery, and of its end. */
+  /** Unix time of the job's latest delivery. */
   readonly startedMs?: number;
   readonly finishedMs?: number;
   /** The most recent failed attempts, oldest first. */
   readonly errors?: readonly FailedAttempt[];
 }
 
-/** Where to move a group. */
+/** The target of a seek. */
 export type GroupStart = "earliest" | "latest" | { readonly offset: number };
 
-/** A group, as the shard notifies it. */
+/** The methods through which a shard notifies a group that has waiting polls. */
 export interface Appendable {
-  /** Records were appended. */
+  /** Called after records were appended to the shard. */
   appended(): void;
   /** Ends every waiting poll with an empty result. */
   endWaits(): void;
@@ -141,7 +146,7 @@ export interface Appendable {
 /** What all groups of a shard share. */
 export interface GroupShard {
   readonly shard: StreamShard;
-  /** The log under `shard`. */
+  /** The on-disk log that stores the shard's records. */
   readonly log: SegmentLog;
   readonly pages: RecordPages;
   readonly journal: GroupJournal;

@@ -4,15 +4,15 @@
 import type { GroupEnvironment } from "./group_environment.ts";
 import type { Watchers } from "./watchers.ts";
 
-/** Maximum changes held in memory; a reader that falls further behind gets a gap. */
+/** Maximum changes held in memory. A reader that falls further behind misses some (`hasGap`). */
 const CAPACITY = 65_536;
 /** Recording stops when no client has read for this long. */
 const IDLE_MS = 90_000;
 const WATCHED = "changes";
 
-/** A job's new state, or that it has reported progress. */
+/** A change of a job's state, or a progress report from the job. */
 export interface JobChange {
-  /** `null`: it concerns all groups. */
+  /** The group in which the job changed; `null` if the change applies to all groups. */
   readonly group: string | null;
   readonly state:
     | "delayed"
@@ -30,7 +30,7 @@ export interface JobChange {
   readonly atMs: number;
 }
 
-/** Changes in order, and the cursor after them. */
+/** One page of job changes, oldest first, with the cursor for the next page. */
 export interface ChangePage {
   readonly changes: readonly JobChange[];
   readonly next: string;
@@ -39,12 +39,15 @@ export interface ChangePage {
 }
 
 interface Recording {
-  /** Distinguishes this recording's cursors from those of earlier recordings and other leaders. */
+  /**
+   * A unique id, included in each cursor. It detects cursors from another leader, or from before
+   * recording was restarted.
+   */
   readonly id: string;
   /** A circular buffer: change number n is at `n % CAPACITY`. */
   readonly ring: JobChange[];
   end: number;
-  /** The stream's records below this offset have been recorded as added. */
+  /** The next stream offset to report as a newly added job. */
   tail: number;
   readMs: number;
 }
@@ -82,7 +85,10 @@ export class JobChanges {
     }
   }
 
-  /** Up to `max` changes after a cursor; waits for the first. Without a cursor, starts now. */
+  /**
+   * Returns up to `max` changes after the cursor `after`, waiting if there are none yet. Without a
+   * cursor, returns an empty page whose cursor points to the present.
+   */
   async read(
     after: string | undefined,
     max: number,

@@ -6,23 +6,26 @@ import type { TickRule } from "../journal/job_format.ts";
 export interface JobCounters {
   added: number;
   duplicates: number;
-  /** Delayed jobs and ticks that entered their stream. */
+  /** Number of delayed and scheduled jobs that became due and were appended to their stream. */
   fired: number;
   /** Requests refused for lack of memory. */
   refused: number;
 }
 
-/** Shared by the shards of one broker. */
+/** The job memory budget, counters and schedule evaluator that all shards of a broker share. */
 export interface JobEnvironment {
-  /** Memory for timers, ids and schedules. */
+  /** The broker's memory budget for delayed jobs, job ids, schedules and steps. */
   readonly budgetBytes: number;
   usedBytes: number;
   readonly counters: JobCounters;
-  /** The first tick after `afterMs`, or `NEVER_MS`. @throws {GroupRefused} the rule is invalid */
+  /**
+   * Returns a schedule's first tick after `afterMs`, or `NEVER_MS` if it has none.
+   * @throws {GroupRefused} if the rule is invalid
+   */
   nextTick(rule: TickRule, afterMs: number): number;
 }
 
-/** An environment with nothing used or counted. */
+/** Creates a `JobEnvironment` with an unused memory budget and zeroed counters. */
 export function jobEnvironment(
   nextTick: JobEnvironment["nextTick"],
   budgetBytes: number = 512 * 1024 * 1024,

@@ -3,27 +3,29 @@
 import type { Claim } from "./claim.ts";
 import { blockAt, type RecordPages } from "./record_pages.ts";
 
-/** Payload bytes after which an answer ends; one record may be larger (spec/semantics.md §8.12). */
+/** A response takes no more records once it has this many bytes (spec/semantics.md §8.12). */
 const MAX_PAYLOAD_BYTES = 4 * 1024 * 1024;
 
 /** A claim with its record. */
 export interface ClaimedRecord extends Claim {
   /** The record's payload, which is shared and must not be modified. */
   readonly payload: Uint8Array;
-  /** Key and headers. */
+  /** The record's key and headers, encoded. */
   readonly block: Uint8Array;
 }
 
 /** The result of `readClaims`. */
 export interface ReadClaims {
   readonly records: readonly ClaimedRecord[];
-  /** Offsets that hold no event, such as generation starts. */
+  /**
+   * Claimed offsets that hold internal records, such as generation starts, and are not delivered.
+   */
   readonly empty: readonly number[];
   /** Claims that did not fit in the response. */
   readonly left: readonly Claim[];
 }
 
-/** Reads the records of `claims`, which are ascending. @throws {StorageError} */
+/** Reads the records of `claims`, which must be sorted by offset. @throws {StorageError} */
 export async function readClaims(
   pages: RecordPages,
   claims: readonly Claim[],

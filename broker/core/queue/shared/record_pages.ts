@@ -1,6 +1,6 @@
-// Reads the records of one shard for its groups. Rules: recently published records come from
-// memory; older records are read a page at a time, and a page serves the polls that follow; a job
-// that retention has removed from the stream comes from its copy in the journal.
+// Reads the records of one shard for its groups. Recently published records come from memory. Older
+// ones are read a page at a time, and the page is cached for later polls. A job that retention has
+// removed from the stream is read from its copy in the journal.
 
 import { StorageError, TrimmedError } from "@felix/storage";
 import type { LogRecord, SegmentLog } from "@felix/storage";
@@ -14,11 +14,14 @@ import type { GroupJournal } from "../journal/group_journal.ts";
 
 /** Payload bytes per read; a single record may exceed it. */
 const PAGE_BYTES = 64 * 1024;
-/** Pages that are cached, for groups at different positions. */
+/** Number of pages to cache. There are several because groups read at different offsets. */
 const MAX_PAGES = 4;
-/** A request for a record within this distance of a running read waits for that read. */
+/**
+ * If a read in flight starts fewer than this many records before a wanted one, wait for that read
+ * instead of starting another.
+ */
 const NEAR_RECORDS = 1024;
-/** A larger page is not cached. */
+/** Maximum size of a cached page. */
 const MAX_CACHED_BYTES = 512 * 1024;
 
 /** Consecutive records, either from a recent append or read from the log. */
@@ -26,7 +29,7 @@ export type RecordPage =
   & (Omit<RecentRecords, "payloads"> | { readonly stored: readonly LogRecord[] })
   & {
     readonly first: number;
-    /** Read-only payloads; `null` where the offset holds no event. */
+    /** The payloads, which must not be modified; `null` for an internal record. */
     readonly payloads: readonly (Uint8Array | null)[];
   };
 
@@ -43,17 +46,17 @@ export class RecordPages {
   readonly #journal: GroupJournal;
   /** Cached pages, most recently used first. */
   #pages: RecordPage[] = [];
-  /** The read that began last, while it runs. */
+  /** The most recently started disk read, while it is in flight. */
   #reading: { readonly first: number; readonly page: Promise<RecordPage> } | null = null;
 
-  /** `log` is the one under `shard`. */
+  /** `log` must be the log that stores `shard`. */
   constructor(shard: StreamShard, log: SegmentLog, journal: GroupJournal) {
     this.#shard = shard;
     this.#log = log;
     this.#journal = journal;
   }
 
-  /** Whether the record at `offset` is still stored, in the stream or as a copy. */
+  /** Whether the record at `offset` is still stored, in the stream or as a copy in the journal. */
   has(offset: number): boolean {
     return offset >= this.#shard.base || this.#journal.jobs.moved.has(offset);
   }
@@ -78,7 +81,7 @@ export class RecordPages {
   async #readOnce(first: number): Promise<RecordPage> {
     const running = this.#reading;
     if (running !== null && running.first <= first && first < running.first + NEAR_RECORDS) {
-      // Ignore that read's failure, which may concern other records, and retry.
+      // If the read in flight fails, read again: its error may concern other records.
       const page = await running.page.catch(() => null);
       return page !== null && holds(page, first) ? page : await this.at(first);
     }

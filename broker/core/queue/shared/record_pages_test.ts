@@ -1,4 +1,4 @@
-// How many log reads polls cause.
+// Tests how many log reads concurrent polls cause.
 
 import { assertEquals } from "@std/assert";
 import { GroupWorld } from "../testing/group_fixture.ts";

@@ -1,4 +1,5 @@
-// Requests that wait for one job: by offset for it to finish, or by key for its timer to end.
+// Lets requests wait for a job to change. A job in the stream is identified by its offset, and a
+// delayed job by its journal key.
 
 import type { GroupEnvironment } from "./group_environment.ts";
 

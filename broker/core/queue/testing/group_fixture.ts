@@ -30,7 +30,7 @@ interface Timer {
   readonly run: () => void;
 }
 
-/** Time that passes when a test says so. */
+/** A simulated clock that advances only when the test calls `pass`. */
 export class SimulatedTime {
   nowMs = 0;
   readonly #timers = new Set<Timer>();
@@ -45,7 +45,7 @@ export class SimulatedTime {
     return () => this.#timers.delete(timer);
   };
 
-  /** Lets `ms` pass; everything that is due runs at its time. */
+  /** Advances the clock by `ms`, running each timer at its due time. */
   async pass(ms: number): Promise<void> {
     const end = this.nowMs + ms;
     for (;;) {
@@ -64,7 +64,7 @@ export class SimulatedTime {
   }
 }
 
-/** Runs everything that needs no time to pass. */
+/** Lets pending promise callbacks run, without advancing the clock. */
 export async function settled(): Promise<void> {
   for (let turn = 0; turn < 200; turn++) await null;
 }
@@ -118,7 +118,7 @@ export class GroupWorld {
     return this.#store.has("dead-letters", KEY);
   }
 
-  /** A shard that holds `records` records, whose payloads are their offsets. */
+  /** Opens a shard with `records` records. Each payload is the record's offset as text. */
   static async open(records = 0, options: GroupWorldOptions = {}): Promise<GroupWorld> {
     const world = new GroupWorld(options);
     await world.#open();
@@ -126,7 +126,7 @@ export class GroupWorld {
     return world;
   }
 
-  /** The shard that `disk` holds, at the monotonic time `nowMs`. */
+  /** Opens the shard stored on `disk`, with the monotonic clock set to `nowMs`. */
   static async openOn(
     disk: SimulatedDisk,
     nowMs: number,
@@ -139,7 +139,7 @@ export class GroupWorld {
     return world;
   }
 
-  /** The group `workers`, or another one. */
+  /** Returns the group with this name. */
   group(name = "workers"): Group {
     return this.groups.group(name);
   }
@@ -167,12 +167,12 @@ export class GroupWorld {
     return textOf(await this.group(group).poll({ ...POLL, maxRecords: max, ...request }));
   }
 
-  /** The periodic flush, every 250 ms. */
+  /** Runs the fsync that a broker performs every 250 ms. */
   async flush(): Promise<void> {
     await this.#store.flush();
   }
 
-  /** Stops in order and starts again. */
+  /** Shuts down cleanly and reopens the shard. */
   async restart(): Promise<void> {
     await this.groups.close();
     await this.#store.close();
@@ -262,7 +262,7 @@ const POLL: PollRequest = {
 /** A poll for one record with default options. */
 export const PLAIN_POLL: PollRequest = POLL;
 
-/** How `GroupWorld.poll` writes records. */
+/** Formats records as `GroupWorld.poll` does. */
 export function textOf(records: readonly GroupRecord[]): string {
   return records.map(({ offset, attempts, skippedBefore, payload }) => {
     const text = decoder.decode(payload);
@@ -271,7 +271,7 @@ export function textOf(records: readonly GroupRecord[]): string {
   }).join(" ");
 }
 
-/** `ok`, or the code and retry class with which a request was refused. */
+/** Runs a request. Returns `ok`, or the error's code and retry class. */
 export async function resultOf(request: () => unknown): Promise<string> {
   try {
     await request();

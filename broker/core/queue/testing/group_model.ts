@@ -6,7 +6,7 @@ interface Entry {
   state: "unseen" | "claimed" | "delayed" | "owed" | "finished";
   attempts: number;
   untilMs: number;
-  /** Whether a delivery has failed since it was last finished. */
+  /** Whether the record was nacked or timed out, so that a restart must redeliver it first. */
   isRetried?: boolean;
   letter: "dead" | "redriven" | null;
 }
@@ -20,9 +20,12 @@ export interface ModelSettings {
 export class GroupModel {
   readonly #settings: ModelSettings;
   readonly #entries: Entry[] = [];
-  /** The state that survives a restart. */
+  /** The stored cursor, which survives a restart; `null` if it never moved. */
   #cursor: number | null = null;
-  /** Offsets below this may have been delivered before the restart; set by the first request. */
+  /**
+   * The end of the log at the first request after a restart. Records below it may have been
+   * delivered before the restart.
+   */
   #inherited: number | null = null;
   #handedOut = 0;
 
@@ -30,12 +33,12 @@ export class GroupModel {
     this.#settings = settings;
   }
 
-  /** Records so far. */
+  /** The number of records appended so far. */
   get tail(): number {
     return this.#entries.length;
   }
 
-  /** The cursor: every record below it is finished, or was before it was redriven. */
+  /** The cursor. Every record below it is finished, unless it has been redriven. */
   get committed(): number {
     const open = (entry: Entry, offset: number): boolean =>
       offset >= (this.#cursor ?? 0) && entry.state !== "finished";
@@ -133,7 +136,7 @@ export class GroupModel {
     return this.#entries.flatMap(({ letter }, offset) => letter === "dead" ? [offset] : []);
   }
 
-  /** A restart loses only the outstanding claims. */
+  /** Simulates a restart, which loses only the outstanding claims. */
   restart(): void {
     for (const entry of this.#entries) {
       if (entry.state !== "claimed") continue;
@@ -144,7 +147,10 @@ export class GroupModel {
     this.#handedOut = this.#cursor ?? 0;
   }
 
-  /** The legacy format also loses attempts, delays and acks above a gap. */
+  /**
+   * Simulates a restart with a legacy journal, which also loses attempt counts, delays and acks
+   * above the cursor.
+   */
   restartLegacy(): void {
     const cursor = this.#cursor ?? 0;
     for (const [offset, entry] of this.#entries.entries()) {

@@ -14,13 +14,13 @@ function print(line: string): void {
   Deno.stdout.writeSync(new TextEncoder().encode(`${line}\n`));
 }
 
-/** Bytes of the heap that are in use, when the collector can be called. */
+/** Returns the heap bytes in use, after a garbage collection if `--expose-gc` is set. */
 function usedBytes(): number {
   collect?.();
   return Deno.memoryUsage().heapUsed;
 }
 
-/** Microseconds of one poll and ack of a group, over all records of the stream. */
+/** Measures the mean microseconds that a group takes to poll and ack one record. */
 async function pollTime(world: GroupWorld, group: string, records: number): Promise<number> {
   const began = performance.now();
   for (let done = 0; done < records; done++) {

@@ -7,7 +7,7 @@ import type { AddedJob, NewJob } from "../jobs/add_jobs.ts";
 
 let sequence = 0;
 
-/** A plain job, unless `fields` say otherwise. */
+/** Builds a job with no id, delay or priority, unless `fields` sets them. */
 export function job(text: string, fields: Partial<NewJob> = {}): NewJob {
   const body = { payload: new TextEncoder().encode(text), block: NO_BLOCK, publisher: null };
   const plain = { priority: 0, attempts: 0, id: null, dedupeMs: 0, dueMs: null, replace: false };
@@ -33,7 +33,7 @@ export function addNumbered(
   return add(world, ...Array.from({ length }, (_, at) => job(`${world.log.tail + at}`, fields)));
 }
 
-/** Polls as a queue worker; `got` has the format of `GroupWorld.poll`. */
+/** Polls as a job worker. `got` lists the claimed jobs as `offset#attempts`. */
 export async function claim(
   world: GroupWorld,
   maxRecords: number,
