@@ -128,8 +128,8 @@ export class FrameReader {
   }
 
   /**
-   * Copies `bytes` in, for callers that do not read into `space`. Take frames with `next` between
-   * calls.
+   * Copies `bytes` into the buffer, as an alternative to reading from a socket directly into
+   * `space`. Take frames with `next` between calls.
    */
   push(bytes: Uint8Array): void {
     for (let at = 0; at < bytes.length;) {

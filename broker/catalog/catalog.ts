@@ -326,7 +326,10 @@ export class ListedCatalog implements Catalog {
     }
   }
 
-  /** Closes the logs of a refused stream. Errors are ignored, so they cannot hide the first one. */
+  /**
+   * Closes the logs of a stream that failed to open. Errors are ignored, so that the caller reports
+   * why opening failed.
+   */
   async #closeLogs(keys: readonly ShardKey[]): Promise<void> {
     await Promise.allSettled(keys.map((key) => this.#store?.closeLog("streams", key)));
   }

@@ -43,7 +43,7 @@ export class ReplicaLog {
     this.#isCompacted = isCompacted;
   }
 
-  /** Where the log ends, as an election compares it. */
+  /** The last generation, end and commit offset, by which an election compares replicas' logs. */
   get end(): LogEnd {
     const { generations: { history, isLost, commit, floor }, base, tail } = this.log;
     const lastGeneration = isLost ? null : history.at(-1)?.generation ?? 0;

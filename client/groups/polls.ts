@@ -143,9 +143,9 @@ export class Polls {
   }
 
   /**
-   * Fast path: polls on the shared stream without waiting, if records are likely. On `null` the
-   * caller takes the normal path, which also reports errors. A group's first poll never takes this
-   * path, because a permission error would end the stream for other groups.
+   * Fast path: polls on the shared control stream without waiting, if records are likely. On `null`
+   * the caller takes the normal path, which also reports errors. A group's first poll never takes
+   * this path, because a permission error would end the stream for other groups.
    */
   async #askAtOnce(request: PollRequest): Promise<PollAnswer | null> {
     const { scope, shard, waitMs } = request;
@@ -165,6 +165,7 @@ export class Polls {
         shard,
         feature: "consumerGroup",
         answer: "group_records",
+        // Counts the whole wait as elapsed, so that the broker answers at once.
         message: (requestId) => pollMessage(request, requestId, waitMs),
       }, this.#shared.sentAs(1)).finally(watch.stop);
       watch.answered();

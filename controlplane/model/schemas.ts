@@ -28,7 +28,7 @@ const Retention = z.object({
 
 const Consistency = z.enum(["Leader", "Quorum"]);
 
-/** A new tenant's id; must not collide with a feed route. */
+/** A new tenant's id; `/v1/tenants/snapshot` and `/v1/tenants/changes` are routes, not tenants. */
 export const TenantId = Name.refine(
   (name) => name !== "snapshot" && name !== "changes",
   "a route's name",

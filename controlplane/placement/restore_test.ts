@@ -12,7 +12,7 @@ const QUORUM: Partial<Stream> = { consistency: "Quorum", replication_factor: 3 }
 const replicasOf = (cluster: Cluster) => [cluster.at("s").leader, ...cluster.at("s").replicas];
 const WAITS = { "s/0": "waiting: destination catching up" };
 
-Deno.test("restore: each step of a join waits for a majority to catch up", () => {
+Deno.test("restore: a new replica joins as a learner, and votes once it catches up", () => {
   const cluster = new Cluster(["a", "b"]);
   cluster.streams = [streamOf("s", QUORUM)];
   cluster.pass();

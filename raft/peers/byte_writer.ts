@@ -48,7 +48,7 @@ export class ByteWriter {
     this.raw(bytes);
   }
 
-  /** Fills in the 4-byte length reserved at `at` with the bytes written after `at + headBytes`. */
+  /** Sets the 4-byte length reserved at `at` to the number of bytes after `at + headBytes`. */
   closeLength(at: number, headBytes: number): void {
     this.#view.setUint32(at, this.#length - at - headBytes);
   }

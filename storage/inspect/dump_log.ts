@@ -70,7 +70,7 @@ export class LogDump implements AsyncIterable<LogRecord> {
   }
 }
 
-/** The ids of the segment that contains `from`, according to the headers, and all later ones. */
+/** Returns segment ids, starting with the segment whose header says that it contains `from`. */
 async function segmentsFrom(view: DirectoryView, from: number): Promise<readonly number[]> {
   const { ids } = view;
   let start = from === 0 ? 0 : ids.length - 1;

@@ -12,7 +12,10 @@ import type { LogState } from "./log_state.ts";
 export type StageRecord = (record: NewRecord) => Staged | Promise<Staged>;
 type Staged = { readonly next: number };
 
-/** Starts `generation` at the tail and returns its start offset. No other append may run. */
+/**
+ * Starts `generation` at the tail, unless it has begun, and returns its start offset. Throws
+ * `stale_generation` if a newer one has begun. No other append may run.
+ */
 export async function beginGeneration(
   state: LogState,
   generation: number,

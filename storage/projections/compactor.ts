@@ -34,7 +34,7 @@ export interface Compactable {
   copyBelow(cut: number, spend: (bytes: number) => Promise<void>): Promise<void>;
   /** Whether any live record still lies below `cut`. */
   holdsBelow(cut: number): boolean;
-  /** Resolves once all reads that are in flight, which may be of replaced records, have ended. */
+  /** Resolves once the reads now in flight have ended. They may still need replaced records. */
   readersGone(): Promise<unknown>;
 }
 
@@ -43,7 +43,7 @@ export interface CompactionEnvironment {
   readonly pace: Throttle;
   /** Called when compacting the log `label` fails. It is retried once the log has grown. */
   readonly onCompactionFailed: (label: string, error: unknown) => void;
-  /** Compact logs larger than this; for the default, see spec/storage.md §14.1. */
+  /** The size above which a log is compacted; for the default, see spec/storage.md §14.1. */
   readonly compactionFloorBytes?: number;
 }
 

@@ -33,7 +33,7 @@ Deno.test("the admin client's stream and cache results can be serialized as JSON
   }
 });
 
-Deno.test("usage that the recorded APIs do not cover still compiles", () => {
+Deno.test("programs that read `transport.name` or index `SIZE_BOUNDS` still compile", () => {
   const engineOf = ({ transport }: Partial<ConnectOptions>): string | undefined => transport?.name;
   assertEquals(engineOf({ transport: "tcp" }), undefined);
   assertEquals([SIZE_BOUNDS[0], SIZE_BOUNDS.at(-1)], [64, 16 * 1024 * 1024]);

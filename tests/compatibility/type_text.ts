@@ -89,7 +89,7 @@ export class TypeText {
     return `<${texts.join(", ")}>`;
   }
 
-  /** The members of an interface, of a class or of its instances, in braces. */
+  /** Renders the members of an interface, a class or its instances as text in braces. */
   members({ properties = [], methods = [], callSignatures = [], indexSignatures = [] }: Described) {
     const signatures = new Map<string, Described[]>();
     const texts: string[] = [];

@@ -198,8 +198,8 @@ export class Subscriber {
   }
 
   /**
-   * Dequeues the oldest contiguous deliveries, up to `maxEvents` records and `maxBytes` of payload
-   * in total. Returns at least one unless the queue is empty.
+   * Dequeues the oldest contiguous deliveries, up to `maxEvents` records and `maxBytes` in
+   * total. Returns at least one unless the queue is empty.
    */
   take(maxEvents: number, maxBytes: number): Delivery[] {
     const taken: Delivery[] = [];

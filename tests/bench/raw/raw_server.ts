@@ -17,9 +17,10 @@ const READ_BYTES = 16 * 1024;
 const RELAY_READ_BYTES = 64 * 1024;
 const RELAY_BUFFERS = 4;
 /**
- * Number of read buffers if each waits for an fsync: enough for group commit to reach full rate.
+ * Replaces `RELAY_BUFFERS` when the server also writes to a file. A buffer is then in use until its
+ * fsync, so group commit needs more of them to reach full rate.
  */
-const KEEP_BUFFERS = 32;
+const DURABLE_RELAY_BUFFERS = 32;
 
 /** Bytes per write in `send` mode, and the maximum number of such writes in flight. */
 const SEND_BYTES = 64 * 1024;
@@ -111,7 +112,7 @@ async function relay(
   const reader = readable.getReader({ mode: "byob" });
   const subscribers = [...topic.values()].flat();
   const outgoing: Promise<ArrayBuffer>[] = [];
-  const buffers = storage === null ? RELAY_BUFFERS : KEEP_BUFFERS;
+  const buffers = storage === null ? RELAY_BUFFERS : DURABLE_RELAY_BUFFERS;
   const free = Array.from({ length: buffers }, () => new ArrayBuffer(RELAY_READ_BYTES));
   let pending = 0;
   for (;;) {

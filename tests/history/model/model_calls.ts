@@ -1,4 +1,4 @@
-// Seeded timing and outcomes for calls to the model broker, and the log they work on.
+// The model broker's log, and the seeded timing and outcome of each call to the broker.
 
 import type { Random } from "../../simulation/random.ts";
 import type { Call, Entry, Outcome } from "../entry.ts";

@@ -46,8 +46,8 @@ export class StoredJobs {
   readonly schedules = new Map<string, Schedule>();
 
   /**
-   * The offset from which every finished job has had its outcome stored. From here on, a missing
-   * outcome means that it has expired.
+   * The offset from which every finished job has had its outcome stored. If a finished job at
+   * or above this offset has no outcome, the outcome has expired.
    */
   get recordedFrom(): number {
     return this.checkpoint?.recorded ?? Infinity;

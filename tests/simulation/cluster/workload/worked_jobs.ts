@@ -224,7 +224,7 @@ export class WorkedJobs {
   }
 
   /**
-   * Inspects jobs, retrying while one is `active`: the queue's counts drop a finished job before
+   * Inspects jobs, retrying while one is `active`: the queue stops counting a finished job before
    * its outcome is committed.
    */
   async #inspectEnded(jobs: readonly Added[]): Promise<Map<Added, Info | null>> {
