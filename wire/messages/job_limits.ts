@@ -2,24 +2,20 @@
 
 import type { JobContent } from "./messages_job.ts";
 
+// Keep each member's comment on one line. `deno transpile --declaration` puts it after `readonly`,
+// where a line break makes the declaration invalid.
 /** Upper bounds, all inclusive. */
 export const JOB_LIMITS = {
   /** Maximum number of jobs in one request. */
   batch: 1024,
   /** Maximum number of jobs in one `deno.job_wait`. */
   waitBatch: 128,
-  /**
-   * Maximum length, in UTF-16 units, of a job id or of the name of a schedule, producer or
-   * configured group.
-   */
+  /** Maximum UTF-16 length of a job id, or of a schedule, producer or configured group's name. */
   nameLength: 128,
   priority: 7,
   /** Maximum total size of a job's payload, key and headers. */
   jobBytes: 8_000_000,
-  /**
-   * Maximum total size of the payload, key and headers of a schedule's job, which the broker holds
-   * in memory.
-   */
+  /** Like `jobBytes`, for a schedule's job, which the broker holds in memory. */
   scheduledBytes: 65_536,
   resultBytes: 65_536,
   /** Maximum number of stored steps of one job; `stepBytes` limits their size. */
