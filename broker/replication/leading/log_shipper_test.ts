@@ -28,7 +28,7 @@ async function leadDiverged(limits: ReplicationLimits) {
   await log.append([{ payload: new Uint8Array(1000) }]);
   const throttle = new ReplicationThrottle(limits);
   const rebuilt = new Set<string>();
-  const rests: number[] = [];
+  const delays: number[] = [];
   const lead = new LogShipper({
     copy: new ReplicaLog(log),
     start: 0,
@@ -40,7 +40,7 @@ async function leadDiverged(limits: ReplicationLimits) {
       return Promise.resolve(rebuilt.has(node) ? { kind: "stored", durable: 1 } : refused);
     },
     later: (delayMs) => {
-      rests.push(delayMs);
+      delays.push(delayMs);
       return () => {};
     },
     isCompacted: false,
@@ -51,17 +51,21 @@ async function leadDiverged(limits: ReplicationLimits) {
   });
   lead.wake();
   for (let turn = 0; turn < 500; turn++) await null;
-  return { lead, anew: rebuilt, rests, pace: throttle };
+  return { lead, rebuilt, delays, throttle };
 }
 
 Deno.test("halted replicas are rebuilt, up to the concurrency limit [SH4]", async () => {
   const none = await leadDiverged({ ...DEFAULT_REPLICATION_LIMITS, maxRebuilds: 0 });
-  assertEquals([none.anew.size, none.rests], [0, [50, 50]]);
+  assertEquals([none.rebuilt.size, none.delays], [0, [50, 50]]);
   const one = await leadDiverged({ ...DEFAULT_REPLICATION_LIMITS, rebuildBytesPerSecond: 500 });
   // The second rebuild waits for a slot; a replica that is in sync is not throttled.
-  assertEquals([one.anew.size, one.rests], [1, [50]]);
+  assertEquals([one.rebuilt.size, one.delays], [1, [50]]);
   const both = await leadDiverged({ ...DEFAULT_REPLICATION_LIMITS, maxRebuilds: 2 });
-  assertEquals([both.anew.size, both.lead.isInSync("a"), both.pace.rebuilding], [2, true, 0]);
+  assertEquals([both.rebuilt.size, both.lead.isInSync("a"), both.throttle.rebuilding], [
+    2,
+    true,
+    0,
+  ]);
 });
 
 Deno.test("a failed read is retried while other followers are being shipped to", async () => {

@@ -121,7 +121,7 @@ export const MUTATIONS: Readonly<Record<string, Mutation>> = {
   "an acknowledged record stored after a later one": swap("R4", (first, last) => {
     return first.outcome === "ok" && first.completedMs < last.invokedMs;
   }),
-  "a record that nobody appended": change("R5", "append", (append, history) => {
+  "a record that no client appended": change("R5", "append", (append, history) => {
     const isRead = history.some((entry) => entry.kind === "record" && entry.value === append.value);
     return isRead ? [] : null;
   }),

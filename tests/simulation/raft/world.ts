@@ -132,7 +132,7 @@ export class World implements Surroundings {
   #checkEnd(): void {
     const running = [...this.members.values()];
     const leader = running.findLast(({ replica }) => replica!.core.role === "leader")?.replica;
-    if (leader === undefined) throw new Violation("nobody leads at the end");
+    if (leader === undefined) throw new Violation("there is no leader at the end");
     if (this.#clients.some(({ busy }) => busy)) throw new Violation("an operation has no answer");
     const { log } = leader!.core.state;
     for (const { id } of [...log.configuration.voters, ...log.configuration.learners]) {
