@@ -8,7 +8,10 @@ import { join } from "@std/path";
 import { z } from "zod";
 import type { Machine } from "./plan.ts";
 
-const TIMEOUT_MS = 1000;
+/** Time for the TCP connection, which an unreachable machine adds to every start. */
+const CONNECT_MS = 1000;
+/** Time for the response once connected. A busy machine accepts at once but responds late. */
+const RESPONSE_MS = 5000;
 const Group = z.object({ cluster_id: z.string(), removed: z.array(z.number()) });
 
 /** An error message if another machine reports this one as removed; otherwise `null`. */
@@ -31,20 +34,29 @@ export async function whyRemoved(
 async function groupAt(
   address: string,
   ca: string,
-  stop: AbortSignal,
+  signal: AbortSignal,
 ): Promise<z.infer<typeof Group> | null> {
-  const signal = AbortSignal.any([stop, AbortSignal.timeout(TIMEOUT_MS)]);
+  let timer: ReturnType<typeof setTimeout> | undefined;
   try {
     // Not `fetch`, which would go through a configured proxy.
     const text = await new Promise<string>((resolve, reject) => {
-      get(`https://${address}/v1/system/members`, { agent: false, ca, signal }, (response) => {
+      const url = `https://${address}/v1/system/members`;
+      const request = get(url, { agent: false, ca, signal }, (response) => {
         let body = "";
         response.on("data", (piece) => body += piece).on("error", reject);
         response.on("close", () => resolve(body));
       }).on("error", reject);
+      const limit = (ms: number): void => {
+        clearTimeout(timer);
+        timer = setTimeout(() => request.destroy(new Error(`${address} timed out`)), ms);
+      };
+      limit(CONNECT_MS);
+      request.on("socket", (socket) => socket.once("connect", () => limit(RESPONSE_MS)));
     });
     return Group.parse(JSON.parse(text));
   } catch {
     return null;
+  } finally {
+    clearTimeout(timer);
   }
 }

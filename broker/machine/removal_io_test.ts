@@ -1,0 +1,44 @@
+// The check for a machine's removal, against a stand-in for another machine's control plane.
+
+import { assertEquals, assertMatch } from "@std/assert";
+import { createServer } from "node:https";
+import type { AddressInfo } from "node:net";
+import { testCertificates } from "../../tests/support/certificates.ts";
+import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
+import type { Machine } from "./plan.ts";
+import { whyRemoved } from "./removal.ts";
+
+/** Runs the check of machine 2 against one that responds after `delayMs`, or never if `null`. */
+async function check(removed: number[], delayMs: number | null): Promise<string | null> {
+  await using folder = await temporaryFolder();
+  const { ca, cert, key } = await testCertificates();
+  Deno.writeTextFileSync(`${folder.path}/ca.pem`, ca);
+  let timer;
+  const server = createServer({ cert, key }, (_, response) => {
+    const body = JSON.stringify({ cluster_id: "c", removed });
+    if (delayMs !== null) timer = setTimeout(() => response.end(body), delayMs);
+  });
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  const ports = { api: (server.address() as AddressInfo).port };
+  const cluster = { id: 2, machines: [{ id: 1, host: "127.0.0.1" }], ports };
+  try {
+    const machine = { cluster, directory: folder.path } as unknown as Machine;
+    return await whyRemoved(machine, new AbortController().signal);
+  } finally {
+    clearTimeout(timer);
+    server.closeAllConnections();
+    await new Promise((resolve) => server.close(resolve));
+  }
+}
+
+Deno.test("a machine learns of its removal from a busy peer that responds late", async () => {
+  assertMatch(await check([2], 1500) ?? "", /node-2 was removed/);
+});
+
+Deno.test("a machine may start if only another one was removed", async () => {
+  assertEquals(await check([3], 0), null);
+});
+
+Deno.test("a machine may start if its peer accepts the connection and never responds", async () => {
+  assertEquals(await check([2], null), null);
+});
