@@ -11,7 +11,8 @@ interface TcpHandle {
   readStop(): number;
 }
 
-const IS_TESTED_RUNTIME = "Deno" in globalThis && Deno.build.os === "linux" &&
+/** Whether this is a runtime whose socket internals have been tested. */
+export const IS_TESTED_RUNTIME: boolean = "Deno" in globalThis && Deno.build.os === "linux" &&
   Deno.version.deno.startsWith("2.9.");
 
 /** One buffer serves all sockets: the TLS layer copies its contents before the next read starts. */

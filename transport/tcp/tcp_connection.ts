@@ -16,8 +16,8 @@ import type {
   SendStream,
 } from "../transport.ts";
 import type { WebSocketFraming } from "../websocket/framing.ts";
-import { ChunkQueue } from "./chunk_queue.ts";
 import { reuseCiphertextBuffer } from "./ciphertext_buffer.ts";
+import { reusePlaintextBuffer } from "./plaintext_buffer.ts";
 
 /** Milliseconds that the peer gets to read a close frame and close its side. */
 const LINGER_MS = 1000;
@@ -77,18 +77,14 @@ export class TcpConnection implements Connection {
     socket.setNoDelay(true);
     reuseCiphertextBuffer(socket);
     const receive = (chunk: Uint8Array): void => this.receive(chunk);
-    const chunks = "Deno" in globalThis ? new ChunkQueue(receive) : null;
-    const lose = (reason: string): void => {
-      chunks?.flush();
-      session.lose(reason);
-    };
     socket.on("data", (chunk: Uint8Array) => {
-      if (chunks === null) receive(chunk);
-      else chunks.push(chunk as Uint8Array<ArrayBuffer>);
+      receive(chunk);
+      // Switch only when the socket has emitted all that it buffered, so that bytes stay in order.
+      if (socket.readableLength === 0) reusePlaintextBuffer(socket, receive);
     });
-    socket.on("error", (error) => lose(error.message));
+    socket.on("error", (error) => session.lose(error.message));
     for (const event of ["end", "close"]) {
-      socket.on(event, () => lose("the peer closed the TCP connection"));
+      socket.on(event, () => session.lose("the peer closed the TCP connection"));
     }
     this.#flush();
   }
