@@ -6,8 +6,10 @@ import { SimulatedDisk } from "../disk/simulated_disk.ts";
 import { RecordKind } from "../format/record.ts";
 import type { NewRecord } from "../format/record.ts";
 import type { SegmentLog } from "../log/segment_log.ts";
+import type { StoredBatch } from "../log/stored_records.ts";
 import { StorageError } from "../storage_error.ts";
 import { LogStore } from "../store.ts";
+import { IncomingLog } from "./incoming_log.ts";
 import type { LogSnapshot } from "./log_snapshot.ts";
 
 const KEY = { tenant: "t", namespace: "n", name: "s", shard: 0 };
@@ -94,13 +96,17 @@ Deno.test("any corrupt, missing or extra byte fails the restore", async () => {
 
 Deno.test("a write that fails in the background fails the restore", async () => {
   const bytes = await bytesOf((await filled(3)).snapshot());
-  for (const isLast of [true, false]) {
+  const rest = bytes.subarray(1500);
+  for (const next of ["complete", "write after the failure", "write before it"]) {
     const disk = new SimulatedDisk();
     const incoming = await (await openStore(disk)).receiveLog("streams", KEY, 0, {});
     disk.capacityBytes = 0;
-    await incoming.write(bytes.subarray(0, isLast ? undefined : 1500));
-    const next = () => isLast ? incoming.complete(3, []) : incoming.write(bytes.subarray(1500));
-    assertEquals((await assertRejects(next, StorageError)).code, "full");
+    await incoming.write(bytes.subarray(0, next === "complete" ? undefined : 1500));
+    if (next === "write after the failure") await new Promise((resolve) => setTimeout(resolve));
+    if (next === "write before it") await incoming.write(rest);
+    const call = () =>
+      next === "write after the failure" ? incoming.write(rest) : incoming.complete(3, []);
+    assertEquals((await assertRejects(call, StorageError)).code, "full", next);
     await incoming.discard();
   }
 });
@@ -157,4 +163,28 @@ Deno.test("a large restore is fsynced while it arrives, before a segment is full
   }
   assertEquals(target.counters.syncs, 1);
   await incoming.complete(20, []);
+});
+
+Deno.test("chunks that arrive during a write are gathered, up to 2 MiB", async () => {
+  const [source, target] = [await filled(0), await filled(0)];
+  await source.append(Array.from({ length: 30 }, () => plain(100_000)));
+  const [written, slowWrite] = [[] as number[], Promise.withResolvers<void>()];
+  const stage = target.stageStored.bind(target);
+  target.stageStored = (batch: StoredBatch) => {
+    written.push(batch.count);
+    return slowWrite.promise.then(() => stage(batch));
+  };
+  const incoming = new IncomingLog(new SimulatedDisk(), target, "/from", "/to");
+  let accepted = 0;
+  const sending = (async () => {
+    for (const snapshot = source.snapshot(); snapshot.position < snapshot.next; accepted++) {
+      await incoming.write((await snapshot.read(1)).bytes);
+    }
+  })();
+  await new Promise((resolve) => setTimeout(resolve));
+  assertEquals([written, accepted], [[1], 21]);
+  slowWrite.resolve();
+  await sending;
+  await incoming.complete(30, []);
+  assertEquals([written[1], target.tail], [21, 30]);
 });

@@ -14,6 +14,9 @@ export const INCOMING = "restoring";
 /** Fsync in the background this often, so that sealing a segment does not stall the transfer. */
 const SYNC_BYTES = 16 * 1024 * 1024;
 
+/** Chunks that arrive during a write are gathered for the next one, up to this many bytes. */
+const GATHERED_BYTES = 2 * 1024 * 1024;
+
 const EMPTY = new Uint8Array(0);
 
 /** A log being restored. Created by `LogStore.receiveLog`; finish with `install` or `discard`. */
@@ -24,11 +27,12 @@ export class IncomingLog {
   readonly #target: string;
   /** Alternating buffers: one is being written while the next chunk is verified in the other. */
   #buffers: Uint8Array[] = [EMPTY, EMPTY];
-  /** The bytes received so far of an incomplete record. */
+  /** Received bytes that are not verified yet. They may end in the middle of a record. */
   #partial: Uint8Array = EMPTY;
   /** The offset after the last verified record. */
   #next: number;
   #writing: Promise<unknown> = Promise.resolve();
+  #isWriting = false;
   #unsyncedBytes = 0;
 
   /** `log` is open and empty in `directory`, which is to become `target`. */
@@ -42,12 +46,19 @@ export class IncomingLog {
 
   /**
    * Appends the next chunk of stored records; a chunk may end in the middle of a record. Records
-   * below the log's base are skipped. If a write fails, the next call throws its error.
+   * below the log's base are skipped. An error may be thrown by a later call, at the latest by
+   * `complete`.
    * @throws {StorageError} `corruption`, `full`, `io`
    */
   async write(chunk: Uint8Array): Promise<void> {
-    const log = this.#log;
     const bytes = this.#afterPartial(chunk);
+    if (this.#isWriting && bytes.length < GATHERED_BYTES) this.#partial = bytes;
+    else await this.#submit(bytes);
+  }
+
+  /** Verifies the whole records in `bytes`, and starts their write after the previous one. */
+  async #submit(bytes: Uint8Array): Promise<void> {
+    const log = this.#log;
     const batch = new StoredBatch(bytes, this.#next, log.label);
     this.#next += batch.count;
     this.#partial = bytes.subarray(batch.consumed);
@@ -55,7 +66,9 @@ export class IncomingLog {
     log.checkSpace(batch.size);
     if (batch.count === 0) return;
     this.#writing = Promise.resolve(log.stageStored(batch));
-    this.#writing.catch(() => {});
+    this.#isWriting = true;
+    const done = (): void => void (this.#isWriting = false);
+    this.#writing.then(done, done);
     this.#buffers.reverse();
     this.#unsyncedBytes += batch.size;
     if (this.#unsyncedBytes < SYNC_BYTES) return;
@@ -70,6 +83,7 @@ export class IncomingLog {
    */
   async complete(next: number, epochs: readonly Epoch[], generation?: number): Promise<void> {
     const log = this.#log;
+    await this.#submit(this.#partial);
     await this.#writing;
     if (log.tail !== next || this.#partial.length > 0) {
       throw new StorageError("corruption", `${log.label}: it ends at ${log.tail}, not at ${next}`);
