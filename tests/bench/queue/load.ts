@@ -96,8 +96,8 @@ async function fire(
 
 async function measure(load: QueueLoad, task: QueueTask): Promise<QueueFigures> {
   const { measure, measure: { kind, jobs } } = task;
-  // A burst of due jobs lasts only a second or two, so JIT compilation needs a full-size warm-up.
-  const warmUp = kind === "fire" ? jobs : Math.ceil(jobs * WARM_UP);
+  // JIT compilation takes tens of thousands of jobs, so these rows need a full-size warm-up.
+  const warmUp = kind === "fire" || kind === "work" ? jobs : Math.ceil(jobs * WARM_UP);
   if (kind === "latency") {
     await load.latency(warmUp);
     return { ...NONE, ...(await load.latency(jobs)).summary() };
