@@ -296,7 +296,9 @@ function proofOf(
  */
 function inSameLog(request: GroupRequest, shard: StreamShard | Refusal): StreamShard | Refusal {
   if ("code" in shard || !("log_id" in request) || request.log_id === undefined) return shard;
-  const [log, id] = [LogIdentity.of(shard), request.log_id];
+  const log = LogIdentity.of(shard);
+  const id = request.log_id;
+  if (id === log.id) return shard;
   const offsets = "offsets" in request
     ? request.offsets
     : ("acks" in request ? request.acks : [request]).map(({ offset }) => offset);
