@@ -9,13 +9,11 @@ export type {
   LedCache,
   LedLog,
 } from "./cache/cache_registry.ts";
-export { CacheMemory, CacheStore, ENTRY_OVERHEAD_BYTES } from "./cache/cache_store.ts";
+export { CacheStore } from "./cache/cache_store.ts";
 export { ReplicatedCache, ReplicatedCounters } from "./cache/replicated_cache.ts";
 export type { ServedCache, ServedCounters } from "./cache/replicated_cache.ts";
 export { CacheLimitError, CoreError } from "./core_error.ts";
-export type { CoreErrorCode } from "./core_error.ts";
-export type { Group } from "./queue/group/group.ts";
-export type { GroupRecord, GroupStart, GroupView } from "./queue/shared/group_types.ts";
+export type { GroupRecord } from "./queue/shared/group_types.ts";
 export { groupCounters } from "./queue/shared/group_environment.ts";
 export type {
   GroupCounters,
@@ -27,34 +25,19 @@ export { GroupJournal } from "./queue/journal/group_journal.ts";
 export { GroupRefused } from "./queue/shared/group_refused.ts";
 export { ShardGroups } from "./queue/shard_groups.ts";
 export { HEADROOM_BYTES } from "./stream/envelope.ts";
-export type {
-  Delivery,
-  EncodeStats,
-  Envelope,
-  FrameEncoder,
-  FrameShape,
-} from "./stream/envelope.ts";
+export type { Delivery, EncodeStats, Envelope, FrameShape } from "./stream/envelope.ts";
 export type { RecordOrigin } from "./stream/event_of.ts";
-export { FairQueue, QUANTUM } from "./publish/fair_queue.ts";
-export type { Lane, QueuedJob, TenantQueue } from "./publish/fair_queue.ts";
 export type { ProducerStamp } from "./publish/idempotent_publish.ts";
 export type { SequenceRefusal } from "./publish/sequence_check.ts";
 export { CommitUnknownError, NotReadyError } from "./committer.ts";
-export type { CommitFailure, Committer, QuorumCommitter } from "./committer.ts";
-export { MAX_APPEND_JOBS, OVERFLOW_TENANT, PublishCounters } from "./publish/publish_counters.ts";
-export type { QueueFullRow } from "./publish/publish_counters.ts";
-export type {
-  ConnectionBudget,
-  PipelineSettings,
-  PublishJob,
-  PublishOutcome,
-} from "./publish/publish_job.ts";
+export type { Committer, QuorumCommitter } from "./committer.ts";
+export { MAX_APPEND_JOBS, PublishCounters } from "./publish/publish_counters.ts";
+export type { ConnectionBudget, PublishJob, PublishOutcome } from "./publish/publish_job.ts";
 export { PublishPipeline } from "./publish/publish_pipeline.ts";
-export type { Submitted } from "./publish/publish_pipeline.ts";
 export type { LogCondition } from "./publish/publish_condition.ts";
 export { publisherBytes } from "./publish/queued_publish.ts";
 export { MAX_PAGE_BYTES, offsetForTime, readPage } from "./stream/read_page.ts";
-export type { PageRequest, PageResult, ReadRecord } from "./stream/read_page.ts";
+export type { PageResult } from "./stream/read_page.ts";
 export {
   bodyBytes,
   hasRecordOver,
@@ -69,19 +52,13 @@ export { MAX_SHARDS } from "./scope.ts";
 export { noDeliveries, StreamRegistry } from "./stream/stream_registry.ts";
 export type { StreamDefinition } from "./stream/stream_definition.ts";
 export type { Stream, StreamRegistryOptions } from "./stream/stream_registry.ts";
-export type { StreamShard, SubscribeResult, SubscribeStart } from "./stream/stream_shard.ts";
-export { DEFAULT_SUBSCRIBER_BYTES } from "./stream/subscriber.ts";
-export type {
-  DeliveryCounters,
-  QueuePolicy,
-  Subscriber,
-  SubscriberOptions,
-} from "./stream/subscriber.ts";
+export type { StreamShard, SubscribeStart } from "./stream/stream_shard.ts";
+export type { DeliveryCounters, Subscriber } from "./stream/subscriber.ts";
 export type { JournalLeader, JournalLogName } from "./queue/journal/group_journal.ts";
 export { invariant } from "./core_error.ts";
 export type { NewJob } from "./queue/jobs/add_jobs.ts";
 export { type JobEnvironment, jobEnvironment } from "./queue/shared/job_environment.ts";
-export { type JobBody, NEVER_MS, type TickRule } from "./queue/journal/job_format.ts";
+export { NEVER_MS, type TickRule } from "./queue/journal/job_format.ts";
 export type { JobReference, JobView } from "./queue/jobs/job_queries.ts";
 export { kindIn, stampIn, StampKind, withoutStamp } from "./queue/journal/job_stamp.ts";
 export { CHILD_ID_PREFIX, STEP_LIMITS } from "./queue/journal/stored_steps.ts";
