@@ -2,66 +2,7 @@
 // place that derives the advertised bits. What a stream is sent depends on the offer made on that
 // stream (spec/wire.md §3).
 
-import {
-  DENO_FEATURE_JSON_BLOCKS,
-  EXTENSION_RECORD_HEADERS,
-  FEATURE_ACK_ON_COMMIT,
-  FEATURE_ATOMIC_COMMIT,
-  FEATURE_CACHE_CONDITIONAL,
-  FEATURE_CACHE_DELETE,
-  FEATURE_CACHE_SHARDS,
-  FEATURE_CACHE_WATCH,
-  FEATURE_CACHE_WATCH_RETAINED,
-  FEATURE_CONSUMER_GROUP,
-  FEATURE_COUNTERS,
-  FEATURE_ERROR_CODES,
-  FEATURE_EXTENDED,
-  FEATURE_GROUP_ADMIN,
-  FEATURE_GROUP_CLAIM_CONTROL,
-  FEATURE_GROUP_CONSUMER,
-  FEATURE_GROUP_DEAD_LETTERS,
-  FEATURE_GROUP_PUBLISHER,
-  FEATURE_GROUP_SKIPPED,
-  FEATURE_HI_ACK_DURABILITY,
-  FEATURE_HI_EXPLICIT_SHARD,
-  FEATURE_HI_HEAD_TRIM,
-  FEATURE_HI_INSPECT,
-  FEATURE_HI_PUBLISH_ANSWER_ON_COMPLETION,
-  FEATURE_HI_PUBLISH_WIDTH,
-  FEATURE_HI_STREAM_DELETED,
-  FEATURE_HI_SUBSCRIBE_END,
-  FEATURE_IDEMPOTENT_PRODUCER,
-  FEATURE_PUBLISH_CONDITIONAL,
-  FEATURE_PUBLISH_PIPELINE,
-  FEATURE_RECORD_TIMESTAMPS,
-  FEATURE_REDIRECT,
-  FEATURE_SEQUENCE_REUSED,
-  FEATURE_SHARD_MOVED,
-  FEATURE_SHARD_OWNERS,
-  FEATURE_STREAM_PUBLISH_WINDOW,
-  FEATURE_STREAM_READ,
-  FEATURE_STREAM_SHARDS,
-  FEATURE_SUBSCRIBE_QUEUE,
-  FEATURE_SUBSCRIPTION_LAGGED,
-  FEATURE_TOPOLOGY,
-  FEATURE_UNSUPPORTED,
-  FLAG_BINARY_EVENT_BATCH,
-  FLAG_BINARY_EVENT_BATCH_SHARED,
-  FLAG_BINARY_PUBLISH_ACK,
-  FLAG_BINARY_PUBLISH_ACK_CODE,
-  FLAG_BINARY_PUBLISH_ACK_DETAIL,
-  FLAG_BINARY_PUBLISH_ACK_OFFSET,
-  FLAG_BINARY_PUBLISH_ACK_OWNER,
-  FLAG_BINARY_PUBLISH_ACKED,
-  FLAG_BINARY_PUBLISH_BATCH,
-  FLAG_BINARY_PUBLISH_IDEMPOTENT,
-  FLAG_BINARY_PUBLISH_KEYED,
-  FLAG_EVENT_BATCH_OFFSETS,
-  FLAG_EVENT_BATCH_PUBLISHER,
-  FLAG_EVENT_BATCH_SKIPPED,
-  FLAG_EVENT_BATCH_TIMESTAMPS,
-  FLAG_EXTENDED,
-} from "@felix/wire";
+import * as wire from "@felix/wire";
 import type { AuthMessage, AuthOkMessage } from "@felix/wire";
 import type { Grants } from "../auth/grants.ts";
 import { principalOf } from "./record_forms.ts";
@@ -80,33 +21,37 @@ const BROKER_BASELINE = { flags: 0x7FFF, features: 0x762D_7E24, high: 0x19F };
  * ask for `earliest` and for positions, which are served from the recent records in memory.
  * In-memory streams still put no offsets on event frames or acks.
  */
-const SERVER_FLAGS = FLAG_BINARY_PUBLISH_BATCH | FLAG_BINARY_EVENT_BATCH |
-  FLAG_BINARY_EVENT_BATCH_SHARED | FLAG_BINARY_PUBLISH_ACKED | FLAG_BINARY_PUBLISH_ACK |
-  FLAG_EVENT_BATCH_OFFSETS | FLAG_BINARY_PUBLISH_KEYED | FLAG_BINARY_PUBLISH_ACK_CODE |
-  FLAG_BINARY_PUBLISH_ACK_DETAIL | FLAG_BINARY_PUBLISH_IDEMPOTENT | FLAG_EVENT_BATCH_SKIPPED |
-  FLAG_BINARY_PUBLISH_ACK_OWNER | FLAG_EVENT_BATCH_PUBLISHER;
+const SERVER_FLAGS = wire.FLAG_BINARY_PUBLISH_BATCH | wire.FLAG_BINARY_EVENT_BATCH |
+  wire.FLAG_BINARY_EVENT_BATCH_SHARED | wire.FLAG_BINARY_PUBLISH_ACKED |
+  wire.FLAG_BINARY_PUBLISH_ACK |
+  wire.FLAG_EVENT_BATCH_OFFSETS | wire.FLAG_BINARY_PUBLISH_KEYED |
+  wire.FLAG_BINARY_PUBLISH_ACK_CODE |
+  wire.FLAG_BINARY_PUBLISH_ACK_DETAIL | wire.FLAG_BINARY_PUBLISH_IDEMPOTENT |
+  wire.FLAG_EVENT_BATCH_SKIPPED |
+  wire.FLAG_BINARY_PUBLISH_ACK_OWNER | wire.FLAG_EVENT_BATCH_PUBLISHER;
 
 /** Flags that need storage: offsets on acks and timestamps on events. */
-const DURABLE_FLAGS = FLAG_BINARY_PUBLISH_ACK_OFFSET | FLAG_EVENT_BATCH_TIMESTAMPS;
+const DURABLE_FLAGS = wire.FLAG_BINARY_PUBLISH_ACK_OFFSET | wire.FLAG_EVENT_BATCH_TIMESTAMPS;
 
-const BASE_FEATURES = (FEATURE_CACHE_DELETE | FEATURE_STREAM_SHARDS | FEATURE_CACHE_SHARDS |
-  FEATURE_ERROR_CODES | FEATURE_UNSUPPORTED | FEATURE_SUBSCRIBE_QUEUE |
-  FEATURE_IDEMPOTENT_PRODUCER | FEATURE_SEQUENCE_REUSED) >>> 0;
+const BASE_FEATURES =
+  (wire.FEATURE_CACHE_DELETE | wire.FEATURE_STREAM_SHARDS | wire.FEATURE_CACHE_SHARDS |
+    wire.FEATURE_ERROR_CODES | wire.FEATURE_UNSUPPORTED | wire.FEATURE_SUBSCRIBE_QUEUE |
+    wire.FEATURE_IDEMPOTENT_PRODUCER | wire.FEATURE_SEQUENCE_REUSED) >>> 0;
 
 /** Features that need storage: stream positions and reads, durable caches, consumer groups. */
-const DURABLE_FEATURES = FEATURE_SUBSCRIPTION_LAGGED | FEATURE_STREAM_READ |
-  FEATURE_PUBLISH_CONDITIONAL | FEATURE_RECORD_TIMESTAMPS | FEATURE_CACHE_WATCH |
-  FEATURE_CACHE_WATCH_RETAINED | FEATURE_COUNTERS | FEATURE_CACHE_CONDITIONAL |
-  FEATURE_CONSUMER_GROUP | FEATURE_GROUP_DEAD_LETTERS | FEATURE_GROUP_CONSUMER |
-  FEATURE_GROUP_SKIPPED | FEATURE_GROUP_ADMIN | FEATURE_GROUP_CLAIM_CONTROL |
-  FEATURE_GROUP_PUBLISHER | FEATURE_ATOMIC_COMMIT;
+const DURABLE_FEATURES = wire.FEATURE_SUBSCRIPTION_LAGGED | wire.FEATURE_STREAM_READ |
+  wire.FEATURE_PUBLISH_CONDITIONAL | wire.FEATURE_RECORD_TIMESTAMPS | wire.FEATURE_CACHE_WATCH |
+  wire.FEATURE_CACHE_WATCH_RETAINED | wire.FEATURE_COUNTERS | wire.FEATURE_CACHE_CONDITIONAL |
+  wire.FEATURE_CONSUMER_GROUP | wire.FEATURE_GROUP_DEAD_LETTERS | wire.FEATURE_GROUP_CONSUMER |
+  wire.FEATURE_GROUP_SKIPPED | wire.FEATURE_GROUP_ADMIN | wire.FEATURE_GROUP_CLAIM_CONTROL |
+  wire.FEATURE_GROUP_PUBLISHER | wire.FEATURE_ATOMIC_COMMIT;
 
 /** Features that need more than one broker. */
-const CLUSTER_FEATURES = FEATURE_TOPOLOGY | FEATURE_REDIRECT | FEATURE_SHARD_MOVED |
-  FEATURE_SHARD_OWNERS;
+const CLUSTER_FEATURES = wire.FEATURE_TOPOLOGY | wire.FEATURE_REDIRECT | wire.FEATURE_SHARD_MOVED |
+  wire.FEATURE_SHARD_OWNERS;
 
-const HIGH_FEATURES = FEATURE_HI_STREAM_DELETED | FEATURE_HI_EXPLICIT_SHARD |
-  FEATURE_HI_ACK_DURABILITY | FEATURE_HI_PUBLISH_WIDTH | FEATURE_HI_INSPECT;
+const HIGH_FEATURES = wire.FEATURE_HI_STREAM_DELETED | wire.FEATURE_HI_EXPLICIT_SHARD |
+  wire.FEATURE_HI_ACK_DURABILITY | wire.FEATURE_HI_PUBLISH_WIDTH | wire.FEATURE_HI_INSPECT;
 
 /** The settings that affect the advertised bits. */
 export interface AdvertiseSettings {
@@ -160,8 +105,8 @@ export function clientInfoOf(
 ): ClientInfo {
   const negotiates = auth.client_flags !== undefined;
   const features = (auth.client_features ?? 0) >>> 0;
-  const extended = (features & FEATURE_EXTENDED) !== 0;
-  const pipelines = negotiates && (features & FEATURE_PUBLISH_PIPELINE) !== 0;
+  const extended = (features & wire.FEATURE_EXTENDED) !== 0;
+  const pipelines = negotiates && (features & wire.FEATURE_PUBLISH_PIPELINE) !== 0;
   const featuresHigh = extended ? (auth.client_features_hi ?? 0) >>> 0 : 0;
   const flags = auth.client_flags ?? 0;
   const lacking = CLIENT_BASELINE.flags & ~flags | CLIENT_BASELINE.features & ~features |
@@ -174,10 +119,10 @@ export function clientInfoOf(
     features,
     featuresHigh,
     publishWindow: pipelines ? settings.publishWindow : 0,
-    answersOnCompletion: (featuresHigh & FEATURE_HI_PUBLISH_ANSWER_ON_COMPLETION) !== 0,
+    answersOnCompletion: (featuresHigh & wire.FEATURE_HI_PUBLISH_ANSWER_ON_COMPLETION) !== 0,
     readsCodes: offersCodes(auth),
-    readsHeaders: (flags & FLAG_EXTENDED) !== 0 &&
-      ((auth.client_flags_ext ?? 0) & EXTENSION_RECORD_HEADERS) !== 0,
+    readsHeaders: (flags & wire.FLAG_EXTENDED) !== 0 &&
+      ((auth.client_flags_ext ?? 0) & wire.EXTENSION_RECORD_HEADERS) !== 0,
     privateFeatures: auth.deno_features ?? 0,
     hasBaseline: lacking === 0,
     principal: principalOf(grants),
@@ -186,7 +131,7 @@ export function clientInfoOf(
 
 /** Whether `error` answers to this `auth` may carry codes. */
 export function offersCodes(auth: AuthMessage): boolean {
-  return ((auth.client_features ?? 0) & FEATURE_ERROR_CODES) !== 0;
+  return ((auth.client_features ?? 0) & wire.FEATURE_ERROR_CODES) !== 0;
 }
 
 /** Whether the client offered `feature`, one of the first 32 feature bits. */
@@ -205,17 +150,18 @@ export function authOk(
   { settings, cluster }: { readonly settings: AdvertiseSettings } & Pick<FormContext, "cluster">,
 ): AuthOkMessage {
   let features = BASE_FEATURES;
-  if (settings.ackOnCommit) features |= FEATURE_ACK_ON_COMMIT;
+  if (settings.ackOnCommit) features |= wire.FEATURE_ACK_ON_COMMIT;
   if (settings.publishWindow > 0) {
-    features |= FEATURE_PUBLISH_PIPELINE | FEATURE_STREAM_PUBLISH_WINDOW;
+    features |= wire.FEATURE_PUBLISH_PIPELINE | wire.FEATURE_STREAM_PUBLISH_WINDOW;
   }
   const durable = settings.durableStorageDir !== null;
   if (durable) features |= DURABLE_FEATURES;
   if (settings.nodeId !== null || settings.workers > 1) features |= CLUSTER_FEATURES;
-  const extended = (client.features & FEATURE_EXTENDED) !== 0;
-  if (extended) features |= FEATURE_EXTENDED;
-  let high = HIGH_FEATURES | (durable ? FEATURE_HI_SUBSCRIBE_END | FEATURE_HI_HEAD_TRIM : 0) |
-    (client.publishWindow > 0 ? FEATURE_HI_PUBLISH_ANSWER_ON_COMPLETION : 0);
+  const extended = (client.features & wire.FEATURE_EXTENDED) !== 0;
+  if (extended) features |= wire.FEATURE_EXTENDED;
+  let high = HIGH_FEATURES |
+    (durable ? wire.FEATURE_HI_SUBSCRIBE_END | wire.FEATURE_HI_HEAD_TRIM : 0) |
+    (client.publishWindow > 0 ? wire.FEATURE_HI_PUBLISH_ANSWER_ON_COMPLETION : 0);
   let flags = durable ? SERVER_FLAGS | DURABLE_FLAGS : SERVER_FLAGS;
   if (client.hasBaseline) {
     flags |= BROKER_BASELINE.flags;
@@ -228,12 +174,12 @@ export function authOk(
     (cluster?.awaitsFeatures || (cluster?.features?.has("record_headers") ?? true));
   return {
     type: "auth_ok",
-    server_flags: takesHeaders ? flags | FLAG_EXTENDED : flags,
+    server_flags: takesHeaders ? flags | wire.FLAG_EXTENDED : flags,
     server_features: features >>> 0,
     ...(extended ? { server_features_hi: high } : {}),
-    ...(takesHeaders ? { server_flags_ext: EXTENSION_RECORD_HEADERS } : {}),
+    ...(takesHeaders ? { server_flags_ext: wire.EXTENSION_RECORD_HEADERS } : {}),
     ...(client.publishWindow > 0 ? { publish_window: client.publishWindow } : {}),
-    ...takesHeaders && (client.privateFeatures & DENO_FEATURE_JSON_BLOCKS) !== 0 &&
-      { deno_features: DENO_FEATURE_JSON_BLOCKS },
+    ...takesHeaders && (client.privateFeatures & wire.DENO_FEATURE_JSON_BLOCKS) !== 0 &&
+      { deno_features: wire.DENO_FEATURE_JSON_BLOCKS },
   };
 }
