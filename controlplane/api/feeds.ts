@@ -6,7 +6,7 @@
 import type { Feed, FeedItem, FeedPage } from "../state/feed.ts";
 import type { Metadata } from "../state/metadata.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
-import { StoreUnavailable } from "../store/metadata_store.ts";
+import { barrierWithin, StoreUnavailable } from "../store/metadata_store.ts";
 import type { StateWaiters } from "./state_waiters.ts";
 
 /** Maximum time a request waits for this instance to catch up. */
@@ -41,7 +41,9 @@ export class Feeds {
     { since, limit, waitMs, gone }: ChangesRequest,
   ): Promise<FeedPage<Change>> {
     const head = (): number => feedOf(this.#store.state).nextSeq;
-    if (since > head()) await bounded(this.#store.barrier());
+    if (since > head() && !await barrierWithin(this.#store, CATCH_UP_MS)) {
+      throw new StoreUnavailable("no leader confirmed the state");
+    }
     // The wait also ends when a restore replaces the state.
     if (since === head()) await this.#waiters.until(() => head() !== since, waitMs, gone);
     return feedOf(this.#store.state).since(since, limit);
@@ -52,16 +54,5 @@ export class Feeds {
     const isReached = (): boolean => feedOf(this.#store.state).nextSeq >= minSeq;
     await this.#waiters.until(isReached, CATCH_UP_MS, gone);
     if (!isReached()) throw new StoreUnavailable("this instance has not caught up with the others");
-  }
-}
-
-async function bounded(work: Promise<void>): Promise<void> {
-  const late = Promise.withResolvers<never>();
-  const fail = (): void => late.reject(new StoreUnavailable("no leader confirmed the state"));
-  const timer = setTimeout(fail, CATCH_UP_MS);
-  try {
-    await Promise.race([work, late.promise]);
-  } finally {
-    clearTimeout(timer);
   }
 }

@@ -2,7 +2,7 @@
 // includes a read through the Raft leader. Rule: only that read is cached; local conditions take
 // effect at once.
 
-import { StoreUnavailable } from "../store/metadata_store.ts";
+import { barrierWithin, StoreUnavailable } from "../store/metadata_store.ts";
 import type { ApiContext } from "./api_context.ts";
 import { ApiError } from "./errors.ts";
 import { whyNotReady } from "./readiness.ts";
@@ -39,16 +39,11 @@ export function readinessProbe(
 }
 
 async function checkStore(store: ApiContext["store"], timeoutMs: number): Promise<ApiError | null> {
-  const late = Promise.withResolvers<ApiError>();
-  const timer = setTimeout(() => {
-    late.resolve(new ApiError(503, "not_ready", `no read completed within ${timeoutMs} ms`));
-  }, timeoutMs);
   try {
-    return await Promise.race([store.barrier().then(() => null), late.promise]);
+    if (await barrierWithin(store, timeoutMs)) return null;
+    return new ApiError(503, "not_ready", `no read completed within ${timeoutMs} ms`);
   } catch (error) {
     if (!(error instanceof StoreUnavailable)) throw error;
     return new ApiError(503, "not_ready", error.message);
-  } finally {
-    clearTimeout(timer);
   }
 }

@@ -53,3 +53,17 @@ export class StoreUnavailable extends Error {
   override readonly name = "StoreUnavailable";
   readonly code = "unavailable";
 }
+
+/** Whether `store.barrier()` completes within `timeoutMs`. @throws {StoreUnavailable} */
+export async function barrierWithin(
+  store: Pick<MetadataStore, "barrier">,
+  timeoutMs: number,
+): Promise<boolean> {
+  const late = Promise.withResolvers<boolean>();
+  const timer = setTimeout(() => late.resolve(false), timeoutMs);
+  try {
+    return await Promise.race([store.barrier().then(() => true), late.promise]);
+  } finally {
+    clearTimeout(timer);
+  }
+}

@@ -20,7 +20,7 @@ import { Refused } from "../../auth/refusal.ts";
 import type { Credential } from "../../model/records.ts";
 import { Name } from "../../model/schemas.ts";
 import { keyOf } from "../../state/table.ts";
-import { StoreUnavailable } from "../../store/metadata_store.ts";
+import { barrierWithin, StoreUnavailable } from "../../store/metadata_store.ts";
 import type { MetadataStore } from "../../store/metadata_store.ts";
 import type { ApiContext, ApiVariables } from "../api_context.ts";
 import { NarrowingBody, Text, TokensBody } from "../auth_schemas.ts";
@@ -190,15 +190,11 @@ function addExchange(app: OpenAPIHono<ApiVariables>, context: ApiContext): void 
  */
 async function catchUp(store: MetadataStore): Promise<boolean> {
   if (store.notReady !== null) return false;
-  const late = Promise.withResolvers<boolean>();
-  const timer = setTimeout(() => late.resolve(false), CATCH_UP_MS);
   try {
-    return await Promise.race([store.barrier().then(() => true), late.promise]);
+    return await barrierWithin(store, CATCH_UP_MS);
   } catch (error) {
     if (error instanceof StoreUnavailable) return false;
     throw error;
-  } finally {
-    clearTimeout(timer);
   }
 }
 
