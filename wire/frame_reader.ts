@@ -2,6 +2,7 @@
 // result to `filled`, then take frames from `next`. Memory grows with the bytes received, never
 // with a declared length; between frames only a read-ahead buffer is held.
 
+import { read32 } from "./big_endian.ts";
 import { DEFAULT_MAX_PAYLOAD_BYTES, HEADER_BYTES, MAGIC, VERSION } from "./frame.ts";
 import type { Frame } from "./frame.ts";
 import { WireError } from "./wire_error.ts";
@@ -207,9 +208,4 @@ export class FrameReader {
     }
     return length;
   }
-}
-
-function read32(bytes: Uint8Array, at: number): number {
-  return ((bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!) >>>
-    0;
 }

@@ -6,6 +6,7 @@ import { compactVerify } from "jose";
 import { AuthRefused, hasExpired, LEEWAY_SECONDS } from "./grants.ts";
 import { ALGORITHMS } from "./key_set.ts";
 import type { KeySet, VerificationKey } from "./key_set.ts";
+import type { GrantClaims } from "./permissions.ts";
 
 const ISSUER = "felix-auth";
 const AUDIENCE = "felix-broker";
@@ -14,14 +15,6 @@ const AUDIENCE = "felix-broker";
 export interface TokenHeader {
   /** Key id; `null`: none. */
   readonly kid: string | null;
-}
-
-export interface TokenClaims {
-  readonly tenant: string;
-  readonly subject: string;
-  readonly expiresAtSeconds: number;
-  readonly permissions: readonly string[];
-  readonly credentialIds?: readonly string[];
 }
 
 /** @throws {AuthRefused} `token_too_large`, `malformed_token`, `bad_algorithm` */
@@ -68,7 +61,7 @@ export function checkClaims(
   payload: Record<string, unknown>,
   tenant: string,
   nowSeconds: number,
-): TokenClaims {
+): GrantClaims {
   const { iss, aud, exp, nbf, iat, sub, tid, perms, cids } = payload;
   if (iss !== ISSUER) throw new AuthRefused("wrong_issuer", "the issuer is not felix-auth");
   if (![aud].flat().includes(AUDIENCE)) {

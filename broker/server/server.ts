@@ -33,6 +33,7 @@ import { forwardServer } from "./forwarding/serve_forward.ts";
 import { subscriptionsOf } from "./streams/subscription_info.ts";
 import { Quotas } from "./quotas/quotas.ts";
 import { TurnQueue } from "./output/turn.ts";
+import { within } from "./within.ts";
 
 /** Options of `startBroker`. */
 export interface BrokerOptions extends ListenerOptions {
@@ -361,8 +362,8 @@ class BrokerServer implements RunningBroker {
     const started = performance.now();
     for (const listener of this.#listeners) listener.stopAccepting();
     // Drain HTTP first: requests in progress still need this broker to serve them.
-    if (this.#http?.isStarted) await atMost(budgetMs / 4, this.#http.drain());
-    if (this.#kafka) await atMost(budgetMs / 4, this.#kafka.drain());
+    if (this.#http?.isStarted) await within(this.#http.drain(), budgetMs / 4);
+    if (this.#kafka) await within(this.#kafka.drain(), budgetMs / 4);
     this.#draining = true;
     this.#options.catalog.groups?.drain();
     const serveUntil = started + Math.max(1000, budgetMs / 2);
@@ -410,12 +411,6 @@ function hostOf(address: string): string {
 
 function sleep(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));
-}
-
-function atMost(ms: number, work: Promise<void>): Promise<void> {
-  const { promise, resolve } = Promise.withResolvers<void>();
-  const timer = setTimeout(resolve, ms);
-  return Promise.race([work, promise]).finally(() => clearTimeout(timer));
 }
 
 function sessionsIn(context: BrokerContext): SessionMaker {

@@ -16,6 +16,7 @@ import {
 import type { Kind } from "@felix/service";
 import { isProviderAlgorithm } from "../auth/providers/identity_provider.ts";
 import type { ProviderPolicy } from "../auth/providers/identity_provider.ts";
+import type { Bridge } from "../state/command.ts";
 
 const ALGORITHMS: Kind<ProviderPolicy["algorithms"]> = {
   takes: "ES256, ...",
@@ -25,12 +26,6 @@ const ALGORITHMS: Kind<ProviderPolicy["algorithms"]> = {
     return value.length < names.length ? { problem: "is a list of ES256, RS256, ..." } : { value };
   },
 };
-
-/** A one-way bridge between two regions. */
-export interface Bridge {
-  readonly source: string;
-  readonly destination: string;
-}
 
 const BRIDGES: Kind<Bridge[]> = {
   takes: "source>destination, ...",

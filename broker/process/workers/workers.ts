@@ -4,6 +4,7 @@
 import { EXIT, formatAddress } from "@felix/service";
 import type { FamilySnapshot, KeyPair, Logger } from "@felix/service";
 import type { BrokerSettings } from "../../config/settings.ts";
+import { within } from "../../server/within.ts";
 import { WorkerMap } from "./worker_map.ts";
 import type { Prepared } from "../prepare.ts";
 import { programUrl } from "../program.ts";
@@ -148,10 +149,7 @@ export class Workers {
   async close(): Promise<void> {
     this.#stopping = true;
     for (const link of this.#links) link.order({ type: "stop", budgetMs: 0 });
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    const late = new Promise((resolve) => timer = setTimeout(resolve, CLOSE_MS));
-    await Promise.race([Promise.all(this.#links.map((link) => link.ended)), late]);
-    clearTimeout(timer);
+    await within(Promise.all(this.#links.map((link) => link.ended)), CLOSE_MS);
     for (const link of this.#links) link.terminate();
   }
 }
