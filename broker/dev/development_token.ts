@@ -27,8 +27,6 @@ export interface DevelopmentTokenRequest {
   readonly permissions: readonly string[];
   /** Seconds until it expires. */
   readonly ttlSeconds: number;
-  /** Seconds since the epoch; default: now. */
-  readonly nowSeconds?: number;
   /** Default `felix-broker`. */
   readonly audience?: string;
 }
@@ -51,7 +49,7 @@ export function signDevelopmentToken(
   key: Pick<DevelopmentKey, "kid" | "privateKey">,
   request: DevelopmentTokenRequest,
 ): Promise<string> {
-  const now = request.nowSeconds ?? Math.floor(Date.now() / 1000);
+  const now = Math.floor(Date.now() / 1000);
   return new SignJWT({ tid: request.tenant, perms: [...request.permissions] })
     .setProtectedHeader({ typ: "JWT", alg: "EdDSA", kid: key.kid })
     .setIssuer("felix-auth")

@@ -43,7 +43,6 @@ export const HANDLERS: { readonly [Api in Authenticated]: Handler<Api> } = {
   DeleteGroups: deleteGroups,
 };
 
-/** The API key of ApiVersions. */
 export const API_VERSIONS_KEY = 18;
 
 export function apiVersions(errorCode: number): Response<"ApiVersions"> {

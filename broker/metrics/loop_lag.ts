@@ -6,13 +6,10 @@ import type { Histogram } from "@felix/service";
 const EVERY_MS = 250;
 
 /** Starts recording into `lag`, in seconds; returns a function that stops it. */
-export function measureLoopLag(
-  lag: Histogram,
-  nowMs: () => number = () => performance.now(),
-): () => void {
-  let expected = nowMs() + EVERY_MS;
+export function measureLoopLag(lag: Histogram): () => void {
+  let expected = performance.now() + EVERY_MS;
   const timer = setInterval(() => {
-    const now = nowMs();
+    const now = performance.now();
     lag.observe(Math.max(0, now - expected) / 1000);
     expected = now + EVERY_MS;
   }, EVERY_MS);

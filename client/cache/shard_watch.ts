@@ -78,11 +78,6 @@ export class ShardWatch implements FrameReceiver {
     return this.#ended && this.#queue.size === 0;
   }
 
-  /** Whether reading is paused because the buffer is full. */
-  get paused(): boolean {
-    return this.#resumeReading !== null;
-  }
-
   /** Opens the watch for the first time. @throws {FelixError} */
   async open(guard: CallGuard): Promise<void> {
     const { start } = this.#setup;

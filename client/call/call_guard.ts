@@ -104,7 +104,6 @@ export class CallGuard {
     this.signal.throwIfAborted();
   }
 
-  /** Cancels the call with `reason`. */
   cancel(reason: unknown): void {
     this.#reject(reason);
     if (!this.#abort.signal.aborted) this.#abort.abort(reason);

@@ -37,11 +37,6 @@ export class BrokerSet {
     return this.#entry;
   }
 
-  /** Brokers that the entry broker reported. */
-  get discovered(): readonly BrokerInfo[] {
-    return this.#discovered;
-  }
-
   connections(): ConnectionInfo[] {
     return [...this.#brokers.values()].flatMap((broker) => broker.links.map((link) => link.info()));
   }

@@ -94,11 +94,6 @@ export class Channel {
     this.#user = user;
   }
 
-  /** Whether the channel has ended. */
-  get ended(): boolean {
-    return this.#ended;
-  }
-
   /** Whether frames may still be appended. */
   get writable(): boolean {
     return !this.#ended && !this.#finishing && this.#stopGrace === null;

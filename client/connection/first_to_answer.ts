@@ -14,7 +14,6 @@ const STAGGER_MS = 250;
 export function firstToAnswer<Candidate, Result>(
   candidates: readonly Candidate[],
   ask: (candidate: Candidate, isLate: () => boolean) => Promise<Result>,
-  staggerMs: number = STAGGER_MS,
 ): Promise<Result> {
   return new Promise((resolve, reject) => {
     let next = 0;
@@ -30,7 +29,7 @@ export function firstToAnswer<Candidate, Result>(
       if (isOver || next === candidates.length) return;
       const candidate = candidates[next++]!;
       inflight++;
-      if (next < candidates.length) timer = setTimeout(tryNext, staggerMs);
+      if (next < candidates.length) timer = setTimeout(tryNext, STAGGER_MS);
       ask(candidate, () => isOver).then((result) => {
         if (isOver) return;
         end();

@@ -46,7 +46,6 @@ export class ByteBudget {
     return true;
   }
 
-  /** Returns bytes to the budget. */
   release(bytes: number): void {
     this.#used -= bytes;
     if (this.#head < this.#waiting.length) this.#admit();

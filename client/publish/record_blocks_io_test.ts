@@ -150,7 +150,7 @@ networkTest("an event carries its key, its headers and its publisher's span", as
 
 Deno.test("headers count against a subscription's buffer", () => {
   const queue = new EventQueue({ tenant: "t", namespace: "n", stream: "s", shard: 0 }, 9, 100);
-  const run = { records: new Uint8Array(4), prefixBytes: 4, count: 1, payloadBytes: 0 };
+  const run = { records: new Uint8Array(4), prefixBytes: 4, count: 1 };
   const head = { base: null, skippedBefore: 0n, droppedBefore: 0n, publisher: undefined };
   queue.push({ ...head, run: { ...run, eventBlocks: [new Uint8Array(100)] }, next: 0, at: 0 });
   assert(queue.full);

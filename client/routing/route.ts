@@ -14,7 +14,6 @@ const keyBytes = new Uint8Array(3 * 1024);
 
 /** A shard's last reported owner. */
 export interface KnownOwner {
-  readonly nodeId: string;
   readonly address: BrokerAddress;
   readonly generation: bigint;
   /** When the owner was reported, on the monotonic clock. */

@@ -124,12 +124,7 @@ export class Routes {
     if (known && known.generation < told.generation && known.address.text !== address.text) {
       this.#fleet.broker(known.address).replacedMs = reportedMs;
     }
-    return route.learn(shard, {
-      nodeId: told.nodeId,
-      address,
-      generation: told.generation,
-      reportedMs,
-    });
+    return route.learn(shard, { address, generation: told.generation, reportedMs });
   }
 
   /** Looks up the leaders on other brokers if a leader change could explain the failure. */

@@ -61,8 +61,6 @@ export interface EventRun {
   readonly records: Uint8Array;
   readonly prefixBytes: number;
   readonly count: number;
-  /** Total bytes of the payloads, without prefixes. */
-  readonly payloadBytes: number;
   /** Key and headers of each event; absent if none has any. */
   readonly eventBlocks?: readonly Uint8Array[];
 }

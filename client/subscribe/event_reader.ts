@@ -128,7 +128,5 @@ function runOf(payloads: readonly Uint8Array[]): EventRun {
     out.u32(payload.length);
     out.bytes(payload);
   }
-  const records = out.written();
-  const payloadBytes = records.length - 4 * payloads.length;
-  return { records, prefixBytes: 4, count: payloads.length, payloadBytes };
+  return { records: out.written(), prefixBytes: 4, count: payloads.length };
 }

@@ -94,7 +94,6 @@ export function revise(
   return assign(current, current.generation, current.leader, replicas, state, move);
 }
 
-/** Returns `ids` without `dropped`. */
 export function without(ids: readonly string[], dropped: string | undefined): string[] {
   return ids.filter((id) => id !== dropped);
 }

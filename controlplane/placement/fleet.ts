@@ -118,7 +118,6 @@ export class Fleet {
       this.#bridges.has(`${region}>${brokerRegion}`);
   }
 
-  /** A broker by its id. */
   broker(id: string): Broker | undefined {
     return this.#byId.get(id);
   }

@@ -198,7 +198,6 @@ export type NewCredential = Pick<
   "tenant_id" | "name" | "permissions" | "secret_hash" | "created_by"
 >;
 
-/** Commands for credentials. */
 export type CredentialCommand =
   & Pick<Credential, "tenant_id" | "name">
   & {

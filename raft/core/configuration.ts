@@ -36,7 +36,6 @@ export function reachedByMajority(
   return values[majorityOf(configuration) - 1] ?? 0;
 }
 
-/** Whether `id` is a voter. */
 export function isVoter({ voters }: Configuration, id: MemberId): boolean {
   return voters.some((member) => member.id === id);
 }

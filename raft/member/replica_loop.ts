@@ -19,7 +19,6 @@ const TICK_MS = 25;
 /** Retry interval for writes to a full disk. */
 const FULL_MS = 1000;
 
-/** Options for `ReplicaLoop`. */
 export interface ReplicaLoopOptions {
   readonly replica: Replica;
   readonly journal: Journal;

@@ -8,7 +8,6 @@ import { segmentIds } from "../recovery/directory_view.ts";
 
 const SUBROOTS: readonly string[] = ["caches", "counters", "groups", "dead-letters"];
 
-/** Whether a directory is that of a log. */
 export function isLogDirectory(disk: Disk, directory: string): boolean {
   if (disk.fileSize(directory) !== null) return false;
   const names = disk.list(directory) ?? [];

@@ -38,11 +38,6 @@ export class GroupCommit {
     this.#inlineSync = inlineSync;
   }
 
-  /** The flush in progress, if any. */
-  get running(): Promise<void> | null {
-    return this.#running;
-  }
-
   /**
    * Resolves when all records below `target` are durable. `isUrgent`: a client is waiting. Rejects
    * with `stale_generation` if a truncation has removed some of those records.

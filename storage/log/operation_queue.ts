@@ -5,11 +5,6 @@
 export class OperationQueue {
   #last: Promise<void> | null = null;
 
-  /** Whether an operation is running or queued. */
-  get busy(): boolean {
-    return this.#last !== null;
-  }
-
   /** Runs `operation` after all earlier ones; synchronously if the queue is idle. */
   run<Result>(operation: () => Result | Promise<Result>): Result | Promise<Result> {
     if (this.#last !== null) return this.#track(this.#last.then(operation));

@@ -38,10 +38,9 @@ export interface ScanRequest {
   readonly indexSpacingBytes: number;
 }
 
-/** Why and where a segment stops being valid. */
+/** Why a segment stops being valid. */
 export interface TornTail {
   readonly cause: FormatKind;
-  readonly discardedBytes: number;
 }
 
 export interface SegmentScan {
@@ -171,7 +170,7 @@ async function classify(
   { kind, claimed }: RecordFailure,
 ): Promise<TornTail | null> {
   if (repair === null) return null;
-  const torn = { cause: kind, discardedBytes: length - position };
+  const torn = { cause: kind };
   if (kind === "Truncated") return torn;
   const { unsyncedFrom, checksumTail } = repair;
   if (unsyncedFrom !== null && position >= unsyncedFrom) return torn;

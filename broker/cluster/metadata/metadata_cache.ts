@@ -47,7 +47,6 @@ export class MetadataCache {
     this.#write();
   }
 
-  /** The cached keys for `path`. */
   keysOf(path: string): SavedKeys | undefined {
     return this.#keys.get(path);
   }

@@ -70,7 +70,6 @@ export class PublishPipeline {
     this.#lanes = new ShardLanes(this.#queue, () => this.#askForPump());
   }
 
-  /** Publishes in the queue. */
   get queuedJobs(): number {
     return this.#queue.queued;
   }

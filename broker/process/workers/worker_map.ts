@@ -29,7 +29,6 @@ export class WorkerMap implements ClusterView {
     this.#addresses = addresses;
   }
 
-  /** Whether this worker serves a shard. */
   serves(shard: NamedShard): boolean {
     return this.#workerOf(shard) === this.self;
   }

@@ -40,7 +40,6 @@ export function cacheForbidden(client: ClientInfo, action: string, cache: NamedC
   );
 }
 
-/** Whether the permissions cover `key`. */
 export function coversKey(permissions: KeyPermissions, key: string): boolean {
   return permissions === true || permissions.includes(key) || coversPrefix(permissions, key);
 }

@@ -8,7 +8,6 @@ import type { Listener, ListenOptions, Transport } from "@felix/transport";
 import { suitesToEnforce } from "../../config/cipher_suites.ts";
 import type { BrokerSettings } from "../../config/settings.ts";
 
-/** The options of the listeners. */
 export interface ListenerOptions {
   readonly settings: BrokerSettings;
   readonly transport: Transport;

@@ -50,11 +50,6 @@ export class Outbox {
     return this.#next ??= this.#pool.borrow();
   }
 
-  /** Whether the peer stopped reading or the connection closed, so nothing more can be sent. */
-  get broken(): boolean {
-    return this.#broken;
-  }
-
   /** Bytes appended and not yet taken by the transport. */
   get queuedBytes(): number {
     return (this.#next?.length ?? 0) + (this.#writing?.length ?? 0);

@@ -9,7 +9,6 @@ import { type Job, nameOf, type Queue, refOf } from "./queue.ts";
 /** Batch size for discarding dead jobs. */
 const DISCARD_BATCH = 64;
 
-/** Adds one job. */
 export function AddJob({ queue, onDone }: { queue: Queue; onDone: () => void }): JSX.Element {
   const number = (text: string) => text === "" ? undefined : Number(text);
   return (

@@ -95,7 +95,6 @@ export function EditStream(
   );
 }
 
-/** Deletes a stream. */
 export function DeleteStream({ name, onDone }: { name: string; onDone: () => void }): JSX.Element {
   const { admin, command } = useScope();
   return (

@@ -16,7 +16,6 @@ export type Column<Row> = readonly [
   layout?: "number" | "wide" | "text" | "actions",
 ];
 
-/** Props of `Table`. */
 export interface TableProps<Row> {
   /** The table's name for screen readers. */
   readonly label: string;

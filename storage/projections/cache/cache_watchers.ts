@@ -20,7 +20,6 @@ export interface CacheChange {
   readonly expiresAtMs: number;
 }
 
-/** The cache that is watched. */
 export interface WatchedCache {
   /** Offset after the newest visible change. */
   readonly frontier: number;

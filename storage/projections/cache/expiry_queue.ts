@@ -21,11 +21,6 @@ export class ExpiryQueue<Entry extends Expiring> {
     this.#isCurrent = isCurrent;
   }
 
-  /** Number of entries, including replaced ones. */
-  get size(): number {
-    return this.#heap.length;
-  }
-
   /** Adds an entry that has an expiry time. */
   add(entry: Entry): void {
     if (this.#heap.length >= this.#cleanAt) this.#clean();

@@ -245,11 +245,6 @@ export class GroupTracker {
     return this.#takesNew && (this.#lanes.hasReady || this.#lanes.needsScan(tail));
   }
 
-  /** Number of records in back-off. */
-  get delayed(): number {
-    return this.#delayed;
-  }
-
   /**
    * The queues that order jobs by key and priority; `null` if the group delivers in offset order.
    * The caller must fill them from the log before calling `claim`.

@@ -15,7 +15,6 @@ export interface Claim {
   readonly attempts: number;
 }
 
-/** A request for claims. */
 export interface ClaimRequest {
   readonly nowMs: number;
   /** Only records below this offset may be delivered. */

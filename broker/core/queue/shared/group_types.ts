@@ -65,7 +65,6 @@ export interface Report {
   readonly detail?: string | undefined;
 }
 
-/** A failed attempt. */
 export interface FailedAttempt {
   readonly attempt: number;
   /** Unix time at which the attempt failed. */
