@@ -1,10 +1,12 @@
 // The broker as a child process: exit codes, output, signal handling and cleanup.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
+import { freePorts } from "../tests/support/free_ports.ts";
+import { ServerProcess } from "../tests/support/server_process.ts";
 import { ensureDevelopmentKey } from "./dev/development_token.ts";
-import { eventually, path, readJson, run, start } from "./process/testing/broker_process.ts";
+import { eventually, readJson, run } from "./process/testing/broker_process.ts";
 
-const MAIN = path("../../main.ts");
+const MAIN = "broker/main.ts";
 const directory = Deno.makeTempDirSync();
 const { jwksFile } = await ensureDevelopmentKey(directory);
 const catalog = `${directory}/catalog.yml`;
@@ -67,45 +69,43 @@ Deno.test("--print-config and --check bind nothing and warn on stderr", async ()
 
 Deno.test("the broker serves, reloads, drains and cleans up after itself", async () => {
   const devFile = `${directory}/dev.json`;
-  const broker = start(MAIN, [], {
+  const env = {
     ...BASE,
     FELIX_DEV_FILE: devFile,
     FELIX_DEV_INFO: '{"tenant":"t1"}',
     FELIX_TLS_CERT_EXPORT: `${directory}/ca.pem`,
     FELIX_CORE_SHARDS: "3",
     FELIX_KAFKA_TLS: "true",
+  };
+  await using broker = new ServerProcess({ module: MAIN, env });
+  const info = await eventually("the broker serves", () => readJson(devFile));
+  assertEquals(info["pid"], broker.pid);
+  assertEquals(info["tenant"], "t1");
+  const base = String(info["metrics"]);
+  assertEquals(await ask(`${base}/ready`), [200, "ok"]);
+  assertEquals(await ask(`${base}/live`), [200, "ok"]);
+  const [, metrics] = await ask(`${base}/metrics`);
+  assertStringIncludes(metrics, "\nfelix_ready_state 1\n");
+  writeCatalog("events", "more");
+  broker.signal("SIGHUP");
+  await eventually("the catalog is synced again", () => {
+    const synced = messages(broker.stdout, "catalog synced");
+    return synced.length === 2 ? synced : null;
   });
-  try {
-    const info = await eventually("the broker serves", () => readJson(devFile));
-    assertEquals(info["pid"], broker.pid);
-    assertEquals(info["tenant"], "t1");
-    const base = String(info["metrics"]);
-    assertEquals(await ask(`${base}/ready`), [200, "ok"]);
-    assertEquals(await ask(`${base}/live`), [200, "ok"]);
-    const [, metrics] = await ask(`${base}/metrics`);
-    assertStringIncludes(metrics, "\nfelix_ready_state 1\n");
-    writeCatalog("events", "more");
-    broker.kill("SIGHUP");
-    await eventually("the catalog is synced again", () => {
-      const synced = messages(broker.stdout(), "catalog synced");
-      return synced.length === 2 ? synced : null;
-    });
-    Deno.writeTextFileSync(catalog, "tenants: []");
-    broker.kill("SIGHUP");
-    await eventually("a word about an empty catalog", () => {
-      const warning = `${catalog} lists no stream and no cache: every request for one is not_found`;
-      return messages(broker.stdout(), warning)[0] ?? null;
-    });
-    Deno.writeTextFileSync(catalog, "nonsense: 1");
-    broker.kill("SIGHUP");
-    await eventually("the bad catalog is refused", () => {
-      const failed = "catalog reload failed; the catalog stays as it is";
-      return messages(broker.stdout(), failed)[0] ?? null;
-    });
-  } finally {
-    broker.kill("SIGTERM");
-  }
-  const { code, stdout, stderr } = await broker.finished;
+  Deno.writeTextFileSync(catalog, "tenants: []");
+  broker.signal("SIGHUP");
+  await eventually("a word about an empty catalog", () => {
+    const warning = `${catalog} lists no stream and no cache: every request for one is not_found`;
+    return messages(broker.stdout, warning)[0] ?? null;
+  });
+  Deno.writeTextFileSync(catalog, "nonsense: 1");
+  broker.signal("SIGHUP");
+  await eventually("the bad catalog is refused", () => {
+    const failed = "catalog reload failed; the catalog stays as it is";
+    return messages(broker.stdout, failed)[0] ?? null;
+  });
+  const code = await broker.stop();
+  const { stdout, stderr } = broker;
   assertEquals([code, stderr], [0, ""]);
   assertEquals(readJson(devFile), null, "the dev file is gone");
   assertEquals(messages(stdout, "catalog synced").map((line) => line["streams"]), [1, 2, 0]);
@@ -179,20 +179,20 @@ function messages(stdout: string, msg: string): Record<string, unknown>[] {
 }
 
 Deno.test("a broker that is waiting for its control plane exits cleanly on SIGTERM", async () => {
+  const [peers, controlPlane] = await freePorts(2);
   const env = {
     FELIX_NODE_ID: "b",
-    FELIX_NODE_ADVERTISE_ADDR: "127.0.0.1:1",
+    FELIX_NODE_ADVERTISE_ADDR: `127.0.0.1:${peers}`,
     FELIX_NODE_TOKEN: "t",
     // No server listens there.
-    FELIX_CONTROLPLANE_URL: "http://127.0.0.1:9",
+    FELIX_CONTROLPLANE_URL: `http://127.0.0.1:${controlPlane}`,
     FELIX_QUIC_BIND: "127.0.0.1:0",
     FELIX_BROKER_METRICS_BIND: "127.0.0.1:0",
   };
-  const broker = start(MAIN, [], env);
+  await using broker = new ServerProcess({ module: MAIN, env });
   await eventually(
     "it says that it waits",
-    () => broker.stdout().includes("control plane unreachable") || null,
+    () => broker.stdout.includes("control plane unreachable"),
   );
-  broker.kill("SIGTERM");
-  assertEquals((await broker.finished).code, 0);
+  assertEquals(await broker.stop(), 0);
 });

@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import type { FelixClient } from "./client_types.ts";
 import { FelixError } from "./errors/felix_error.ts";
-import { connectTo, networkTest } from "./testing/fixture.ts";
+import { connectTo } from "./testing/fixture.ts";
 import { ScriptedBroker } from "./testing/scripted_broker.ts";
 
 /** Text that was cut in the middle of an emoji. */
@@ -47,7 +47,7 @@ const CALLS: Record<string, (client: FelixClient) => unknown> = {
   "nack": (client) => client.group("orders", "g").claimed(record).nack({ delayMs: 2 ** 64 }),
 };
 
-networkTest("an unencodable argument fails only its own call, without a retry", async () => {
+Deno.test("an unencodable argument fails only its own call, without a retry", async () => {
   await using broker = await ScriptedBroker.start();
   const retried: string[] = [];
   await using client = await connectTo(broker, {

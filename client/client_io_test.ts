@@ -2,9 +2,9 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { ScriptedBroker } from "./testing/scripted_broker.ts";
-import { connectTo, networkTest } from "./testing/fixture.ts";
+import { connectTo } from "./testing/fixture.ts";
 
-networkTest("a client publishes, subscribes and uses a cache", async () => {
+Deno.test("a client publishes, subscribes and uses a cache", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   const orders = client.stream("orders");

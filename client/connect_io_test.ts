@@ -6,7 +6,7 @@ import { connect } from "./client.ts";
 import { AuthError, ConnectionError, InvalidArgumentError } from "./errors/classes.ts";
 import type { ConnectOptions } from "./config/options.ts";
 import { refreshingToken } from "./token/refreshing_token.ts";
-import { connectTo, networkTest, until } from "./testing/fixture.ts";
+import { connectTo, until } from "./testing/fixture.ts";
 import { testCertificates } from "../tests/support/certificates.ts";
 import { ScriptedBroker } from "./testing/scripted_broker.ts";
 
@@ -18,7 +18,7 @@ async function deadAddress(): Promise<string> {
   return address;
 }
 
-networkTest("connect opens one connection with one authenticated stream", async () => {
+Deno.test("connect opens one connection with one authenticated stream", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker, { tenant: "acme" });
   assertEquals(broker.connections.length, 1);
@@ -32,7 +32,7 @@ networkTest("connect opens one connection with one authenticated stream", async 
   assert(!client.supports("topology"));
 });
 
-networkTest("a dead first address does not prevent using the second", async () => {
+Deno.test("a dead first address does not prevent using the second", async () => {
   await using broker = await ScriptedBroker.start();
   const dead = await deadAddress();
   await using client = await connectTo(broker, {
@@ -43,7 +43,7 @@ networkTest("a dead first address does not prevent using the second", async () =
   assertEquals(client.endpoints(), [dead, broker.address]);
 });
 
-networkTest("without a reachable broker, connect fails after the allowed attempts", async () => {
+Deno.test("without a reachable broker, connect fails after the allowed attempts", async () => {
   const dead = await deadAddress();
   const { ca } = await testCertificates();
   let failures = 0;
@@ -63,7 +63,7 @@ networkTest("without a reachable broker, connect fails after the allowed attempt
   assertEquals(failures, 1);
 });
 
-networkTest("a refused token is terminal: one auth, no retry", async () => {
+Deno.test("a refused token is terminal: one auth, no retry", async () => {
   let auths = 0;
   await using broker = await ScriptedBroker.start({
     auth(stream) {
@@ -79,7 +79,7 @@ networkTest("a refused token is terminal: one auth, no retry", async () => {
   assert(!error.message.includes("a-token"));
 });
 
-networkTest("a token that is too long is refused at once, with its size", async () => {
+Deno.test("a token that is too long is refused at once, with its size", async () => {
   await using broker = await ScriptedBroker.start();
   const token = "x".repeat(70_000);
   const error = await assertRejects(() => connectTo(broker, { token }), AuthError, "70000");
@@ -88,7 +88,7 @@ networkTest("a token that is too long is refused at once, with its size", async 
   await using _client = await connectTo(broker, { token: "x".repeat(60_000) });
 });
 
-networkTest("white space around a token is trimmed", async () => {
+Deno.test("white space around a token is trimmed", async () => {
   await using broker = await ScriptedBroker.start();
   for (const token of ["kept\n", () => " kept\r\n", { token: () => Promise.resolve("kept ") }]) {
     await using _client = await connectTo(broker, { token });
@@ -96,7 +96,7 @@ networkTest("white space around a token is trimmed", async () => {
   assertEquals(broker.auths.map(({ token }) => token), ["kept", "kept", "kept"]);
 });
 
-networkTest("a refused token is replaced once, on the same connection", async () => {
+Deno.test("a refused token is replaced once, on the same connection", async () => {
   await using broker = await ScriptedBroker.start({
     auth(stream, { token }) {
       if (token !== "old") return false;
@@ -112,7 +112,7 @@ networkTest("a refused token is replaced once, on the same connection", async ()
   assert(!client.closed);
 });
 
-networkTest("a token rejected after connecting is replaced once, for a new stream", async () => {
+Deno.test("a token rejected after connecting is replaced once, for a new stream", async () => {
   let valid = "one";
   await using broker = await ScriptedBroker.start({
     auth(stream, { token }) {
@@ -140,7 +140,7 @@ networkTest("a token rejected after connecting is replaced once, for a new strea
   assertEquals(client.metrics().tokenRefreshes, 2n);
 });
 
-networkTest("a plain `ok` response to auth means that the broker has no features", async () => {
+Deno.test("a plain `ok` response to auth means that the broker has no features", async () => {
   await using broker = await ScriptedBroker.start({
     auth(stream) {
       stream.send({ type: "ok" });
@@ -153,7 +153,7 @@ networkTest("a plain `ok` response to auth means that the broker has no features
   await assertRejects(() => client.cache("sessions").delete("k"));
 });
 
-networkTest("an invalid response to auth fails the connection", async () => {
+Deno.test("an invalid response to auth fails the connection", async () => {
   await using broker = await ScriptedBroker.start({
     auth(stream) {
       stream.raw(new TextEncoder().encode("HTTP/1.1 400 Bad Request\r\n\r\n"));
@@ -164,14 +164,14 @@ networkTest("an invalid response to auth fails the connection", async () => {
   assertEquals((error as { code?: string }).code, "protocol");
 });
 
-networkTest("an unanswered auth fails at the dial timeout", async () => {
+Deno.test("an unanswered auth fails at the dial timeout", async () => {
   await using broker = await ScriptedBroker.start({ auth: () => true });
   const options: Partial<ConnectOptions> = { dialTimeoutMs: 200, reconnect: { attempts: 1 } };
   const error = await assertRejects(() => connectTo(broker, options), ConnectionError);
   assertEquals(error.phase, "auth");
 });
 
-networkTest("connect can be aborted", async () => {
+Deno.test("connect can be aborted", async () => {
   await using broker = await ScriptedBroker.start({ auth: () => true });
   const abort = new AbortController();
   const reason = new Error("not today");
@@ -181,7 +181,7 @@ networkTest("connect can be aborted", async () => {
   assertEquals(await assertRejects(() => connecting), reason);
 });
 
-networkTest("ALPN is offered only when asked for", async () => {
+Deno.test("ALPN is offered only when asked for", async () => {
   await using plain = await ScriptedBroker.start();
   await using strict = await ScriptedBroker.start({}, { alpn: ["felix/1"] });
   const once: Partial<ConnectOptions> = { reconnect: { attempts: 1 }, dialTimeoutMs: 1000 };
@@ -194,14 +194,14 @@ networkTest("ALPN is offered only when asked for", async () => {
   await assertRejects(() => connectTo(plain, { ...once, tls }), ConnectionError);
 });
 
-networkTest("an unknown certificate authority is refused", async () => {
+Deno.test("an unknown certificate authority is refused", async () => {
   await using broker = await ScriptedBroker.start();
   const once: Partial<ConnectOptions> = { reconnect: { attempts: 1 }, tls: {} };
   const error = await assertRejects(() => connectTo(broker, once), ConnectionError);
   assertEquals(error.phase, "handshake");
 });
 
-networkTest("several client ports are used in turn", async () => {
+Deno.test("several client ports are used in turn", async () => {
   const other = await ScriptedBroker.start();
   await using _other = other;
   await using broker = await ScriptedBroker.start({}, { listenerPorts: [other.port] });
@@ -213,14 +213,14 @@ networkTest("several client ports are used in turn", async () => {
   assert(other.connections.length > 0);
 });
 
-networkTest("eager pools are opened during connect", async () => {
+Deno.test("eager pools are opened during connect", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker, { pools: { eager: true } });
   const roles = client.connections().map(({ role }) => role).sort();
   assertEquals(roles, ["cache", "event", "publish"]);
 });
 
-networkTest("a shared topology has one connection for everything", async () => {
+Deno.test("a shared topology has one connection for everything", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker, { pools: { topology: "shared" } });
   await client.stream("orders").publish("x");
@@ -267,7 +267,7 @@ Deno.test("options are checked before anything is dialled", async () => {
   }
 });
 
-networkTest("names are validated, and handles send no requests", async () => {
+Deno.test("names are validated, and handles send no requests", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   const makes = [() => client.stream(""), () => client.cache(""), () => client.namespace("")];

@@ -4,7 +4,7 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import type { FelixClient } from "./client_types.ts";
 import { NotFoundError } from "./errors/classes.ts";
-import { connectTo, networkTest } from "./testing/fixture.ts";
+import { connectTo } from "./testing/fixture.ts";
 import { MemoryBroker } from "./testing/memory_broker.ts";
 import { ScriptedBroker } from "./testing/scripted_broker.ts";
 
@@ -21,7 +21,7 @@ const CALLS: Record<string, (client: FelixClient, name: string) => Promise<unkno
   shards: (client, name) => client.cache(name).shards(),
 };
 
-networkTest("a stream or cache that is created a moment later is found", async () => {
+Deno.test("a stream or cache that is created a moment later is found", async () => {
   const memory = new MemoryBroker();
   await using broker = await ScriptedBroker.start({}, { memory });
   await using client = await connectTo(broker, {
@@ -44,7 +44,7 @@ networkTest("a stream or cache that is created a moment later is found", async (
   }
 });
 
-networkTest("a missing resource gives not_found if no retry fits in the timeout", async () => {
+Deno.test("a missing resource gives not_found if no retry fits in the timeout", async () => {
   await using broker = await ScriptedBroker.start({}, { memory: new MemoryBroker() });
   const reconnect = { backoffMs: 1e12, maxBackoffMs: 1e12 };
   await using client = await connectTo(broker, { reconnect, requestTimeoutMs: 5000 });

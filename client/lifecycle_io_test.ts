@@ -4,10 +4,10 @@
 import { assert, assertEquals, assertInstanceOf, assertRejects } from "@std/assert";
 import { ClosedError, ConnectionError, OutcomeUnknownError } from "./errors/classes.ts";
 import type { BrokerStream } from "./testing/broker_stream.ts";
-import { connectTo, networkTest, until } from "./testing/fixture.ts";
+import { connectTo, until } from "./testing/fixture.ts";
 import { ScriptedBroker } from "./testing/scripted_broker.ts";
 
-networkTest("close refuses new calls and is idempotent [client.close_is_idempotent]", async () => {
+Deno.test("close refuses new calls and is idempotent [client.close_is_idempotent]", async () => {
   await using broker = await ScriptedBroker.start();
   const client = await connectTo(broker);
   const orders = client.stream("orders");
@@ -36,7 +36,7 @@ networkTest("close refuses new calls and is idempotent [client.close_is_idempote
   assertEquals(client.metrics().connections.open, 0);
 });
 
-networkTest("close waits for in-flight calls", async () => {
+Deno.test("close waits for in-flight calls", async () => {
   const held: (() => void)[] = [];
   await using broker = await ScriptedBroker.start({
     publish(stream, frame) {
@@ -54,7 +54,7 @@ networkTest("close waits for in-flight calls", async () => {
   await closing;
 });
 
-networkTest("after the drain timeout, reads fail as closed and writes as unknown", async () => {
+Deno.test("after the drain timeout, reads fail as closed and writes as unknown", async () => {
   let seen = 0;
   await using broker = await ScriptedBroker.start({
     publish: () => ++seen > 0,
@@ -71,7 +71,7 @@ networkTest("after the drain timeout, reads fail as closed and writes as unknown
   await get;
 });
 
-networkTest("unacked publishes are sent before close resolves", async () => {
+Deno.test("unacked publishes are sent before close resolves", async () => {
   await using broker = await ScriptedBroker.start();
   const client = await connectTo(broker);
   const orders = client.stream("orders");
@@ -80,7 +80,7 @@ networkTest("unacked publishes are sent before close resolves", async () => {
   await until(() => broker.memory.shard("orders").records.length === 200);
 });
 
-networkTest("an abort before sending sends nothing and frees its budget", async () => {
+Deno.test("an abort before sending sends nothing and frees its budget", async () => {
   const streams: BrokerStream[] = [];
   await using broker = await ScriptedBroker.start({
     publish(stream) {
@@ -103,7 +103,7 @@ networkTest("an abort before sending sends nothing and frees its budget", async 
   assertEquals([streams.length, client.metrics().publish.inflightBytes], [1, 0]);
 });
 
-networkTest("an abort after sending leaves a publish's outcome unknown", async () => {
+Deno.test("an abort after sending leaves a publish's outcome unknown", async () => {
   let seen = 0;
   await using broker = await ScriptedBroker.start({ publish: () => ++seen > 0 });
   await using client = await connectTo(broker);
@@ -117,7 +117,7 @@ networkTest("an abort after sending leaves a publish's outcome unknown", async (
   await client.close({ drainMs: 10 });
 });
 
-networkTest("closing in the middle of a reconnect ends it", async () => {
+Deno.test("closing in the middle of a reconnect ends it", async () => {
   const broker = await ScriptedBroker.start();
   const client = await connectTo(broker, { dialTimeoutMs: 2000 });
   await client.cache("sessions").put("k", "v");
@@ -129,7 +129,7 @@ networkTest("closing in the middle of a reconnect ends it", async () => {
   await Promise.all([get, publish]);
 });
 
-networkTest("calls of all kinds can run concurrently [client.concurrent_calls]", async () => {
+Deno.test("calls of all kinds can run concurrently [client.concurrent_calls]", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   const orders = client.stream("orders");
@@ -148,7 +148,7 @@ networkTest("calls of all kinds can run concurrently [client.concurrent_calls]",
   assertEquals(broker.connections.length, 3);
 });
 
-networkTest("hooks and logs report events; a hook that throws is harmless", async () => {
+Deno.test("hooks and logs report events; a hook that throws is harmless", async () => {
   await using broker = await ScriptedBroker.start();
   const heard: string[] = [];
   const lines: string[] = [];
@@ -187,7 +187,7 @@ networkTest("hooks and logs report events; a hook that throws is harmless", asyn
   assertEquals([connections.dialed, connections.closed, connections.open], [2n, 2n, 0]);
 });
 
-networkTest("a stream that ends without a response fails the call", async () => {
+Deno.test("a stream that ends without a response fails the call", async () => {
   await using broker = await ScriptedBroker.start({
     message(stream, { type }) {
       if (type === "stream_shards") stream.finish();

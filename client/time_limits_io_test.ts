@@ -8,7 +8,7 @@ import type { Transport } from "@felix/transport";
 import type { FelixClient } from "./client_types.ts";
 import { ConnectionError, OutcomeUnknownError, TimeoutError } from "./errors/classes.ts";
 import type { ConnectOptions } from "./config/options.ts";
-import { connectTo, networkTest, until } from "./testing/fixture.ts";
+import { connectTo, until } from "./testing/fixture.ts";
 import { DEFAULT_FEATURES, ScriptedBroker } from "./testing/scripted_broker.ts";
 import type { Script } from "./testing/scripted_broker.ts";
 import type { TokenProvider } from "./token/token_provider.ts";
@@ -88,7 +88,7 @@ function phases(isOn: () => boolean): Record<string, Phase> {
 }
 
 for (const name of Object.keys(phases(() => false))) {
-  networkTest(`a call that waits for ${name} ends at its own timeout`, async () => {
+  Deno.test(`a call that waits for ${name} ends at its own timeout`, async () => {
     let isOn = false;
     const { script = {}, transport, token } = phases(() => isOn)[name]!;
     await using broker = await ScriptedBroker.start(script, { features: FEATURES });
@@ -121,7 +121,7 @@ for (const name of Object.keys(phases(() => false))) {
   });
 }
 
-networkTest("a timeout of weeks does not fire at once", async () => {
+Deno.test("a timeout of weeks does not fire at once", async () => {
   await using broker = await ScriptedBroker.start({}, { features: FEATURES });
   const weeks = { timeoutMs: 2 ** 31 + 1 };
   await using client = await connectTo(broker, {
@@ -164,7 +164,7 @@ class Silence implements Disposable {
   }
 }
 
-networkTest("connect obeys its own timeout and reports each broker's failure", async () => {
+Deno.test("connect obeys its own timeout and reports each broker's failure", async () => {
   using first = new Silence();
   using second = new Silence();
   await using broker = await ScriptedBroker.start();
@@ -189,7 +189,7 @@ networkTest("connect obeys its own timeout and reports each broker's failure", a
   assertEquals(failed.retryable, true);
 });
 
-networkTest("a silent broker does not stop the client from trying the next one", async () => {
+Deno.test("a silent broker does not stop the client from trying the next one", async () => {
   using silent = new Silence();
   await using broker = await ScriptedBroker.start();
   const addresses = [silent.address, broker.address];
@@ -197,7 +197,7 @@ networkTest("a silent broker does not stop the client from trying the next one",
   assertEquals((await client.stream("orders").publish("x")).broker, broker.address);
 });
 
-networkTest("the first broker to accept is used, and the other dials are closed", async () => {
+Deno.test("the first broker to accept is used, and the other dials are closed", async () => {
   const { promise: faster, resolve: goOn } = Promise.withResolvers<void>();
   await using slow = await ScriptedBroker.start({ auth: () => faster.then(() => false) });
   await using fast = await ScriptedBroker.start();

@@ -2,6 +2,7 @@
 
 import { assertEquals, assertThrows } from "@std/assert";
 import { cpSync } from "node:fs";
+import { temporaryFolder } from "../tests/support/temporary_folder.ts";
 import type { Disk } from "./disk/disk.ts";
 import { RealDisk } from "./disk/real_disk.ts";
 import { CRASH_SHAPES, SimulatedDisk } from "./disk/simulated_disk.ts";
@@ -32,11 +33,6 @@ async function replicated(disk: Disk, root?: string) {
   return opened;
 }
 
-function temporary() {
-  const path = Deno.makeTempDirSync();
-  return { path, [Symbol.dispose]: () => Deno.removeSync(path, { recursive: true }) };
-}
-
 Deno.test("inventory: a crash in a trim or reset is not mistaken for a lost segment", async () => {
   const disk = new SimulatedDisk();
   const { log } = await replicated(disk);
@@ -60,7 +56,7 @@ Deno.test("inventory: a deliberately removed log is not reported missing", async
 });
 
 Deno.test("inventory: a copied data directory is flagged on its first open only", async () => {
-  using folder = temporary();
+  await using folder = await temporaryFolder();
   const [original, copy] = [`${folder.path}/original`, `${folder.path}/copy`];
   await (await replicated(new RealDisk(), original)).store.close();
   const isUnverified = async (root: string) => {
@@ -76,7 +72,7 @@ Deno.test("inventory: a copied data directory is flagged on its first open only"
 });
 
 Deno.test("inventory: a lost first segment is damage, unless an old release ran last", async () => {
-  using folder = temporary();
+  await using folder = await temporaryFolder();
   const { store, directory } = await replicated(new RealDisk(), folder.path);
   await store.close();
   Deno.removeSync(`${directory}/${"0".repeat(20)}.log`);

@@ -38,22 +38,19 @@ function each(name: string, fn: (pair: Pair) => Promise<void>): void {
     [quicheTransport, nativeTransport],
   ];
   for (const [dialling, listening] of pairs) {
-    Deno.test({
-      name: `${dialling.name} to ${listening.name}: ${name}`,
-      fn: async () => {
-        const listener = await listen(listening, { alpn });
-        const [server, client] = await Promise.all([
-          acceptOne(listener),
-          connect(dialling, listener.port, { alpn }),
-        ]);
-        await greet(server, client);
-        await fn({ transport: dialling, listener, client, server });
-        client.close(5, "over");
-        const end = await server.closed;
-        assertEquals({ ...end }, { by: "peer", applicationCode: 5, reason: "over" });
-        await client.closed;
-        await listener.close();
-      },
+    Deno.test(`${dialling.name} to ${listening.name}: ${name}`, async () => {
+      const listener = await listen(listening, { alpn });
+      const [server, client] = await Promise.all([
+        acceptOne(listener),
+        connect(dialling, listener.port, { alpn }),
+      ]);
+      await greet(server, client);
+      await fn({ transport: dialling, listener, client, server });
+      client.close(5, "over");
+      const end = await server.closed;
+      assertEquals({ ...end }, { by: "peer", applicationCode: 5, reason: "over" });
+      await client.closed;
+      await listener.close();
     });
   }
 }

@@ -2,16 +2,17 @@
 
 import { ConfigError, silentLog } from "@felix/service";
 import { assertEquals, assertNotEquals, assertStringIncludes, assertThrows } from "@std/assert";
+import { ServerProcess } from "../../tests/support/server_process.ts";
 import { AuthMetrics } from "../metrics/counters.ts";
 import { createTokenVerifier } from "../auth/token_verifier.ts";
 import { keyFile } from "../process/files.ts";
-import { eventually, path, readJson, run, start } from "../process/testing/broker_process.ts";
+import { eventually, readJson, run } from "../process/testing/broker_process.ts";
 import { planChild } from "./child.ts";
 import { parseDevArguments } from "./dev_arguments.ts";
 import type { DevOptions } from "./dev_arguments.ts";
 import { prepareState } from "./state.ts";
 
-const DEV = path("../../dev/dev.ts");
+const DEV = "broker/dev/dev.ts";
 const directory = Deno.makeTempDirSync();
 Deno.test.afterAll(() => Deno.removeSync(directory, { recursive: true }));
 
@@ -154,76 +155,67 @@ Deno.test("a development token verifies against the key set", async () => {
   assertEquals(own.allows("stream.publish", "stream:t2/default/events"), false);
 });
 
-Deno.test({
-  name: "felix dev starts a broker, prints its addresses, and stops on a signal",
-  fn: async () => {
-    const state = `${directory}/run`;
-    Deno.mkdirSync(state);
-    Deno.writeTextFileSync(`${state}/dev.json`, '{"pid":1,"broker":"stale"}');
-    const catalog = `${directory}/empty.yml`;
-    Deno.writeTextFileSync(catalog, "tenants: []\n");
-    const dev = start(DEV, ["--state", state, ...FREE, "--memory", "--catalog", catalog], {});
-    try {
-      const info = await eventually("dev.json of this run", () => {
-        const found = readJson(`${state}/dev.json`);
-        return found?.["broker"] === "stale" ? null : found;
-      });
-      assertEquals(Object.keys(info), [
-        "broker",
-        "webSocket",
-        "alpnBroker",
-        "metrics",
-        "caFile",
-        "tokenFile",
-        "tenant",
-        "namespace",
-        "streams",
-        "caches",
-        "controlplanes",
-        "operatorTokenFile",
-        "console",
-        "pid",
-      ]);
-      assertEquals(info["streams"], ["events", "wide"]);
-      assertStringIncludes(Deno.readTextFileSync(String(info["caFile"])), "CERTIFICATE");
-      const ready = await fetch(`${info["metrics"]}/ready`);
-      assertEquals(await ready.text(), "ok");
-      await eventually("the greeting", () => dev.stdout().includes("Ctrl-C") || null);
-      assertStringIncludes(dev.stdout(), String(info["broker"]));
-      const second = await run(DEV, ["--state", state, ...FREE]);
-      assertEquals(second.code, 2);
-      assertStringIncludes(second.stderr, "another broker runs with the state directory");
-      assertEquals(readJson(`${state}/dev.json`), info, "and the first one's file is left alone");
-    } finally {
-      dev.kill("SIGINT");
-    }
-    const { code, stderr } = await dev.finished;
-    assertEquals(code, 0);
-    assertEquals(
-      stderr,
-      `dev: ${catalog} lists no stream and no cache: every request for one is not_found\n`,
-    );
-    assertEquals(readJson(`${state}/dev.json`), null);
-  },
+Deno.test("felix dev starts a broker, prints its addresses, and stops on a signal", async () => {
+  const state = `${directory}/run`;
+  Deno.mkdirSync(state);
+  Deno.writeTextFileSync(`${state}/dev.json`, '{"pid":1,"broker":"stale"}');
+  const catalog = `${directory}/empty.yml`;
+  Deno.writeTextFileSync(catalog, "tenants: []\n");
+  const args = ["--state", state, ...FREE, "--memory", "--catalog", catalog];
+  await using dev = new ServerProcess({ module: DEV, args });
+  const info = await eventually("dev.json of this run", () => {
+    const found = readJson(`${state}/dev.json`);
+    return found?.["broker"] === "stale" ? null : found;
+  });
+  assertEquals(Object.keys(info), [
+    "broker",
+    "webSocket",
+    "alpnBroker",
+    "metrics",
+    "caFile",
+    "tokenFile",
+    "tenant",
+    "namespace",
+    "streams",
+    "caches",
+    "controlplanes",
+    "operatorTokenFile",
+    "console",
+    "pid",
+  ]);
+  assertEquals(info["streams"], ["events", "wide"]);
+  assertStringIncludes(Deno.readTextFileSync(String(info["caFile"])), "CERTIFICATE");
+  const ready = await fetch(`${info["metrics"]}/ready`);
+  assertEquals(await ready.text(), "ok");
+  await eventually("the greeting", () => dev.stdout.includes("Ctrl-C"));
+  assertStringIncludes(dev.stdout, String(info["broker"]));
+  const second = await run(DEV, ["--state", state, ...FREE]);
+  assertEquals(second.code, 2);
+  assertStringIncludes(second.stderr, "another broker runs with the state directory");
+  assertEquals(readJson(`${state}/dev.json`), info, "and the first one's file is left alone");
+  dev.signal("SIGINT");
+  const { code } = await dev.ended();
+  assertEquals(code, 0);
+  assertEquals(
+    dev.stderr,
+    `dev: ${catalog} lists no stream and no cache: every request for one is not_found\n`,
+  );
+  assertEquals(readJson(`${state}/dev.json`), null);
 });
 
-Deno.test({
-  name: "a broker does not outlive its launcher",
-  fn: async () => {
-    const state = `${directory}/orphan`;
-    const dev = start(DEV, ["--state", state, ...FREE], {});
-    const info = await eventually("dev.json", () => readJson(`${state}/dev.json`));
-    dev.kill("SIGKILL");
-    await dev.finished;
-    await eventually("the broker has removed its file", () => {
-      return readJson(`${state}/dev.json`) === null || null;
-    });
-    await eventually("its metrics port is closed", () =>
-      fetch(`${info["metrics"]}/live`).then(
-        (response) => response.body?.cancel().then(() => null) ?? null,
-        () => true,
-      ));
-  },
+Deno.test("a broker does not outlive its launcher", async () => {
+  const state = `${directory}/orphan`;
+  await using dev = new ServerProcess({ module: DEV, args: ["--state", state, ...FREE] });
+  const info = await eventually("dev.json", () => readJson(`${state}/dev.json`));
+  await dev.kill();
+  await eventually("the broker has removed its file", () => {
+    return readJson(`${state}/dev.json`) === null;
+  });
+  await eventually("its metrics port is closed", () =>
+    fetch(`${info["metrics"]}/live`).then(
+      (response) => response.body?.cancel().then(() => null) ?? null,
+      () => true,
+    ));
 });
 
 Deno.test("a failed start is explained in one line", async () => {

@@ -7,7 +7,6 @@ import { topicAdminOf } from "../kafka/topic_admin.ts";
 import { connectToCluster, startDevCluster } from "../../tests/support/clusters/dev_cluster.ts";
 import type { ClusterFile } from "../../tests/support/clusters/dev_cluster.ts";
 import { Machines } from "../../tests/support/clusters/machines.ts";
-import { installFelix } from "../../tests/support/clusters/shell_page.ts";
 import { done, felixIn } from "../../tests/support/felix_command.ts";
 import { freePortRange } from "../../tests/support/free_ports.ts";
 import { poll } from "../../tests/support/poll.ts";
@@ -119,17 +118,10 @@ Deno.test("a cluster restore brings back Kafka topics and the Kafka group store"
 });
 
 Deno.test("cluster add --kafka enables Kafka listeners on existing workers", async () => {
-  await using folder = await temporaryFolder();
-  await installFelix(folder.path);
-  await using machines = new Machines(folder.path, folder.path);
-  const felix = (line: string) => machines.shell.type(`felix --context prod/admin ${line}`);
+  await using machines = await Machines.create();
+  const felix = (line: string) => machines.felix(line);
   const port = await freePortRange(16);
-  await machines.shell.type(
-    `felix cluster init --hosts 127.0.0.1 --out prod --base-port ${port} --workers 2`,
-  );
-  await machines.install(1);
-  machines.start(1);
-  await machines.status();
+  await machines.launch([1], { flags: `--base-port ${port} --workers 2` });
   assert(!(await felix("shard list")).includes(KAFKA_GROUPS.cache));
 
   assertStringIncludes(await felix("cluster add --kafka"), `ports ${port + 6} to ${port + 7}`);
@@ -143,7 +135,7 @@ Deno.test("cluster add --kafka enables Kafka listeners on existing workers", asy
       shards.includes(`${KAFKA_GROUPS.cache}/15`);
   }, { what: "the listeners and the hidden cache", everyMs: 500, deadlineMs: 60_000 });
   await machines.status();
-  const read = (path: string) => JSON.parse(Deno.readTextFileSync(`${folder.path}/${path}`));
+  const read = (path: string) => JSON.parse(Deno.readTextFileSync(`${machines.folder}/${path}`));
   const saved = JSON.stringify(read("machines/1/prod/node-1/data/broker/cluster.json"));
   assertStringIncludes(saved, read("prod/admin/cluster.json").clusterId);
 });

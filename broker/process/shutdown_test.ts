@@ -140,16 +140,13 @@ Deno.test("a second stop request interrupts a running drain [SD5]", async () => 
   assertEquals(steps.filter((step) => step === "close").length, 2, "close is idempotent");
 });
 
-Deno.test({
-  name: "an interrupted sleep leaves no timer",
-  fn: async () => {
-    const controller = new AbortController();
-    const sleeping = interruptibleSleep(60_000, controller.signal);
-    controller.abort();
-    await sleeping;
-    await interruptibleSleep(60_000, controller.signal);
-    await interruptibleSleep(0, new AbortController().signal);
-  },
+Deno.test("an interrupted sleep leaves no timer", async () => {
+  const controller = new AbortController();
+  const sleeping = interruptibleSleep(60_000, controller.signal);
+  controller.abort();
+  await sleeping;
+  await interruptibleSleep(60_000, controller.signal);
+  await interruptibleSleep(0, new AbortController().signal);
 });
 
 Deno.test("the maximum drain timeout plus grace does not overflow the timer", async () => {

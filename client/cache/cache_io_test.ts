@@ -14,7 +14,7 @@ import {
 } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
 import type { BrokerStream } from "../testing/broker_stream.ts";
-import { connectTo, networkTest, until } from "../testing/fixture.ts";
+import { connectTo, until } from "../testing/fixture.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
 import type { Script } from "../testing/scripted_broker.ts";
 
@@ -38,7 +38,7 @@ function first(
   return script;
 }
 
-networkTest("put, get, delete, miss [cache.put_get, miss_is_absent, delete_returns]", async () => {
+Deno.test("put, get, delete, miss [cache.put_get, miss_is_absent, delete_returns]", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   const sessions = client.cache("sessions");
@@ -58,7 +58,7 @@ networkTest("put, get, delete, miss [cache.put_get, miss_is_absent, delete_retur
   assertEquals([cache.hits, cache.misses, cache.failed, cache.inflight], [3n, 2n, 0n, 0]);
 });
 
-networkTest("a TTL is sent in whole milliseconds", async () => {
+Deno.test("a TTL is sent in whole milliseconds", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   const sessions = client.cache("sessions");
@@ -74,7 +74,7 @@ networkTest("a TTL is sent in whole milliseconds", async () => {
   assertEquals(broker.of("cache_put").length, 3);
 });
 
-networkTest("getMany reads keys concurrently and omits misses", async () => {
+Deno.test("getMany reads keys concurrently and omits misses", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   const sessions = client.cache("sessions");
@@ -87,7 +87,7 @@ networkTest("getMany reads keys concurrently and omits misses", async () => {
   ]);
 });
 
-networkTest("concurrent requests share streams; responses arrive in any order", async () => {
+Deno.test("concurrent requests share streams; responses arrive in any order", async () => {
   const waiting: { stream: BrokerStream; message: CacheMessage }[] = [];
   const script = first(200, (stream, message) => waiting.push({ stream, message }));
   await using broker = await ScriptedBroker.start(script);
@@ -116,7 +116,7 @@ networkTest("concurrent requests share streams; responses arrive in any order", 
   assert(new Set(waiting.map(({ stream }) => stream)).size <= 4);
 });
 
-networkTest("in-flight requests do not exceed the limit", async () => {
+Deno.test("in-flight requests do not exceed the limit", async () => {
   const waiting: { stream: BrokerStream; id: bigint }[] = [];
   const script = first(6, (stream, { request_id }) => waiting.push({ stream, id: request_id! }));
   await using broker = await ScriptedBroker.start(script);
@@ -131,7 +131,7 @@ networkTest("in-flight requests do not exceed the limit", async () => {
   }
 });
 
-networkTest("a coded error from the broker fails one request, not the stream", async () => {
+Deno.test("a coded error from the broker fails one request, not the stream", async () => {
   await using broker = await ScriptedBroker.start(
     first(1, (stream) => stream.refuse("forbidden", "fatal")),
   );
@@ -147,7 +147,7 @@ networkTest("a coded error from the broker fails one request, not the stream", a
   assertEquals(broker.connections.length, 2, "publish and cache");
 });
 
-networkTest("an error response is matched to the oldest pending request", async () => {
+Deno.test("an error response is matched to the oldest pending request", async () => {
   const waiting: { stream: BrokerStream; id: bigint }[] = [];
   const script = first(2, (stream, { request_id }) => waiting.push({ stream, id: request_id! }));
   await using broker = await ScriptedBroker.start(script);
@@ -161,7 +161,7 @@ networkTest("an error response is matched to the oldest pending request", async 
   await puts[1];
 });
 
-networkTest("requests queued after a stream-ending error count as not applied", async () => {
+Deno.test("requests queued after a stream-ending error count as not applied", async () => {
   await using broker = await ScriptedBroker.start({
     message(stream, message) {
       if (message.type !== "cache_put" || message.key !== "bad") return false;
@@ -180,7 +180,7 @@ networkTest("requests queued after a stream-ending error count as not applied", 
   assertEquals(await sessions.getText("good"), "2");
 });
 
-networkTest("a lost read is retried, a lost write is not", async () => {
+Deno.test("a lost read is retried, a lost write is not", async () => {
   const script = first(2, (stream) => stream.connection.close());
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -201,7 +201,7 @@ networkTest("a lost read is retried, a lost write is not", async () => {
   assertEquals(await sessions.getText("k"), "v");
 });
 
-networkTest("an unknown outcome is reported for a write and retried for a read", async () => {
+Deno.test("an unknown outcome is reported for a write and retried for a read", async () => {
   const script = first(1, (stream) => stream.refuse("internal", "outcome_unknown"));
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -213,7 +213,7 @@ networkTest("an unknown outcome is reported for a write and retried for a read",
   assertEquals(script.seen, 2);
 });
 
-networkTest("an unknown request id breaks the stream", async () => {
+Deno.test("an unknown request id breaks the stream", async () => {
   const script = first(2, (stream) => stream.send({ type: "cache_ok", request_id: 9999n }));
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -225,7 +225,7 @@ networkTest("an unknown request id breaks the stream", async () => {
   assertEquals(await sessions.get("k"), null);
 });
 
-networkTest("a response of the wrong type fails the stream", async () => {
+Deno.test("a response of the wrong type fails the stream", async () => {
   const script = first(1, (stream, { request_id }) => {
     stream.send({ type: "cache_ok", request_id: request_id! });
   });
@@ -234,14 +234,14 @@ networkTest("a response of the wrong type fails the stream", async () => {
   await assertRejects(() => client.cache("sessions").get("k"), ProtocolError);
 });
 
-networkTest("an unknown cache fails with a typed error", async () => {
+Deno.test("an unknown cache fails with a typed error", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker, { reconnect: { attempts: 1 } });
   await assertRejects(() => client.cache("none").get("k"), NotFoundError);
   await assertRejects(() => client.cache("none").shards(), NotFoundError);
 });
 
-networkTest("without a code, `forbidden` is terminal and other errors are retried", async () => {
+Deno.test("without a code, `forbidden` is terminal and other errors are retried", async () => {
   const script = first(1, (stream) => stream.refuse(undefined, undefined, "Forbidden"));
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -252,7 +252,7 @@ networkTest("without a code, `forbidden` is terminal and other errors are retrie
   assertEquals(await sessions.get("k"), null);
 });
 
-networkTest("delete is not sent to a broker that does not support it", async () => {
+Deno.test("delete is not sent to a broker that does not support it", async () => {
   await using broker = await ScriptedBroker.start({}, { features: 0x800 });
   await using client = await connectTo(broker);
   const sessions = client.cache("sessions");
@@ -262,7 +262,7 @@ networkTest("delete is not sent to a broker that does not support it", async () 
   assertEquals(broker.messages.length, 0);
 });
 
-networkTest("a request can be aborted before and after it is sent", async () => {
+Deno.test("a request can be aborted before and after it is sent", async () => {
   const script = first(2, () => undefined);
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -283,7 +283,7 @@ networkTest("a request can be aborted before and after it is sent", async () => 
   assertEquals(broker.connections.length, 2);
 });
 
-networkTest("after a timeout, a read fails and a write has an unknown outcome", async () => {
+Deno.test("after a timeout, a read fails and a write has an unknown outcome", async () => {
   const script = first(3, () => undefined);
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker, { requestTimeoutMs: 100 });

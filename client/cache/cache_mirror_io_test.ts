@@ -3,7 +3,7 @@
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { AuthError, ClosedError } from "../errors/classes.ts";
-import { connectTo, networkTest, until } from "../testing/fixture.ts";
+import { connectTo, until } from "../testing/fixture.ts";
 import { inTurn, watchBroker } from "../testing/watches.ts";
 import { LiveMirror } from "./cache_mirror.ts";
 import type { CacheMirror, MirrorClock, MirrorSource } from "./cache_mirror.ts";
@@ -222,7 +222,7 @@ Deno.test("closing a mirror before it is ready rejects `ready`", async () => {
   for await (const _change of mirror.changes()) throw new Error("there is nothing");
 });
 
-networkTest("a mirror survives the loss of its connection to the broker", async () => {
+Deno.test("a mirror survives the loss of its connection to the broker", async () => {
   const { broker, asked, events } = await watchBroker(inTurn(
     { at: 5, retained: 1, play: (sender) => sender.change("u:1", "a", 2) },
     { at: 6, play: (sender) => sender.change("u:2", "b", 5) },

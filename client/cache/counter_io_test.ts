@@ -11,7 +11,7 @@ import {
   UnsupportedError,
 } from "../errors/classes.ts";
 import type { BrokerStream } from "../testing/broker_stream.ts";
-import { connectTo, networkTest, until } from "../testing/fixture.ts";
+import { connectTo, until } from "../testing/fixture.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
 import type { Script } from "../testing/scripted_broker.ts";
 
@@ -30,7 +30,7 @@ function first(act: (stream: BrokerStream, message: CounterMessage) => void): Sc
   };
 }
 
-networkTest("add sums [counter.add_returns_sum, get_absent_is_none, CA29, CA31]", async () => {
+Deno.test("add sums [counter.add_returns_sum, get_absent_is_none, CA29, CA31]", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   const counters = client.counters("sessions");
@@ -49,7 +49,7 @@ networkTest("add sums [counter.add_returns_sum, get_absent_is_none, CA29, CA31]"
   assertEquals(client.metrics().cache.hits, 0n, "a counter is no hit");
 });
 
-networkTest("signed 64-bit deltas are sent, others are rejected locally", async () => {
+Deno.test("signed 64-bit deltas are sent, others are rejected locally", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   const counters = client.counters("sessions");
@@ -64,7 +64,7 @@ networkTest("signed 64-bit deltas are sent, others are rejected locally", async 
   assertEquals(await counters.add("zero", -0), 0n);
 });
 
-networkTest("a lost add is not retried, a lost get is", async () => {
+Deno.test("a lost add is not retried, a lost get is", async () => {
   const lost = (stream: BrokerStream): void => stream.connection.close();
   await using broker = await ScriptedBroker.start(first(lost));
   await using client = await connectTo(broker);
@@ -77,7 +77,7 @@ networkTest("a lost add is not retried, a lost get is", async () => {
   assertEquals(broker.of("counter_get").length, 2);
 });
 
-networkTest("an add with an unknown outcome fails, and a rejected add is retried", async () => {
+Deno.test("an add with an unknown outcome fails, and a rejected add is retried", async () => {
   await using broker = await ScriptedBroker.start(
     first((stream) => stream.refuse("quorum_timeout", "outcome_unknown")),
   );
@@ -88,7 +88,7 @@ networkTest("an add with an unknown outcome fails, and a rejected add is retried
   assertEquals(await counters.add("k", 1), 1n);
 });
 
-networkTest("an add that is cancelled after it was sent has an unknown outcome", async () => {
+Deno.test("an add that is cancelled after it was sent has an unknown outcome", async () => {
   await using broker = await ScriptedBroker.start(first(() => undefined));
   await using client = await connectTo(broker);
   const abort = new AbortController();
@@ -98,7 +98,7 @@ networkTest("an add that is cancelled after it was sent has an unknown outcome",
   assertEquals((await assertRejects(() => adding, OutcomeUnknownError)).cause, abort.signal.reason);
 });
 
-networkTest("a response of the wrong type, or without a sum, fails the stream", async () => {
+Deno.test("a response of the wrong type, or without a sum, fails the stream", async () => {
   const wrong = (answer: Partial<Message>): Script =>
     first((stream, { request_id }) => stream.send({ ...answer, request_id } as Message));
   await using broker = await ScriptedBroker.start(wrong({ type: "cache_ok" }));
@@ -116,7 +116,7 @@ networkTest("a response of the wrong type, or without a sum, fails the stream", 
   await assertRejects(() => client.cache("sessions").get("k"), ProtocolError);
 });
 
-networkTest("no counter request is sent to a broker without counters", async () => {
+Deno.test("no counter request is sent to a broker without counters", async () => {
   await using broker = await ScriptedBroker.start({}, { features: 0x800 });
   const client = await connectTo(broker);
   const counters = client.counters("sessions");
@@ -129,7 +129,7 @@ networkTest("no counter request is sent to a broker without counters", async () 
   await assertRejects(() => counters.get("k"), ClosedError);
 });
 
-networkTest("a TTL or a delete is unsupported on an older broker or cluster", async () => {
+Deno.test("a TTL or a delete is unsupported on an older broker or cluster", async () => {
   for (const isFleet of [false, true]) {
     await using broker = await ScriptedBroker.start({
       message(stream, message) {

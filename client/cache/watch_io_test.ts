@@ -11,12 +11,12 @@ import {
   TimeoutError,
   UnsupportedError,
 } from "../errors/classes.ts";
-import { connectTo, networkTest, until } from "../testing/fixture.ts";
+import { connectTo, until } from "../testing/fixture.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
 import { brief, inTurn, items, watch, watchBroker } from "../testing/watches.ts";
 import type { WatchOptions } from "./watch_types.ts";
 
-networkTest("a key is watched [watch.delivers_changes_for_the_filter, CA16]", async () => {
+Deno.test("a key is watched [watch.delivers_changes_for_the_filter, CA16]", async () => {
   const { broker, asked } = await watchBroker(inTurn({
     at: 7,
     play: (events) => {
@@ -57,7 +57,7 @@ networkTest("a key is watched [watch.delivers_changes_for_the_filter, CA16]", as
   assertEquals(watched.resumeOffsets(), new Map([[0, 10n]]));
 });
 
-networkTest("a prefix watch sees deletes [watch.deletes_arrive_as_changes, CA17]", async () => {
+Deno.test("a prefix watch sees deletes [watch.deletes_arrive_as_changes, CA17]", async () => {
   const { broker, asked } = await watchBroker(inTurn({
     play: (events) => {
       events.change("u:1", "a", 0);
@@ -71,7 +71,7 @@ networkTest("a prefix watch sees deletes [watch.deletes_arrive_as_changes, CA17]
   assertEquals(await items(watched, 2), ["u:1=a@0", "u:1-@2"]);
 });
 
-networkTest("current values first [watch.retained_delivers_state_before_changes]", async () => {
+Deno.test("current values first [watch.retained_delivers_state_before_changes]", async () => {
   const { broker, asked } = await watchBroker(inTurn({
     at: 10,
     retained: 2,
@@ -91,7 +91,7 @@ networkTest("current values first [watch.retained_delivers_state_before_changes]
   assertEquals(watched.resumeOffset, 12n);
 });
 
-networkTest("an empty snapshot is reported as complete [CA20]", async () => {
+Deno.test("an empty snapshot is reported as complete [CA20]", async () => {
   const { broker } = await watchBroker(inTurn({
     at: 4,
     play: (events) => events.change("a", "1", 4),
@@ -103,7 +103,7 @@ networkTest("an empty snapshot is reported as complete [CA20]", async () => {
   assertEquals(await items(watched, 2), ["complete", "a=1@4"]);
 });
 
-networkTest("a watch starts at an offset [watch.resumes_from_an_offset, CA18]", async () => {
+Deno.test("a watch starts at an offset [watch.resumes_from_an_offset, CA18]", async () => {
   const { broker, asked } = await watchBroker(inTurn({
     at: 9,
     play: (events) => {
@@ -120,7 +120,7 @@ networkTest("a watch starts at an offset [watch.resumes_from_an_offset, CA18]", 
   assertEquals(watched.resumeOffset, 7n);
 });
 
-networkTest("compacted history yields a resnapshot, then current values [CA19]", async () => {
+Deno.test("compacted history yields a resnapshot, then current values [CA19]", async () => {
   const { broker } = await watchBroker(inTurn({
     at: 9,
     resnapshot: true,
@@ -139,7 +139,7 @@ networkTest("compacted history yields a resnapshot, then current values [CA19]",
   assertEquals(watched.resumeOffset, 10n);
 });
 
-networkTest("a watch of all shards yields stateComplete once [CA24 is never asked]", async () => {
+Deno.test("a watch of all shards yields stateComplete once [CA24 is never asked]", async () => {
   const { broker, asked } = await watchBroker(({ shard }) => ({
     at: 10 * shard!,
     retained: shard === 1 ? 1 : 0,
@@ -160,7 +160,7 @@ networkTest("a watch of all shards yields stateComplete once [CA24 is never aske
   assertEquals(watched.resumeOffsets(), new Map([[0, 0n], [1, 10n], [2, 21n]]));
 });
 
-networkTest("a watch opens only the named shard, or the key's shard", async () => {
+Deno.test("a watch opens only the named shard, or the key's shard", async () => {
   const { broker, asked } = await watchBroker((_message, index) => ({
     play: (events) => index === 1 && events.change("customer-1", "v", 0),
   }));
@@ -177,7 +177,7 @@ networkTest("a watch opens only the named shard, or the key's shard", async () =
   assertEquals("shard" in asked[1]!, false, "the broker finds a key's shard itself");
 });
 
-networkTest("options are validated before any request is sent [CA21, CA22]", async () => {
+Deno.test("options are validated before any request is sent [CA21, CA22]", async () => {
   const { broker } = await watchBroker(inTurn());
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -201,7 +201,7 @@ networkTest("options are validated before any request is sent [CA21, CA22]", asy
   assertEquals(broker.of("cache_watch").length, 0);
 });
 
-networkTest("no watch is sent to a broker without watches [CA26]", async () => {
+Deno.test("no watch is sent to a broker without watches [CA26]", async () => {
   for (const [features, missing] of [[0xc00, "cacheWatch"], [0xc40, "cacheWatchRetained"]]) {
     const { broker } = await watchBroker(inTurn(), { features: features as number });
     await using _broker = broker;
@@ -220,7 +220,7 @@ networkTest("no watch is sent to a broker without watches [CA26]", async () => {
   assertEquals((await assertRejects(() => watch(client), UnsupportedError)).feature, "cacheShards");
 });
 
-networkTest("a watch with a bad start offset or no permission gets a typed error", async () => {
+Deno.test("a watch with a bad start offset or no permission gets a typed error", async () => {
   await using broker = await ScriptedBroker.start({
     message(stream, message) {
       if (message.type !== "cache_watch") return false;
@@ -244,7 +244,7 @@ networkTest("a watch with a bad start offset or no permission gets a typed error
   assertEquals([refused.operation, refused.resource], ["cache.watch", "default/sessions/0"]);
 });
 
-networkTest("if one shard cannot be opened, the watch fails and closes the others", async () => {
+Deno.test("if one shard cannot be opened, the watch fails and closes the others", async () => {
   const { broker, asked } = await watchBroker(({ shard }) => shard === 1 ? undefined : {});
   await using _broker = broker;
   broker.memory.cacheShardCount = 2;
@@ -257,7 +257,7 @@ networkTest("if one shard cannot be opened, the watch fails and closes the other
   );
 });
 
-networkTest("cancelling a read loses nothing, and reads are served in order", async () => {
+Deno.test("cancelling a read loses nothing, and reads are served in order", async () => {
   const { broker, events } = await watchBroker(inTurn({}));
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -274,7 +274,7 @@ networkTest("cancelling a read loses nothing, and reads are served in order", as
   assertEquals([brief(await first), brief(await second)], ["a=1@0", "a=2@1"]);
 });
 
-networkTest("opening can be cancelled, and closing ends pending reads", async () => {
+Deno.test("opening can be cancelled, and closing ends pending reads", async () => {
   // This broker neither responds nor ends the stream.
   const silent = await ScriptedBroker.start({
     message: (_stream, { type }) => type === "cache_watch" && new Promise<boolean>(() => undefined),
@@ -306,7 +306,7 @@ networkTest("opening can be cancelled, and closing ends pending reads", async ()
   await assertRejects(() => watch(client), ClosedError);
 });
 
-networkTest("a full buffer pauses reading until it drains [bounded in bytes]", async () => {
+Deno.test("a full buffer pauses reading until it drains [bounded in bytes]", async () => {
   const count = 400;
   const value = "x".repeat(16 * 1024);
   let sent = 0;

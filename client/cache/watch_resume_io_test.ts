@@ -6,7 +6,7 @@ import { assert, assertEquals, assertInstanceOf } from "@std/assert";
 import type { Message } from "@felix/wire";
 import { AuthError, ClosedError, CursorError, SubscriptionLostError } from "../errors/classes.ts";
 import type { EventSender } from "../testing/broker_stream.ts";
-import { connectTo, networkTest, until } from "../testing/fixture.ts";
+import { connectTo, until } from "../testing/fixture.ts";
 import { inTurn, items, watch, watchBroker } from "../testing/watches.ts";
 
 /** The start position of each request. */
@@ -26,7 +26,7 @@ function moved(events: EventSender, addr: string, resumeFrom?: bigint): void {
   events.finish();
 }
 
-networkTest("a lost connection resumes at the next offset, without duplicates", async () => {
+Deno.test("a lost connection resumes at the next offset, without duplicates", async () => {
   const { broker, asked } = await watchBroker(inTurn(
     { at: 5, play: (events) => events.change("a", "1", 6) },
     {
@@ -53,7 +53,7 @@ networkTest("a lost connection resumes at the next offset, without duplicates", 
   assertEquals(client.metrics().subscribe.active, 0);
 });
 
-networkTest("a live watch without events resumes at its start offset", async () => {
+Deno.test("a live watch without events resumes at its start offset", async () => {
   const { broker, asked } = await watchBroker(inTurn({ at: 5 }, { at: 8 }));
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -63,7 +63,7 @@ networkTest("a live watch without events resumes at its start offset", async () 
   assertEquals(starts(asked), ["live", 5n]);
 });
 
-networkTest("an interrupted snapshot restarts with a resnapshot item", async () => {
+Deno.test("an interrupted snapshot restarts with a resnapshot item", async () => {
   const { broker, asked, events } = await watchBroker(inTurn(
     { at: 5, retained: 2, play: (sender) => sender.change("a", "1", 1) },
     {
@@ -90,7 +90,7 @@ networkTest("an interrupted snapshot restarts with a resnapshot item", async () 
   assertEquals(starts(asked), ["retained", "retained", 7n]);
 });
 
-networkTest("a retained watch whose history is gone requests a new snapshot", async () => {
+Deno.test("a retained watch whose history is gone requests a new snapshot", async () => {
   const { broker, asked } = await watchBroker(inTurn(
     { at: 5, retained: 1, play: (events) => events.change("a", "1", 1) },
     { at: 50, resnapshot: true, play: (events) => events.change("b", "1", 40) },
@@ -105,7 +105,7 @@ networkTest("a retained watch whose history is gone requests a new snapshot", as
   assertEquals([starts(asked), watched.resumeOffset], [["retained", 5n, "retained"], 51n]);
 });
 
-networkTest("after log truncation a retained watch restarts, and others fail", async () => {
+Deno.test("after log truncation a retained watch restarts, and others fail", async () => {
   const { broker, asked } = await watchBroker((message) =>
     message.from_offset === undefined ? { at: 5, retained: 1, play: one } : undefined
   );
@@ -132,7 +132,7 @@ networkTest("after log truncation a retained watch restarts, and others fail", a
   assertEquals([await live.next(), asked.length], [null, 3]);
 });
 
-networkTest("a lag is reported and leaves no gap [watch.lag_is_reported, CA23]", async () => {
+Deno.test("a lag is reported and leaves no gap [watch.lag_is_reported, CA23]", async () => {
   const { broker, asked } = await watchBroker(inTurn(
     {
       at: 5,
@@ -153,7 +153,7 @@ networkTest("a lag is reported and leaves no gap [watch.lag_is_reported, CA23]",
   assertEquals(starts(asked), ["live", 9n]);
 });
 
-networkTest("with onLag set to `end`, a watch that falls behind ends", async () => {
+Deno.test("with onLag set to `end`, a watch that falls behind ends", async () => {
   const { broker, asked } = await watchBroker(inTurn({
     play: (events) => {
       events.send({ type: "cache_watch_lagged", resume_from: 9n });
@@ -167,7 +167,7 @@ networkTest("with onLag set to `end`, a watch that falls behind ends", async () 
   assertEquals([asked.length, watched.resumeOffsets()], [1, new Map([[0, 9n]])]);
 });
 
-networkTest("a moved shard is followed to its new address", async () => {
+Deno.test("a moved shard is followed to its new address", async () => {
   const other = await watchBroker(inTurn({
     at: 12,
     play: (events) => events.change("a", "2", 12),
@@ -192,7 +192,7 @@ networkTest("a moved shard is followed to its new address", async () => {
   assertEquals(reported, [{ resource: "default/sessions/0", shard: 0, addr, generation: 2n }]);
 });
 
-networkTest("a move without an offset resumes after the last change", async () => {
+Deno.test("a move without an offset resumes after the last change", async () => {
   const { broker, asked } = await watchBroker((_message, index) => ({
     at: 5,
     play: (events) => {
@@ -208,7 +208,7 @@ networkTest("a move without an offset resumes after the last change", async () =
   assertEquals(starts(asked), ["live", 7n]);
 });
 
-networkTest("the start position is preserved across redirects [RO9]", async () => {
+Deno.test("the start position is preserved across redirects [RO9]", async () => {
   const owner = await watchBroker(inTurn({ at: 8, play: (events) => events.change("a", "1", 3) }));
   await using _owner = owner.broker;
   const { broker, asked } = await watchBroker(inTurn());
@@ -228,7 +228,7 @@ networkTest("the start position is preserved across redirects [RO9]", async () =
   assertEquals(client.metrics().redirects, 1n);
 });
 
-networkTest("a permanent shard failure yields an item; other shards continue", async () => {
+Deno.test("a permanent shard failure yields an item; other shards continue", async () => {
   const { broker } = await watchBroker(({ shard }) => ({
     play: (events) => {
       if (shard === 0) {
@@ -255,7 +255,7 @@ networkTest("a permanent shard failure yields an item; other shards continue", a
   assertInstanceOf(failures.get(1), ClosedError);
 });
 
-networkTest("an invalid frame counts as a lost stream, and the watch reopens", async () => {
+Deno.test("an invalid frame counts as a lost stream, and the watch reopens", async () => {
   const { broker, asked } = await watchBroker(inTurn(
     { at: 1, play: (events) => events.raw(new TextEncoder().encode("garbage garbage")) },
     { at: 1, play: (events) => events.texts(["no watch"], 0) },
@@ -269,7 +269,7 @@ networkTest("an invalid frame counts as a lost stream, and the watch reopens", a
   assertEquals(starts(asked), ["live", 1n, 1n, 1n]);
 });
 
-networkTest("a resume that times out reports the loss and the resume offset", async () => {
+Deno.test("a resume that times out reports the loss and the resume offset", async () => {
   const { broker, asked } = await watchBroker(inTurn({
     at: 5,
     play: (events) => events.change("a", "1", 6),
@@ -286,7 +286,7 @@ networkTest("a resume that times out reports the loss and the resume offset", as
   assertEquals([await watched.next(), starts(asked.slice(0, 2))], [null, ["live", 7n]]);
 });
 
-networkTest("closing during a resume leaks nothing", async () => {
+Deno.test("closing during a resume leaks nothing", async () => {
   const { broker, asked } = await watchBroker(inTurn({}));
   await using _broker = broker;
   await using client = await connectTo(broker);

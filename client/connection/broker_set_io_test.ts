@@ -4,14 +4,14 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { FEATURE_SHARD_OWNERS, FEATURE_TOPOLOGY } from "@felix/wire";
 import { NotLeaderError, UnsupportedError } from "../errors/classes.ts";
-import { connectTo, networkTest, until } from "../testing/fixture.ts";
+import { connectTo, until } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";
 import { DEFAULT_FEATURES, ScriptedBroker } from "../testing/scripted_broker.ts";
 import type { Script } from "../testing/scripted_broker.ts";
 
 const WITH_OWNERS = (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS | FEATURE_TOPOLOGY) >>> 0;
 
-networkTest(
+Deno.test(
   "a lost entry broker is replaced by another [reconnect.survives_broker_loss]",
   async () => {
     const memory = new MemoryBroker();
@@ -29,7 +29,7 @@ networkTest(
   },
 );
 
-networkTest("transport failures are retried on another broker first", async () => {
+Deno.test("transport failures are retried on another broker first", async () => {
   const memory = new MemoryBroker();
   await using bad = await ScriptedBroker.start({
     message(stream, message) {
@@ -44,7 +44,7 @@ networkTest("transport failures are retried on another broker first", async () =
   assertEquals(good.of("cache_get").length, 1);
 });
 
-networkTest("the same broker is retried when there is no other", async () => {
+Deno.test("the same broker is retried when there is no other", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   const sessions = client.cache("sessions");
@@ -54,7 +54,7 @@ networkTest("the same broker is retried when there is no other", async () => {
   assertEquals(await sessions.getText("k"), "v");
 });
 
-networkTest("the client switches to another broker when its broker is draining", async () => {
+Deno.test("the client switches to another broker when its broker is draining", async () => {
   const memory = new MemoryBroker();
   let draining = false;
   await using first = await ScriptedBroker.start({
@@ -74,7 +74,7 @@ networkTest("the client switches to another broker when its broker is draining",
   assertEquals(second.of("subscribe").length, 1);
 });
 
-networkTest("brokers are discovered from one seed [reconnect.discovers_brokers]", async () => {
+Deno.test("brokers are discovered from one seed [reconnect.discovers_brokers]", async () => {
   const memory = new MemoryBroker();
   await using other = await ScriptedBroker.start({}, { memory });
   const script: Script = {
@@ -96,7 +96,7 @@ networkTest("brokers are discovered from one seed [reconnect.discovers_brokers]"
   assertEquals((await client.stream("orders").publish("x")).broker, other.address);
 });
 
-networkTest("topology requests are not sent to a broker that does not support them", async () => {
+Deno.test("topology requests are not sent to a broker that does not support them", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   await assertRejects(() => client.refreshTopology(), UnsupportedError);
@@ -104,7 +104,7 @@ networkTest("topology requests are not sent to a broker that does not support th
   assertEquals(broker.messages.length, 0);
 });
 
-networkTest("requests go to the shard owner that the entry broker reports", async () => {
+Deno.test("requests go to the shard owner that the entry broker reports", async () => {
   const memory = new MemoryBroker();
   await using owner = await ScriptedBroker.start({}, { memory });
   await using entry = await ScriptedBroker.start({
@@ -127,7 +127,7 @@ networkTest("requests go to the shard owner that the entry broker reports", asyn
   ]);
 });
 
-networkTest("a deposed owner is forgotten, and the entry broker is used at once", async () => {
+Deno.test("a deposed owner is forgotten, and the entry broker is used at once", async () => {
   const memory = new MemoryBroker();
   await using owner = await ScriptedBroker.start({
     publish(stream, frame) {
@@ -148,7 +148,7 @@ networkTest("a deposed owner is forgotten, and the entry broker is used at once"
   assertEquals([result.broker, result.attempts], [entry.address, 2]);
 });
 
-networkTest("an ack that names the owner redirects later publishes to it", async () => {
+Deno.test("an ack that names the owner redirects later publishes to it", async () => {
   const memory = new MemoryBroker();
   await using owner = await ScriptedBroker.start({}, { memory });
   await using entry = await ScriptedBroker.start({
@@ -172,7 +172,7 @@ networkTest("an ack that names the owner redirects later publishes to it", async
   assertEquals(memory.texts("orders"), ["a", "b"]);
 });
 
-networkTest("a redirect is followed with the same request [redirect.*] [RO9]", async () => {
+Deno.test("a redirect is followed with the same request [redirect.*] [RO9]", async () => {
   const memory = new MemoryBroker();
   memory.shard("orders").records.push(...["a", "b", "c"].map((t) => new TextEncoder().encode(t)));
   await using owner = await ScriptedBroker.start({}, { memory });
@@ -200,7 +200,7 @@ networkTest("a redirect is followed with the same request [redirect.*] [RO9]", a
   assertEquals(client.metrics().redirects, 2n);
 });
 
-networkTest("endless or unusable redirects fail with NotLeaderError", async () => {
+Deno.test("endless or unusable redirects fail with NotLeaderError", async () => {
   const advertised: { addr?: string } = {};
   const script: Script = {
     message(stream, message) {
@@ -222,7 +222,7 @@ networkTest("endless or unusable redirects fail with NotLeaderError", async () =
   assertEquals(broker.of("subscribe").length, 4, "two attempts each, and no hop in a loop");
 });
 
-networkTest("a redirect to a host name works like one to an IP address", async () => {
+Deno.test("a redirect to a host name works like one to an IP address", async () => {
   const memory = new MemoryBroker();
   await using owner = await ScriptedBroker.start({}, { memory });
   await using entry = await ScriptedBroker.start({
@@ -239,7 +239,7 @@ networkTest("a redirect to a host name works like one to an IP address", async (
   assertEquals(owner.of("subscribe").length, 1);
 });
 
-networkTest("if the redirect target is not ready, the entry broker is asked again", async () => {
+Deno.test("if the redirect target is not ready, the entry broker is asked again", async () => {
   const memory = new MemoryBroker();
   let asked = 0;
   await using target = await ScriptedBroker.start({

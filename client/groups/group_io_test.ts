@@ -19,7 +19,7 @@ import {
   UnsupportedError,
 } from "../errors/classes.ts";
 import type { BrokerStream } from "../testing/broker_stream.ts";
-import { connectTo, networkTest, until } from "../testing/fixture.ts";
+import { connectTo, until } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";
 import { DEFAULT_FEATURES, ScriptedBroker } from "../testing/scripted_broker.ts";
 import type { Claim } from "./claim_types.ts";
@@ -37,7 +37,7 @@ function brokerWith(
 
 const texts = (claims: readonly Claim[]): string[] => claims.map((claim) => claim.text());
 
-networkTest("an ack ends delivery [queue.poll_returns_claimed, acknowledged_are]", async () => {
+Deno.test("an ack ends delivery [queue.poll_returns_claimed, acknowledged_are]", async () => {
   await using broker = await brokerWith(["a", "b", "c"]);
   await using client = await connectTo(broker);
   const group = client.group("orders", "g");
@@ -59,7 +59,7 @@ networkTest("an ack ends delivery [queue.poll_returns_claimed, acknowledged_are]
   assert(client.supports("consumerGroup") && client.supports("groupAdmin"));
 });
 
-networkTest("a long poll returns records published while it waits", async () => {
+Deno.test("a long poll returns records published while it waits", async () => {
   await using broker = await brokerWith([]);
   await using client = await connectTo(broker);
   const polled = client.stream("orders").group("g").poll({ waitMs: 20_000 });
@@ -69,7 +69,7 @@ networkTest("a long poll returns records published while it waits", async () => 
   assertEquals(claim!.json(), { n: 1 });
 });
 
-networkTest("nacked and expired records are redelivered [queue.unacknowledged]", async () => {
+Deno.test("nacked and expired records are redelivered [queue.unacknowledged]", async () => {
   await using broker = await brokerWith(["a"]);
   await using client = await connectTo(broker);
   const group = client.namespace("default").group("orders", "g");
@@ -89,7 +89,7 @@ networkTest("nacked and expired records are redelivered [queue.unacknowledged]",
   assertEquals(client.metrics().groups.staleClaims, 2n);
 });
 
-networkTest("a claim is extended", async () => {
+Deno.test("a claim is extended", async () => {
   await using broker = await brokerWith(["a"]);
   await using client = await connectTo(broker);
   const [claim] = await client.group("orders", "g").poll({ visibilityMs: 5000 });
@@ -100,7 +100,7 @@ networkTest("a claim is extended", async () => {
   await assertRejects(() => claim!.extend(0), InvalidArgumentError);
 });
 
-networkTest("dead letters: add, list, redrive, discard [queue.dead_letters]", async () => {
+Deno.test("dead letters: add, list, redrive, discard [queue.dead_letters]", async () => {
   await using broker = await brokerWith(["a", "b"]);
   await using client = await connectTo(broker);
   const group = client.group("orders", "g");
@@ -118,7 +118,7 @@ networkTest("dead letters: add, list, redrive, discard [queue.dead_letters]", as
   await assertRejects(() => lapsed!.deadLetter(), StaleClaimError);
 });
 
-networkTest("seek, describe and delete apply to all shards of a group", async () => {
+Deno.test("seek, describe and delete apply to all shards of a group", async () => {
   const memory = new MemoryBroker({ orders: 3 });
   for (const shard of [0, 1, 2]) memory.fill("orders", [`a${shard}`, `b${shard}`], shard);
   await using broker = await ScriptedBroker.start({}, { memory });
@@ -145,7 +145,7 @@ networkTest("seek, describe and delete apply to all shards of a group", async ()
   assertEquals(await group.delete(), false);
 });
 
-networkTest(
+Deno.test(
   "acks of all groups share one stream, and polls reuse their streams",
   async () => {
     const streams = new Set<BrokerStream>();
@@ -169,7 +169,7 @@ networkTest(
   },
 );
 
-networkTest("redirects lead to the shard's leader and are remembered", async () => {
+Deno.test("redirects lead to the shard's leader and are remembered", async () => {
   const memory = new MemoryBroker();
   memory.fill("orders", ["a", "b", "c"]);
   await using leader = await ScriptedBroker.start({}, { memory });
@@ -190,7 +190,7 @@ networkTest("redirects lead to the shard's leader and are remembered", async () 
   assertEquals(client.metrics().redirects, 1n);
 });
 
-networkTest("an ack or nack follows a redirect", async () => {
+Deno.test("an ack or nack follows a redirect", async () => {
   const memory = new MemoryBroker();
   memory.fill("orders", ["a", "b"]);
   await using leader = await ScriptedBroker.start({}, { memory });
@@ -211,7 +211,7 @@ networkTest("an ack or nack follows a redirect", async () => {
   assertEquals(leader.of("group_ack").length, 1);
 });
 
-networkTest("acks survive a cut connection, whether they arrived or not", async () => {
+Deno.test("acks survive a cut connection, whether they arrived or not", async () => {
   let cuts = 0;
   await using broker = await brokerWith(["a", "b"], {}, {
     async message(stream, message): Promise<boolean> {
@@ -228,7 +228,7 @@ networkTest("acks survive a cut connection, whether they arrived or not", async 
   assertEquals([cuts, broker.memory.groups.group("orders", "g").committed], [2, 2]);
 });
 
-networkTest("a retried nack or dead letter succeeds if the first was applied", async () => {
+Deno.test("a retried nack or dead letter succeeds if the first was applied", async () => {
   let cut = false;
   await using broker = await brokerWith(["a", "b"], {}, {
     async message(stream, message): Promise<boolean> {
@@ -249,7 +249,7 @@ networkTest("a retried nack or dead letter succeeds if the first was applied", a
   assertEquals([...broker.memory.groups.group("orders", "g").dead], [1]);
 });
 
-networkTest("an ack rejected as stale is retried, and then the error is thrown", async () => {
+Deno.test("an ack rejected as stale is retried, and then the error is thrown", async () => {
   let refusals = 1;
   await using broker = await brokerWith(["a", "b"], {}, {
     message(stream, message): boolean {
@@ -268,7 +268,7 @@ networkTest("an ack rejected as stale is retried, and then the error is thrown",
   assertEquals([error.code, error.attempts, second!.settled], ["stale_claim", 3, false]);
 });
 
-networkTest("records that arrive for an abandoned poll are released at once", async () => {
+Deno.test("records that arrive for an abandoned poll are released at once", async () => {
   await using broker = await brokerWith([]);
   await using client = await connectTo(broker);
   const group = client.group("orders", "g");
@@ -288,7 +288,7 @@ networkTest("records that arrive for an abandoned poll are released at once", as
   assertEquals(client.connections().every(({ state }) => state === "open"), true);
 });
 
-networkTest("a poll survives a cut connection", async () => {
+Deno.test("a poll survives a cut connection", async () => {
   await using broker = await brokerWith([]);
   await using client = await connectTo(broker);
   const polled = client.group("orders", "g").poll({ waitMs: 20_000 });
@@ -299,7 +299,7 @@ networkTest("a poll survives a cut connection", async () => {
   assertEquals(texts(await polled), ["a"]);
 });
 
-networkTest("a consumer reclaims the records of its earlier connection", async () => {
+Deno.test("a consumer reclaims the records of its earlier connection", async () => {
   await using broker = await brokerWith(["a"]);
   await using first = await connectTo(broker);
   await first.group("orders", "g", { consumer: "me" }).poll();
@@ -309,7 +309,7 @@ networkTest("a consumer reclaims the records of its earlier connection", async (
   assertEquals(texts(mine), ["a"]);
 });
 
-networkTest("no request is sent for a feature that the broker lacks", async () => {
+Deno.test("no request is sent for a feature that the broker lacks", async () => {
   await using none = await brokerWith(["a"], { features: FEATURE_ERROR_CODES });
   await using client = await connectTo(none);
   const group = client.group("orders", "g", { shards: 0 });
@@ -334,7 +334,7 @@ networkTest("no request is sent for a feature that the broker lacks", async () =
   assertEquals(DEFAULT_FEATURES & FEATURE_GROUP_CLAIM_CONTROL, FEATURE_GROUP_CLAIM_CONTROL);
 });
 
-networkTest("arguments are checked before anything is sent", async () => {
+Deno.test("arguments are checked before anything is sent", async () => {
   await using broker = await brokerWith(["a"]);
   const client = await connectTo(broker);
   const group = client.group("orders", "g");
@@ -354,7 +354,7 @@ networkTest("arguments are checked before anything is sent", async () => {
   assertThrows(() => group.consume(() => undefined), ClosedError);
 });
 
-networkTest("failures are reported with typed errors", async () => {
+Deno.test("failures are reported with typed errors", async () => {
   await using broker = await brokerWith(["a"], {}, {
     message: (stream, message) => {
       if (message.type === "group_ack") return true;
@@ -375,7 +375,7 @@ networkTest("failures are reported with typed errors", async () => {
   assertInstanceOf(lost.cause, ConnectionError);
 });
 
-networkTest("requests for different shards use different streams", async () => {
+Deno.test("requests for different shards use different streams", async () => {
   const streams: BrokerStream[] = [];
   await using broker = await ScriptedBroker.start({
     message(stream, message) {

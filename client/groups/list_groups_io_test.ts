@@ -5,7 +5,7 @@ import { GROUP_LIST, readGroupListRequest } from "@felix/wire";
 import type { GroupListEntry, Message } from "@felix/wire";
 import { NotFoundError, StaleClaimError, UnsupportedError } from "../errors/classes.ts";
 import type { BrokerStream } from "../testing/broker_stream.ts";
-import { connectTo, networkTest } from "../testing/fixture.ts";
+import { connectTo } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
 
@@ -32,7 +32,7 @@ function onePerPage(stream: BrokerStream, message: Message): boolean {
   return true;
 }
 
-networkTest("the groups of a stream are listed in pages", async () => {
+Deno.test("the groups of a stream are listed in pages", async () => {
   await using broker = await ScriptedBroker.start({ message: onePerPage });
   await using client = await connectTo(broker);
   const [first, second] = await client.stream("orders").groups();
@@ -55,7 +55,7 @@ networkTest("the groups of a stream are listed in pages", async () => {
   await assertRejects(() => client.stream("nobody").groups(quick), NotFoundError);
 });
 
-networkTest("listing groups fails as unsupported on an older broker", async () => {
+Deno.test("listing groups fails as unsupported on an older broker", async () => {
   await using broker = await ScriptedBroker.start({
     message(stream, message): boolean {
       if (message.type !== "extension") return false;
@@ -69,7 +69,7 @@ networkTest("listing groups fails as unsupported on an older broker", async () =
   assertEquals(error.feature, GROUP_LIST);
 });
 
-networkTest("another process's claim is settled by shard and offset", async () => {
+Deno.test("another process's claim is settled by shard and offset", async () => {
   const memory = new MemoryBroker();
   memory.fill("orders", ["a", "b"]);
   await using broker = await ScriptedBroker.start({}, { memory });

@@ -3,11 +3,11 @@
 import { assert, assertEquals } from "@std/assert";
 import type { Message } from "@felix/wire";
 import type { BrokerStream } from "../testing/broker_stream.ts";
-import { connectTo, networkTest } from "../testing/fixture.ts";
+import { connectTo } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
 
-networkTest("polls of busy shards share a stream; long polls use their own", async () => {
+Deno.test("polls of busy shards share a stream; long polls use their own", async () => {
   const streams = new Map<BrokerStream, bigint[]>();
   const memory = new MemoryBroker();
   memory.fill("orders", Array.from({ length: 20 }, (_, n) => `${n}`));
@@ -36,7 +36,7 @@ networkTest("polls of busy shards share a stream; long polls use their own", asy
   assertEquals(await take(), ["late"]);
 });
 
-networkTest("an ack and the next poll are sent in order on one stream", async () => {
+Deno.test("an ack and the next poll are sent in order on one stream", async () => {
   const asked: [string, BrokerStream][] = [];
   const memory = new MemoryBroker();
   memory.fill("orders", ["a", "b", "c"]);

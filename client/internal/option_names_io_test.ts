@@ -1,11 +1,11 @@
 // Unknown options warn once and name the nearest known one (spec/client.md §16).
 
 import { assertEquals } from "@std/assert";
-import { connectTo, networkTest } from "../testing/fixture.ts";
+import { connectTo } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
 
-networkTest("an unknown option warns once, and the call succeeds", async () => {
+Deno.test("an unknown option warns once, and the call succeeds", async () => {
   const memory = new MemoryBroker();
   memory.caches.set("c", new Map());
   memory.streams.set("s", [{ records: [], oldest: 0, subscribers: new Set() }]);

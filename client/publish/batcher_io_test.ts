@@ -5,7 +5,7 @@ import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { recordViews } from "@felix/wire";
 import { ClosedError, InvalidArgumentError } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
-import { connectTo, networkTest, until } from "../testing/fixture.ts";
+import { connectTo, until } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
 
@@ -21,7 +21,7 @@ async function counting(memory = new MemoryBroker()) {
   return { broker, frames };
 }
 
-networkTest("records share frames; each gets its own offset", async () => {
+Deno.test("records share frames; each gets its own offset", async () => {
   const { broker, frames } = await counting();
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -40,7 +40,7 @@ networkTest("records share frames; each gets its own offset", async () => {
   assertEquals(broker.memory.texts("orders"), Array.from({ length: 10 }, (_, n) => `r${n}`));
 });
 
-networkTest("a frame is also sent when it reaches the byte or delay limit", async () => {
+Deno.test("a frame is also sent when it reaches the byte or delay limit", async () => {
   const { broker, frames } = await counting();
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -53,7 +53,7 @@ networkTest("a frame is also sent when it reaches the byte or delay limit", asyn
   assertEquals(frames.length, 4);
 });
 
-networkTest("batches are per shard once the shard count is known, else per key", async () => {
+Deno.test("batches are per shard once the shard count is known, else per key", async () => {
   const { broker, frames } = await counting(new MemoryBroker({ wide: 2 }));
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -72,7 +72,7 @@ networkTest("batches are per shard once the shard count is known, else per key",
   assertEquals(new Set(shards), new Set([0, 1]));
 });
 
-networkTest("a failed frame rejects its records' promises, but not flush", async () => {
+Deno.test("a failed frame rejects its records' promises, but not flush", async () => {
   await using broker = await ScriptedBroker.start({
     publish(stream, frame) {
       const [first] = recordViews(frame.records, frame.count);
@@ -94,7 +94,7 @@ networkTest("a failed frame rejects its records' promises, but not flush", async
   await assertRejects(() => batcher.add("x"), ClosedError);
 });
 
-networkTest("a web stream publishes every record and fails on the first error", async () => {
+Deno.test("a web stream publishes every record and fails on the first error", async () => {
   let refuse = false;
   await using broker = await ScriptedBroker.start({
     publish(stream, frame) {
@@ -114,7 +114,7 @@ networkTest("a web stream publishes every record and fails on the first error", 
   await assertRejects(() => writer.close(), FelixError);
 });
 
-networkTest("options are checked", async () => {
+Deno.test("options are checked", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   const orders = client.stream("orders");

@@ -20,7 +20,7 @@ import {
   UnsupportedError,
 } from "../errors/classes.ts";
 import type { BrokerStream } from "../testing/broker_stream.ts";
-import { connectTo, networkTest, until } from "../testing/fixture.ts";
+import { connectTo, until } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";
 import { DEFAULT_FEATURES, type Script, ScriptedBroker } from "../testing/scripted_broker.ts";
 
@@ -93,7 +93,7 @@ class World implements Script {
   }
 }
 
-networkTest("batches are numbered per shard and answered with offsets", async () => {
+Deno.test("batches are numbered per shard and answered with offsets", async () => {
   const world = new World(4);
   await using broker = await world.start();
   await using client = await connectTo(broker);
@@ -116,7 +116,7 @@ networkTest("batches are numbered per shard and answered with offsets", async ()
   assertEquals(client.metrics().publish.inflightBytes, 0);
 });
 
-networkTest("batches are pipelined within the window", async () => {
+Deno.test("batches are pipelined within the window", async () => {
   const world = new World();
   await using broker = await world.start();
   await using client = await connectTo(broker);
@@ -131,7 +131,7 @@ networkTest("batches are pipelined within the window", async () => {
   assertEquals(broker.memory.texts("orders"), Array.from({ length: 10 }, (_, at) => `${at}`));
 });
 
-networkTest("without a granted window one batch is in flight", async () => {
+Deno.test("without a granted window one batch is in flight", async () => {
   const world = new World();
   const features = FEATURES & ~FEATURE_PUBLISH_PIPELINE;
   await using broker = await world.start({ features: features >>> 0 });
@@ -145,7 +145,7 @@ networkTest("without a granted window one batch is in flight", async () => {
   assertEquals((await results).map(({ offset }) => offset), [0n, 1n]);
 });
 
-networkTest("a batch whose ack is lost is resent and written once", async () => {
+Deno.test("a batch whose ack is lost is resent and written once", async () => {
   const world = new World();
   await using broker = await world.start();
   await using client = await connectTo(broker);
@@ -161,7 +161,7 @@ networkTest("a batch whose ack is lost is resent and written once", async () => 
   assertEquals(producer.state, "ready");
 });
 
-networkTest("a batch is retried when the broker confirms that nothing was applied", async () => {
+Deno.test("a batch is retried when the broker confirms that nothing was applied", async () => {
   const world = new World();
   await using broker = await world.start();
   await using client = await connectTo(broker);
@@ -171,7 +171,7 @@ networkTest("a batch is retried when the broker confirms that nothing was applie
   assertEquals(broker.memory.texts("orders"), ["a", "b"]);
 });
 
-networkTest("a batch reported as refused is never written", async () => {
+Deno.test("a batch reported as refused is never written", async () => {
   const world = new World();
   await using broker = await world.start();
   await using client = await connectTo(broker);
@@ -192,7 +192,7 @@ networkTest("a batch reported as refused is never written", async () => {
   assertEquals([broker.memory.texts("orders"), producer.state], [["a", "c"], "ready"]);
 });
 
-networkTest("a batch reported as in doubt is retained and resent first", async () => {
+Deno.test("a batch reported as in doubt is retained and resent first", async () => {
   const world = new World();
   await using broker = await world.start();
   await using client = await connectTo(broker, { reconnect: { attempts: 2, backoffMs: 5 } });
@@ -208,7 +208,7 @@ networkTest("a batch reported as in doubt is retained and resent first", async (
   assertEquals([broker.memory.texts("orders"), producer.state], [["a", "b", "c"], "ready"]);
 });
 
-networkTest("a batch cancelled after sending is completed in the background", async () => {
+Deno.test("a batch cancelled after sending is completed in the background", async () => {
   const world = new World();
   await using broker = await world.start();
   await using client = await connectTo(broker);
@@ -235,7 +235,7 @@ for (
     ["unknown_producer", "unknown_producer"],
   ] as const
 ) {
-  networkTest(`a permanent refusal, ${code}, stops the producer`, async () => {
+  Deno.test(`a permanent refusal, ${code}, stops the producer`, async () => {
     const world = new World();
     await using broker = await world.start();
     await using client = await connectTo(broker);
@@ -253,7 +253,7 @@ for (
   });
 }
 
-networkTest("a producer unknown to the shard reinitialises if configured to", async () => {
+Deno.test("a producer unknown to the shard reinitialises if configured to", async () => {
   const world = new World();
   await using broker = await world.start();
   await using client = await connectTo(broker);
@@ -271,7 +271,7 @@ networkTest("a producer unknown to the shard reinitialises if configured to", as
   assertEquals(producer.state, "stopped");
 });
 
-networkTest("a producer follows a redirect to the leader", async () => {
+Deno.test("a producer follows a redirect to the leader", async () => {
   const world = new World();
   await using leader = await world.start();
   await using entry = await world.start();
@@ -283,7 +283,7 @@ networkTest("a producer follows a redirect to the leader", async () => {
   assertEquals(world.memory.texts("orders"), ["a", "b"]);
 });
 
-networkTest("a broker without binary batch support receives JSON", async () => {
+Deno.test("a broker without binary batch support receives JSON", async () => {
   const world = new World();
   const got: string[] = [];
   world.message = (stream, message) => {
@@ -306,7 +306,7 @@ networkTest("a broker without binary batch support receives JSON", async () => {
   assertEquals(got, ["0: a", "1: b"]);
 });
 
-networkTest("an unsupported feature is refused before anything is sent", async () => {
+Deno.test("an unsupported feature is refused before anything is sent", async () => {
   for (const features of [DEFAULT_FEATURES, FEATURES & ~FEATURE_STREAM_SHARDS]) {
     const world = new World();
     await using broker = await world.start({ features: features >>> 0 });
@@ -322,7 +322,7 @@ networkTest("an unsupported feature is refused before anything is sent", async (
   await assertRejects(() => producer.publishBatch([]), InvalidArgumentError);
 });
 
-networkTest("close waits for in-flight batches, then rejects new ones", async () => {
+Deno.test("close waits for in-flight batches, then rejects new ones", async () => {
   const world = new World();
   await using broker = await world.start();
   const client = await connectTo(broker);
@@ -343,7 +343,7 @@ networkTest("close waits for in-flight batches, then rejects new ones", async ()
   await lost;
 });
 
-networkTest("the error for an unreachable leader explains how to fix it", async () => {
+Deno.test("the error for an unreachable leader explains how to fix it", async () => {
   const world = new World();
   await using entry = await world.start();
   const gone = await world.start();

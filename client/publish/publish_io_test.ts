@@ -13,7 +13,7 @@ import {
 } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
 import type { BrokerStream } from "../testing/broker_stream.ts";
-import { connectTo, networkTest, until } from "../testing/fixture.ts";
+import { connectTo, until } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
 
@@ -30,7 +30,7 @@ class Held {
   }
 }
 
-networkTest(
+Deno.test(
   "a publish result has the offset, count, shard and broker [ack.carries_the_offset]",
   async () => {
     await using broker = await ScriptedBroker.start();
@@ -59,14 +59,14 @@ networkTest(
   },
 );
 
-networkTest("a stream without a log gives no offsets", async () => {
+Deno.test("a stream without a log gives no offsets", async () => {
   await using broker = await ScriptedBroker.start();
   broker.memory.durable = false;
   await using client = await connectTo(broker);
   assertEquals((await client.stream("orders").publish("a")).offset, null);
 });
 
-networkTest("ack none does not wait for the broker [ack.none_does_not_wait]", async () => {
+Deno.test("ack none does not wait for the broker [ack.none_does_not_wait]", async () => {
   const held = new Held();
   await using broker = await ScriptedBroker.start(held);
   await using client = await connectTo(broker);
@@ -78,7 +78,7 @@ networkTest("ack none does not wait for the broker [ack.none_does_not_wait]", as
   assertEquals(client.metrics().publish.inflightBytes, 0);
 });
 
-networkTest("an acked mode waits for the ack [ack.per_message_means_accepted]", async () => {
+Deno.test("an acked mode waits for the ack [ack.per_message_means_accepted]", async () => {
   const held = new Held();
   await using broker = await ScriptedBroker.start(held);
   await using client = await connectTo(broker);
@@ -96,7 +96,7 @@ networkTest("an acked mode waits for the ack [ack.per_message_means_accepted]", 
   assertEquals((await sent[1]!).offset, 6n);
 });
 
-networkTest("publishes are sent in order, and acks may arrive in any order", async () => {
+Deno.test("publishes are sent in order, and acks may arrive in any order", async () => {
   const held = new Held();
   await using broker = await ScriptedBroker.start(held);
   await using client = await connectTo(broker);
@@ -109,7 +109,7 @@ networkTest("publishes are sent in order, and acks may arrive in any order", asy
   assertEquals(new Set(held.frames.map(({ stream }) => stream)).size, 1);
 });
 
-networkTest("unacknowledged publishes never exceed the window", async () => {
+Deno.test("unacknowledged publishes never exceed the window", async () => {
   const held = new Held();
   await using broker = await ScriptedBroker.start(held, { publishWindow: 3 });
   await using client = await connectTo(broker);
@@ -121,7 +121,7 @@ networkTest("unacknowledged publishes never exceed the window", async () => {
   }
 });
 
-networkTest("without a window, the queue depth limits unacknowledged publishes", async () => {
+Deno.test("without a window, the queue depth limits unacknowledged publishes", async () => {
   const held = new Held();
   await using broker = await ScriptedBroker.start(held, { publishWindow: 0, features: 0x800 });
   await using client = await connectTo(broker, { limits: { publishQueueDepth: 4 } });
@@ -134,7 +134,7 @@ networkTest("without a window, the queue depth limits unacknowledged publishes",
   await Promise.all(sent);
 });
 
-networkTest("in-flight bytes are bounded; an oversized frame is sent alone", async () => {
+Deno.test("in-flight bytes are bounded; an oversized frame is sent alone", async () => {
   const held = new Held();
   await using broker = await ScriptedBroker.start(held);
   await using client = await connectTo(broker, { limits: { publishInflightBytes: 1000 } });
@@ -155,7 +155,7 @@ networkTest("in-flight bytes are bounded; an oversized frame is sent alone", asy
   assertEquals(client.metrics().publish.inflightBytes, 0);
 });
 
-networkTest("keys select shards, and each shard has its own stream", async () => {
+Deno.test("keys select shards, and each shard has its own stream", async () => {
   const memory = new MemoryBroker({ wide: 8 });
   memory.mapping = "jump_hash";
   const streams = new Map<string, Set<BrokerStream>>();
@@ -179,14 +179,14 @@ networkTest("keys select shards, and each shard has its own stream", async () =>
   assertEquals(await wide.routing(), { shards: 8, mapping: "jumpHash" });
 });
 
-networkTest("without a shard count, a keyed publish uses the entry broker", async () => {
+Deno.test("without a shard count, a keyed publish uses the entry broker", async () => {
   await using broker = await ScriptedBroker.start({}, { features: 0x800 });
   await using client = await connectTo(broker);
   assertEquals((await client.stream("orders").publish("x", { key: "" })).shard, null);
   assertEquals(broker.of("stream_shards").length, 0);
 });
 
-networkTest("an unknown stream is typed [error.unknown_stream_is_typed]", async () => {
+Deno.test("an unknown stream is typed [error.unknown_stream_is_typed]", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker, { reconnect: { attempts: 2, backoffMs: 1 } });
   const error = await assertRejects(() => client.stream("nothing").publish("x"), NotFoundError);
@@ -195,7 +195,7 @@ networkTest("an unknown stream is typed [error.unknown_stream_is_typed]", async 
   assertEquals(broker.connections.length, 1);
 });
 
-networkTest(
+Deno.test(
   "terminal failures are sent once [retry.terminal_failures_are_not_retried]",
   async () => {
     let frames = 0;
@@ -213,7 +213,7 @@ networkTest(
   },
 );
 
-networkTest("an unapplied publish is retried, unless retrySafe is false", async () => {
+Deno.test("an unapplied publish is retried, unless retrySafe is false", async () => {
   let frames = 0;
   await using broker = await ScriptedBroker.start({
     publish(stream, frame) {
@@ -237,7 +237,7 @@ networkTest("an unapplied publish is retried, unless retrySafe is false", async 
   assertEquals([error.reason, error.retryAfterMs, error.attempts], ["publish_queue_full", 1, 1]);
 });
 
-networkTest("an unknown outcome is never sent again [retry.ambiguous_outcomes]", async () => {
+Deno.test("an unknown outcome is never sent again [retry.ambiguous_outcomes]", async () => {
   let frames = 0;
   await using broker = await ScriptedBroker.start({
     publish(stream, frame) {
@@ -255,7 +255,7 @@ networkTest("an unknown outcome is never sent again [retry.ambiguous_outcomes]",
   assertEquals(client.metrics().publish.outcomeUnknown, 1n);
 });
 
-networkTest("atLeastOnce resends and flags duplicates [ack.at_least_once]", async () => {
+Deno.test("atLeastOnce resends and flags duplicates [ack.at_least_once]", async () => {
   let frames = 0;
   await using broker = await ScriptedBroker.start({
     publish(stream, frame) {
@@ -270,7 +270,7 @@ networkTest("atLeastOnce resends and flags duplicates [ack.at_least_once]", asyn
   assertEquals([result.mayBeDuplicated, result.attempts, frames], [true, 3, 3]);
 });
 
-networkTest(
+Deno.test(
   "a connection lost before the ack fails only that publish as unknown",
   async () => {
     let frames = 0;
@@ -290,7 +290,7 @@ networkTest(
   },
 );
 
-networkTest("a response to an unknown publish breaks the stream", async () => {
+Deno.test("a response to an unknown publish breaks the stream", async () => {
   let frames = 0;
   await using broker = await ScriptedBroker.start({
     publish(stream) {
@@ -306,7 +306,7 @@ networkTest("a response to an unknown publish breaks the stream", async () => {
   assertEquals((await orders.publish("b")).offset, 0n);
 });
 
-networkTest("an error without a code is final and retires the connection", async () => {
+Deno.test("an error without a code is final and retires the connection", async () => {
   let frames = 0;
   await using broker = await ScriptedBroker.start({
     publish(stream, frame) {
@@ -323,7 +323,7 @@ networkTest("an error without a code is final and retires the connection", async
   assertEquals(broker.connections.length, 2);
 });
 
-networkTest("a timeout gives an unknown outcome, and a late ack is harmless", async () => {
+Deno.test("a timeout gives an unknown outcome, and a late ack is harmless", async () => {
   const held = new Held();
   await using broker = await ScriptedBroker.start(held);
   await using client = await connectTo(broker);
@@ -342,7 +342,7 @@ networkTest("a timeout gives an unknown outcome, and a late ack is harmless", as
   assertEquals(broker.connections.length, 1);
 });
 
-networkTest("the default timeout needs no timer per call", async () => {
+Deno.test("the default timeout needs no timer per call", async () => {
   const held = new Held();
   await using broker = await ScriptedBroker.start(held);
   await using client = await connectTo(broker, { requestTimeoutMs: 100 });
@@ -353,7 +353,7 @@ networkTest("the default timeout needs no timer per call", async () => {
   assertInstanceOf(error.cause, TimeoutError);
 });
 
-networkTest("arguments are checked before anything is sent", async () => {
+Deno.test("arguments are checked before anything is sent", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker, { maxFrameBytes: 2048 });
   const orders = client.stream("orders");

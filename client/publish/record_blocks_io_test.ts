@@ -6,7 +6,7 @@ import * as wire from "@felix/wire";
 import { fromUtf8 } from "../internal/bytes.ts";
 import { InvalidArgumentError, UnsupportedError } from "../errors/classes.ts";
 import { EventQueue } from "../subscribe/event_queue.ts";
-import { connectTo, networkTest, until } from "../testing/fixture.ts";
+import { connectTo, until } from "../testing/fixture.ts";
 import { DEFAULT_FEATURES, ScriptedBroker } from "../testing/scripted_broker.ts";
 import { open, scripted } from "../testing/turns.ts";
 
@@ -63,7 +63,7 @@ function telemetry(span: string) {
   return { ...context, [Symbol.dispose]: () => Reflect.set(globalThis, name, before) };
 }
 
-networkTest("every way to publish carries keys and headers", async () => {
+Deno.test("every way to publish carries keys and headers", async () => {
   const seen: string[] = [];
   await using broker = await noting(seen);
   await using client = await connectTo(broker);
@@ -78,7 +78,7 @@ networkTest("every way to publish carries keys and headers", async () => {
   assertEquals(seen, ["", "own a=2"]);
 });
 
-networkTest("headers that cannot be sent fail their call and no other", async () => {
+Deno.test("headers that cannot be sent fail their call and no other", async () => {
   await using broker = await noting([], "unknown");
   await using client = await connectTo(broker, { maxFrameBytes: 65_536 });
   const orders = client.stream("orders");
@@ -101,7 +101,7 @@ networkTest("headers that cannot be sent fail their call and no other", async ()
   assertEquals(broker.memory.texts("orders"), ["before", "after", "before", "after"]);
 });
 
-networkTest("the active span is published, unless overridden or disabled", async () => {
+Deno.test("the active span is published, unless overridden or disabled", async () => {
   using _telemetry = telemetry("span");
   const seen: string[] = [];
   await using broker = await noting(seen);
@@ -117,7 +117,7 @@ networkTest("the active span is published, unless overridden or disabled", async
   assertEquals(seen, ["traceparent=span", "traceparent=own", "", ""]);
 });
 
-networkTest("a trace context never makes a publish fail", async () => {
+Deno.test("a trace context never makes a publish fail", async () => {
   using _telemetry = telemetry("span");
   for (const headers of ["unknown", "refused"] as const) {
     for (const isIdempotent of [false, true]) {
@@ -132,7 +132,7 @@ networkTest("a trace context never makes a publish fail", async () => {
   }
 });
 
-networkTest("an event carries its key, its headers and its publisher's span", async () => {
+Deno.test("an event carries its key, its headers and its publisher's span", async () => {
   using spans = telemetry("reader");
   const headers = ["first", "last"].map((text) => ({ name: "traceparent", value: utf8(text) }));
   const blocks = [utf8(""), wire.encodeRecordBlock({ key: utf8("k"), headers })];
@@ -158,7 +158,7 @@ Deno.test("headers count against a subscription's buffer", () => {
   assertEquals(queue.bytes, 0);
 });
 
-networkTest("queued writes of a writable keep their own span", async () => {
+Deno.test("queued writes of a writable keep their own span", async () => {
   const seen: string[] = [];
   await using broker = await noting(seen);
   await using client = await connectTo(broker);

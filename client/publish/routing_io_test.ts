@@ -9,11 +9,11 @@ import {
   FEATURE_TOPOLOGY,
 } from "@felix/wire";
 import type { BrokerStream } from "../testing/broker_stream.ts";
-import { connectTo, networkTest, until } from "../testing/fixture.ts";
+import { connectTo, until } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";
 import { DEFAULT_FEATURES, ScriptedBroker } from "../testing/scripted_broker.ts";
 
-networkTest(
+Deno.test(
   "the client sends its shard count once, and refetches it when the broker calls it stale",
   async () => {
     const memory = new MemoryBroker({ wide: 4 });
@@ -41,7 +41,7 @@ networkTest(
   },
 );
 
-networkTest("a keyed publish after an unkeyed one still fetches the shard count", async () => {
+Deno.test("a keyed publish after an unkeyed one still fetches the shard count", async () => {
   const memory = new MemoryBroker({ wide: 4 });
   await using broker = await ScriptedBroker.start({
     message(stream, message) {
@@ -58,7 +58,7 @@ networkTest("a keyed publish after an unkeyed one still fetches the shard count"
   assertEquals(broker.of("stream_shards").length, 1);
 });
 
-networkTest("owners are looked up again when the entry broker refuses a shard", async () => {
+Deno.test("owners are looked up again when the entry broker refuses a shard", async () => {
   const memory = new MemoryBroker({ wide: 4 });
   let asked = 0;
   await using broker = await ScriptedBroker.start({
@@ -89,7 +89,7 @@ networkTest("owners are looked up again when the entry broker refuses a shard", 
   assertEquals(asked, 2);
 });
 
-networkTest("other brokers are asked for the leader before a lost one is redialled", async () => {
+Deno.test("other brokers are asked for the leader before a lost one is redialled", async () => {
   const memory = new MemoryBroker();
   const features = (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS | FEATURE_TOPOLOGY) >>> 0;
   const lost = await ScriptedBroker.start({}, { memory });
@@ -112,7 +112,7 @@ networkTest("other brokers are asked for the leader before a lost one is rediall
   assertEquals((await orders.publish("y", { timeoutMs: 20_000 })).attempts <= 2, true);
 });
 
-networkTest("after a quota rejection, the retry goes to the same owner", async () => {
+Deno.test("after a quota rejection, the retry goes to the same owner", async () => {
   const memory = new MemoryBroker();
   const features = (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS | FEATURE_TOPOLOGY) >>> 0;
   let refusals = 0;
@@ -141,7 +141,7 @@ networkTest("after a quota rejection, the retry goes to the same owner", async (
   assertEquals(entry.of("shard_owners").length, asked);
 });
 
-networkTest("shards beyond the `shardStreams` limit share pooled transport streams", async () => {
+Deno.test("shards beyond the `shardStreams` limit share pooled transport streams", async () => {
   const memory = new MemoryBroker({ wide: 8 });
   const streams = new Map<string, Set<BrokerStream>>();
   await using broker = await ScriptedBroker.start({
@@ -163,7 +163,7 @@ networkTest("shards beyond the `shardStreams` limit share pooled transport strea
   assertEquals(used.size, 3, "two of their own and one for all others");
 });
 
-networkTest("round robin spreads over all pooled streams", async () => {
+Deno.test("round robin spreads over all pooled streams", async () => {
   const streams = new Set<BrokerStream>();
   await using broker = await ScriptedBroker.start({
     publish(stream) {
@@ -180,7 +180,7 @@ networkTest("round robin spreads over all pooled streams", async () => {
   assertEquals(broker.memory.shard("orders").records.length, 12);
 });
 
-networkTest("a per-connection publish window is shared by all its streams", async () => {
+Deno.test("a per-connection publish window is shared by all its streams", async () => {
   const memory = new MemoryBroker({ wide: 2 });
   const held: (() => void)[] = [];
   await using broker = await ScriptedBroker.start({
@@ -205,7 +205,7 @@ networkTest("a per-connection publish window is shared by all its streams", asyn
   await Promise.all(sent);
 });
 
-networkTest("a shard's publishes change streams only when no ack is pending", async () => {
+Deno.test("a shard's publishes change streams only when no ack is pending", async () => {
   const memory = new MemoryBroker();
   const order: string[] = [];
   await using owner = await ScriptedBroker.start({
@@ -238,7 +238,7 @@ networkTest("a shard's publishes change streams only when no ack is pending", as
   assertEquals(order, ["entry a", "entry b", "owner c"]);
 });
 
-networkTest("unacked frames that the transport did not take count as lost", async () => {
+Deno.test("unacked frames that the transport did not take count as lost", async () => {
   await using broker = await ScriptedBroker.start({
     // The broker stops reading, so flow control blocks the client.
     publish: () => new Promise<boolean>(() => undefined),
@@ -264,7 +264,7 @@ networkTest("unacked frames that the transport did not take count as lost", asyn
   assertEquals((await settled).length, 30);
 });
 
-networkTest("a multi-key batch is not resent to the shard of its first key", async () => {
+Deno.test("a multi-key batch is not resent to the shard of its first key", async () => {
   const memory = new MemoryBroker({ wide: 2 });
   await using broker = await ScriptedBroker.start({
     publish(stream, frame) {

@@ -4,7 +4,7 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import * as wire from "@felix/wire";
 import * as errors from "../errors.ts";
-import { connectTo, networkTest } from "../testing/fixture.ts";
+import { connectTo } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";
 import { DEFAULT_FEATURES, ScriptedBroker } from "../testing/scripted_broker.ts";
 import type { Script } from "../testing/scripted_broker.ts";
@@ -35,7 +35,7 @@ const MISMATCH = {
   reason: { offset_mismatch: { tail: 9n } },
 };
 
-networkTest("a named shard needs no owner lookup on a standalone broker", async () => {
+Deno.test("a named shard needs no owner lookup on a standalone broker", async () => {
   await using broker = await answering([PRODUCER, WRITTEN, WRITTEN, WRITTEN]);
   await using client = await connectTo(broker);
   const orders = client.stream("orders");
@@ -54,7 +54,7 @@ networkTest("a named shard needs no owner lookup on a standalone broker", async 
   assertEquals(broker.of("shard_owners"), []);
 });
 
-networkTest("a field that the broker would ignore is not sent", async () => {
+Deno.test("a field that the broker would ignore is not sent", async () => {
   await using broker = await answering([], 0);
   await using client = await connectTo(broker);
   const orders = client.stream("orders");
@@ -68,7 +68,7 @@ networkTest("a field that the broker would ignore is not sent", async () => {
   for (const call of calls) await assertRejects(call, errors.UnsupportedError);
 });
 
-networkTest("records with mixed keys reach their shards and fail independently", async () => {
+Deno.test("records with mixed keys reach their shards and fail independently", async () => {
   await using broker = await answering([]);
   await using client = await connectTo(broker);
   const keyed = [..."abacdb"].map((key, at) => ({ key, payload: `${key}${at}` }));
@@ -88,7 +88,7 @@ networkTest("records with mixed keys reach their shards and fail independently",
   );
 });
 
-networkTest("the shard count is sent again when publishes switch between streams", async () => {
+Deno.test("the shard count is sent again when publishes switch between streams", async () => {
   await using broker = await answering([]);
   const pools = { publish: { connections: 1, streamsPerConnection: 1, shardStreams: 0 } };
   await using client = await connectTo(broker, { pools });
@@ -98,7 +98,7 @@ networkTest("the shard count is sent again when publishes switch between streams
   assertEquals(broker.of("publish_width").map(({ shards }) => shards), [4, 2, 4]);
 });
 
-networkTest("a producer declares its shard count, and stops when it is stale", async () => {
+Deno.test("a producer declares its shard count, and stops when it is stale", async () => {
   await using broker = await answering([PRODUCER], wire.FEATURE_HI_PUBLISH_WIDTH, {
     publish(stream, { requestId }) {
       stream.refusePublish(requestId, "stale_width", "retry");
@@ -111,7 +111,7 @@ networkTest("a producer declares its shard count, and stops when it is stale", a
   assertEquals([producer.state, broker.of("publish_width").length], ["stopped", 1]);
 });
 
-networkTest("a commit is never resent, and the state it wrote can be read", async () => {
+Deno.test("a commit is never resent, and the state it wrote can be read", async () => {
   const value = { type: "state_value", value: utf8("1"), version: 5n, as_of: 6n };
   await using broker = await answering([
     { type: "commit_ok", offset: 5n },
@@ -135,7 +135,7 @@ networkTest("a commit is never resent, and the state it wrote can be read", asyn
   assertEquals(broker.of("state_get").map(({ shard }) => shard), [2, 2]);
 });
 
-networkTest("a trim is never resent, and rejections keep their error codes", async () => {
+Deno.test("a trim is never resent, and rejections keep their error codes", async () => {
   const refusal = {
     type: "publish_error",
     message: "",

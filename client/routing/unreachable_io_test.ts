@@ -4,7 +4,7 @@
 import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { FEATURE_SHARD_OWNERS, FEATURE_TOPOLOGY } from "@felix/wire";
 import { ConnectionError } from "../errors/classes.ts";
-import { connectTo, networkTest, until } from "../testing/fixture.ts";
+import { connectTo, until } from "../testing/fixture.ts";
 import { DEFAULT_FEATURES, ScriptedBroker } from "../testing/scripted_broker.ts";
 
 const features = (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS | FEATURE_TOPOLOGY) >>> 0;
@@ -44,7 +44,7 @@ async function deadAddress(): Promise<string> {
   return broker.address;
 }
 
-networkTest("only the first call waits for an unreachable leader; others skip it", async () => {
+Deno.test("only the first call waits for an unreachable leader; others skip it", async () => {
   let target = await deadAddress();
   await using entry = await startEntry();
   await using client = await connectTo(entry, { dialTimeoutMs: 500, mapAddress: () => target });
@@ -62,7 +62,7 @@ networkTest("only the first call waits for an unreachable leader; others skip it
   assertEquals((await orders.publish("e")).broker, ADVERTISED);
 });
 
-networkTest("the error for an unreachable leader explains how to fix it", async () => {
+Deno.test("the error for an unreachable leader explains how to fix it", async () => {
   const target = await deadAddress();
   await using entry = await startEntry();
   await using client = await connectTo(entry, {
@@ -79,7 +79,7 @@ networkTest("the error for an unreachable leader explains how to fix it", async 
   assertEquals(client.metrics().connections.failed, 1n);
 });
 
-networkTest("mapAddress translates advertised addresses, but not the seeds", async () => {
+Deno.test("mapAddress translates advertised addresses, but not the seeds", async () => {
   await using entry = await startEntry();
   await using leader = await ScriptedBroker.start();
   const asked = new Set<string>();
@@ -94,7 +94,7 @@ networkTest("mapAddress translates advertised addresses, but not the seeds", asy
   assertEquals([...asked], [ADVERTISED]);
 });
 
-networkTest("a put that no broker received does not report an unknown outcome", async () => {
+Deno.test("a put that no broker received does not report an unknown outcome", async () => {
   const broker = await ScriptedBroker.start();
   const reconnect = { attempts: 2, backoffMs: 1 };
   await using client = await connectTo(broker, { dialTimeoutMs: 300, reconnect });

@@ -2,12 +2,12 @@
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { FelixError } from "../errors/felix_error.ts";
-import { connectTo, networkTest } from "../testing/fixture.ts";
+import { connectTo } from "../testing/fixture.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
 import { accepting, wide } from "../testing/shards.ts";
 import { read } from "../testing/turns.ts";
 
-networkTest("a subscription reads all shards, in order within each", async () => {
+Deno.test("a subscription reads all shards, in order within each", async () => {
   await using broker = await ScriptedBroker.start({}, { memory: wide(3, 5) });
   await using client = await connectTo(broker);
   const stream = client.stream("wide");
@@ -28,7 +28,7 @@ networkTest("a subscription reads all shards, in order within each", async () =>
   assertEquals(await read(all, 1), ["live"]);
 });
 
-networkTest("a subscription with `shard` or a start offset reads only one shard", async () => {
+Deno.test("a subscription with `shard` or a start offset reads only one shard", async () => {
   await using broker = await ScriptedBroker.start({}, { memory: wide(3, 4) });
   await using client = await connectTo(broker);
   const stream = client.stream("wide");
@@ -39,7 +39,7 @@ networkTest("a subscription with `shard` or a start offset reads only one shard"
   assertEquals(broker.of("subscribe").length, 2);
 });
 
-networkTest("the shards of a subscription share one buffer limit", async () => {
+Deno.test("the shards of a subscription share one buffer limit", async () => {
   await using broker = await ScriptedBroker.start({}, { memory: wide(4, 50) });
   await using client = await connectTo(broker);
   const buffer = { maxEvents: 8 };
@@ -48,7 +48,7 @@ networkTest("the shards of a subscription share one buffer limit", async () => {
   assertEquals(new Set(texts).size, 200);
 });
 
-networkTest("a failed shard ends the subscription after the buffered events", async () => {
+Deno.test("a failed shard ends the subscription after the buffered events", async () => {
   const taken = Promise.withResolvers<void>();
   const script = accepting(async (events, { shard = 0 }) => {
     events.texts([`from ${shard}`], 0);
@@ -68,7 +68,7 @@ networkTest("a failed shard ends the subscription after the buffered events", as
   assertEquals([error.code, all.closed, await all.next()], ["forbidden", true, null]);
 });
 
-networkTest("a subscription ends when all its shards have ended", async () => {
+Deno.test("a subscription ends when all its shards have ended", async () => {
   const script = accepting((events, { shard = 0 }) => {
     events.texts([`from ${shard}`], 0);
     events.finish();

@@ -5,12 +5,12 @@ import { assert, assertEquals, assertInstanceOf, assertRejects } from "@std/asse
 import { FEATURE_HI_SUBSCRIBE_END } from "@felix/wire";
 import { AuthError, ClosedError, CursorError, SubscriptionLostError } from "../errors/classes.ts";
 import type { EventSender } from "../testing/broker_stream.ts";
-import { connectTo, networkTest } from "../testing/fixture.ts";
+import { connectTo } from "../testing/fixture.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
 import { open, read, scripted } from "../testing/turns.ts";
 import type { Turn } from "../testing/turns.ts";
 
-networkTest("a clean end stops iteration [client.subscription_ends_cleanly]", async () => {
+Deno.test("a clean end stops iteration [client.subscription_ends_cleanly]", async () => {
   const deleted: Turn = (events) => {
     events.send({ type: "stream_deleted", subscription_id: 1n });
     events.finish();
@@ -25,7 +25,7 @@ networkTest("a clean end stops iteration [client.subscription_ends_cleanly]", as
   }
 });
 
-networkTest("a terminal error from the broker is thrown", async () => {
+Deno.test("a terminal error from the broker is thrown", async () => {
   const { broker } = await scripted((events) => {
     events.send({ type: "error", message: "gone", code: "forbidden", retry: "fatal" });
     events.finish();
@@ -37,7 +37,7 @@ networkTest("a terminal error from the broker is thrown", async () => {
   assertEquals(error.code, "forbidden");
 });
 
-networkTest("a resume that times out throws with the resume offset", async () => {
+Deno.test("a resume that times out throws with the resume offset", async () => {
   const { broker } = await scripted((events) => events.texts(["a"], 0));
   const client = await connectTo(broker, { dialTimeoutMs: 100 });
   const subscription = await open(client, { start: "earliest", resumeDeadlineMs: 300 });
@@ -49,7 +49,7 @@ networkTest("a resume that times out throws with the resume offset", async () =>
   await client.close();
 });
 
-networkTest("without follow, a lost connection is thrown at once", async () => {
+Deno.test("without follow, a lost connection is thrown at once", async () => {
   const { broker, starts } = await scripted((events) => events.texts(["a"], 0));
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -60,7 +60,7 @@ networkTest("without follow, a lost connection is thrown at once", async () => {
   assertEquals(starts.length, 1);
 });
 
-networkTest("a resume at a trimmed offset follows onCursorError", async () => {
+Deno.test("a resume at a trimmed offset follows onCursorError", async () => {
   const turn: Turn = (events) => events.texts(["a"], 0);
   for (const onCursorError of ["throw", "nearest"] as const) {
     const { broker } = await scripted(turn);
@@ -82,7 +82,7 @@ networkTest("a resume at a trimmed offset follows onCursorError", async () => {
   }
 });
 
-networkTest("closing ends reads, resumes and `caughtUp`", async () => {
+Deno.test("closing ends reads, resumes and `caughtUp`", async () => {
   const { broker } = await scripted(() => undefined);
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -107,7 +107,7 @@ networkTest("closing ends reads, resumes and `caughtUp`", async () => {
   assertInstanceOf(await caughtUp, ClosedError);
 });
 
-networkTest("a bounded subscription resumes until the broker confirms its end", async () => {
+Deno.test("a bounded subscription resumes until the broker confirms its end", async () => {
   const { broker, starts } = await scripted((events) => {
     events.texts(["a"], 0);
     events.finish();

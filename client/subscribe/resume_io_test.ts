@@ -3,13 +3,13 @@
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { SubscriptionLaggedError } from "../errors/classes.ts";
-import { connectTo, networkTest, until } from "../testing/fixture.ts";
+import { connectTo, until } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
 import { open, read, scripted } from "../testing/turns.ts";
 import type { Turn } from "../testing/turns.ts";
 
-networkTest("a lost connection resumes at the next offset [reconnect.subscription]", async () => {
+Deno.test("a lost connection resumes at the next offset [reconnect.subscription]", async () => {
   const { broker, starts } = await scripted(
     (events) => events.texts(["a", "b"], 0),
     (events) => events.texts(["c"], 2),
@@ -25,7 +25,7 @@ networkTest("a lost connection resumes at the next offset [reconnect.subscriptio
   assertEquals(client.metrics().subscribe.resumes, 1n);
 });
 
-networkTest("buffered events are not requested again", async () => {
+Deno.test("buffered events are not requested again", async () => {
   const { broker, starts } = await scripted(
     (events) => events.texts(["a", "b", "c"], 0),
     (events) => events.texts(["d"], 3),
@@ -40,7 +40,7 @@ networkTest("buffered events are not requested again", async () => {
   assertEquals(starts, ["earliest", { offset: 3n }]);
 });
 
-networkTest("a subscription with no events yet resumes where it first started", async () => {
+Deno.test("a subscription with no events yet resumes where it first started", async () => {
   for (const [start, again] of [["earliest", "earliest"], [0n, { offset: 0n }]] as const) {
     const { broker, starts } = await scripted(() => undefined, (events) => events.texts(["x"], 0));
     await using _broker = broker;
@@ -59,7 +59,7 @@ networkTest("a subscription with no events yet resumes where it first started", 
   assertEquals(starts, ["latest", { offset: 0n }]);
 });
 
-networkTest("duplicates after a resume are thrown away", async () => {
+Deno.test("duplicates after a resume are thrown away", async () => {
   const { broker } = await scripted(
     (events) => events.texts(["a", "b"], 0),
     (events) => events.texts(["b", "c"], 1),
@@ -73,7 +73,7 @@ networkTest("duplicates after a resume are thrown away", async () => {
   assertEquals(subscription.stats.duplicatesDiscarded, 1n);
 });
 
-networkTest(
+Deno.test(
   "a stream without offsets resumes at its tail and reports a possible gap",
   async () => {
     const memory = new MemoryBroker();
@@ -96,7 +96,7 @@ networkTest(
   },
 );
 
-networkTest("a subscription follows a moved shard to its new broker and offset", async () => {
+Deno.test("a subscription follows a moved shard to its new broker and offset", async () => {
   const other = await scripted((events) => events.texts(["c"], 5));
   await using _other = other.broker;
   const { broker } = await scripted((events) => {
@@ -126,7 +126,7 @@ networkTest("a subscription follows a moved shard to its new broker and offset",
   assertEquals(moves, [{ resource: "default/orders/0", shard: 0, addr: address, generation: 2n }]);
 });
 
-networkTest(
+Deno.test(
   "after a move, refusals are retried until the new owner serves",
   async () => {
     let refusals = 0;
@@ -156,7 +156,7 @@ networkTest(
   },
 );
 
-networkTest(
+Deno.test(
   "after a lag notice, a subscription resumes after its last event, not at resume_from",
   async () => {
     const { broker, starts } = await scripted((events) => {
@@ -172,7 +172,7 @@ networkTest(
   },
 );
 
-networkTest("missing records are read again before any later event is delivered", async () => {
+Deno.test("missing records are read again before any later event is delivered", async () => {
   const { broker, starts } = await scripted(
     (events) => {
       events.texts(["a"], 0);
@@ -189,7 +189,7 @@ networkTest("missing records are read again before any later event is delivered"
   assertEquals(client.metrics().subscribe.gaps, 1n);
 });
 
-networkTest("a permanent gap does not cause an endless loop", async () => {
+Deno.test("a permanent gap does not cause an endless loop", async () => {
   const { broker, starts } = await scripted(
     (events) => {
       events.texts(["a"], 0);
@@ -204,7 +204,7 @@ networkTest("a permanent gap does not cause an endless loop", async () => {
   assertEquals(starts.length, 2);
 });
 
-networkTest("with onGap report, the next event has the number of missing records", async () => {
+Deno.test("with onGap report, the next event has the number of missing records", async () => {
   const { broker, starts } = await scripted((events) => {
     events.texts(["a"], 0);
     events.texts(["d"], 3);
@@ -231,7 +231,7 @@ networkTest("with onGap report, the next event has the number of missing records
   ]);
 });
 
-networkTest("with onGap throw, the next read rejects and the subscription ends", async () => {
+Deno.test("with onGap throw, the next read rejects and the subscription ends", async () => {
   const lagged: Turn = (events) => {
     events.texts(["a"], 0);
     events.send({ type: "subscription_lagged", subscription_id: 1n, resume_from: 7n });
@@ -252,7 +252,7 @@ networkTest("with onGap throw, the next read rejects and the subscription ends",
   }
 });
 
-networkTest("an unreadable event stream is abandoned and resumed", async () => {
+Deno.test("an unreadable event stream is abandoned and resumed", async () => {
   const { broker, starts } = await scripted(
     (events) => {
       events.texts(["a"], 0);

@@ -3,7 +3,7 @@
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { InvalidArgumentError, NotFoundError } from "../errors/classes.ts";
-import { connectTo, networkTest } from "../testing/fixture.ts";
+import { connectTo } from "../testing/fixture.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
 import { accepting, wide } from "../testing/shards.ts";
 import type { ShardedSubscription, ShardItem } from "./sharded_types.ts";
@@ -24,7 +24,7 @@ function texts(items: readonly ShardItem[]): string[] {
   return items.map((item) => item.type === "event" ? item.event.text() : item.type);
 }
 
-networkTest("every shard is delivered, in order within a shard [sharded.delivers]", async () => {
+Deno.test("every shard is delivered, in order within a shard [sharded.delivers]", async () => {
   await using broker = await ScriptedBroker.start({}, { memory: wide(3, 5) });
   await using client = await connectTo(broker);
   await using all = await client.stream("wide").subscribeSharded({ start: "earliest" });
@@ -37,7 +37,7 @@ networkTest("every shard is delivered, in order within a shard [sharded.delivers
   assertEquals(all.positions(), new Map([[0, 4n], [1, 4n], [2, 4n]]));
 });
 
-networkTest("a sharded subscription can read a subset of the shards", async () => {
+Deno.test("a sharded subscription can read a subset of the shards", async () => {
   await using broker = await ScriptedBroker.start({}, { memory: wide(4, 1) });
   await using client = await connectTo(broker);
   const stream = client.stream("wide");
@@ -54,14 +54,14 @@ networkTest("a sharded subscription can read a subset of the shards", async () =
   await assertRejects(none, InvalidArgumentError, "must not be empty");
 });
 
-networkTest("an unknown stream is not treated as having one shard", async () => {
+Deno.test("an unknown stream is not treated as having one shard", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker, { reconnect: { attempts: 1 } });
   await assertRejects(() => client.stream("none").subscribeSharded(), NotFoundError);
   assertEquals(broker.of("subscribe").length, 0);
 });
 
-networkTest("a checkpoint covers silent shards too [sharded.resumes_per_shard]", async () => {
+Deno.test("a checkpoint covers silent shards too [sharded.resumes_per_shard]", async () => {
   const memory = wide(2, 2);
   await using broker = await ScriptedBroker.start({}, { memory });
   await using client = await connectTo(broker);
@@ -81,7 +81,7 @@ networkTest("a checkpoint covers silent shards too [sharded.resumes_per_shard]",
   assertEquals(texts(await take(third, 2)).toSorted(), ["0/2", "1/1"]);
 });
 
-networkTest("a lost shard is reported, recovers [sharded.a_lost_shard_is_surfaced]", async () => {
+Deno.test("a lost shard is reported, recovers [sharded.a_lost_shard_is_surfaced]", async () => {
   let refuse = false;
   const memory = wide(2, 1);
   await using broker = await ScriptedBroker.start({
@@ -106,7 +106,7 @@ networkTest("a lost shard is reported, recovers [sharded.a_lost_shard_is_surface
   assertEquals(texts(await take(all, 1)), ["to shard 0"]);
 });
 
-networkTest("moves and ends are reported; iteration ends with the last shard", async () => {
+Deno.test("moves and ends are reported; iteration ends with the last shard", async () => {
   const script = accepting((events, { shard }, subscription_id) => {
     if (shard === 1 && subscription_id <= 2n) {
       events.send({ type: "shard_moved", subscription_id, generation: 9n });

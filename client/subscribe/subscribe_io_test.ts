@@ -10,7 +10,7 @@ import {
   UnsupportedError,
 } from "../errors/classes.ts";
 import type { EventSender } from "../testing/broker_stream.ts";
-import { connectTo, networkTest, until } from "../testing/fixture.ts";
+import { connectTo, until } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
 import type { Script } from "../testing/scripted_broker.ts";
@@ -43,7 +43,7 @@ function manual(offsets: { start_offset?: bigint; live_offset?: bigint } = {}) {
 
 const texts = (events: readonly FelixEvent[]): string[] => events.map((event) => event.text());
 
-networkTest("start earliest delivers history, then live events, in order [pubsub.*]", async () => {
+Deno.test("start earliest delivers history, then live events, in order [pubsub.*]", async () => {
   await using broker = await ScriptedBroker.start({}, { memory: filled(["a", "b", "c"]) });
   await using client = await connectTo(broker);
   const orders = client.stream("orders");
@@ -67,7 +67,7 @@ networkTest("start earliest delivers history, then live events, in order [pubsub
   assertEquals(subscription.stats.delivered, 4n);
 });
 
-networkTest("a subscription starts at the given offset, or by default at the tail", async () => {
+Deno.test("a subscription starts at the given offset, or by default at the tail", async () => {
   await using broker = await ScriptedBroker.start({}, { memory: filled(["a", "b", "c"]) });
   await using client = await connectTo(broker);
   const orders = client.stream("orders");
@@ -83,7 +83,7 @@ networkTest("a subscription starts at the given offset, or by default at the tai
   assertEquals(sent.map(({ shard }) => shard), [undefined, undefined]);
 });
 
-networkTest("JSON, legacy and offset-less batches are read; empty ones are skipped", async () => {
+Deno.test("JSON, legacy and offset-less batches are read; empty ones are skipped", async () => {
   const { script, opened } = manual();
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -112,7 +112,7 @@ networkTest("JSON, legacy and offset-less batches are read; empty ones are skipp
   assert(subscription.closed);
 });
 
-networkTest("events carry their publisher on request", async () => {
+Deno.test("events carry their publisher on request", async () => {
   const { script, opened } = manual();
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker, { publishers: true });
@@ -124,7 +124,7 @@ networkTest("events carry their publisher on request", async () => {
   assertEquals((await subscription.next())?.publisher, undefined);
 });
 
-networkTest("delivered payloads are never overwritten", async () => {
+Deno.test("delivered payloads are never overwritten", async () => {
   const { script, opened } = manual();
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -140,7 +140,7 @@ networkTest("delivered payloads are never overwritten", async () => {
   for (const [n, { payload }] of got.entries()) assert(payload.every((byte) => byte === n % 251));
 });
 
-networkTest("cancelling a read loses nothing", async () => {
+Deno.test("cancelling a read loses nothing", async () => {
   const { script, opened } = manual();
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -156,7 +156,7 @@ networkTest("cancelling a read loses nothing", async () => {
   assertEquals((await subscription.next({ timeoutMs: 1000 }))?.text(), "b");
 });
 
-networkTest("concurrent reads are served in their order", async () => {
+Deno.test("concurrent reads are served in their order", async () => {
   const { script, opened } = manual();
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -169,7 +169,7 @@ networkTest("concurrent reads are served in their order", async () => {
   assertEquals((three as FelixEvent).text(), "d");
 });
 
-networkTest("a subscription can be read as a web stream", async () => {
+Deno.test("a subscription can be read as a web stream", async () => {
   await using broker = await ScriptedBroker.start({}, { memory: filled(["a", "b"]) });
   await using client = await connectTo(broker);
   const subscription = await client.stream("orders").subscribe({ start: "earliest" });
@@ -182,7 +182,7 @@ networkTest("a subscription can be read as a web stream", async () => {
   await until(() => subscription.closed);
 });
 
-networkTest("a full buffer stops reading and loses nothing (block)", async () => {
+Deno.test("a full buffer stops reading and loses nothing (block)", async () => {
   const { script, opened } = manual();
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -198,7 +198,7 @@ networkTest("a full buffer stops reading and loses nothing (block)", async () =>
   assertEquals(subscription.stats.dropped, 0n);
 });
 
-networkTest("the buffer is limited in bytes as well as in events", async () => {
+Deno.test("the buffer is limited in bytes as well as in events", async () => {
   const { script, opened } = manual();
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -211,7 +211,7 @@ networkTest("the buffer is limited in bytes as well as in events", async () => {
   for (let n = 0; n < 5; n++) assertEquals((await subscription.next())?.offset, BigInt(n));
 });
 
-networkTest("dropNew and dropOld drop live events and report how many", async () => {
+Deno.test("dropNew and dropOld drop live events and report how many", async () => {
   const expected = {
     dropNew: ["0", "1", "2", "last"],
     dropOld: ["6", "7", "8", "last"],
@@ -236,7 +236,7 @@ networkTest("dropNew and dropOld drop live events and report how many", async ()
   }
 });
 
-networkTest("history is never dropped, whatever the policy", async () => {
+Deno.test("history is never dropped, whatever the policy", async () => {
   for (const overflow of ["dropNew", "dropOld"] as const) {
     const { script, opened } = manual({ start_offset: 0n, live_offset: 20n });
     await using broker = await ScriptedBroker.start(script);
@@ -256,7 +256,7 @@ networkTest("history is never dropped, whatever the policy", async () => {
   }
 });
 
-networkTest("150 subscriptions on one connection all deliver", async () => {
+Deno.test("150 subscriptions on one connection all deliver", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker, { pools: { event: { connections: 1 } } });
   const orders = client.stream("orders");
@@ -270,7 +270,7 @@ networkTest("150 subscriptions on one connection all deliver", async () => {
   assertEquals(client.metrics().subscribe.active, 0);
 });
 
-networkTest("the subscribe response may arrive before the event stream", async () => {
+Deno.test("the subscribe response may arrive before the event stream", async () => {
   await using broker = await ScriptedBroker.start({
     async message(stream, message) {
       if (message.type !== "subscribe") return false;
@@ -285,7 +285,7 @@ networkTest("the subscribe response may arrive before the event stream", async (
   assertEquals((await subscription.next())?.text(), "x");
 });
 
-networkTest("an event stream that never opens fails at the call's timeout", async () => {
+Deno.test("an event stream that never opens fails at the call's timeout", async () => {
   await using broker = await ScriptedBroker.start({
     message(stream, message) {
       if (message.type !== "subscribe") return false;
@@ -298,7 +298,7 @@ networkTest("an event stream that never opens fails at the call's timeout", asyn
   assertEquals(client.metrics().subscribe.active, 0);
 });
 
-networkTest("an unreadable start offset is typed [error.bad_offset_is_typed]", async () => {
+Deno.test("an unreadable start offset is typed [error.bad_offset_is_typed]", async () => {
   const memory = filled(["a", "b", "c", "d"]);
   memory.shard("orders").oldest = 2;
   await using broker = await ScriptedBroker.start({}, { memory });
@@ -317,7 +317,7 @@ networkTest("an unreadable start offset is typed [error.bad_offset_is_typed]", a
   assertEquals(latest.startOffset, 4n);
 });
 
-networkTest("subscribe retries retryable refusals and throws typed errors otherwise", async () => {
+Deno.test("subscribe retries retryable refusals and throws typed errors otherwise", async () => {
   let times = 0;
   await using broker = await ScriptedBroker.start({
     message(stream, message) {
@@ -336,7 +336,7 @@ networkTest("subscribe retries retryable refusals and throws typed errors otherw
   );
 });
 
-networkTest("no start position is sent to a broker without offsets", async () => {
+Deno.test("no start position is sent to a broker without offsets", async () => {
   await using broker = await ScriptedBroker.start({}, { flags: 0x0007, features: 0x800 });
   await using client = await connectTo(broker);
   const orders = client.stream("orders");
@@ -346,7 +346,7 @@ networkTest("no start position is sent to a broker without offsets", async () =>
   assertEquals(broker.of("subscribe").map(({ start }) => start), [undefined]);
 });
 
-networkTest("options are checked", async () => {
+Deno.test("options are checked", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   const orders = client.stream("orders");

@@ -11,7 +11,6 @@ import type { EventBatchInput } from "@felix/wire";
 export class FrameSender {
   readonly #stream: SendStream;
 
-  /** Sends on `stream`. */
   constructor(stream: SendStream) {
     this.#stream = stream;
   }
@@ -53,7 +52,6 @@ export class EventSender {
   readonly #sender: FrameSender;
   readonly #stream: SendStream;
 
-  /** Sends on `stream`. */
   constructor(stream: SendStream) {
     this.#stream = stream;
     this.#sender = new FrameSender(stream);
@@ -116,7 +114,6 @@ export class BrokerStream {
   readonly #stream: ByteStream;
   readonly #sender: FrameSender;
 
-  /** A stream on `connection`. */
   constructor(connection: BrokerConnection, stream: ByteStream) {
     this.connection = connection;
     this.#stream = stream;

@@ -32,8 +32,3 @@ export async function until(condition: () => boolean, what = "the condition"): P
     await new Promise((resolve) => setTimeout(resolve, 5));
   }
 }
-
-/** Defines a test that does I/O; leaked resources fail it. */
-export function networkTest(name: string, fn: () => Promise<void>): void {
-  Deno.test({ name, fn });
-}

@@ -23,7 +23,6 @@ export class MemoryBroker {
   cacheShardCount = 1;
   /** Counter values, by cache and key. */
   readonly counters: Map<string, bigint> = new Map();
-  /** Consumer groups on the streams. */
   readonly groups: MemoryGroups = new MemoryGroups((stream, shard) =>
     this.streams.get(stream)?.[shard]?.records
   );

@@ -43,7 +43,6 @@ export class MemoryGroup {
     for (const claim of this.states.values()) claim.untilMs = 0;
   }
 
-  /** Whether a record is finished. */
   isFinished(offset: number): boolean {
     return (offset < this.committed || this.ahead.has(offset)) && !this.redriven.has(offset);
   }

@@ -3,16 +3,9 @@
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { TestApi } from "./testing/api_fixture.ts";
+import { STREAM } from "./testing/contract_rows_fixture.ts";
 
 const PATH = "/v1/tenants/t1/namespaces/ns";
-const STREAM = {
-  stream: "orders",
-  kind: "Stream",
-  shards: 1,
-  consistency: "Leader",
-  delivery: "AtLeastOnce",
-  durable: true,
-};
 
 async function open(): Promise<{ api: TestApi; all: string }> {
   const api = await TestApi.open();

@@ -258,20 +258,16 @@ Deno.test("journal: damage inside the log is refused and left as it is", async (
 });
 
 Deno.test("journal: works on a real disk", async () => {
-  const directory = await Deno.makeTempDir();
-  try {
-    const disk = new RealDisk();
-    const journal = await open(disk, { directory, segmentBytes: 1000 });
-    for (let last = 0; last < 100; last += 10) {
-      await journal.write(entries(last + 1, last + 10));
-      await journal.write([snapshot(last + 10), purge(last + 5)]);
-    }
-    await journal.close();
-    const again = await open(disk, { directory });
-    assertEquals(indexes(again.restored), [96, 97, 98, 99, 100]);
-    assertEquals(text(snapshotBody(again.restored.snapshot!)), "as of 100");
-    await again.close();
-  } finally {
-    await Deno.remove(directory, { recursive: true });
+  await using folder = await temporaryFolder();
+  const disk = new RealDisk();
+  const journal = await open(disk, { directory: folder.path, segmentBytes: 1000 });
+  for (let last = 0; last < 100; last += 10) {
+    await journal.write(entries(last + 1, last + 10));
+    await journal.write([snapshot(last + 10), purge(last + 5)]);
   }
+  await journal.close();
+  const again = await open(disk, { directory: folder.path });
+  assertEquals(indexes(again.restored), [96, 97, 98, 99, 100]);
+  assertEquals(text(snapshotBody(again.restored.snapshot!)), "as of 100");
+  await again.close();
 });

@@ -87,21 +87,18 @@ Deno.test("without a listener, messages are reported lost and requests fail fast
   }
 });
 
-Deno.test({
-  name: "resending immediately after each loss does not cause a busy loop",
-  fn: async () => {
-    const listener = await new Receiver().listen();
-    const { port } = listener;
-    await listener.close();
-    const link = new CountingLink(port);
-    link.whenLost = () => queueMicrotask(() => link.send([messageOf(1)]));
-    const startMs = performance.now();
-    link.send([messageOf(1)]);
-    await poll(() => link.lost >= 5);
-    // Connection attempts are rate-limited.
-    assertGreater((performance.now() - startMs) / link.lost, 50);
-    link.close();
-  },
+Deno.test("resending immediately after each loss does not cause a busy loop", async () => {
+  const listener = await new Receiver().listen();
+  const { port } = listener;
+  await listener.close();
+  const link = new CountingLink(port);
+  link.whenLost = () => queueMicrotask(() => link.send([messageOf(1)]));
+  const startMs = performance.now();
+  link.send([messageOf(1)]);
+  await poll(() => link.lost >= 5);
+  // Connection attempts are rate-limited.
+  assertGreater((performance.now() - startMs) / link.lost, 50);
+  link.close();
 });
 
 Deno.test("a link reconnects when the peer returns", async () => {
@@ -122,26 +119,23 @@ Deno.test("a link reconnects when the peer returns", async () => {
   await second.close();
 });
 
-Deno.test({
-  name: "a link closed while connecting leaks nothing and sends nothing",
-  fn: async () => {
-    const hearer = new Receiver();
-    const listener = await hearer.listen();
-    const links = Array.from({ length: 5 }, () => new CountingLink(listener.port));
-    for (const [turns, link] of links.entries()) {
-      const question = link.request("any", NOTHING, 300_000);
-      // Close a little later in each iteration.
-      for (let turn = 0; turn < turns; turn++) await new Promise((next) => setTimeout(next, 0));
-      link.close();
-      await within(question, "a question on a closed link");
-      link.send([messageOf(1)]);
-      assertEquals(await link.request("any", NOTHING, 300_000), null);
-      link.close();
-      assertEquals(link.lost, 0);
-    }
-    await listener.close();
-    assertEquals(hearer.messages, []);
-  },
+Deno.test("a link closed while connecting leaks nothing and sends nothing", async () => {
+  const hearer = new Receiver();
+  const listener = await hearer.listen();
+  const links = Array.from({ length: 5 }, () => new CountingLink(listener.port));
+  for (const [turns, link] of links.entries()) {
+    const question = link.request("any", NOTHING, 300_000);
+    // Close a little later in each iteration.
+    for (let turn = 0; turn < turns; turn++) await new Promise((next) => setTimeout(next, 0));
+    link.close();
+    await within(question, "a question on a closed link");
+    link.send([messageOf(1)]);
+    assertEquals(await link.request("any", NOTHING, 300_000), null);
+    link.close();
+    assertEquals(link.lost, 0);
+  }
+  await listener.close();
+  assertEquals(hearer.messages, []);
 });
 
 Deno.test("an unresponsive connection is closed", async () => {

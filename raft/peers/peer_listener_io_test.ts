@@ -221,47 +221,44 @@ test("HTTP routes work; unknown paths and large bodies are refused", async (hear
   assertEquals(hearer.refusals, ["token"]);
 });
 
-Deno.test({
-  name: "with TLS only certificates from the group's CA are accepted",
-  fn: async () => {
-    const hearer = new Receiver();
-    const listener = await hearer.listen(0, MEMBER_TLS);
-    const { port } = listener;
-    for (const host of ["localhost", "127.0.0.1"]) {
-      const member = new CountingLink(`${host}:${port}`, {}, MEMBER_TLS);
-      member.send([messageOf(1)]);
-      assertEquals((await member.request("any", NOTHING, 30_000))?.status, 200, host);
-      assertEquals(hearer.messages.splice(0), [messageOf(1)]);
-      member.close();
-    }
-    const bare = { ca: MEMBER_TLS.ca } as typeof MEMBER_TLS;
-    for (const tls of [STRANGER_TLS, bare, undefined]) {
-      const stranger = new CountingLink(`localhost:${port}`, {}, tls);
-      stranger.send([messageOf(1)]);
-      assertEquals(await within(stranger.request("any", NOTHING, 300_000), "a stranger"), null);
-      assertGreater(stranger.lost, 0);
-      stranger.close();
-    }
-    await readAll(await connect(port, "nonsense\r\n\r\n"));
-    assertEquals(hearer.messages, []);
-    await listener.close();
-    // A member also refuses a listener whose certificate is from another CA.
-    const impostor = await hearer.listen(0, { ...STRANGER_TLS, ca: MEMBER_TLS.ca });
-    const member = new CountingLink(`localhost:${impostor.port}`, {}, MEMBER_TLS);
-    assertEquals(await within(member.request("any", NOTHING, 300_000), "an impostor"), null);
+Deno.test("with TLS only certificates from the group's CA are accepted", async () => {
+  const hearer = new Receiver();
+  const listener = await hearer.listen(0, MEMBER_TLS);
+  const { port } = listener;
+  for (const host of ["localhost", "127.0.0.1"]) {
+    const member = new CountingLink(`${host}:${port}`, {}, MEMBER_TLS);
+    member.send([messageOf(1)]);
+    assertEquals((await member.request("any", NOTHING, 30_000))?.status, 200, host);
+    assertEquals(hearer.messages.splice(0), [messageOf(1)]);
     member.close();
-    // After a certificate reload the listener is accepted without a restart.
-    impostor.renewCertificates(MEMBER_TLS);
-    const again = new CountingLink(`localhost:${impostor.port}`, {}, MEMBER_TLS);
-    assertEquals((await again.request("any", NOTHING, 30_000))?.status, 200);
-    again.close();
-    const { clusterId, token } = identityOf(2);
-    for (const host of ["localhost", "127.0.0.1"]) {
-      const access = { clusterId, token, tls: MEMBER_TLS };
-      assertEquals((await askMember(access, `${host}:${impostor.port}`, "any"))?.status, 200, host);
-    }
-    await impostor.close();
-  },
+  }
+  const bare = { ca: MEMBER_TLS.ca } as typeof MEMBER_TLS;
+  for (const tls of [STRANGER_TLS, bare, undefined]) {
+    const stranger = new CountingLink(`localhost:${port}`, {}, tls);
+    stranger.send([messageOf(1)]);
+    assertEquals(await within(stranger.request("any", NOTHING, 300_000), "a stranger"), null);
+    assertGreater(stranger.lost, 0);
+    stranger.close();
+  }
+  await readAll(await connect(port, "nonsense\r\n\r\n"));
+  assertEquals(hearer.messages, []);
+  await listener.close();
+  // A member also refuses a listener whose certificate is from another CA.
+  const impostor = await hearer.listen(0, { ...STRANGER_TLS, ca: MEMBER_TLS.ca });
+  const member = new CountingLink(`localhost:${impostor.port}`, {}, MEMBER_TLS);
+  assertEquals(await within(member.request("any", NOTHING, 300_000), "an impostor"), null);
+  member.close();
+  // After a certificate reload the listener is accepted without a restart.
+  impostor.renewCertificates(MEMBER_TLS);
+  const again = new CountingLink(`localhost:${impostor.port}`, {}, MEMBER_TLS);
+  assertEquals((await again.request("any", NOTHING, 30_000))?.status, 200);
+  again.close();
+  const { clusterId, token } = identityOf(2);
+  for (const host of ["localhost", "127.0.0.1"]) {
+    const access = { clusterId, token, tls: MEMBER_TLS };
+    assertEquals((await askMember(access, `${host}:${impostor.port}`, "any"))?.status, 200, host);
+  }
+  await impostor.close();
 });
 
 for (const tls of [null, MEMBER_TLS]) {

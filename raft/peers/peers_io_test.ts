@@ -6,34 +6,31 @@ import { poll } from "../../tests/support/poll.ts";
 import { Peers } from "./peers.ts";
 import { identityOf, messageOf, Receiver } from "./testing/peers_fixture.ts";
 
-Deno.test({
-  name: "messages go to a member's current address, and none is sent after close",
-  fn: async () => {
-    const [before, after] = [new Receiver(), new Receiver()];
-    const listeners = [await before.listen(), await after.listen()];
-    let address: string | null = null;
-    const lost: number[] = [];
-    const peers = new Peers({
-      identity: identityOf(1),
-      tls: null,
-      addressOf: (id) => id === 2 ? address : null,
-      lost: (id) => void lost.push(id),
-    });
-    peers.send([messageOf(1)]);
-    assertEquals(await peers.request(2, "any", new Uint8Array(0), 300_000), null);
-    address = `127.0.0.1:${listeners[0]!.port}`;
-    peers.send([messageOf(2), { ...messageOf(3), to: 3 }, messageOf(4)]);
-    await poll(() => before.messages.length === 2);
-    address = `127.0.0.1:${listeners[1]!.port}`;
-    peers.send([messageOf(5)]);
-    await poll(() => after.messages.length === 1);
-    assertEquals(before.messages, [messageOf(2), messageOf(4)]);
-    assertEquals(after.messages, [messageOf(5)]);
-    assertEquals(lost, []);
-    peers.close();
-    peers.send([messageOf(6)]);
-    assertEquals(await peers.request(2, "any", new Uint8Array(0), 300_000), null);
-    for (const listener of listeners) await listener.close();
-    assertEquals(after.messages.length, 1);
-  },
+Deno.test("messages go to a member's current address, and none is sent after close", async () => {
+  const [before, after] = [new Receiver(), new Receiver()];
+  const listeners = [await before.listen(), await after.listen()];
+  let address: string | null = null;
+  const lost: number[] = [];
+  const peers = new Peers({
+    identity: identityOf(1),
+    tls: null,
+    addressOf: (id) => id === 2 ? address : null,
+    lost: (id) => void lost.push(id),
+  });
+  peers.send([messageOf(1)]);
+  assertEquals(await peers.request(2, "any", new Uint8Array(0), 300_000), null);
+  address = `127.0.0.1:${listeners[0]!.port}`;
+  peers.send([messageOf(2), { ...messageOf(3), to: 3 }, messageOf(4)]);
+  await poll(() => before.messages.length === 2);
+  address = `127.0.0.1:${listeners[1]!.port}`;
+  peers.send([messageOf(5)]);
+  await poll(() => after.messages.length === 1);
+  assertEquals(before.messages, [messageOf(2), messageOf(4)]);
+  assertEquals(after.messages, [messageOf(5)]);
+  assertEquals(lost, []);
+  peers.close();
+  peers.send([messageOf(6)]);
+  assertEquals(await peers.request(2, "any", new Uint8Array(0), 300_000), null);
+  for (const listener of listeners) await listener.close();
+  assertEquals(after.messages.length, 1);
 });

@@ -31,17 +31,14 @@ Deno.test("a scrape that fails is an error, not a crash", async () => {
   ]);
 });
 
-Deno.test({
-  name: "the probe listener starts, responds and stops",
-  fn: async () => {
-    const listener = await listenToProbes({ hostname: "127.0.0.1", port: 0 }, ROUTES);
-    const base = `http://${listener.address}`;
-    assertEquals(await fetch(`${base}/ready`).then((answer) => answer.text()), "starting");
-    const metrics = await fetch(`${base}/metrics`);
-    const type = "text/plain; version=0.0.4; charset=utf-8";
-    assertEquals([metrics.headers.get("content-type"), await metrics.text()], [type, "x 1\n"]);
-    const taken = { hostname: "127.0.0.1", port: listener.port };
-    await assertRejects(() => listenToProbes(taken, ROUTES), Deno.errors.AddrInUse);
-    assertEquals(await listener.stop(new AbortController().signal), 0);
-  },
+Deno.test("the probe listener starts, responds and stops", async () => {
+  const listener = await listenToProbes({ hostname: "127.0.0.1", port: 0 }, ROUTES);
+  const base = `http://${listener.address}`;
+  assertEquals(await fetch(`${base}/ready`).then((answer) => answer.text()), "starting");
+  const metrics = await fetch(`${base}/metrics`);
+  const type = "text/plain; version=0.0.4; charset=utf-8";
+  assertEquals([metrics.headers.get("content-type"), await metrics.text()], [type, "x 1\n"]);
+  const taken = { hostname: "127.0.0.1", port: listener.port };
+  await assertRejects(() => listenToProbes(taken, ROUTES), Deno.errors.AddrInUse);
+  assertEquals(await listener.stop(new AbortController().signal), 0);
 });

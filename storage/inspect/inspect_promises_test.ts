@@ -28,7 +28,6 @@ async function dump(disk: SimulatedDisk, directory: string) {
   return { lines, damage: log.damage };
 }
 
-/** Whether a log opens. */
 async function opens(disk: SimulatedDisk, directory: string): Promise<boolean> {
   try {
     await planDirectory(disk, directory, DEFAULT_LOG_SETTINGS, directory);

@@ -1,6 +1,7 @@
 // Measures one row against all its contenders in interleaved trials, so background load affects
 // them equally. A run that lost records reports the loss instead of figures.
 
+import { sleep } from "../support/poll.ts";
 import type { Cell, LoadResult } from "./cell.ts";
 import type { Contender, Row } from "./rows.ts";
 import { Turns } from "./runner.ts";
@@ -113,7 +114,7 @@ async function measureOnce(
   const load = await session.load(loadFor(contender, cell));
   await load.ask({ op: "prepare", cell, target: server.target });
   try {
-    if (cell.kind === "idle") await settle(cell.settleMs);
+    if (cell.kind === "idle") await sleep(cell.settleMs);
     const before = { server: server.cpuMicroseconds(), client: load.cpuMicroseconds() };
     const memory = server.residentBytes();
     const result = await load.ask<LoadResult>({ op: "run" });
@@ -127,7 +128,7 @@ async function measureOnce(
     };
     const { p50Ms: p50_ms, p99Ms: p99_ms } = result;
     if (cell.kind === "idle") {
-      await settle(cell.settleMs);
+      await sleep(cell.settleMs);
       const rate = (server.residentBytes() - memory) / cell.count;
       return { rate, p50_ms: null, p99_ms: null, core_us_per_record: null };
     }
@@ -136,10 +137,6 @@ async function measureOnce(
   } finally {
     await load.ask({ op: "finish" });
   }
-}
-
-function settle(ms: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, ms));
 }
 
 /** Returns the medians over the trials, or no figures if a trial failed for the reason `why`. */

@@ -64,7 +64,6 @@ export interface Volume {
   readonly bytes: number;
   /** Upper bound on records where payloads are small. */
   readonly maxRecords: number;
-  /** Number of records in a latency run. */
   readonly latencyRecords: number;
   /** Length of a closed-loop run. */
   readonly durationMs: number;

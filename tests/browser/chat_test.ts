@@ -4,12 +4,11 @@ import { assert, assertEquals } from "@std/assert";
 import { chromium, type WebSocket } from "playwright-core";
 import { CuttableLink } from "../cluster/replication/cuttable_link.ts";
 import { locate, testWith } from "../deploy/program.ts";
+import { Machines } from "../support/clusters/machines.ts";
 import { freePorts } from "../support/free_ports.ts";
-import { felix, LONG_WAIT } from "../support/clusters/operations_page.ts";
+import { LONG_WAIT } from "../support/clusters/operations_page.ts";
 import { poll, sleep } from "../support/poll.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
-import { startThreeServers } from "../support/clusters/three_servers.ts";
-import { temporaryFolder } from "../support/temporary_folder.ts";
 import { startNginx } from "./nginx.ts";
 
 /** Longer than the resume deadline outside browsers. */
@@ -18,22 +17,27 @@ const hostOf = (address: string) => address.split(":")[0]!;
 const needed = locate("nginx") === undefined ? "nginx" : "chromium";
 
 testWith(needed, "a chat user reaches one room, and outlasts being offline", async () => {
-  await using folder = await temporaryFolder();
   const origin = `http://localhost:${(await freePorts(1))[0]}`;
-  await using machines = await startThreeServers(folder.path, `FELIX_WEB_ORIGINS=${origin}`);
+  await using machines = await Machines.create();
+  await machines.launch([1, 2, 3], { env: `FELIX_WEB_ORIGINS=${origin}` });
   const allow = "stream.manage,stream.read,stream.append:room-*";
-  await felix(machines, `credential create chat --allow '${allow}'`);
-  const credentials = `${folder.path}/chat.credentials.json`;
+  await machines.felix(`credential create chat --allow '${allow}'`);
+  const credentials = `${machines.folder}/chat.credentials.json`;
   const { brokers, ca } = JSON.parse(await Deno.readTextFile(credentials));
-  await Deno.writeTextFile(`${folder.path}/ca.pem`, ca);
-  const nginx = await startNginx(`${folder.path}/nginx`, brokers, `${folder.path}/ca.pem`, hostOf);
+  await Deno.writeTextFile(`${machines.folder}/ca.pem`, ca);
+  const nginx = await startNginx(
+    `${machines.folder}/nginx`,
+    brokers,
+    `${machines.folder}/ca.pem`,
+    hostOf,
+  );
   await using _nginx = nginx.process;
   await using link = new CuttableLink(nginx.port);
   // The page connects first to the room's leader, so it knows that broker both by URL and by
   // advertised address.
-  await felix(machines, "stream create room-7");
+  await machines.felix("stream create room-7");
   const leader = await poll(async () => {
-    return JSON.parse(await felix(machines, "topology room-7 --json")).shards[0].address;
+    return JSON.parse(await machines.felix("topology room-7 --json")).shards[0].address;
   }, LONG_WAIT);
   const urls = [...new Set<string>([leader, ...brokers].map(hostOf))]
     .map((host) => `wss://127.0.0.1:${link.port}/${host}`);
@@ -77,7 +81,7 @@ testWith(needed, "a chat user reaches one room, and outlasts being offline", asy
   link.cut();
   await page.context().setOffline(true);
   const offline = sleep(1000 * OFFLINE_SECONDS);
-  await felix(machines, "pub room-7 missed");
+  await machines.felix("pub room-7 missed");
   await page.getByText("disconnected").waitFor();
   await offline;
   link.mend();

@@ -4,25 +4,18 @@
 import { AdminClient } from "@felix/client/admin";
 import { assertEquals } from "@std/assert";
 import { testWith } from "../deploy/program.ts";
-import { freeBasePort, Machines } from "../support/clusters/machines.ts";
+import { Machines } from "../support/clusters/machines.ts";
 import { ServerProcess } from "../support/server_process.ts";
-import { installFelix } from "../support/clusters/shell_page.ts";
-import { temporaryFolder } from "../support/temporary_folder.ts";
 import { ConsoleTab, launchChromium, printedLink } from "./console_tab.ts";
 
 testWith("chromium", "the console of a cluster", async (test) => {
-  await using folder = await temporaryFolder();
-  await installFelix(folder.path);
-  await using machines = new Machines(folder.path, folder.path);
-  await machines.shell.type(
-    `felix cluster init --hosts 127.0.0.1 --out prod --base-port ${await freeBasePort()}`,
-  );
-  await machines.install(1);
+  await using machines = await Machines.create();
+  await machines.init([1]);
   // A slow machine must not make the broker count as down.
-  machines.start(1, "env FELIX_NODE_EXPIRY_TIMEOUT_MS=120000 felix server prod/node-1");
+  await machines.boot([1], "FELIX_NODE_EXPIRY_TIMEOUT_MS=120000");
   await using browser = await launchChromium();
   await machines.status();
-  const credentials = `${folder.path}/prod/admin/credentials.json`;
+  const { credentials } = machines.admin;
   await using command = new ServerProcess({
     module: "felix.ts",
     args: ["console", "--credentials", credentials],

@@ -77,7 +77,6 @@ export class ConsoleTab implements AsyncDisposable {
     return this.page.locator("tbody tr").filter({ hasText: text });
   }
 
-  /** The table with this label. */
   table(name: string): Locator {
     return this.page.getByRole("table", { name, exact: true });
   }

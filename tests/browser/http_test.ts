@@ -5,43 +5,32 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import { connect } from "@felix/client";
 import { chromium } from "playwright-core";
 import { locate, testWith } from "../deploy/program.ts";
-import { freeBasePort, Machines } from "../support/clusters/machines.ts";
-import { felix, LONG_WAIT } from "../support/clusters/operations_page.ts";
+import { Machines } from "../support/clusters/machines.ts";
+import { LONG_WAIT } from "../support/clusters/operations_page.ts";
 import { poll, sleep } from "../support/poll.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
-import { installFelix } from "../support/clusters/shell_page.ts";
-import { temporaryFolder } from "../support/temporary_folder.ts";
 import { startBalancer } from "./nginx.ts";
 
 const JOBS = 100;
 const needed = locate("nginx") === undefined ? "nginx" : "chromium";
 
 testWith(needed, "HTTP callers outlast the loss of a server", async () => {
-  await using folder = await temporaryFolder();
-  await installFelix(folder.path);
-  await using machines = new Machines(folder.path, folder.path);
+  await using machines = await Machines.create();
   await using site = Deno.serve(
     { hostname: "127.0.0.1", port: 0, onListen() {} },
     () => new Response(""),
   );
   const origin = `http://localhost:${site.addr.port}`;
-  const hosts = "127.0.0.1,127.0.0.2,127.0.0.3";
-  await machines.shell.type(
-    `felix cluster init --hosts ${hosts} --out prod --base-port ${await freeBasePort()}`,
-  );
-  const start = (id: number) =>
-    machines.start(id, `env FELIX_WEB_ORIGINS=${origin} felix server prod/node-${id}`);
-  for (const id of [1, 2, 3]) await machines.install(id).then(() => start(id));
-  await machines.status();
-  for (const name of ["mail", "news"]) await felix(machines, `stream create ${name} --shards 3`);
-  await felix(machines, "credential create shop --allow 'stream.publish,stream.subscribe:*'");
+  await machines.launch([1, 2, 3], { env: `FELIX_WEB_ORIGINS=${origin}` });
+  for (const name of ["mail", "news"]) await machines.felix(`stream create ${name} --shards 3`);
+  await machines.felix("credential create shop --allow 'stream.publish,stream.subscribe:*'");
   const read = async (path: string) =>
-    JSON.parse(await Deno.readTextFile(`${folder.path}/${path}`));
+    JSON.parse(await Deno.readTextFile(`${machines.folder}/${path}`));
   const { brokers, ca, secret } = await read("shop.credentials.json");
   const nginx = await startBalancer(
-    `${folder.path}/nginx`,
+    `${machines.folder}/nginx`,
     brokers,
-    `${folder.path}/prod/admin/ca.pem`,
+    `${machines.folder}/prod/admin/ca.pem`,
   );
   await using _nginx = nginx.process;
   const url = `https://localhost:${nginx.port}`;
@@ -58,7 +47,7 @@ testWith(needed, "HTTP callers outlast the loss of a server", async () => {
   assertMatch(`${refused.status} ${refused.detail}`, /^403 credentials with .* are refused here/);
   assertEquals((await ask(url, `shop:${admin.secret}`, "queues/mail")).status, 401);
 
-  await using client = await connect({ credentials: `${folder.path}/shop.credentials.json` });
+  await using client = await connect({ credentials: `${machines.folder}/shop.credentials.json` });
   const token = await client.createToken({ subject: "ada", allow: ["stream.read:news"] });
   const args = ["--disable-gpu", "--ignore-certificate-errors"];
   await using browser = await chromium.launch({ executablePath: locate("chromium")!, args });
@@ -107,7 +96,7 @@ testWith(needed, "HTTP callers outlast the loss of a server", async () => {
   }
   assert(await page.evaluate<number>("opened") > 3, "no reader had to reconnect");
 
-  await felix(machines, "credential delete shop --yes");
+  await machines.felix("credential delete shop --yes");
   const survivor = `https://${brokers.find((at: string) => !at.startsWith(`127.0.0.${killed}`))}`;
   await poll(async () => (await ask(survivor, shop, "queues/mail")).status === 401, LONG_WAIT);
   assertEquals([1, 2, 3].filter((id) => machines.log(id).includes(secret)), []);

@@ -3,11 +3,10 @@
 import { connect } from "@felix/client";
 import type { FelixClient } from "@felix/client";
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
-import { freeBasePort, Machines } from "../support/clusters/machines.ts";
+import { Machines } from "../support/clusters/machines.ts";
 import { poll } from "../support/poll.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
-import { installFelix, shellBlocks } from "../support/clusters/shell_page.ts";
-import { temporaryFolder } from "../support/temporary_folder.ts";
+import { shellBlocks } from "../support/clusters/shell_page.ts";
 
 const DEADLINE_MS = 120_000;
 const LONG_TIMEOUTS = {
@@ -27,24 +26,12 @@ async function recordsOf(client: FelixClient, stream: string) {
   }
 }
 
-async function found(machines: Machines, ids: readonly number[]) {
-  const hosts = ids.map((id) => `127.0.0.${id}`);
-  await machines.shell.type(
-    `felix cluster init --hosts ${hosts} --out prod --base-port ${await freeBasePort()}`,
-  );
-  for (const id of ids) await machines.install(id);
-  for (const id of ids) machines.start(id);
-  await machines.status();
-}
-
 Deno.test("a backup under load and through a failover restores into another cluster", async () => {
-  await using folder = await temporaryFolder();
-  await installFelix(folder.path);
-  await using machines = new Machines(folder.path, folder.path);
+  await using machines = await Machines.create();
   const { shell } = machines;
-  const felix = (line: string) => shell.type(`felix --context prod/admin ${line}`);
-  const credentials = `${folder.path}/app.credentials.json`;
-  await found(machines, [1, 2, 3]);
+  const felix = (line: string) => machines.felix(line);
+  const credentials = `${machines.folder}/app.credentials.json`;
+  await machines.launch([1, 2, 3]);
   await felix("stream create orders");
   await felix("setting set max_concurrent_shard_moves 2");
   await felix(`credential create app --allow 'stream.manage,stream.publish,stream.subscribe:*' \\
@@ -104,9 +91,9 @@ Deno.test("a backup under load and through a failover restores into another clus
     for (const [offset, text] of ackedBefore) assertEquals(first.get(offset), text);
   }
 
-  await machines[Symbol.asyncDispose]();
+  await machines.killAll();
   await shell.type("rm -r prod machines");
-  await found(machines, [1, 2]);
+  await machines.launch([1, 2]);
   await assertRejects(() => felix("backup create backups"), Error, "another cluster");
   assertMatch(await shell.type(restoreAll!), /^Restored backup 3 /);
   assertMatch(await shell.type(restoreAll!), /sent 0 B/);
@@ -119,7 +106,7 @@ Deno.test("a backup under load and through a failover restores into another clus
     "node-2",
   ]);
   const jsonOf = async (path: string) => JSON.parse(await Deno.readTextFile(path));
-  const { ca, controlPlanes, brokers } = await jsonOf(`${folder.path}/prod/admin/credentials.json`);
+  const { ca, controlPlanes, brokers } = await jsonOf(machines.admin.credentials);
   const updated = { ...await jsonOf(credentials), ca, controlPlanes, brokers };
   await using app = await connect({ credentials: updated, ...LONG_TIMEOUTS });
   assertEquals(await recordsOf(app, "orders"), acked);

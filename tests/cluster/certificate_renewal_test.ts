@@ -5,13 +5,12 @@ import { connect } from "@felix/client";
 import { AdminClient } from "@felix/client/admin";
 import { issueCertificate } from "@felix/transport/certificates";
 import { assertEquals, assertMatch, assertRejects } from "@std/assert";
-import { freeBasePort, Machines } from "../support/clusters/machines.ts";
+import { Machines } from "../support/clusters/machines.ts";
+import { LONG_WAIT } from "../support/clusters/operations_page.ts";
 import { poll } from "../support/poll.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
-import { installFelix, shellBlocks } from "../support/clusters/shell_page.ts";
-import { temporaryFolder } from "../support/temporary_folder.ts";
+import { shellBlocks } from "../support/clusters/shell_page.ts";
 
-const LONG_WAIT = { everyMs: 300, deadlineMs: 120_000 };
 const IDS = [1, 2, 3];
 /** A fake `scp -p FILE... 10.0.0.N:PATH` that copies into the local folder of machine N. */
 const SCP = `#!/bin/bash
@@ -21,13 +20,9 @@ cp "\${@:1:$#-1}" "machines/\${target:7:1}/\${target#*:}"
 
 /** Starts three machines, and leaves the first one with a certificate that has expired. */
 async function foundAndExpire(machines: Machines): Promise<void> {
-  const { folder, shell } = machines;
-  await installFelix(folder);
+  const { folder } = machines;
   await Deno.writeTextFile(`${folder}/scp`, SCP, { mode: 0o755 });
-  await shell.type(
-    `felix cluster init --hosts 127.0.0.1,127.0.0.2,127.0.0.3 --out prod \\
-       --base-port ${await freeBasePort()}`,
-  );
+  await machines.init(IDS);
   const read = (name: string): string => Deno.readTextFileSync(`${folder}/prod/admin/${name}`);
   const expired = await issueCertificate({ cert: read("ca.pem"), key: read("ca_key.pem") }, {
     names: ["node-1", "127.0.0.1"],
@@ -35,12 +30,9 @@ async function foundAndExpire(machines: Machines): Promise<void> {
   });
   await Deno.writeTextFile(`${folder}/prod/node-1/cert.pem`, expired.cert);
   await Deno.writeTextFile(`${folder}/prod/node-1/key.pem`, expired.key);
-  for (const id of IDS) {
-    await machines.install(id);
-    // Over TCP, a broker also verifies the certificates of peers that connect to it.
-    const transport = id === 1 ? "quic" : "tcp";
-    machines.start(id, `env FELIX_INTERNAL_TRANSPORT=${transport} felix server prod/node-${id}`);
-  }
+  // Over TCP, a broker also verifies the certificates of peers that connect to it.
+  await machines.boot([1], "FELIX_INTERNAL_TRANSPORT=quic");
+  await machines.boot([2, 3], "FELIX_INTERNAL_TRANSPORT=tcp");
   await poll(() => IDS.every((id) => machines.log(id).includes('"serving"')), LONG_WAIT);
   assertMatch(machines.log(1), /a certificate has (ended|expired)/);
 }
@@ -51,10 +43,9 @@ function reload(machines: Machines): void {
 }
 
 Deno.test("expired certificates are renewed, and the CA is replaced under load", async () => {
-  await using folder = await temporaryFolder();
-  await using machines = new Machines(folder.path, folder.path);
+  await using machines = await Machines.create();
   const { shell } = machines;
-  const felix = (line: string): Promise<string> => shell.type(`felix --context prod/admin ${line}`);
+  const felix = (line: string): Promise<string> => machines.felix(line);
   const page = await Deno.readTextFile(new URL("docs/certificates.md", REPOSITORY_ROOT));
   const [renew, add, change, drop, update] = shellBlocks(page).map(({ code }) => code);
   await foundAndExpire(machines);
@@ -66,13 +57,13 @@ Deno.test("expired certificates are renewed, and the CA is replaced under load",
   await shell.type("cp {shop,late}.credentials.json");
 
   const { deadlineMs } = LONG_WAIT;
-  const credentials = `${folder.path}/shop.credentials.json`;
+  const credentials = `${machines.folder}/shop.credentials.json`;
   await using client = await connect({
     credentials,
     reconnect: { attempts: 1000, deadlineMs },
     requestTimeoutMs: deadlineMs,
   });
-  using admin = new AdminClient({ credentials: `${folder.path}/prod/admin/credentials.json` });
+  using admin = new AdminClient(machines.admin);
   const producer = await client.stream("orders").producer();
   const records: string[] = [];
   const publish = async (): Promise<void> => {

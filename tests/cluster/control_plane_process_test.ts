@@ -4,20 +4,14 @@ import { assertEquals, assertStringIncludes } from "@std/assert";
 import { poll } from "../support/poll.ts";
 import { ServerProcess } from "../support/server_process.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
+import { spawnControlPlane } from "./local_control_plane.ts";
 
 Deno.test("SIGHUP reopens the audit log without stopping the control plane", async () => {
   await using folder = await temporaryFolder();
   const auditLog = `${folder.path}/audit.log`;
-  await using plane = new ServerProcess({
-    module: "controlplane/main.ts",
-    args: ["--memory", "--state", `${folder.path}/state`],
-    env: {
-      FELIX_CONTROLPLANE_BIND: "127.0.0.1:0",
-      FELIX_CONTROLPLANE_METRICS_BIND: "127.0.0.1:0",
-      FELIX_BOOTSTRAP_BIND_ADDR: "127.0.0.1:0",
-      FELIX_AUDIT_LOG_FILE: auditLog,
-      FELIX_STOP_WITH_STDIN: "yes",
-    },
+  await using plane = spawnControlPlane(`${folder.path}/state`, {
+    FELIX_AUDIT_LOG_FILE: auditLog,
+    FELIX_STOP_WITH_STDIN: "yes",
   });
   const [, port] = await poll(() => /"api":(\d+)/.exec(plane.stdout), { what: "its port" });
   const turnedAway = async () => {
@@ -59,15 +53,8 @@ Deno.test("a state directory or address in use is named in the error", async () 
 
 Deno.test("the control plane logs a misspelt setting at startup", async () => {
   await using folder = await temporaryFolder();
-  await using plane = new ServerProcess({
-    module: "controlplane/main.ts",
-    args: ["--memory", "--state", folder.path],
-    env: {
-      FELIX_CONTROLPLANE_BIND: "127.0.0.1:0",
-      FELIX_CONTROLPLANE_METRICS_BIND: "127.0.0.1:0",
-      FELIX_BOOTSTRAP_BIND_ADDR: "127.0.0.1:0",
-      FELIX_CONTROLPLANE_TLS_CRT: "cert.pem",
-    },
+  await using plane = spawnControlPlane(folder.path, {
+    FELIX_CONTROLPLANE_TLS_CRT: "cert.pem",
   });
   const [, port] = await poll(() => /"metrics":(\d+)/.exec(plane.stdout), { what: "its port" });
   assertStringIncludes(plane.stdout, "FELIX_CONTROLPLANE_TLS_CRT");

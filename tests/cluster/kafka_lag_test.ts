@@ -5,7 +5,6 @@ import { askAnywhere, commitAnywhere, produceAnywhere } from "../kafka/any_broke
 import { bytes, KafkaClient } from "../kafka/client.ts";
 import { connectToCluster, startKafkaDev } from "../support/clusters/dev_cluster.ts";
 import { freeKafkaPorts, Machines } from "../support/clusters/machines.ts";
-import { installFelix } from "../support/clusters/shell_page.ts";
 import { done, fails, felixIn } from "../support/felix_command.ts";
 import { poll } from "../support/poll.ts";
 import { ServerProcess } from "../support/server_process.ts";
@@ -117,18 +116,13 @@ Deno.test("felix dev --kafka reports its Kafka consumer groups", async (test) =>
 /** Starts a cluster; returns a runner for `felix` commands and the Kafka broker addresses. */
 async function found(machines: Machines, ids: readonly number[]) {
   const { flags, kafkaPort } = await freeKafkaPorts();
-  const { shell, folder } = machines;
-  const hosts = ids.map((id) => `127.0.0.${id}`);
-  await shell.type(`felix cluster init --hosts ${hosts} --out prod ${flags}`);
-  for (const id of ids) await machines.install(id);
-  for (const id of ids) machines.start(id);
-  await machines.status();
-  const felix = (line: string) => shell.type(`felix --context prod/admin ${line}`);
+  await machines.launch(ids, { flags });
+  const felix = (line: string) => machines.felix(line);
   const name = `app${ids.length}`;
   await felix(`credential create ${name} --allow 'stream.publish,stream.subscribe:*'`);
-  const file = JSON.parse(await Deno.readTextFile(`${folder}/${name}.credentials.json`));
-  const brokers = hosts.map((host) => async () => {
-    const client = await KafkaClient.connect(`${host}:${kafkaPort}`, file.ca);
+  const file = JSON.parse(await Deno.readTextFile(`${machines.folder}/${name}.credentials.json`));
+  const brokers = ids.map((id) => async () => {
+    const client = await KafkaClient.connect(`127.0.0.${id}:${kafkaPort}`, file.ca);
     await client.login(file.tenant, `${name}:${file.secret}`);
     return client;
   });
@@ -136,9 +130,7 @@ async function found(machines: Machines, ids: readonly number[]) {
 }
 
 Deno.test("Kafka group lag is computed across three servers and survives a restore", async () => {
-  await using folder = await temporaryFolder();
-  await installFelix(folder.path);
-  await using machines = new Machines(folder.path, folder.path);
+  await using machines = await Machines.create();
   const { felix, brokers } = await found(machines, [1, 2, 3]);
   await felix("stream create sales --shards 3");
   const groups = ["a", "b", "c", "d", "e", "f"];

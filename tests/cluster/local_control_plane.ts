@@ -2,7 +2,6 @@
 // group of three, optionally with restored state.
 
 import { assertEquals } from "@std/assert";
-import { poll } from "../support/poll.ts";
 import { ServerFailed, ServerProcess } from "../support/server_process.ts";
 import type { ServerProcessOptions } from "../support/server_process.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
@@ -10,7 +9,12 @@ import type { TemporaryFolder } from "../support/temporary_folder.ts";
 
 /** A running member responds well within this time. */
 const SILENCE_MS = 500;
-const START_MS = 60_000;
+const MODULE = "controlplane/main.ts";
+const FREE_PORTS = {
+  FELIX_CONTROLPLANE_BIND: "127.0.0.1:0",
+  FELIX_CONTROLPLANE_METRICS_BIND: "127.0.0.1:0",
+  FELIX_BOOTSTRAP_BIND_ADDR: "127.0.0.1:0",
+};
 
 interface AccessFile {
   readonly members: readonly {
@@ -21,6 +25,12 @@ interface AccessFile {
   }[];
   readonly tokenFile: string;
   readonly clientTokenFile: string;
+}
+
+/** Starts one in-memory control plane on free ports, without waiting for it. */
+export function spawnControlPlane(state: string, env: Readonly<Record<string, string>>) {
+  const args = ["--memory", "--state", state];
+  return new ServerProcess({ module: MODULE, args, env: { ...FREE_PORTS, ...env } });
 }
 
 /** A running control plane. Disposing of it kills its processes and removes its files. */
@@ -56,28 +66,19 @@ export class LocalControlPlane implements AsyncDisposable {
     const state = `${folder.path}/.felix/controlplane`;
     await restore?.(state);
     const options = {
-      module: "controlplane/main.ts",
+      module: MODULE,
       args: [restore === undefined ? "--memory" : "--peers", "--state", state],
       env: {
-        FELIX_CONTROLPLANE_BIND: "127.0.0.1:0",
-        FELIX_CONTROLPLANE_METRICS_BIND: "127.0.0.1:0",
-        FELIX_BOOTSTRAP_BIND_ADDR: "127.0.0.1:0",
+        ...FREE_PORTS,
         // The fake brokers that tests register send no heartbeats, and must not expire.
         FELIX_NODE_EXPIRY_TIMEOUT_MS: "3600000",
         ...env,
       },
     };
     const process = new ServerProcess({ ...options, root });
-    const read = async (): Promise<AccessFile> =>
-      JSON.parse(await Deno.readTextFile(`${state}/controlplane.json`));
     try {
-      const what = "the control plane's address";
-      return new LocalControlPlane(
-        options,
-        process,
-        folder,
-        await poll(read, { what, deadlineMs: START_MS }),
-      );
+      const access = await process.serving<AccessFile>(`${state}/controlplane.json`);
+      return new LocalControlPlane(options, process, folder, access);
     } catch (error) {
       await process.kill();
       await folder[Symbol.asyncDispose]();
@@ -122,7 +123,7 @@ export class LocalControlPlane implements AsyncDisposable {
     await this.stop();
     await Deno.remove(`${this.state}/controlplane.json`).catch(() => {});
     this.#process = new ServerProcess(this.#options);
-    await poll(() => this.members, { what: "the restarted control plane", deadlineMs: START_MS });
+    this.#access = await this.#process.serving(`${this.state}/controlplane.json`);
   }
 
   /** Freezes every member. */
@@ -141,9 +142,7 @@ export class LocalControlPlane implements AsyncDisposable {
 
   /** Kills the group's leader, which is restarted automatically. */
   async killLeader(): Promise<void> {
-    const headers = { authorization: `Bearer ${await this.token()}` };
-    const response = await fetch(`${this.api}/v1/system/raft`, { headers });
-    const { leader } = await response.json();
+    const { leader } = JSON.parse((await this.send(this.api, "GET", "/v1/system/raft")).text);
     const member = this.members.find(({ id }) => id === leader);
     if (member === undefined) throw new ServerFailed(`no member leads: ${leader}`);
     Deno.kill(member.pid, "SIGKILL");
@@ -174,32 +173,37 @@ export class LocalControlPlane implements AsyncDisposable {
     return (await Deno.readTextFile(this.#access.tokenFile)).trim();
   }
 
-  /** URL and token of the bootstrap listener. */
   async bootstrap(): Promise<{ url: string; token: string }> {
-    const members = await Deno.readTextFile(`${this.directory}/.felix/controlplane/members.json`);
+    const members = await Deno.readTextFile(`${this.state}/members.json`);
     const port = /"bootstrap":(\d+)/.exec(this.#process.stdout)![1];
     return { url: `http://127.0.0.1:${port}`, token: JSON.parse(members).bootstrapToken };
   }
 
+  /** Sends a request as the operator to the member at `api`. */
+  async send(api: string, method: string, path: string, body?: object) {
+    const response = await fetch(api + path, {
+      method,
+      headers: {
+        authorization: `Bearer ${await this.token()}`,
+        "content-type": "application/json",
+      },
+      ...(body === undefined ? {} : { body: JSON.stringify(body) }),
+    });
+    return { status: response.status, text: await response.text() };
+  }
+
   /** Registers a fake broker with its own address. */
   async register(id: string, port: number): Promise<void> {
-    const response = await fetch(`${this.api}/v1/nodes`, {
-      method: "POST",
-      headers: {
-        "content-type": "application/json",
-        authorization: `Bearer ${await this.token()}`,
-      },
-      body: JSON.stringify({
-        node_id: id,
-        advertise_addr: `127.0.0.1:${port}`,
-        region: "local",
-        labels: { rack_no: id },
-        // Without these features shards cannot move.
-        features: ["replicated_streams", "replicated_caches"],
-        store_id: id,
-      }),
+    const { status, text } = await this.send(this.api, "POST", "/v1/nodes", {
+      node_id: id,
+      advertise_addr: `127.0.0.1:${port}`,
+      region: "local",
+      labels: { rack_no: id },
+      // Without these features shards cannot move.
+      features: ["replicated_streams", "replicated_caches"],
+      store_id: id,
     });
-    assertEquals(response.status, 200, await response.text());
+    assertEquals(status, 200, text);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

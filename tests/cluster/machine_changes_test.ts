@@ -5,17 +5,13 @@ import { AdminClient } from "@felix/client/admin";
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { Machines } from "../support/clusters/machines.ts";
 import {
-  boot,
   commandsOf,
-  credentialsOf,
   expectMembers,
-  felix,
   found,
   LONG_WAIT,
   underLoad,
 } from "../support/clusters/operations_page.ts";
 import { poll } from "../support/poll.ts";
-import { temporaryFolder } from "../support/temporary_folder.ts";
 
 /** Starts a removed machine, which must refuse to run. */
 async function expectFenced(machines: Machines, id: number): Promise<void> {
@@ -40,50 +36,48 @@ function addMember({ folder, shell }: Machines, id: number): Promise<string> {
 }
 
 Deno.test("running, dead and never-started machines are removed under load", async () => {
-  await using folder = await temporaryFolder();
-  await using machines = new Machines(folder.path, folder.path);
+  await using machines = await Machines.create();
   await found(machines, "--zones a,b,c");
   const [add, remove] = await commandsOf("Remove a machine");
   const records: string[] = [];
   await underLoad(machines, records, async () => {
     await machines.shell.type(`${add!.trim()} --zones c`);
-    await boot(machines, 4);
-    await poll(async () => /zone +c/.test(await felix(machines, "node show node-4")), LONG_WAIT);
+    await machines.boot([4]);
+    await poll(async () => /zone +c/.test(await machines.felix("node show node-4")), LONG_WAIT);
     await machines.shell.type(remove!);
     assertEquals(await machines.ended(3), 2);
     await machines.shell.type(remove!);
     await expectMembers(machines, [1, 2, 4]);
 
-    await felix(machines, "cluster add --hosts 127.0.0.5");
-    await felix(machines, "cluster remove --hosts 127.0.0.5 --yes");
+    await machines.felix("cluster add --hosts 127.0.0.5");
+    await machines.felix("cluster remove --hosts 127.0.0.5 --yes");
     await machines.install(5);
     await expectFenced(machines, 5);
     await assertRejects(() => addMember(machines, 5), Error, "removed_member");
-    assertMatch(await felix(machines, "cluster add --hosts 127.0.0.5"), /node-6/);
+    assertMatch(await machines.felix("cluster add --hosts 127.0.0.5"), /node-6/);
 
     await machines.kill(4);
-    using admin = new AdminClient(credentialsOf(machines));
+    using admin = new AdminClient(machines.admin);
     // Ask immediately: the killed member's earlier responses must not count towards the quorum.
     const verdict = () =>
       admin.members.remove(2, { dryRun: true })
         .then(() => "accepted", ({ message }) => /lose its quorum/.test(message) && "refused");
     assertEquals(await poll(verdict, LONG_WAIT), "refused");
-    await assertRejects(() => felix(machines, "cluster remove node-2 --yes"), Error, "quorum");
-    await felix(machines, "cluster remove node-4 --yes");
+    await assertRejects(() => machines.felix("cluster remove node-2 --yes"), Error, "quorum");
+    await machines.felix("cluster remove node-4 --yes");
     await expectMembers(machines, [1, 2]);
     // The leader removes itself, from a group of two.
     const { leader } = await admin.consensus();
-    await felix(machines, `cluster remove node-${leader} --yes`);
+    await machines.felix(`cluster remove node-${leader} --yes`);
     await expectMembers(machines, [3 - leader]);
-    const names = (await felix(machines, "credential list")).match(/^node-\d/gm);
+    const names = (await machines.felix("credential list")).match(/^node-\d/gm);
     assertEquals<unknown>(names, [`node-${3 - leader}`, "node-6"]);
   });
   await machines.expectRecords(records);
 });
 
 Deno.test("a cluster that lost its majority is recovered from one surviving machine", async () => {
-  await using folder = await temporaryFolder();
-  await using machines = new Machines(folder.path, folder.path);
+  await using machines = await Machines.create();
   const { shell } = machines;
   const onFirst = (code: string): Promise<string> => shell.type(`cd machines/1\n${code}`);
   await found(machines);
@@ -95,12 +89,12 @@ Deno.test("a cluster that lost its majority is recovered from one surviving mach
     await shell.type("cp -a machines/3/prod/node-3/data/metadata old-metadata");
     await assertRejects(() => onFirst(confirmed!), Error, "stop felix server first");
     await poll(async () => {
-      await felix(machines, "shard move orders/0 node-3 || true");
-      return /orders\/0 +stream +node-3/.test(await felix(machines, "shard list"));
+      await machines.felix("shard move orders/0 node-3 || true");
+      return /orders\/0 +stream +node-3/.test(await machines.felix("shard list"));
     }, LONG_WAIT);
   });
   await poll(
-    async () => (await felix(machines, "shard list")).match(/in sync/g)?.length === 2,
+    async () => (await machines.felix("shard list")).match(/in sync/g)?.length === 2,
     LONG_WAIT,
   );
   await expectMembers(machines, [1, 2, 3], records.length);
@@ -118,7 +112,7 @@ Deno.test("a cluster that lost its majority is recovered from one surviving mach
   const restored = [...records];
   await underLoad(machines, records, async () => {
     assertMatch(await shell.type(grow!), /node-4[^]*node-5/);
-    await boot(machines, 4, 5);
+    await machines.boot([4, 5]);
     await expectMembers(machines, [1, 4, 5]);
     await machines.kill(1);
   });
@@ -137,7 +131,7 @@ Deno.test("a cluster that lost its majority is recovered from one surviving mach
   machines.start(2);
   await underLoad(machines, restored, async () => {
     await expectMembers(machines, [1, 2]);
-    using admin = new AdminClient(credentialsOf(machines));
+    using admin = new AdminClient(machines.admin);
     await assertRejects(() => admin.credentials.delete("admin"), Error, "last administrator");
     const [create, remove] = (await commandsOf("Regain access"))[0]!.split("\n");
     await onFirst(create!);

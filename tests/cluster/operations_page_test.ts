@@ -3,30 +3,23 @@
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { Machines } from "../support/clusters/machines.ts";
-import {
-  commandsOf,
-  felix,
-  found,
-  LONG_WAIT,
-  underLoad,
-} from "../support/clusters/operations_page.ts";
+import { commandsOf, found, LONG_WAIT, underLoad } from "../support/clusters/operations_page.ts";
 import { poll } from "../support/poll.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
-import { temporaryFolder } from "../support/temporary_folder.ts";
 
 function portsOf({ folder }: Machines): Record<string, number> {
   return JSON.parse(Deno.readTextFileSync(`${folder}/prod/admin/cluster.json`)).ports;
 }
 
 function shows(machines: Machines, command: string, pattern: RegExp) {
-  return poll(async () => assertMatch(await felix(machines, command), pattern) ?? true, LONG_WAIT);
+  return poll(async () => assertMatch(await machines.felix(command), pattern) ?? true, LONG_WAIT);
 }
 
 /** Retries moving `orders/0` to `node` until that node leads it. */
 async function moveTo(machines: Machines, node: string, command = `shard move orders/0 ${node}`) {
   await poll(async () => {
-    await felix(machines, `${command.trim()} || true`);
-    return new RegExp(`orders/0 +stream +${node} `).test(await felix(machines, "shard list"));
+    await machines.felix(`${command.trim()} || true`);
+    return new RegExp(`orders/0 +stream +${node} `).test(await machines.felix("shard list"));
   }, LONG_WAIT);
 }
 
@@ -53,8 +46,7 @@ Deno.test("every section of docs/operations.md that has commands is run by a tes
 });
 
 Deno.test("brokers are added, renamed and removed, and machines restart, under load", async () => {
-  await using folder = await temporaryFolder();
-  await using machines = new Machines(folder.path, folder.path);
+  await using machines = await Machines.create();
   const { shell } = machines;
   // Start on QUIC, like a cluster of an earlier release; the restarts below switch it to TCP.
   await shell.type("export FELIX_INTERNAL_TRANSPORT=quic");
@@ -97,7 +89,7 @@ Deno.test("brokers are added, renamed and removed, and machines restart, under l
     const [drain, remove] = (await commandsOf("Remove a broker"))
       .map((code) => code.replaceAll("broker-4", "broker-5"));
     await shell.type(drain!);
-    await poll(async () => !(await felix(machines, "shard list")).includes("broker-5"), LONG_WAIT);
+    await poll(async () => !(await machines.felix("shard list")).includes("broker-5"), LONG_WAIT);
     assertEquals(await machines.stop(5), 0);
     await shell.type(remove!);
 
@@ -121,8 +113,7 @@ Deno.test("brokers are added, renamed and removed, and machines restart, under l
 });
 
 Deno.test("the guide's recovery steps fix copied data, damaged logs and lost brokers", async () => {
-  await using folder = await temporaryFolder();
-  await using machines = new Machines(folder.path, folder.path);
+  await using machines = await Machines.create();
   const { shell } = machines;
   await found(machines);
   const dataOf = (id: number) => `machines/${id}/prod/node-${id}/data`;
@@ -132,9 +123,9 @@ Deno.test("the guide's recovery steps fix copied data, damaged logs and lost bro
       `rm -rf ${dataOf(id)}/${what}; cp -a copy-${id}/${what} ${dataOf(id)}
        cd machines/${id}; ${mark!.replace("node-2", `node-${id}`)}`,
     );
-  await felix(machines, "stream create single --replication-factor 1");
+  await machines.felix("stream create single --replication-factor 1");
   await shell.type(`printf 'record 0\\nrecord 1\\n' | felix pub single`);
-  await felix(machines, "placement pause");
+  await machines.felix("placement pause");
 
   const records: string[] = [];
   let copied: string[] = [];
@@ -142,7 +133,7 @@ Deno.test("the guide's recovery steps fix copied data, damaged logs and lost bro
     copied = [...records];
     // Ignore errors, because the broker creates and deletes files during the copy.
     for (const id of [1, 2, 3]) await shell.type(`cp -a ${dataOf(id)} copy-${id} || true`);
-    await felix(machines, "placement resume");
+    await machines.felix("placement resume");
     await machines.kill(2);
     await putBack(2, "broker");
     machines.start(2);
@@ -150,7 +141,7 @@ Deno.test("the guide's recovery steps fix copied data, damaged logs and lost bro
     await machines.status();
 
     // Balancing may have moved the shard since placement was resumed.
-    const shards = await felix(machines, "shard list");
+    const shards = await machines.felix("shard list");
     const holder = Number(/single\/0 +stream +node-(\d)/.exec(shards)![1]);
     assertEquals(await machines.stop(holder), 0);
     await damage(machines, holder, "orders");

@@ -56,17 +56,12 @@ Deno.test("stream and cache settings are validated and applied", async (test) =>
       );
     assertEquals(await created("early"), ["leader", "leader"]);
     const features = ["replicated_streams", "replicated_caches", "jump_hash_routing"];
-    const response = await fetch(`${plane.api}/v1/nodes`, {
-      method: "POST",
-      headers: { authorization: `Bearer ${token}`, "content-type": "application/json" },
-      body: JSON.stringify({
-        node_id: "b",
-        advertise_addr: "127.0.0.1:1",
-        region: "local",
-        features,
-      }),
+    await plane.send(plane.api, "POST", "/v1/nodes", {
+      node_id: "b",
+      advertise_addr: "127.0.0.1:1",
+      region: "local",
+      features,
     });
-    await response.text();
     assertEquals(await created("late"), ["quorum", "quorum"]);
     assertEquals(await created("early"), ["leader", "leader"]);
     assertEquals(await created("pair", { replicationFactor: 2 }), ["leader", "leader"]);

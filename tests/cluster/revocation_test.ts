@@ -5,11 +5,10 @@ import { assert, assertEquals, assertInstanceOf, assertRejects } from "@std/asse
 import { connect, type FelixClient } from "@felix/client";
 import { AdminClient } from "@felix/client/admin";
 import { AuthError, SubscriptionLostError } from "@felix/client/errors";
-import { felix, LONG_WAIT } from "../support/clusters/operations_page.ts";
+import { Machines } from "../support/clusters/machines.ts";
+import { LONG_WAIT } from "../support/clusters/operations_page.ts";
 import { poll, within } from "../support/poll.ts";
 import { metricIn } from "../support/servers.ts";
-import { temporaryFolder } from "../support/temporary_folder.ts";
-import { startThreeServers } from "../support/clusters/three_servers.ts";
 
 const DELETED = "the token's credential was deleted";
 
@@ -21,17 +20,17 @@ async function endOf(reader: AsyncIterable<unknown>): Promise<unknown> {
 }
 
 Deno.test("deleting a credential disconnects every client with a token from it", async () => {
-  await using folder = await temporaryFolder();
-  await using machines = await startThreeServers(folder.path);
+  await using machines = await Machines.create();
+  await machines.launch([1, 2, 3]);
   const create = async () => {
     const allow = "--allow stream.subscribe,stream.publish:orders --allow cache.read:prices";
-    const file = `${folder.path}/shop.credentials.json`;
-    await felix(machines, `credential create shop ${allow}`);
+    const file = `${machines.folder}/shop.credentials.json`;
+    await machines.felix(`credential create shop ${allow}`);
     const credentials = JSON.parse(await Deno.readTextFile(file));
     await Deno.remove(file);
     return credentials;
   };
-  const own = `${folder.path}/prod/admin/credentials.json`;
+  const own = machines.admin.credentials;
   using admin = new AdminClient({ credentials: own });
   await admin.streams.create({ name: "orders", shards: 3 });
   await admin.caches.create({ name: "prices" });
@@ -81,7 +80,9 @@ Deno.test("deleting a credential disconnects every client with a token from it",
 
   // The revoked clients are still open, so only the brokers can have closed their connections.
   await Promise.all([bystander, successor, next].map((client) => client.close()));
-  const { ports } = JSON.parse(await Deno.readTextFile(`${folder.path}/prod/node-1/cluster.json`));
+  const { ports } = JSON.parse(
+    await Deno.readTextFile(`${machines.folder}/prod/node-1/cluster.json`),
+  );
   const metrics = `http://${addresses[0].split(":")[0]}:${ports.brokerMetrics}/metrics`;
   await poll(async () => {
     const page = await (await fetch(metrics)).text();

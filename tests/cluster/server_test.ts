@@ -2,19 +2,15 @@
 
 import { connect } from "@felix/client";
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
-import { foundAndReplace, freeBasePort, Machines } from "../support/clusters/machines.ts";
+import { foundAndReplace, Machines } from "../support/clusters/machines.ts";
 import { poll } from "../support/poll.ts";
-import { installFelix } from "../support/clusters/shell_page.ts";
-import { temporaryFolder } from "../support/temporary_folder.ts";
 
 Deno.test("a cluster set up with four commands loses no record when a machine dies", async () => {
-  await using folder = await temporaryFolder();
-  await installFelix(folder.path);
-  await using machines = new Machines(folder.path, folder.path);
+  await using machines = await Machines.create();
   await foundAndReplace(machines);
 
   // `{ create: true }` needs the create permission only if the resource does not exist.
-  const connectAs = (name: string) => connect({ credentials: `${folder.path}/${name}.json` });
+  const connectAs = (name: string) => connect({ credentials: `${machines.folder}/${name}.json` });
   await using shop = await connectAs("shop.credentials");
   await shop.stream("orders", { create: true }).publish("exists");
   const refused = await shop.stream("mail", { create: true }).publish("x").catch((error) => error);
@@ -32,17 +28,12 @@ Deno.test("a cluster set up with four commands loses no record when a machine di
 });
 
 Deno.test("one machine grows to three, keeps its data and bootstraps only once", async () => {
-  await using folder = await temporaryFolder();
-  await installFelix(folder.path);
-  await using machines = new Machines(folder.path, folder.path);
+  await using machines = await Machines.create();
   const { shell } = machines;
-  const felix = (line: string) => shell.type(`felix --context prod/admin ${line}`);
-  await shell.type(
-    `felix cluster init --hosts 127.0.0.1 --out prod --base-port ${await freeBasePort()}
-     cp -r prod/node-1 original`,
-  );
-  await machines.install(1);
-  machines.start(1);
+  const felix = (line: string) => machines.felix(line);
+  await machines.init([1]);
+  await shell.type("cp -r prod/node-1 original");
+  await machines.boot([1]);
   assertMatch(await machines.status(), /No faults found, but[^]*felix .*cluster add/);
   await poll(async () => assertMatch(await felix("node list --json"), /ca_expires_at/) ?? true, {
     everyMs: 500,
@@ -59,10 +50,7 @@ Deno.test("one machine grows to three, keeps its data and bootstraps only once",
   await assertRejects(() => felix("cluster add --hosts 127.0.0.2"), Error, "--replace");
   // `--replace` revokes the machine's first secret and writes a new one to its directory.
   await felix("cluster add --hosts 127.0.0.2 --replace");
-  for (const id of [2, 3]) {
-    await machines.install(id);
-    machines.start(id);
-  }
+  await machines.boot([2, 3]);
   assertEquals((await machines.status()).match(/(leader|follower) +node-\d live/g)?.length, 3);
 
   assertMatch(await felix("setting list"), /max_concurrent_shard_moves +2 +yes/);

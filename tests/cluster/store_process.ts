@@ -30,10 +30,6 @@ export class StoreProcess {
     readonly initialState: "new" | "existing" = "new",
   ) {}
 
-  get running(): boolean {
-    return this.#process !== null;
-  }
-
   /** The process id; 0 if the member is not running. */
   get pid(): number {
     return this.#process?.pid ?? 0;

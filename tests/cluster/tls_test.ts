@@ -7,18 +7,12 @@ import { freePorts } from "../support/free_ports.ts";
 import { poll } from "../support/poll.ts";
 import { ServerProcess } from "../support/server_process.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
+import { spawnControlPlane } from "./local_control_plane.ts";
 
 async function start(folder: string, env: Readonly<Record<string, string>>) {
-  const plane = new ServerProcess({
-    module: "controlplane/main.ts",
-    args: ["--memory", "--state", `${folder}/state`],
-    env: {
-      FELIX_CONTROLPLANE_BIND: "127.0.0.1:0",
-      FELIX_CONTROLPLANE_METRICS_BIND: "127.0.0.1:0",
-      FELIX_BOOTSTRAP_BIND_ADDR: "127.0.0.1:0",
-      FELIX_SHUTDOWN_DRAIN_TIMEOUT_MS: "600000",
-      ...env,
-    },
+  const plane = spawnControlPlane(`${folder}/state`, {
+    FELIX_SHUTDOWN_DRAIN_TIMEOUT_MS: "600000",
+    ...env,
   });
   const ports = () => /"api":(\d+).*"bootstrap":(\d+)/.exec(plane.stdout) ?? plane.status;
   const found = await poll(ports, { what: "its ports" });

@@ -7,32 +7,21 @@ import { machineOf } from "@felix/service";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { freePortRange } from "../support/free_ports.ts";
 import { Machines } from "../support/clusters/machines.ts";
-import {
-  boot,
-  credentialsOf,
-  felix,
-  LONG_WAIT,
-  underLoad,
-} from "../support/clusters/operations_page.ts";
+import { LONG_WAIT, underLoad } from "../support/clusters/operations_page.ts";
 import { poll } from "../support/poll.ts";
-import { installFelix } from "../support/clusters/shell_page.ts";
-import { temporaryFolder } from "../support/temporary_folder.ts";
 
 const SOLO_SHARDS = 6;
 
 Deno.test("no record is lost as workers are added, retired and removed", async () => {
-  await using folder = await temporaryFolder();
-  await using machines = new Machines(folder.path, folder.path);
-  await installFelix(folder.path);
+  await using machines = await Machines.create();
   const port = await freePortRange(16);
-  const hosts = "127.0.0.1,127.0.0.2,127.0.0.3";
-  await machines.shell.type(`felix cluster init --hosts ${hosts} --out prod --base-port ${port}`);
-  await boot(machines, 1, 2, 3);
-  await poll(() => felix(machines, "stream create orders"), LONG_WAIT);
-  await felix(machines, "stream create wide --shards 4");
-  await felix(machines, `stream create solo --shards ${SOLO_SHARDS} --replication-factor 1`);
-  await felix(machines, "setting update max_concurrent_shard_moves 4");
-  using admin = new AdminClient(credentialsOf(machines));
+  await machines.init([1, 2, 3], `--base-port ${port}`);
+  await machines.boot([1, 2, 3]);
+  await poll(() => machines.felix("stream create orders"), LONG_WAIT);
+  await machines.felix("stream create wide --shards 4");
+  await machines.felix(`stream create solo --shards ${SOLO_SHARDS} --replication-factor 1`);
+  await machines.felix("setting update max_concurrent_shard_moves 4");
+  using admin = new AdminClient(machines.admin);
   const shardsOf = (name: string) => Array.fromAsync(admin.shards.list({ name }));
   const nodes = async () =>
     (await Array.fromAsync(admin.nodes.list())).map(({ node }) => node.nodeId);
@@ -43,12 +32,12 @@ Deno.test("no record is lost as workers are added, retired and removed", async (
   const moveTo = (name: string, node: string) =>
     poll(async () => {
       if ((await shardsOf(name))[0]!.leader === node) return true;
-      await felix(machines, `shard move ${name}/0 ${node}`);
+      await machines.felix(`shard move ${name}/0 ${node}`);
       return false;
     }, LONG_WAIT);
   const keys = Array.from({ length: 40 }, (_, at) => `key ${at}`);
   {
-    await using client = await connect(credentialsOf(machines));
+    await using client = await connect(machines.admin);
     for (const key of keys) await client.stream("solo").publish(key, { key });
   }
 
@@ -83,27 +72,27 @@ Deno.test("no record is lost as workers are added, retired and removed", async (
     for (const name of ["solo", "orders"]) await moveTo(name, worker);
 
     // Pausing placement stalls the retirement, so that the server is killed in the middle of it.
-    await felix(machines, "placement pause");
+    await machines.felix("placement pause");
     await restart(1, 1);
     await machines.status(/node-1\.worker-2 on 127\.0\.0\.1 is draining/);
     await machines.kill(1);
     machines.start(1);
-    await felix(machines, "placement resume");
+    await machines.felix("placement resume");
     await poll(() => machines.log(1).includes(`${worker} is retired`), LONG_WAIT);
     assertEquals(await nodes(), ["node-1", "node-2", "node-2.worker-2", "node-3"]);
-    const data = [...Deno.readDirSync(`${folder.path}/machines/1/prod/node-1/data`)];
+    const data = [...Deno.readDirSync(`${machines.folder}/machines/1/prod/node-1/data`)];
     assertMatch(`${data.map(({ name }) => name).sort()}`, /^broker,metadata,retired-broker-2-\d+$/);
     await machines.status();
 
-    await felix(machines, "cluster remove node-2 --yes");
+    await machines.felix("cluster remove node-2 --yes");
     assertEquals(await nodes(), ["node-1", "node-3"]);
   });
-  await felix(machines, "cluster add --hosts 127.0.0.4 --workers 3");
-  await felix(machines, "cluster add --hosts 127.0.0.5");
-  const added = JSON.parse(await Deno.readTextFile(`${folder.path}/prod/node-5/cluster.json`));
+  await machines.felix("cluster add --hosts 127.0.0.4 --workers 3");
+  await machines.felix("cluster add --hosts 127.0.0.5");
+  const added = JSON.parse(await Deno.readTextFile(`${machines.folder}/prod/node-5/cluster.json`));
   assertEquals([added.peerTransport, added.machines.at(-1).workers], ["tcp", 3]);
   await machines.expectRecords(records);
-  const solo = await felix(machines, `sub solo --from earliest --count ${keys.length}`);
+  const solo = await machines.felix(`sub solo --from earliest --count ${keys.length}`);
   assertEquals(solo.trim().split("\n").sort(), keys.toSorted());
   const page = await (await fetch(`http://127.0.0.1:${port + 4}/metrics`)).text();
   assert(/^felix_broker_peer_tcp_connections [1-9]/m.test(page), "a new cluster uses TCP");

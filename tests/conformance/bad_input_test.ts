@@ -47,17 +47,14 @@ async function runRow(connection: RawConnection, row: BadInputRow): Promise<void
   assertEquals(await stream.rest(), []);
 }
 
-Deno.test({
-  name: "bad input on a bidirectional stream leaves the connection usable",
-  fn: async (test) => {
-    await using broker = await DevBroker.start();
-    await using connection = await RawConnection.connect(broker);
-    for (const row of [...BAD_FRAME_ROWS, ...BAD_REQUEST_ROWS]) {
-      await test.step(`${row.name}: ${row.then}`, async () => {
-        await runRow(connection, row);
-        await connection.assertServes();
-      });
-    }
-    assertEquals(broker.stderr, "");
-  },
+Deno.test("bad input on a bidirectional stream leaves the connection usable", async (test) => {
+  await using broker = await DevBroker.start();
+  await using connection = await RawConnection.connect(broker);
+  for (const row of [...BAD_FRAME_ROWS, ...BAD_REQUEST_ROWS]) {
+    await test.step(`${row.name}: ${row.then}`, async () => {
+      await runRow(connection, row);
+      await connection.assertServes();
+    });
+  }
+  assertEquals(broker.stderr, "");
 });

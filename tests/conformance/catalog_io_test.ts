@@ -10,47 +10,44 @@ import { NO_OFFER, RawConnection } from "./raw_client.ts";
 
 const CATALOG = "tenants:\n  - id: t1\n    namespaces:\n      - name: default\n        streams:\n";
 
-Deno.test({
-  name: "removing a stream ends only its subscriptions, with the reason",
-  fn: async () => {
-    await using folder = await temporaryFolder();
-    const file = `${folder.path}/catalog.yaml`;
-    const extra = "          - { name: extra, shards: 1 }\n";
-    const unchanged = "          - { name: kept, shards: 1 }\n";
-    await Deno.writeTextFile(file, CATALOG + extra + unchanged);
-    await using broker = await DevBroker.start({ catalog: file, launcher: true });
-    await using connection = await RawConnection.connect(broker);
-    const current = await connection.subscribe({ stream: "extra" });
-    const older = await connection.subscribe({ stream: "extra" }, NO_OFFER);
-    const other = await connection.subscribe({ stream: "kept" });
-    const publisher = await connection.stream();
-    await publisher.send(publish({ stream: "extra", payloads: ["last"], requestId: 1 }));
-    assertEquals(readAck(await publisher.frame()).ok, true);
+Deno.test("removing a stream ends only its subscriptions, with the reason", async () => {
+  await using folder = await temporaryFolder();
+  const file = `${folder.path}/catalog.yaml`;
+  const extra = "          - { name: extra, shards: 1 }\n";
+  const unchanged = "          - { name: kept, shards: 1 }\n";
+  await Deno.writeTextFile(file, CATALOG + extra + unchanged);
+  await using broker = await DevBroker.start({ catalog: file, launcher: true });
+  await using connection = await RawConnection.connect(broker);
+  const current = await connection.subscribe({ stream: "extra" });
+  const older = await connection.subscribe({ stream: "extra" }, NO_OFFER);
+  const other = await connection.subscribe({ stream: "kept" });
+  const publisher = await connection.stream();
+  await publisher.send(publish({ stream: "extra", payloads: ["last"], requestId: 1 }));
+  assertEquals(readAck(await publisher.frame()).ok, true);
 
-    await Deno.writeTextFile(file, CATALOG + unchanged);
-    await broker.reloadCatalog();
+  await Deno.writeTextFile(file, CATALOG + unchanged);
+  await broker.reloadCatalog();
 
-    const frames = await current.events.rest();
-    assertEquals(readEvents(frames[0]!).payloads.map(textOf), ["last"]);
-    assertEquals(frames.slice(1).map(readJson), [{
-      type: "stream_deleted",
-      subscription_id: current.subscribed["subscription_id"],
-    }]);
-    const plain = await older.events.rest();
-    assertEquals(plain.map((frame) => readEvents(frame).payloads.map(textOf)), [["last"]]);
+  const frames = await current.events.rest();
+  assertEquals(readEvents(frames[0]!).payloads.map(textOf), ["last"]);
+  assertEquals(frames.slice(1).map(readJson), [{
+    type: "stream_deleted",
+    subscription_id: current.subscribed["subscription_id"],
+  }]);
+  const plain = await older.events.rest();
+  assertEquals(plain.map((frame) => readEvents(frame).payloads.map(textOf)), [["last"]]);
 
-    let requestId = 1;
-    await poll(async () => {
-      requestId++;
-      await publisher.send(publish({ stream: "extra", payloads: ["late"], requestId }));
-      return readAck(await publisher.frame()).code === 3;
-    }, { what: "not_found" });
-    await publisher.send(publish({ stream: "kept", payloads: ["on"], requestId: 99 }));
-    assertEquals(readAck(await publisher.frame()).ok, true);
-    assertEquals((await other.events.events(1)).map(textOf), ["on"]);
-    other.events.cancel();
-    await publisher.finish();
-  },
+  let requestId = 1;
+  await poll(async () => {
+    requestId++;
+    await publisher.send(publish({ stream: "extra", payloads: ["late"], requestId }));
+    return readAck(await publisher.frame()).code === 3;
+  }, { what: "not_found" });
+  await publisher.send(publish({ stream: "kept", payloads: ["on"], requestId: 99 }));
+  assertEquals(readAck(await publisher.frame()).ok, true);
+  assertEquals((await other.events.events(1)).map(textOf), ["on"]);
+  other.events.cancel();
+  await publisher.finish();
 });
 
 Deno.test("a stream's retention takes effect on its open log [ST36]", async () => {

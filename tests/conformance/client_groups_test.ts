@@ -48,32 +48,29 @@ Deno.test("acks after a delayed job reduce the lag and survive a kill", async ()
   assertEquals(await group.poll({ waitMs: 0 }), []);
 });
 
-Deno.test({
-  name: "a worker continues across restarts and kills of its broker",
-  fn: async () => {
-    await using broker = await DevBroker.start({ durable: true, port: await freeUdpPort() });
-    await using felix = await connectTo(broker);
-    const group = felix.group("wide", "workers");
-    const seen = new Set<string>();
-    await using worker = group.consume((claim) => void seen.add(claim.text()));
-    for (let round = 1; round <= ROUNDS; round++) {
-      const jobs = Array.from({ length: RECORDS }, (_, n) => `${round}/${n}`);
-      // A new client each round: a publish on a dead connection would have an unknown outcome.
-      await using publisher = await connectTo(broker);
-      await Promise.all(jobs.map((job) => publisher.stream("wide").publish(job, { key: job })));
-      await publisher.close();
-      // Even rounds stop the broker after all work is done, odd rounds while work remains.
-      const wanted = round % 2 === 0 ? RECORDS * round : RECORDS * (round - 1) + 1;
-      await poll(() => seen.size >= wanted, { what: `round ${round}` });
-      if (round > 2) await broker.kill();
-      await broker.restart();
-    }
-    assertEquals(seen.size, RECORDS * ROUNDS);
-    // Records processed but not acknowledged before the kill are redelivered.
-    await poll(async () => {
-      const { shards } = await group.describe();
-      return shards.every(({ lag, inFlight, owed }) => lag === 0n && inFlight + owed === 0);
-    }, { what: "every record settled" });
-    await worker.stop();
-  },
+Deno.test("a worker continues across restarts and kills of its broker", async () => {
+  await using broker = await DevBroker.start({ durable: true, port: await freeUdpPort() });
+  await using felix = await connectTo(broker);
+  const group = felix.group("wide", "workers");
+  const seen = new Set<string>();
+  await using worker = group.consume((claim) => void seen.add(claim.text()));
+  for (let round = 1; round <= ROUNDS; round++) {
+    const jobs = Array.from({ length: RECORDS }, (_, n) => `${round}/${n}`);
+    // A new client each round: a publish on a dead connection would have an unknown outcome.
+    await using publisher = await connectTo(broker);
+    await Promise.all(jobs.map((job) => publisher.stream("wide").publish(job, { key: job })));
+    await publisher.close();
+    // Even rounds stop the broker after all work is done, odd rounds while work remains.
+    const wanted = round % 2 === 0 ? RECORDS * round : RECORDS * (round - 1) + 1;
+    await poll(() => seen.size >= wanted, { what: `round ${round}` });
+    if (round > 2) await broker.kill();
+    await broker.restart();
+  }
+  assertEquals(seen.size, RECORDS * ROUNDS);
+  // Records processed but not acknowledged before the kill are redelivered.
+  await poll(async () => {
+    const { shards } = await group.describe();
+    return shards.every(({ lag, inFlight, owed }) => lag === 0n && inFlight + owed === 0);
+  }, { what: "every record settled" });
+  await worker.stop();
 });

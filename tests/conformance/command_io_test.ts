@@ -11,10 +11,14 @@ import {
   shellEnvironment,
 } from "../support/felix_command.ts";
 import type { Felix } from "../support/felix_command.ts";
+import { freePortRange } from "../support/free_ports.ts";
 import { poll } from "../support/poll.ts";
 import { connectTo } from "../support/dev_client.ts";
 import { DevBroker } from "../support/servers.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
+
+/** A reserved address at which nothing listens. */
+const NOWHERE = `127.0.0.1:${await freePortRange(1)}`;
 
 async function streams(felix: Felix, task: Felix): Promise<void> {
   assertEquals(await done(felix, "pub events hello"), "0\n");
@@ -119,7 +123,7 @@ async function caches(felix: Felix): Promise<void> {
 
 async function elsewhere(felix: Felix, task: Felix, broker: DevBroker): Promise<void> {
   // Start this call early: with an unreachable broker it takes the command's full timeout.
-  const unreachable = fails(felix, 3, "group ls events --brokers 127.0.0.1:1");
+  const unreachable = fails(felix, 3, `group ls events --brokers ${NOWHERE}`);
   assertStringIncludes(await done(felix, "topology events"), broker.broker);
   assertEquals(JSON.parse(await done(felix, "topology wide --cache --json")).shards.length, 8);
   await fails(felix, 5, "topology nowhere");
@@ -143,7 +147,7 @@ async function contexts(directory: string, broker: DevBroker): Promise<void> {
     `context add here --brokers ${broker.broker} --tenant t1 ${files}`,
   );
   assertEquals((await Deno.stat(`${directory}/contexts/config.toml`)).mode! & 0o777, 0o600);
-  await done(felix, "context add nowhere --brokers 127.0.0.1:1");
+  await done(felix, `context add nowhere --brokers ${NOWHERE}`);
   assertStringIncludes(await done(felix, "group ls events"), "GROUP");
   assertMatch(await done(felix, "context ls"), /here +yes .*\nnowhere +no /);
   await fails(felix, 2, "group ls events --context nowhere");

@@ -13,20 +13,17 @@ import { FULL_OFFER, NO_OFFER, RawConnection, type RawStream } from "./raw_clien
 
 const CLOSED = { by: "peer", applicationCode: 0, reason: "broker shutting down" } as const;
 
-Deno.test({
-  name: "an idle broker stops at once and closes connections with code 0",
-  fn: async () => {
-    await using broker = await DevBroker.start();
-    assertEquals((await broker.page("/ready")).status, 200);
-    await using connection = await RawConnection.connect(broker);
-    const { events } = await connection.subscribe();
-    const reading = events.next().then(() => "ended", () => "closed with the connection");
-    const exitCode = broker.stop(30_000);
-    assertEquals(await connection.closed(30_000), CLOSED);
-    assertEquals(await reading, "closed with the connection");
-    assertEquals(await exitCode, 0);
-    assertEquals(broker.stderr, "");
-  },
+Deno.test("an idle broker stops at once and closes connections with code 0", async () => {
+  await using broker = await DevBroker.start();
+  assertEquals((await broker.page("/ready")).status, 200);
+  await using connection = await RawConnection.connect(broker);
+  const { events } = await connection.subscribe();
+  const reading = events.next().then(() => "ended", () => "closed with the connection");
+  const exitCode = broker.stop(30_000);
+  assertEquals(await connection.closed(30_000), CLOSED);
+  assertEquals(await reading, "closed with the connection");
+  assertEquals(await exitCode, 0);
+  assertEquals(broker.stderr, "");
 });
 
 /** The counts and responses that a publisher under load observed. */
@@ -97,63 +94,57 @@ async function assertShuttingDown(connection: RawConnection): Promise<void> {
   assertEquals(await answer, "closed");
 }
 
-Deno.test({
-  name: "SIGTERM under load delivers accepted records and refuses later ones",
-  fn: async () => {
-    const budgetMs = 6000;
-    await using broker = await DevBroker.start({
-      env: { FELIX_SHUTDOWN_DRAIN_TIMEOUT_MS: String(budgetMs) },
-    });
-    await using publishing = await RawConnection.connect(broker);
-    await using reading = await RawConnection.connect(broker);
-    const subscriber = await readUntilTheEnd(reading);
-    const { load, done } = publishUntilTheEnd(await publishing.stream());
-    await poll(() => load.acked.length > 500, { what: "load" });
-    const sentBefore = load.sent;
-    const started = performance.now();
-    broker.signal("SIGTERM");
-    await poll(async () => (await broker.page("/ready")).status === 503, { what: "not ready" });
-    await assertShuttingDown(reading);
-    assertEquals(await publishing.closed(60_000), CLOSED);
-    await Promise.all([done, subscriber.done]);
-    assertEquals((await broker.ended()).code, 0);
-    // Allow the drain budget plus the time that a busy machine needs to end a process.
-    assert(performance.now() - started < budgetMs + 20_000, "the drain overran its budget");
-    const answered = [...load.acked, ...load.refused];
-    assertEquals(answered, answered.map((_, index) => index + 1), "refusals follow all acks");
-    assert(answered.length >= sentBefore, `${answered.length} of ${sentBefore} answered`);
-    const seen = new Set(subscriber.seen);
-    assertEquals(load.acked.filter((id) => !seen.has(`e${id}`)), []);
-    assertEquals(load.refused.filter((id) => seen.has(`e${id}`)), []);
-    assertEquals(broker.stderr, "");
-  },
+Deno.test("SIGTERM under load delivers accepted records and refuses later ones", async () => {
+  const budgetMs = 6000;
+  await using broker = await DevBroker.start({
+    env: { FELIX_SHUTDOWN_DRAIN_TIMEOUT_MS: String(budgetMs) },
+  });
+  await using publishing = await RawConnection.connect(broker);
+  await using reading = await RawConnection.connect(broker);
+  const subscriber = await readUntilTheEnd(reading);
+  const { load, done } = publishUntilTheEnd(await publishing.stream());
+  await poll(() => load.acked.length > 500, { what: "load" });
+  const sentBefore = load.sent;
+  const started = performance.now();
+  broker.signal("SIGTERM");
+  await poll(async () => (await broker.page("/ready")).status === 503, { what: "not ready" });
+  await assertShuttingDown(reading);
+  assertEquals(await publishing.closed(60_000), CLOSED);
+  await Promise.all([done, subscriber.done]);
+  assertEquals((await broker.ended()).code, 0);
+  // Allow the drain budget plus the time that a busy machine needs to end a process.
+  assert(performance.now() - started < budgetMs + 20_000, "the drain overran its budget");
+  const answered = [...load.acked, ...load.refused];
+  assertEquals(answered, answered.map((_, index) => index + 1), "refusals follow all acks");
+  assert(answered.length >= sentBefore, `${answered.length} of ${sentBefore} answered`);
+  const seen = new Set(subscriber.seen);
+  assertEquals(load.acked.filter((id) => !seen.has(`e${id}`)), []);
+  assertEquals(load.refused.filter((id) => seen.has(`e${id}`)), []);
+  assertEquals(broker.stderr, "");
 });
 
-Deno.test({
-  name: "a planned restart fails no publish or cache call",
-  fn: async () => {
-    await using broker = await DevBroker.start({ durable: true, port: await freeUdpPort() });
-    await using felix = await connectTo(broker);
-    let isOver = false;
-    let busyLoops = 0;
-    const untilTheEnd = async (call: (at: number) => Promise<unknown>): Promise<number> => {
-      let done = 0;
-      while (!isOver) {
-        await call(done++);
-        if (done === 10) busyLoops++;
-      }
-      return done;
-    };
-    const calls = Promise.all([
-      untilTheEnd((at) => felix.stream("events").publish(`${at}`)),
-      untilTheEnd((at) => felix.cache("sessions").put("key", `${at}`)),
-    ]);
-    await poll(() => busyLoops === 2, { what: "load" });
-    await broker.restart();
-    await felix.stream("events").publish("it serves again");
-    isOver = true;
-    for (const done of await calls) assert(done > 10, `${done} calls`);
-  },
+Deno.test("a planned restart fails no publish or cache call", async () => {
+  await using broker = await DevBroker.start({ durable: true, port: await freeUdpPort() });
+  await using felix = await connectTo(broker);
+  let isOver = false;
+  let busyLoops = 0;
+  const untilTheEnd = async (call: (at: number) => Promise<unknown>): Promise<number> => {
+    let done = 0;
+    while (!isOver) {
+      await call(done++);
+      if (done === 10) busyLoops++;
+    }
+    return done;
+  };
+  const calls = Promise.all([
+    untilTheEnd((at) => felix.stream("events").publish(`${at}`)),
+    untilTheEnd((at) => felix.cache("sessions").put("key", `${at}`)),
+  ]);
+  await poll(() => busyLoops === 2, { what: "load" });
+  await broker.restart();
+  await felix.stream("events").publish("it serves again");
+  isOver = true;
+  for (const done of await calls) assert(done > 10, `${done} calls`);
 });
 
 Deno.test({

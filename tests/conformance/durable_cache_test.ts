@@ -24,12 +24,9 @@ function own(body: (broker: DevBroker) => Promise<void>): SharedTest {
 }
 
 function test(name: string, body: (broker: DevBroker) => Promise<void>): void {
-  Deno.test({
-    name,
-    fn: async () => {
-      await using broker = await DevBroker.start({ durable: true });
-      await body(broker);
-    },
+  Deno.test(name, async () => {
+    await using broker = await DevBroker.start({ durable: true });
+    await body(broker);
   });
 }
 
@@ -319,20 +316,17 @@ testsOnOneBroker("watches and conditions", { durable: true }, {
   "conditional writes and versions [CA27, CA28]": conditions,
 });
 
-Deno.test({
-  name: "without storage, watches, counters and conditions are refused [CA26]",
-  fn: async () => {
-    await using broker = await DevBroker.start();
-    await using connection = await RawConnection.connect(broker);
-    const requests: Message[] = [
-      { type: "cache_watch", ...scope, key: "k", retained: false },
-      { type: "counter_add", ...scope, key: "k", delta: 1, request_id: 1 },
-      { type: "counter_get", ...scope, key: "k", request_id: 1 },
-    ];
-    for (const request of requests) {
-      const stream = await connection.stream(FULL_OFFER);
-      assertEquals((await stream.ask(request))["type"], "unsupported");
-      await stream.finish();
-    }
-  },
+Deno.test("without storage, watches, counters and conditions are refused [CA26]", async () => {
+  await using broker = await DevBroker.start();
+  await using connection = await RawConnection.connect(broker);
+  const requests: Message[] = [
+    { type: "cache_watch", ...scope, key: "k", retained: false },
+    { type: "counter_add", ...scope, key: "k", delta: 1, request_id: 1 },
+    { type: "counter_get", ...scope, key: "k", request_id: 1 },
+  ];
+  for (const request of requests) {
+    const stream = await connection.stream(FULL_OFFER);
+    assertEquals((await stream.ask(request))["type"], "unsupported");
+    await stream.finish();
+  }
 });

@@ -19,12 +19,9 @@ const NAMES = { tenant_id: "t1", namespace: "default", stream: "events" };
 const SMALL = { FELIX_DURABLE_SEGMENT_BYTES: "65536", FELIX_STREAM_RING_RECORDS: "64" };
 
 function test(name: string, body: (broker: DevBroker) => Promise<void>): void {
-  Deno.test({
-    name,
-    fn: async () => {
-      await using broker = await DevBroker.start({ durable: true, env: SMALL });
-      await body(broker);
-    },
+  Deno.test(name, async () => {
+    await using broker = await DevBroker.start({ durable: true, env: SMALL });
+    await body(broker);
   });
 }
 

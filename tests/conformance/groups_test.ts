@@ -15,12 +15,9 @@ type Message = Record<string, unknown>;
 const scope = { tenant_id: "t1", namespace: "default", stream: "events", shard: 0, group: "g" };
 
 function test(name: string, body: (broker: DevBroker) => Promise<void>, durable = true): void {
-  Deno.test({
-    name,
-    fn: async () => {
-      await using broker = await DevBroker.start({ durable });
-      await body(broker);
-    },
+  Deno.test(name, async () => {
+    await using broker = await DevBroker.start({ durable });
+    await body(broker);
   });
 }
 

@@ -111,25 +111,22 @@ async function assertMemory(broker: DevBroker, before: number, allowance: number
   }, { what: "memory back to about where it was", everyMs: 200, deadlineMs: 60_000 });
 }
 
-Deno.test({
-  name: "the broker survives ten thousand malformed frames",
-  fn: async () => {
-    await using broker = await DevBroker.start();
-    const next = numbersFrom(0x5eed);
-    await throwMany(broker, FRAMES / 5, next);
-    const before = await broker.residentBytes();
-    await throwMany(broker, FRAMES - FRAMES / 5, next);
-    assert(broker.alive);
-    assertEquals(broker.stderr, "");
-    await assertServes(broker);
-    const { text } = await broker.page("/metrics");
-    await poll(async () => await broker.metric("felix_quic_connections") === 0, {
-      what: "every connection gone",
-    });
-    assertEquals(metricIn(text, "felix_ready_state"), 1);
-    await assertMemory(broker, before, 96 * MEBIBYTE);
-    assertEquals(await broker.stop(), 0);
-  },
+Deno.test("the broker survives ten thousand malformed frames", async () => {
+  await using broker = await DevBroker.start();
+  const next = numbersFrom(0x5eed);
+  await throwMany(broker, FRAMES / 5, next);
+  const before = await broker.residentBytes();
+  await throwMany(broker, FRAMES - FRAMES / 5, next);
+  assert(broker.alive);
+  assertEquals(broker.stderr, "");
+  await assertServes(broker);
+  const { text } = await broker.page("/metrics");
+  await poll(async () => await broker.metric("felix_quic_connections") === 0, {
+    what: "every connection gone",
+  });
+  assertEquals(metricIn(text, "felix_ready_state"), 1);
+  await assertMemory(broker, before, 96 * MEBIBYTE);
+  assertEquals(await broker.stop(), 0);
 });
 
 async function strangeDatagrams(broker: DevBroker): Promise<void> {
@@ -177,22 +174,19 @@ Deno.test({
   },
 });
 
-Deno.test({
-  name: "a million empty records in one frame are delivered without a leak",
-  fn: async () => {
-    await using broker = await DevBroker.start();
-    await using connection = await RawConnection.connect(broker);
-    const { events } = await connection.subscribe();
-    const stream = await connection.stream();
-    const count = 1_000_000;
-    const scope = publishBody({ payloads: [] }).slice(0, -4);
-    const body = concat(uint(1, 8), uint(2, 1), scope, uint(count, 4), new Uint8Array(4 * count));
-    const before = await broker.residentBytes();
-    await stream.send(frame(0x0009, body));
-    assertEquals(readAck(await stream.frame()), { ok: true, requestId: 1, message: "" });
-    assertEquals((await events.events(count)).length, count);
-    await assertMemory(broker, before, 96 * MEBIBYTE);
-    events.cancel();
-    await stream.finish();
-  },
+Deno.test("a million empty records in one frame are delivered without a leak", async () => {
+  await using broker = await DevBroker.start();
+  await using connection = await RawConnection.connect(broker);
+  const { events } = await connection.subscribe();
+  const stream = await connection.stream();
+  const count = 1_000_000;
+  const scope = publishBody({ payloads: [] }).slice(0, -4);
+  const body = concat(uint(1, 8), uint(2, 1), scope, uint(count, 4), new Uint8Array(4 * count));
+  const before = await broker.residentBytes();
+  await stream.send(frame(0x0009, body));
+  assertEquals(readAck(await stream.frame()), { ok: true, requestId: 1, message: "" });
+  assertEquals((await events.events(count)).length, count);
+  await assertMemory(broker, before, 96 * MEBIBYTE);
+  events.cancel();
+  await stream.finish();
 });

@@ -18,21 +18,18 @@ async function closesWithoutAuth(broker: DevBroker): Promise<void> {
   assertEquals(info, { by: "peer", applicationCode: 1, reason: "authentication timeout" });
 }
 
-Deno.test({
-  name: "a connection without an authenticated stream is closed with code 1",
-  fn: async () => {
-    await using broker = await DevBroker.start({ env: { FELIX_AUTH_TIMEOUT_MS: "1500" } });
-    await using authenticated = await RawConnection.connect(broker);
-    await (await authenticated.stream()).finish();
-    await using announced = await RawConnection.connect(broker);
-    const announcement = await announced.oneWay();
-    await announcement.write(json(announced.auth(NO_OFFER)));
-    await announcement.finish();
-    // Once a later connection has timed out, the earlier ones' timeouts have passed too.
-    await closesWithoutAuth(broker);
-    await authenticated.assertServes();
-    await announced.assertServes();
-  },
+Deno.test("a connection without an authenticated stream is closed with code 1", async () => {
+  await using broker = await DevBroker.start({ env: { FELIX_AUTH_TIMEOUT_MS: "1500" } });
+  await using authenticated = await RawConnection.connect(broker);
+  await (await authenticated.stream()).finish();
+  await using announced = await RawConnection.connect(broker);
+  const announcement = await announced.oneWay();
+  await announcement.write(json(announced.auth(NO_OFFER)));
+  await announcement.finish();
+  // Once a later connection has timed out, the earlier ones' timeouts have passed too.
+  await closesWithoutAuth(broker);
+  await authenticated.assertServes();
+  await announced.assertServes();
 });
 
 /** An `auth` of exactly `bytes` payload bytes, padded with an unknown member. */
@@ -101,25 +98,22 @@ async function fortyStreams(connection: RawConnection): Promise<void> {
   await Promise.all(streams.map((stream) => stream.finish()));
 }
 
-Deno.test({
-  name: "streams begin and end as specified",
-  fn: async (test) => {
-    await using broker = await DevBroker.start();
-    await using connection = await RawConnection.connect(broker);
-    await test.step("frames before auth are limited to 64 KiB", () =>
-      largestFrameBeforeAuth(connection));
-    await test.step("a frame sent in pieces is reassembled", () => frameInPieces(connection));
-    await test.step("pending responses are sent before the stream ends", () =>
-      answersBeforeTheEnd(connection));
-    await test.step("an id-less cache call ends a stream", () => cacheRequestWithoutId(connection));
-    await test.step("nothing is read after subscribe", () => nothingAfterSubscribe(connection));
-    await test.step("forty concurrent streams are served", () => fortyStreams(connection));
-    await test.step("the connection is still usable afterwards", () => connection.assertServes());
-    await test.step(
-      "at most 16 streams are read before they authenticate; further ones wait",
-      () => sixteenSilentStreams(broker),
-    );
-  },
+Deno.test("streams begin and end as specified", async (test) => {
+  await using broker = await DevBroker.start();
+  await using connection = await RawConnection.connect(broker);
+  await test.step("frames before auth are limited to 64 KiB", () =>
+    largestFrameBeforeAuth(connection));
+  await test.step("a frame sent in pieces is reassembled", () => frameInPieces(connection));
+  await test.step("pending responses are sent before the stream ends", () =>
+    answersBeforeTheEnd(connection));
+  await test.step("an id-less cache call ends a stream", () => cacheRequestWithoutId(connection));
+  await test.step("nothing is read after subscribe", () => nothingAfterSubscribe(connection));
+  await test.step("forty concurrent streams are served", () => fortyStreams(connection));
+  await test.step("the connection is still usable afterwards", () => connection.assertServes());
+  await test.step(
+    "at most 16 streams are read before they authenticate; further ones wait",
+    () => sixteenSilentStreams(broker),
+  );
 });
 
 async function sixteenSilentStreams(broker: DevBroker): Promise<void> {
@@ -146,15 +140,12 @@ async function sixteenSilentStreams(broker: DevBroker): Promise<void> {
   for (const stream of silent) await stream.finish();
 }
 
-Deno.test({
-  name: "an idle connection outlives the idle timeout",
-  fn: async () => {
-    const env = { FELIX_MAX_IDLE_TIMEOUT_MS: "1500", FELIX_KEEPALIVE_MS: "500" };
-    await using broker = await DevBroker.start({ env });
-    await using connection = await RawConnection.connect(broker);
-    const stream = await connection.stream();
-    await sleep(2500);
-    assertEquals((await stream.ask({ type: "topology" }))["type"], "topology_view");
-    await stream.finish();
-  },
+Deno.test("an idle connection outlives the idle timeout", async () => {
+  const env = { FELIX_MAX_IDLE_TIMEOUT_MS: "1500", FELIX_KEEPALIVE_MS: "500" };
+  await using broker = await DevBroker.start({ env });
+  await using connection = await RawConnection.connect(broker);
+  const stream = await connection.stream();
+  await sleep(2500);
+  assertEquals((await stream.ask({ type: "topology" }))["type"], "topology_view");
+  await stream.finish();
 });

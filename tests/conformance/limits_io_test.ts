@@ -33,14 +33,11 @@ Deno.test({
   },
 });
 
-Deno.test({
-  name: "a listener that requires ALPN accepts only felix/1",
-  fn: async () => {
-    await using strict = await DevBroker.start({ env: { FELIX_TLS_REQUIRE_ALPN: "true" } });
-    await dial(strict, ["felix/1"]);
-    await assertRejects(() => dial(strict, []), TransportError);
-    await assertRejects(() => dial(strict, ["felix-internal/1"]), TransportError);
-  },
+Deno.test("a listener that requires ALPN accepts only felix/1", async () => {
+  await using strict = await DevBroker.start({ env: { FELIX_TLS_REQUIRE_ALPN: "true" } });
+  await dial(strict, ["felix/1"]);
+  await assertRejects(() => dial(strict, []), TransportError);
+  await assertRejects(() => dial(strict, ["felix-internal/1"]), TransportError);
 });
 
 Deno.test("clients that use ALPN are directed to separate ports", async () => {
@@ -63,31 +60,28 @@ Deno.test("clients that use ALPN are directed to separate ports", async () => {
   assertEquals(await negotiate(port, ["felix/1"]), brokerAt(20_000 + port - broker.port));
 });
 
-Deno.test({
-  name: "connections beyond the limit are refused until others close",
-  fn: async () => {
-    await using broker = await DevBroker.start({ env: { FELIX_MAX_CLIENT_CONNECTIONS: "2" } });
-    await using first = await RawConnection.connect(broker);
+Deno.test("connections beyond the limit are refused until others close", async () => {
+  await using broker = await DevBroker.start({ env: { FELIX_MAX_CLIENT_CONNECTIONS: "2" } });
+  await using first = await RawConnection.connect(broker);
+  await first.assertServes();
+  {
+    await using second = await RawConnection.connect(broker);
+    await second.assertServes();
+    await assertRejects(() => RawConnection.connect(broker), TransportError);
     await first.assertServes();
-    {
-      await using second = await RawConnection.connect(broker);
-      await second.assertServes();
-      await assertRejects(() => RawConnection.connect(broker), TransportError);
-      await first.assertServes();
+  }
+  const deadline = performance.now() + 20_000;
+  for (;;) {
+    try {
+      await using third = await RawConnection.connect(broker);
+      await third.assertServes();
+      break;
+    } catch (error) {
+      assert(error instanceof TransportError && performance.now() < deadline, String(error));
+      await sleep(50);
     }
-    const deadline = performance.now() + 20_000;
-    for (;;) {
-      try {
-        await using third = await RawConnection.connect(broker);
-        await third.assertServes();
-        break;
-      } catch (error) {
-        assert(error instanceof TransportError && performance.now() < deadline, String(error));
-        await sleep(50);
-      }
-    }
-    assert(await broker.metric("felix_quic_connections_refused_total") > 0);
-  },
+  }
+  assert(await broker.metric("felix_quic_connections_refused_total") > 0);
 });
 
 async function unreadAnswers(broker: DevBroker): Promise<void> {

@@ -128,14 +128,11 @@ async function runRow(connection: RawConnection, row: Row, marker: string): Prom
   await connection.assertServes();
 }
 
-Deno.test({
-  name: "unidirectional streams carry only unacknowledged publishes",
-  fn: async (test) => {
-    await using broker = await DevBroker.start();
-    await using connection = await RawConnection.connect(broker);
-    for (const [index, row] of rows.entries()) {
-      await test.step(`${row.name}: ${row.then}`, () => runRow(connection, row, `m${index}`));
-    }
-    assertEquals(broker.stderr, "");
-  },
+Deno.test("unidirectional streams carry only unacknowledged publishes", async (test) => {
+  await using broker = await DevBroker.start();
+  await using connection = await RawConnection.connect(broker);
+  for (const [index, row] of rows.entries()) {
+    await test.step(`${row.name}: ${row.then}`, () => runRow(connection, row, `m${index}`));
+  }
+  assertEquals(broker.stderr, "");
 });

@@ -73,22 +73,19 @@ async function partOfAScope(connection: RawConnection, token: string): Promise<v
   await stream.finish();
 }
 
-Deno.test({
-  name: "a token's permissions are enforced",
-  fn: async (test) => {
-    await using broker = await DevBroker.start();
-    await using connection = await RawConnection.connect(broker);
-    const reader = await broker.mintToken([
-      "stream.subscribe:stream:t1/default/*",
-      "cache.read:cache:t1/default/*",
-    ]);
-    const writer = await broker.mintToken(["stream.publish:stream:t1/default/events"]);
-    await test.step("a reader may not write", () => readerMayNotWrite(connection, reader));
-    await test.step("a writer may not read", () => writerMayNotRead(connection, writer));
-    await test.step("tokens on one connection do not share permissions", () =>
-      tokensDoNotMix(connection, reader, writer));
-    await test.step("a permission can be limited to one stream of a namespace", () =>
-      partOfAScope(connection, writer));
-    await test.step("the connection is still usable afterwards", () => connection.assertServes());
-  },
+Deno.test("a token's permissions are enforced", async (test) => {
+  await using broker = await DevBroker.start();
+  await using connection = await RawConnection.connect(broker);
+  const reader = await broker.mintToken([
+    "stream.subscribe:stream:t1/default/*",
+    "cache.read:cache:t1/default/*",
+  ]);
+  const writer = await broker.mintToken(["stream.publish:stream:t1/default/events"]);
+  await test.step("a reader may not write", () => readerMayNotWrite(connection, reader));
+  await test.step("a writer may not read", () => writerMayNotRead(connection, writer));
+  await test.step("tokens on one connection do not share permissions", () =>
+    tokensDoNotMix(connection, reader, writer));
+  await test.step("a permission can be limited to one stream of a namespace", () =>
+    partOfAScope(connection, writer));
+  await test.step("the connection is still usable afterwards", () => connection.assertServes());
 });

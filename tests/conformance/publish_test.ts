@@ -137,31 +137,25 @@ async function largeRequestIds(connection: RawConnection): Promise<void> {
   await stream.finish();
 }
 
-Deno.test({
-  name: "publishing",
-  fn: async (test) => {
-    await using broker = await DevBroker.start();
-    await using connection = await RawConnection.connect(broker);
-    await test.step("with a window, publishes are answered in order", () =>
-      answersInOrder(connection));
-    await test.step("without a window, each publish gets one answer", () =>
-      oneAnswerEach(connection));
-    await test.step("acked records arrive once and in order", () => deliveredInOrder(connection));
-    await test.step("unacked publishes get no response", () => unansweredForms(connection));
-    await test.step("an empty batch is acknowledged", () => emptyBatch(connection));
-    await test.step("records of up to 8 MiB are delivered", () => largeRecords(connection));
-    await test.step("request ids above 2^53 round-trip", () => largeRequestIds(connection));
-    await test.step("the connection is still usable afterwards", () => connection.assertServes());
-  },
+Deno.test("publishing", async (test) => {
+  await using broker = await DevBroker.start();
+  await using connection = await RawConnection.connect(broker);
+  await test.step("with a window, publishes are answered in order", () =>
+    answersInOrder(connection));
+  await test.step("without a window, each publish gets one answer", () =>
+    oneAnswerEach(connection));
+  await test.step("acked records arrive once and in order", () => deliveredInOrder(connection));
+  await test.step("unacked publishes get no response", () => unansweredForms(connection));
+  await test.step("an empty batch is acknowledged", () => emptyBatch(connection));
+  await test.step("records of up to 8 MiB are delivered", () => largeRecords(connection));
+  await test.step("request ids above 2^53 round-trip", () => largeRequestIds(connection));
+  await test.step("the connection is still usable afterwards", () => connection.assertServes());
 });
 
-Deno.test({
-  name: "with acks on enqueue, records stay in order and bad publishes are refused",
-  fn: async () => {
-    await using broker = await DevBroker.start({ env: { FELIX_ACK_ON_COMMIT: "false" } });
-    await using connection = await RawConnection.connect(broker);
-    await answersInOrder(connection);
-    await deliveredInOrder(connection);
-    await emptyBatch(connection);
-  },
+Deno.test("with acks on enqueue, records stay in order and bad publishes are refused", async () => {
+  await using broker = await DevBroker.start({ env: { FELIX_ACK_ON_COMMIT: "false" } });
+  await using connection = await RawConnection.connect(broker);
+  await answersInOrder(connection);
+  await deliveredInOrder(connection);
+  await emptyBatch(connection);
 });

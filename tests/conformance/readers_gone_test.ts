@@ -75,19 +75,16 @@ Deno.test({
   },
 });
 
-Deno.test({
-  name: "abandoned subscriptions are released when a connection hits its limit",
-  fn: async () => {
-    await using dev = await broker({ FELIX_MAX_SUBSCRIPTIONS_PER_CONN: "2" });
-    await using connection = await RawConnection.connect(dev);
-    for (let n = 0; n < 5; n++) {
-      stop((await connection.subscribe()).events);
-      stop(await watch(connection));
-    }
-    await connection.subscribe();
-    await watch(connection);
-    const stream = await connection.stream(FULL_OFFER);
-    assertEquals((await stream.ask(WATCH))["code"], "limit_exceeded");
-    await stream.finish();
-  },
+Deno.test("abandoned subscriptions are released when a connection hits its limit", async () => {
+  await using dev = await broker({ FELIX_MAX_SUBSCRIPTIONS_PER_CONN: "2" });
+  await using connection = await RawConnection.connect(dev);
+  for (let n = 0; n < 5; n++) {
+    stop((await connection.subscribe()).events);
+    stop(await watch(connection));
+  }
+  await connection.subscribe();
+  await watch(connection);
+  const stream = await connection.stream(FULL_OFFER);
+  assertEquals((await stream.ask(WATCH))["code"], "limit_exceeded");
+  await stream.finish();
 });

@@ -43,113 +43,110 @@ async function project(folder: string, broker: DevBroker): Promise<Shell> {
   return new Shell(folder, folder, { FELIX_DEV_FILE: `${broker.state}/dev.json` });
 }
 
-Deno.test({
-  name: "the README's tour and the guides work as printed",
-  fn: async (test) => {
-    // The launcher serves the admin API, which `create: true` needs.
-    await using broker = await DevBroker.start({ durable: true, launcher: true });
-    await using folder = await temporaryFolder();
-    const shell = await project(folder.path, broker);
-    const deno = `'${Deno.execPath()}'`;
-    const run = async (command: string, file: string, program: string) => {
-      await Deno.writeTextFile(`${folder.path}/${file}`, program);
-      return await shell.type(`${command} ${file}`);
-    };
-    await test.step("the TypeScript examples run", async () => {
-      assertEquals(await run(`${deno} run -A`, "tour.ts", await code("README.md", "ts")), PROMISED);
+Deno.test("the README's tour and the guides work as printed", async (test) => {
+  // The launcher serves the admin API, which `create: true` needs.
+  await using broker = await DevBroker.start({ durable: true, launcher: true });
+  await using folder = await temporaryFolder();
+  const shell = await project(folder.path, broker);
+  const deno = `'${Deno.execPath()}'`;
+  const run = async (command: string, file: string, program: string) => {
+    await Deno.writeTextFile(`${folder.path}/${file}`, program);
+    return await shell.type(`${command} ${file}`);
+  };
+  await test.step("the TypeScript examples run", async () => {
+    assertEquals(await run(`${deno} run -A`, "tour.ts", await code("README.md", "ts")), PROMISED);
+  });
+  await test.step("the Python examples run", async () => {
+    const program = (await code("docs/getting-started.md", "python"))
+      .replaceAll(".felix/dev.json", `${broker.state}/dev.json`);
+    assertEquals(await run(`'${await ensurePython()}'`, "tour.py", program), PROMISED);
+  });
+  for (const guide of GUIDES) {
+    await test.step(guide, async () => {
+      const program = await code(`docs/${guide}.md`, "ts", "import { connect }");
+      const lines = [...program.matchAll(/console\.log\(.*; \/\/ (.*\n)/g)];
+      const expected = lines.map(([, line]) => line).join("");
+      assertEquals(await run(`${deno} run -A`, `${guide}.ts`, program), expected);
     });
-    await test.step("the Python examples run", async () => {
-      const program = (await code("docs/getting-started.md", "python"))
-        .replaceAll(".felix/dev.json", `${broker.state}/dev.json`);
-      assertEquals(await run(`'${await ensurePython()}'`, "tour.py", program), PROMISED);
-    });
-    for (const guide of GUIDES) {
-      await test.step(guide, async () => {
-        const program = await code(`docs/${guide}.md`, "ts", "import { connect }");
-        const lines = [...program.matchAll(/console\.log\(.*; \/\/ (.*\n)/g)];
-        const expected = lines.map(([, line]) => line).join("");
-        assertEquals(await run(`${deno} run -A`, `${guide}.ts`, program), expected);
-      });
-    }
-    const jobExamples = await blocksOf("docs/queues.md", "ts");
-    const isEndless = (block: string) => /\.(workBatch|events)\(/.test(block);
-    await test.step("the job examples run", async () => {
-      const blocks = jobExamples.filter((block) => !isEndless(block));
-      const program = `import { connect } from "@felix/client";
-        await using client = await connect();
-        const send = ({ to }) => \`sent to \${to}\`;
-        ${blocks.filter((block) => !block.includes("import ")).join("")}
-        await worker.stop();
-        const { concurrency } = await mail.settings();
-        console.log(receipt, (await mail.schedules()).length, concurrency);`;
-      assertEquals(
-        await run(`NO_COLOR=1 ${deno} run -A`, "jobs.ts", program),
-        "sent to ada 2 50\n",
-      );
-    });
-    await test.step("the long-running job examples run until stopped", async () => {
-      const [batches, events] = jobExamples.filter(isEndless);
-      const queue = (name: string) => `client.queue("${name}", { create: true })`;
-      const program = `import { connect } from "@felix/client";
-        const client = await connect();
-        const { log } = globalThis.console;
-        {
-          const [webhooks, mail] = [${queue("webhooks")}, ${queue("digests")}];
-          const sendAll = (mails) => mails.map(({ to }) => to);
-          ${batches}
-          await (await webhooks.add({ url: "data:,ok" })).result();
-          log(await (await mail.add({ to: "ada" })).result());
-        }
-        const mail = ${queue("letters")};
-        const send = () => {};
-        const job = await mail.add({});
-        setInterval(() => mail.add({}), 100);
-        const console = {
-          log(seen, progress) {
-            if (seen === "completed") log(progress.sent);
-            if (seen.type === "completed") Deno.exit(0);
-          },
-        };
-        ${events}`;
-      assertEquals(await run(`NO_COLOR=1 ${deno} run -A`, "events.ts", program), "ada\n3\n");
-    });
-    await test.step("the examples of the client's README run", async () => {
-      await using plane = await LocalControlPlane.start();
-      await done(felixIn(plane.directory), "namespace create default");
-      const program = (await code("client/README.md", "ts"))
-        .replace("localhost:5000", broker.broker).replace("ca.pem", broker.caFile)
-        .replace("…", broker.token)
-        .replace("https://10.0.0.4:8443", plane.api).replace("…", await plane.token());
-      const shown = `console.log(\`\${(await admin.streams.get("orders")).shards} shards\`);`;
-      assertEquals(await run(`${deno} run -A`, "client.ts", program + shown), "4 shards\n");
-    });
-    await test.step("the curl examples run", async () => {
-      const [script] = await blocksOf("docs/http.md", "sh");
-      const [greeted] = /curl -H.*\n.*/.exec(broker.stdout)!;
-      const printed = await shell.type(
-        `${script}${greeted}`.replaceAll("127.0.0.1:5000", broker.broker)
-          .replace(".felix/token", `${broker.state}/token`).replaceAll("mail", "letters-2"),
-      );
-      assertMatch(printed, /"id":"order-7","data":\{"to":"ada"\}[^]*"key":"ada","text":"hello"/);
-      assertMatch(printed, /online\{"shard":0,"offset":\d+\}\n$/);
-    });
-    await test.step("the permission examples run", async () => {
-      const dev = `${deno} task --quiet --config '${REPOSITORY_ROOT.pathname}deno.json' dev token`;
-      const script = (await code("docs/permissions.md", "sh"))
-        .replace("deno task dev token", `${dev} --state '${broker.state}'`);
-      assertMatch(await shell.type(`exec 2>&1\n${script}`), /^\d+\n.*forbidden[^]*\nrefused\n$/);
-    });
-    await test.step("the metrics examples run", async () => {
-      const script = (await code("docs/metrics.md", "sh"))
-        .replace("http://127.0.0.1:8080", broker.metrics);
-      assertEquals(await shell.type(script), "felix_ready_state 1\n");
-      const served = await (await fetch(`${broker.metrics}/metrics`)).text();
-      const section = /## On every broker([^]*?)\n## /.exec(await read("docs/metrics.md"));
-      assertExists(section);
-      const names = section[1]!.match(/felix_\w+/g)!;
-      assertEquals(names.filter((name) => !served.includes(`# TYPE ${name} `)), []);
-    });
-  },
+  }
+  const jobExamples = await blocksOf("docs/queues.md", "ts");
+  const isEndless = (block: string) => /\.(workBatch|events)\(/.test(block);
+  await test.step("the job examples run", async () => {
+    const blocks = jobExamples.filter((block) => !isEndless(block));
+    const program = `import { connect } from "@felix/client";
+      await using client = await connect();
+      const send = ({ to }) => \`sent to \${to}\`;
+      ${blocks.filter((block) => !block.includes("import ")).join("")}
+      await worker.stop();
+      const { concurrency } = await mail.settings();
+      console.log(receipt, (await mail.schedules()).length, concurrency);`;
+    assertEquals(
+      await run(`NO_COLOR=1 ${deno} run -A`, "jobs.ts", program),
+      "sent to ada 2 50\n",
+    );
+  });
+  await test.step("the long-running job examples run until stopped", async () => {
+    const [batches, events] = jobExamples.filter(isEndless);
+    const queue = (name: string) => `client.queue("${name}", { create: true })`;
+    const program = `import { connect } from "@felix/client";
+      const client = await connect();
+      const { log } = globalThis.console;
+      {
+        const [webhooks, mail] = [${queue("webhooks")}, ${queue("digests")}];
+        const sendAll = (mails) => mails.map(({ to }) => to);
+        ${batches}
+        await (await webhooks.add({ url: "data:,ok" })).result();
+        log(await (await mail.add({ to: "ada" })).result());
+      }
+      const mail = ${queue("letters")};
+      const send = () => {};
+      const job = await mail.add({});
+      setInterval(() => mail.add({}), 100);
+      const console = {
+        log(seen, progress) {
+          if (seen === "completed") log(progress.sent);
+          if (seen.type === "completed") Deno.exit(0);
+        },
+      };
+      ${events}`;
+    assertEquals(await run(`NO_COLOR=1 ${deno} run -A`, "events.ts", program), "ada\n3\n");
+  });
+  await test.step("the examples of the client's README run", async () => {
+    await using plane = await LocalControlPlane.start();
+    await done(felixIn(plane.directory), "namespace create default");
+    const program = (await code("client/README.md", "ts"))
+      .replace("localhost:5000", broker.broker).replace("ca.pem", broker.caFile)
+      .replace("…", broker.token)
+      .replace("https://10.0.0.4:8443", plane.api).replace("…", await plane.token());
+    const shown = `console.log(\`\${(await admin.streams.get("orders")).shards} shards\`);`;
+    assertEquals(await run(`${deno} run -A`, "client.ts", program + shown), "4 shards\n");
+  });
+  await test.step("the curl examples run", async () => {
+    const [script] = await blocksOf("docs/http.md", "sh");
+    const [greeted] = /curl -H.*\n.*/.exec(broker.stdout)!;
+    const printed = await shell.type(
+      `${script}${greeted}`.replaceAll("127.0.0.1:5000", broker.broker)
+        .replace(".felix/token", `${broker.state}/token`).replaceAll("mail", "letters-2"),
+    );
+    assertMatch(printed, /"id":"order-7","data":\{"to":"ada"\}[^]*"key":"ada","text":"hello"/);
+    assertMatch(printed, /online\{"shard":0,"offset":\d+\}\n$/);
+  });
+  await test.step("the permission examples run", async () => {
+    const dev = `${deno} task --quiet --config '${REPOSITORY_ROOT.pathname}deno.json' dev token`;
+    const script = (await code("docs/permissions.md", "sh"))
+      .replace("deno task dev token", `${dev} --state '${broker.state}'`);
+    assertMatch(await shell.type(`exec 2>&1\n${script}`), /^\d+\n.*forbidden[^]*\nrefused\n$/);
+  });
+  await test.step("the metrics examples run", async () => {
+    const script = (await code("docs/metrics.md", "sh"))
+      .replace("http://127.0.0.1:8080", broker.metrics);
+    assertEquals(await shell.type(script), "felix_ready_state 1\n");
+    const served = await (await fetch(`${broker.metrics}/metrics`)).text();
+    const section = /## On every broker([^]*?)\n## /.exec(await read("docs/metrics.md"));
+    assertExists(section);
+    const names = section[1]!.match(/felix_\w+/g)!;
+    assertEquals(names.filter((name) => !served.includes(`# TYPE ${name} `)), []);
+  });
 });
 
 Deno.test("a broker is set up as docs/standalone.md says", async () => {

@@ -55,15 +55,12 @@ async function owners(stream: RawStream): Promise<void> {
   }
 }
 
-Deno.test({
-  name: "a standalone broker reports its topology and shards",
-  fn: async (test) => {
-    await using broker = await DevBroker.start();
-    await using connection = await RawConnection.connect(broker);
-    const stream = await connection.stream();
-    await test.step("a standalone broker answers the topology request", () => topology(stream));
-    await test.step("a standalone broker reports shard counts", () => shards(stream));
-    await test.step("a standalone broker reports shard owners", () => owners(stream));
-    await stream.finish();
-  },
+Deno.test("a standalone broker reports its topology and shards", async (test) => {
+  await using broker = await DevBroker.start();
+  await using connection = await RawConnection.connect(broker);
+  const stream = await connection.stream();
+  await test.step("a standalone broker answers the topology request", () => topology(stream));
+  await test.step("a standalone broker reports shard counts", () => shards(stream));
+  await test.step("a standalone broker reports shard owners", () => owners(stream));
+  await stream.finish();
 });

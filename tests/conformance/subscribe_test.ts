@@ -131,45 +131,39 @@ async function cancelledSubscriptions(connection: RawConnection): Promise<void> 
   await publisher.finish();
 }
 
-Deno.test({
-  name: "subscribing",
-  fn: async (test) => {
-    await using broker = await DevBroker.start();
-    await using connection = await RawConnection.connect(broker);
-    await test.step("history continues into live events without a gap", () =>
-      historyJoinsLive(connection));
-    await test.step("a subscription starts at the requested position", () => positions(connection));
-    await test.step("an unavailable start position is refused", () => cursorErrors(connection));
-    await test.step("a subscription id in use is refused", () => identifiers(connection));
-    await test.step("the queue capacity is reported back", () => queueCapacity(connection));
-    await test.step("a shard beyond the shard count is refused", () => shardOutOfRange(connection));
-    await test.step("a subscription cancelled by the client is released", () =>
-      cancelledSubscriptions(connection));
-    await test.step(
-      "a keyed record goes only to the shard in the routing vectors",
-      () => keysByVectors(connection),
-    );
-    await test.step("the connection is still usable afterwards", () => connection.assertServes());
-  },
+Deno.test("subscribing", async (test) => {
+  await using broker = await DevBroker.start();
+  await using connection = await RawConnection.connect(broker);
+  await test.step("history continues into live events without a gap", () =>
+    historyJoinsLive(connection));
+  await test.step("a subscription starts at the requested position", () => positions(connection));
+  await test.step("an unavailable start position is refused", () => cursorErrors(connection));
+  await test.step("a subscription id in use is refused", () => identifiers(connection));
+  await test.step("the queue capacity is reported back", () => queueCapacity(connection));
+  await test.step("a shard beyond the shard count is refused", () => shardOutOfRange(connection));
+  await test.step("a subscription cancelled by the client is released", () =>
+    cancelledSubscriptions(connection));
+  await test.step(
+    "a keyed record goes only to the shard in the routing vectors",
+    () => keysByVectors(connection),
+  );
+  await test.step("the connection is still usable afterwards", () => connection.assertServes());
 });
 
-Deno.test({
-  name: "subscriptions of one connection are limited",
-  fn: async () => {
-    const env = { FELIX_MAX_SUBSCRIPTIONS_PER_CONN: "2" };
-    await using broker = await DevBroker.start({ env });
-    await using connection = await RawConnection.connect(broker);
-    const first = await connection.subscribe();
-    const second = await connection.subscribe();
-    const third = await answersTo(connection, {});
-    assertEquals([third["code"], third["message"]], [
-      "limit_exceeded",
-      "max subscriptions per connection exceeded",
-    ]);
-    await using other = await RawConnection.connect(broker);
-    const elsewhere = await other.subscribe();
-    for (const { events } of [first, second, elsewhere]) events.cancel();
-  },
+Deno.test("subscriptions of one connection are limited", async () => {
+  const env = { FELIX_MAX_SUBSCRIPTIONS_PER_CONN: "2" };
+  await using broker = await DevBroker.start({ env });
+  await using connection = await RawConnection.connect(broker);
+  const first = await connection.subscribe();
+  const second = await connection.subscribe();
+  const third = await answersTo(connection, {});
+  assertEquals([third["code"], third["message"]], [
+    "limit_exceeded",
+    "max subscriptions per connection exceeded",
+  ]);
+  await using other = await RawConnection.connect(broker);
+  const elsewhere = await other.subscribe();
+  for (const { events } of [first, second, elsewhere]) events.cancel();
 });
 
 interface RoutingVector {

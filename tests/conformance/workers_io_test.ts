@@ -30,36 +30,33 @@ async function readAll(felix: FelixClient, group: string): Promise<string[][]> {
   return [records.sort(), texts.sort(), sums.map(String), [...done].sort()];
 }
 
-Deno.test({
-  name: "workers share the shards, and data survives a new worker count",
-  fn: async () => {
-    const env: Record<string, string> = { FELIX_BROKER_WORKERS: "3" };
-    await using broker = await DevBroker.start({ durable: true, env });
-    const sorted = KEYS.toSorted();
-    const everything = [sorted, sorted, KEYS.map(() => "2"), sorted];
-    {
-      await using felix = await connectTo(broker);
-      assertEquals((await felix.refreshTopology()).length, 3);
-      await Promise.all(KEYS.map(async (key) => {
-        await felix.stream("wide").publish(key, { key });
-        await felix.cache("wide").put(key, key);
-        await felix.counters("wide").add(key, 2);
-      }));
-      assertEquals(await readAll(felix, "first"), everything);
-      // One metrics page covers all workers.
-      const label = 'result="ok"';
-      assertEquals(await broker.metric("felix_publish_requests_total", label), KEYS.length);
-      assertEquals(await broker.metric("felix_ready_state"), 1);
-    }
-    for (const workers of ["2", "1", "4"]) {
-      env["FELIX_BROKER_WORKERS"] = workers;
-      if (workers === "2") await broker.kill();
-      await broker.restart();
-      await using felix = await connectTo(broker);
-      assertEquals(await readAll(felix, `after ${workers}`), everything, `${workers} workers`);
-    }
-    assertEquals(await broker.stop(), 0);
-  },
+Deno.test("workers share the shards, and data survives a new worker count", async () => {
+  const env: Record<string, string> = { FELIX_BROKER_WORKERS: "3" };
+  await using broker = await DevBroker.start({ durable: true, env });
+  const sorted = KEYS.toSorted();
+  const everything = [sorted, sorted, KEYS.map(() => "2"), sorted];
+  {
+    await using felix = await connectTo(broker);
+    assertEquals((await felix.refreshTopology()).length, 3);
+    await Promise.all(KEYS.map(async (key) => {
+      await felix.stream("wide").publish(key, { key });
+      await felix.cache("wide").put(key, key);
+      await felix.counters("wide").add(key, 2);
+    }));
+    assertEquals(await readAll(felix, "first"), everything);
+    // One metrics page covers all workers.
+    const label = 'result="ok"';
+    assertEquals(await broker.metric("felix_publish_requests_total", label), KEYS.length);
+    assertEquals(await broker.metric("felix_ready_state"), 1);
+  }
+  for (const workers of ["2", "1", "4"]) {
+    env["FELIX_BROKER_WORKERS"] = workers;
+    if (workers === "2") await broker.kill();
+    await broker.restart();
+    await using felix = await connectTo(broker);
+    assertEquals(await readAll(felix, `after ${workers}`), everything, `${workers} workers`);
+  }
+  assertEquals(await broker.stop(), 0);
 });
 
 Deno.test("a changed catalog reaches every worker", async () => {

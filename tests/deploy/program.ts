@@ -3,7 +3,7 @@
 
 import { assertEquals } from "@std/assert";
 
-export function isInstalled(program: string): boolean {
+function isInstalled(program: string): boolean {
   return locate(program) !== undefined;
 }
 

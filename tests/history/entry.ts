@@ -152,7 +152,6 @@ export interface FinalLog {
   readonly end: number;
 }
 
-/** A record of a final log. */
 export interface FinalRecord extends SeenRecord {
   readonly kind: "record";
   readonly object: string;
@@ -172,7 +171,6 @@ export interface Leadership {
   readonly openedMs: number;
 }
 
-/** A consumer group's settings. */
 export interface GroupSettings {
   readonly kind: "group";
   readonly object: string;

@@ -37,7 +37,6 @@ export interface Violation {
   readonly piece: readonly Entry[];
 }
 
-/** A read or a delivery. */
 export type Observation = Read | Delivered;
 
 /** Formats a record's shard and offset. */

@@ -75,37 +75,34 @@ const STEPS: readonly Step[] = [
 
 testInWorld("published client: refusals", {}, STEPS);
 
-Deno.test({
-  name: "published client: reconnects when the broker comes back on its address",
-  fn: async () => {
-    const env = { FELIX_QUIC_BIND: `127.0.0.1:${await freeUdpPort()}` };
-    await using world = await World.open({ env });
-    const client = await world.connectPython();
-    const reader = await world.subscribe(client, STREAM);
-    const cached = { client, scope: world.scope(CACHE), key: "k" };
-    await world.python.call("cache_put", { ...cached, value: "dg==" });
-    await world.publish(client, STREAM, "before");
-    const event = await world.python.call<DriverEvent>("next_event", { reader });
-    assertEquals(textOf(event.payload), "before");
+Deno.test("published client: reconnects when the broker comes back on its address", async () => {
+  const env = { FELIX_QUIC_BIND: `127.0.0.1:${await freeUdpPort()}` };
+  await using world = await World.open({ env });
+  const client = await world.connectPython();
+  const reader = await world.subscribe(client, STREAM);
+  const cached = { client, scope: world.scope(CACHE), key: "k" };
+  await world.python.call("cache_put", { ...cached, value: "dg==" });
+  await world.publish(client, STREAM, "before");
+  const event = await world.python.call<DriverEvent>("next_event", { reader });
+  assertEquals(textOf(event.payload), "before");
 
-    await world.broker.restart();
+  await world.broker.restart();
 
-    // The client retries the read internally. The in-memory value was lost in the restart.
-    assertEquals(await world.python.call("cache_get", cached), null);
-    // Without offsets a subscription cannot resume: it fails, or ends (spec/interop.md §6).
-    const lost = await world.python.call<unknown>("next_event", { reader, timeout: 20 })
-      .catch((error) => {
-        assert(error instanceof PublishedClientError && error.type === "ConnectionError");
-        return null;
-      });
-    assertEquals(lost, null);
-    // A publish may fail once because of the lost connection, but never twice.
-    await world.publish(client, STREAM, "first").catch((error) => {
+  // The client retries the read internally. The in-memory value was lost in the restart.
+  assertEquals(await world.python.call("cache_get", cached), null);
+  // Without offsets a subscription cannot resume: it fails, or ends (spec/interop.md §6).
+  const lost = await world.python.call<unknown>("next_event", { reader, timeout: 20 })
+    .catch((error) => {
       assert(error instanceof PublishedClientError && error.type === "ConnectionError");
+      return null;
     });
-    const again = await world.subscribe(client, STREAM);
-    await world.publish(client, STREAM, "after");
-    const first = await world.python.call<DriverEvent>("next_event", { reader: again });
-    assertEquals(textOf(first.payload), "after");
-  },
+  assertEquals(lost, null);
+  // A publish may fail once because of the lost connection, but never twice.
+  await world.publish(client, STREAM, "first").catch((error) => {
+    assert(error instanceof PublishedClientError && error.type === "ConnectionError");
+  });
+  const again = await world.subscribe(client, STREAM);
+  await world.publish(client, STREAM, "after");
+  const first = await world.python.call<DriverEvent>("next_event", { reader: again });
+  assertEquals(textOf(first.payload), "after");
 });

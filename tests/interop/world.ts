@@ -95,19 +95,16 @@ export type Step = readonly [name: string, run: (world: World) => Promise<void>]
 
 /** Registers one test whose steps share a `World` fixture. */
 export function testInWorld(name: string, options: DevBrokerOptions, steps: readonly Step[]): void {
-  Deno.test({
-    name,
-    fn: async (context) => {
-      await using world = await World.open(options);
-      for (const [stepName, run] of steps) {
-        await context.step({
-          name: stepName,
-          // Clients that a step opens outlive the step; the outer test checks for leaks.
-          sanitizeOps: false,
-          sanitizeResources: false,
-          fn: () => run(world),
-        });
-      }
-    },
+  Deno.test(name, async (context) => {
+    await using world = await World.open(options);
+    for (const [stepName, run] of steps) {
+      await context.step({
+        name: stepName,
+        // Clients that a step opens outlive the step; the outer test checks for leaks.
+        sanitizeOps: false,
+        sanitizeResources: false,
+        fn: () => run(world),
+      });
+    }
   });
 }

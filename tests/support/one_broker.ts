@@ -21,22 +21,19 @@ export function testsOnOneBroker(
   options: Omit<DevBrokerOptions, "catalog">,
   tests: Readonly<Record<string, SharedTest>>,
 ): void {
-  Deno.test({
-    name,
-    fn: async (context) => {
-      const streams = [
-        { name: "events", shards: 1, durable: options.durable ?? false },
-        { name: "passing", shards: 1, durable: false },
-      ];
-      const caches = [{ name: "sessions", shards: 1 }];
-      const names = Object.keys(tests).map((_, at) => `own-${at}`);
-      const namespaces = names.map((name) => ({ name, streams, caches }));
-      const catalog = { tenants: [{ id: TENANT, namespaces }] };
-      await using broker = await DevBroker.start({ ...options, catalog });
-      for (const [at, [step, run]] of Object.entries(tests).entries()) {
-        const ignore = IN_MEMORY && "needsPermissions" in run;
-        await context.step({ name: step, ignore, fn: () => run(broker, names[at]!) });
-      }
-    },
+  Deno.test(name, async (context) => {
+    const streams = [
+      { name: "events", shards: 1, durable: options.durable ?? false },
+      { name: "passing", shards: 1, durable: false },
+    ];
+    const caches = [{ name: "sessions", shards: 1 }];
+    const names = Object.keys(tests).map((_, at) => `own-${at}`);
+    const namespaces = names.map((name) => ({ name, streams, caches }));
+    const catalog = { tenants: [{ id: TENANT, namespaces }] };
+    await using broker = await DevBroker.start({ ...options, catalog });
+    for (const [at, [step, run]] of Object.entries(tests).entries()) {
+      const ignore = IN_MEMORY && "needsPermissions" in run;
+      await context.step({ name: step, ignore, fn: () => run(broker, names[at]!) });
+    }
   });
 }

@@ -3,37 +3,28 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import { poll, PollTimeout, within } from "./poll.ts";
 
-Deno.test({
-  name: "poll returns the first result that is not null or false",
-  fn: async () => {
-    const values = [undefined, null, false, 0];
-    assertEquals(await poll(() => values.shift(), { everyMs: 1 }), 0);
-  },
+Deno.test("poll returns the first result that is not null or false", async () => {
+  const values = [undefined, null, false, 0];
+  assertEquals(await poll(() => values.shift(), { everyMs: 1 }), 0);
 });
 
-Deno.test({
-  name: "poll retries after a throw and reports it on timeout",
-  fn: async () => {
-    let asked = 0;
-    const ask = (): never => {
-      asked++;
-      throw new TypeError("closed");
-    };
-    await assertRejects(
-      () => poll(ask, { deadlineMs: 5, everyMs: 1, what: "the port" }),
-      PollTimeout,
-      "the port did not hold within 5 ms; last: TypeError: closed",
-    );
-    assertEquals(asked > 1, true);
-  },
+Deno.test("poll retries after a throw and reports it on timeout", async () => {
+  let asked = 0;
+  const ask = (): never => {
+    asked++;
+    throw new TypeError("closed");
+  };
+  await assertRejects(
+    () => poll(ask, { deadlineMs: 5, everyMs: 1, what: "the port" }),
+    PollTimeout,
+    "the port did not hold within 5 ms; last: TypeError: closed",
+  );
+  assertEquals(asked > 1, true);
 });
 
-Deno.test({
-  name: "within passes on results and errors, and leaves no timer",
-  fn: async () => {
-    assertEquals(await within(Promise.resolve(7), "it"), 7);
-    await assertRejects(() => within(Promise.reject(new TypeError("no")), "it"), TypeError, "no");
-    const never = new Promise<never>(() => {});
-    await assertRejects(() => within(never, "the answer", 2), PollTimeout, "the answer took more");
-  },
+Deno.test("within passes on results and errors, and leaves no timer", async () => {
+  assertEquals(await within(Promise.resolve(7), "it"), 7);
+  await assertRejects(() => within(Promise.reject(new TypeError("no")), "it"), TypeError, "no");
+  const never = new Promise<never>(() => {});
+  await assertRejects(() => within(never, "the answer", 2), PollTimeout, "the answer took more");
 });

@@ -3,7 +3,7 @@
 
 import manifest from "../../deno.json" with { type: "json" };
 import { REPOSITORY_ROOT } from "./repository.ts";
-import { within } from "./poll.ts";
+import { poll, within } from "./poll.ts";
 
 /** A server that could not be started or did not stop. */
 export class ServerFailed extends Error {
@@ -30,7 +30,7 @@ export interface ServerPlan {
 }
 
 /** The V8 flags that `deno task broker` uses. */
-export const BROKER_V8_FLAGS: readonly string[] = manifest.tasks.broker.command.split(" ")
+const BROKER_V8_FLAGS: readonly string[] = manifest.tasks.broker.command.split(" ")
   .filter((word) => word.startsWith("--v8-flags"));
 
 /** Maximum characters of output retained per pipe; the oldest are dropped. */
@@ -126,6 +126,20 @@ export class ServerProcess implements AsyncDisposable {
   async ended(deadlineMs = 60_000): Promise<Deno.CommandStatus> {
     await within(this.#pipes, `the end of ${this.#name}`, deadlineMs);
     return this.#status!;
+  }
+
+  /**
+   * Waits for the JSON file that the server writes once it is serving.
+   *
+   * @throws {ServerFailed} if the process exits first
+   */
+  async serving<File>(path: string, deadlineMs = 60_000): Promise<File> {
+    const read = async (): Promise<File | "ended"> =>
+      this.#status === null ? JSON.parse(await Deno.readTextFile(path)) : "ended";
+    const file = await poll(read, { deadlineMs, what: `the start of ${this.#name}` });
+    if (file !== "ended") return file;
+    const output = this.stderr + this.stdout;
+    throw new ServerFailed(`${this.#name} ended with ${this.#status!.code}: ${output}`);
   }
 
   /** Sends SIGTERM, waits for the process to exit and returns its exit code. */

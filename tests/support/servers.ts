@@ -16,7 +16,6 @@ import {
 import { provideCertificates } from "./certificates.ts";
 import type { MemoryBroker, MemoryMachine } from "./memory_broker.ts";
 import { IN_MEMORY } from "./permissions.ts";
-import { poll } from "./poll.ts";
 import { cleanEnvironment, ServerFailed, ServerProcess } from "./server_process.ts";
 import { type TemporaryFolder, temporaryFolder } from "./temporary_folder.ts";
 
@@ -88,8 +87,11 @@ export class DevBroker implements AsyncDisposable {
 
   async #start(): Promise<void> {
     if (IN_MEMORY) return await this.#startInMemory();
-    this.#running = this.#options.launcher ? this.#spawnLauncher() : await this.#spawnBroker();
-    await this.#serving();
+    const { launcher, deadlineMs } = this.#options;
+    const running = this.#running = launcher ? this.#spawnLauncher() : await this.#spawnBroker();
+    this.#file = await running.serving<DevFile>(`${this.state}/dev.json`, deadlineMs);
+    this.#token = (await Deno.readTextFile(this.#file.tokenFile)).trim();
+    this.#ca = await Deno.readTextFile(this.#file.caFile);
   }
 
   async #startInMemory(): Promise<void> {
@@ -139,21 +141,6 @@ export class DevBroker implements AsyncDisposable {
     const options = { state: this.state, port, metricsPort: null, memory, catalog, cluster: false };
     const plan = planChild(options, state, cleanEnvironment({ ...FREE_PORTS, ...env }));
     return new ServerProcess({ module: BROKER, env: env ?? {} }, plan);
-  }
-
-  async #serving(): Promise<void> {
-    const path = `${this.state}/dev.json`;
-    const file = await poll(async () => {
-      const { status } = this.#process;
-      if (status !== null) return { failed: status.code };
-      return JSON.parse(await Deno.readTextFile(path)) as DevFile;
-    }, { deadlineMs: this.#options.deadlineMs ?? 60_000, what: "a serving broker" });
-    if ("failed" in file) {
-      throw new ServerFailed(`the broker ended with ${file.failed}: ${this.stderr}${this.stdout}`);
-    }
-    this.#file = file;
-    this.#token = (await Deno.readTextFile(file.tokenFile)).trim();
-    this.#ca = await Deno.readTextFile(file.caFile);
   }
 
   get #process(): ServerProcess | MemoryBroker {

@@ -3,6 +3,7 @@
 import { X509Certificate } from "node:crypto";
 import { join } from "node:path";
 import { assert, assertEquals, assertNotEquals } from "@std/assert";
+import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
 import { connect, listen } from "../test_support/pair.ts";
 import { nativeTransport } from "../mod.ts";
 import {
@@ -12,12 +13,8 @@ import {
 } from "./library.ts";
 
 async function withDirectory(fn: (directory: string) => Promise<void>): Promise<void> {
-  const parent = await Deno.makeTempDir();
-  try {
-    await fn(join(parent, "certificates"));
-  } finally {
-    await Deno.remove(parent, { recursive: true });
-  }
+  await using parent = await temporaryFolder();
+  await fn(join(parent.path, "certificates"));
 }
 
 async function modeOf(path: string): Promise<number> {

@@ -150,7 +150,6 @@ export async function readAll(stream: ReceiveStream, bufferBytes = 16_384): Prom
   return await new Blob(chunks as Uint8Array<ArrayBuffer>[]).bytes();
 }
 
-/** Reads exactly `count` bytes. */
 export async function readExactly(stream: ReceiveStream, count: number): Promise<Uint8Array> {
   const bytes = new Uint8Array(count);
   for (let at = 0; at < count;) {
@@ -173,12 +172,10 @@ export function pattern(length: number, seed = 1): Uint8Array<ArrayBuffer> {
   return bytes;
 }
 
-/** Text as bytes. */
 export function bytesOf(text: string): Uint8Array<ArrayBuffer> {
   return new TextEncoder().encode(text);
 }
 
-/** Bytes as text. */
 export function textOf(bytes: Uint8Array | null): string {
   return bytes === null ? "(end)" : new TextDecoder().decode(bytes);
 }

@@ -8,14 +8,11 @@ import {
   drain,
   newPipeline,
   newShard,
+  results,
   streamIn,
   TestPublish,
 } from "../testing/core_fixture.ts";
 import { StreamRegistry } from "../stream/stream_registry.ts";
-
-function results(jobs: readonly TestPublish[]): string[] {
-  return jobs.map(({ result }) => result);
-}
 
 Deno.test("a burst larger than the queue is accepted while its shard keeps up", () => {
   const { pipeline, counters, budget } = newPipeline({

@@ -8,6 +8,7 @@ import {
   drain,
   newPipeline,
   newShard,
+  results,
   streamIn,
   subscribed,
   TestPublish,
@@ -15,10 +16,6 @@ import {
 import { CoreError } from "../core_error.ts";
 import { recordBatchOf } from "../stream/record_batch.ts";
 import { StreamRegistry } from "../stream/stream_registry.ts";
-
-function results(jobs: readonly TestPublish[]): string[] {
-  return jobs.map(({ result }) => result);
-}
 
 Deno.test("an append takes at most 64 publishes", () => {
   const { pipeline, counters, budget } = newPipeline();

@@ -2,14 +2,10 @@
 // an operator's command or a dead letter depends on it.
 
 import { assertEquals } from "@std/assert";
-import { GroupWorld, resultOf } from "./testing/group_fixture.ts";
+import { groupTest, type GroupWorld, resultOf } from "./testing/group_fixture.ts";
 
 function test(name: string, records: number, body: (world: GroupWorld) => Promise<void>): void {
-  Deno.test(name, async () => {
-    const world = await GroupWorld.open(records, { ackFsync: "periodic", maxAttempts: 1 });
-    await body(world);
-    await world.close();
-  });
+  groupTest(name, records, body, { ackFsync: "periodic", maxAttempts: 1 });
 }
 
 async function work(world: GroupWorld, jobs: number): Promise<void> {

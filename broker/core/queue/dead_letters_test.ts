@@ -4,21 +4,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { RecordKind } from "@felix/storage";
 import { drain, subscribed } from "../testing/core_fixture.ts";
-import { GroupWorld, resultOf } from "./testing/group_fixture.ts";
-import type { GroupWorldOptions } from "./testing/group_fixture.ts";
-
-function test(
-  name: string,
-  records: number,
-  body: (world: GroupWorld) => Promise<void>,
-  options: GroupWorldOptions = {},
-): void {
-  Deno.test(name, async () => {
-    const world = await GroupWorld.open(records, options);
-    await body(world);
-    await world.close();
-  });
-}
+import { groupTest, type GroupWorld, resultOf } from "./testing/group_fixture.ts";
 
 /** Claims the next records, which must be at `offsets`, and dead-letters them. */
 async function setAside(world: GroupWorld, ...offsets: number[]): Promise<void> {
@@ -26,7 +12,7 @@ async function setAside(world: GroupWorld, ...offsets: number[]): Promise<void> 
   for (const offset of offsets) await world.group().deadLetter(offset);
 }
 
-test("QU26, QU28 redriving a dead letter resets its attempts", 3, async (world) => {
+groupTest("QU26, QU28 redriving a dead letter resets its attempts", 3, async (world) => {
   await setAside(world, 0, 1, 2);
   const group = world.group();
   assertEquals([group.describe().committed, group.deadLetters()], [3, [0, 1, 2]]);
@@ -39,7 +25,7 @@ test("QU26, QU28 redriving a dead letter resets its attempts", 3, async (world) 
   assertEquals(await world.poll(3), "");
 });
 
-test(
+groupTest(
   "QU27, QU32 an unfinished redriven record is redelivered after a restart",
   1,
   async (world) => {
@@ -55,7 +41,7 @@ test(
   { maxAttempts: 1 },
 );
 
-test("QU29, QU33, QU35 invalid redrives, discards and dead letters fail", 4, async (world) => {
+groupTest("QU29, QU33, QU35 invalid redrives, discards and dead letters fail", 4, async (world) => {
   const group = world.group();
   await setAside(world, 0);
   await world.poll(2);
@@ -74,7 +60,7 @@ test("QU29, QU33, QU35 invalid redrives, discards and dead letters fail", 4, asy
   assertEquals(await resultOf(() => group.discard(2)), refused, "redriven");
 });
 
-test("QU30, QU34 the cursor waits for a redriven record", 2, async (world) => {
+groupTest("QU30, QU34 the cursor waits for a redriven record", 2, async (world) => {
   const group = world.group();
   await world.poll(2);
   await group.deadLetter(1);
@@ -88,7 +74,7 @@ test("QU30, QU34 the cursor waits for a redriven record", 2, async (world) => {
 
 const SMALL = { log: { segmentBytes: 256 } };
 
-test(
+groupTest(
   "QU31, QU49 records removed by retention are finished and counted",
   60,
   async (world) => {
@@ -109,7 +95,7 @@ test(
   SMALL,
 );
 
-test("a claim is dropped when retention removes its record", 10, async (world) => {
+groupTest("a claim is dropped when retention removes its record", 10, async (world) => {
   await world.poll(5);
   await world.group().ack(3);
   await world.log.roll();
@@ -120,7 +106,7 @@ test("a claim is dropped when retention removes its record", 10, async (world) =
   assertEquals(await resultOf(() => world.group().nack(0, 1, 0)), "ok", "it is finished");
 }, SMALL);
 
-test("QU54 generation-start records are skipped", 3, async (world) => {
+groupTest("QU54 generation-start records are skipped", 3, async (world) => {
   await world.log.beginGeneration(7);
   await world.appendRaw([{ payload: new TextEncoder().encode("4") }]);
   await world.restart();
@@ -130,14 +116,14 @@ test("QU54 generation-start records are skipped", 3, async (world) => {
   assertEquals(world.group().describe().committed, 4);
 });
 
-test("a poll for one job skips generation-start records to find one", 1, async (world) => {
+groupTest("a poll for one job skips generation-start records to find one", 1, async (world) => {
   for (const generation of [7, 8]) await world.log.beginGeneration(generation);
   await world.restart();
   await world.append(1);
   assertEquals([await world.poll(1), await world.poll(1)], ["0#1", "3#1+2"]);
 });
 
-test("a generation start appended while the shard is served is skipped", 2, async (world) => {
+groupTest("a generation start appended while the shard is served is skipped", 2, async (world) => {
   const subscriber = subscribed(world.shard, "earliest");
   world.shard.log!.pause();
   await world.log.beginGeneration(7);
@@ -150,7 +136,7 @@ test("a generation start appended while the shard is served is skipped", 2, asyn
   assertEquals(drain(late), ["3:3"]);
 });
 
-test("QU68 a group receives the event of an atomic commit", 0, async (world) => {
+groupTest("QU68 a group receives the event of an atomic commit", 0, async (world) => {
   const event = new TextEncoder().encode("0");
   const { encodeCommitBody } = await import("@felix/storage");
   const payload = encodeCommitBody({ event, operations: [{ op: "delete", key: "k" }] });
@@ -159,7 +145,7 @@ test("QU68 a group receives the event of an atomic commit", 0, async (world) => 
   assertEquals(await world.poll(1), "0#1");
 });
 
-test("QU55, QU57 a backward seek redelivers records and voids claims", 4, async (world) => {
+groupTest("QU55, QU57 a backward seek redelivers records and voids claims", 4, async (world) => {
   const group = world.group();
   await world.poll(4);
   for (const offset of [0, 1, 2]) await group.ack(offset);
@@ -170,7 +156,7 @@ test("QU55, QU57 a backward seek redelivers records and voids claims", 4, async 
   assertEquals([group.describe().committed, world.journal.cursor("workers")], [1, 1]);
 });
 
-test("QU56, QU59 a seek accepts only offsets within the log", 3, async (world) => {
+groupTest("QU56, QU59 a seek accepts only offsets within the log", 3, async (world) => {
   const group = world.group();
   assertEquals(await group.seek({ offset: 2 }, true), { offset: 2, moved: true });
   assertEquals(await group.seek("earliest", true), { offset: 2, moved: false });
@@ -181,7 +167,7 @@ test("QU56, QU59 a seek accepts only offsets within the log", 3, async (world) =
   assertEquals(await resultOf(() => group.seek({ offset: 4 }, false)), "invalid_request fatal");
 });
 
-test("QU58 an ack in flight does not undo a seek", 4, async (world) => {
+groupTest("QU58 an ack in flight does not undo a seek", 4, async (world) => {
   await world.poll(4);
   const acked = world.group().ack(0);
   const moved = world.group().seek({ offset: 2 }, false);
@@ -191,7 +177,7 @@ test("QU58 an ack in flight does not undo a seek", 4, async (world) => {
   assertEquals(await world.poll(4), "2#1 3#1");
 });
 
-test("a seek whose write fails does not move the group", 4, async (world) => {
+groupTest("a seek whose write fails does not move the group", 4, async (world) => {
   await world.poll(2);
   await world.group().ack(0);
   world.disk.fail({ operation: "write", code: "full" });
@@ -199,7 +185,7 @@ test("a seek whose write fails does not move the group", 4, async (world) => {
   assertEquals(await world.poll(4), "1#1 2#1 3#1");
 });
 
-test("QU60, QU61 a deleted group starts from the beginning", 2, async (world) => {
+groupTest("QU60, QU61 a deleted group starts from the beginning", 2, async (world) => {
   await setAside(world, 0, 1);
   await world.group().redrive(1);
   assertEquals(await world.group().delete(), true);
@@ -210,7 +196,7 @@ test("QU60, QU61 a deleted group starts from the beginning", 2, async (world) =>
   assertEquals(await world.group().delete(), true, "it was handed something");
 });
 
-test("QU64, QU65 a named member reclaims the records that it held", 4, async (world) => {
+groupTest("QU64, QU65 a named member reclaims the records that it held", 4, async (world) => {
   const member = (connection: number, name = "w") => ({
     holder: { connection, member: name },
     reclaim: true,
@@ -223,7 +209,7 @@ test("QU64, QU65 a named member reclaims the records that it held", 4, async (wo
   assertEquals(await world.poll(4, member(3)), "", "once per connection");
 });
 
-test("a cursor and dead letters past a truncated log are removed", 8, async (world) => {
+groupTest("a cursor and dead letters past a truncated log are removed", 8, async (world) => {
   await world.poll(8);
   for (let offset = 0; offset < 7; offset++) await world.group().ack(offset);
   await world.group().deadLetter(7);
@@ -235,7 +221,7 @@ test("a cursor and dead letters past a truncated log are removed", 8, async (wor
   assertEquals(world.group().deadLetters(), []);
 });
 
-test("QU63 unused groups are evicted from memory", 2, async (world) => {
+groupTest("QU63 unused groups are evicted from memory", 2, async (world) => {
   await world.poll(1);
   await world.poll(1, { group: "long", visibilityMs: 3 * 3_600_000 });
   await world.time.pass(30_000);
@@ -247,7 +233,7 @@ test("QU63 unused groups are evicted from memory", 2, async (world) => {
   assertEquals(await world.poll(2, { group: "long" }), "1#1", "its claim stands");
 });
 
-test("finished groups use no more memory than their cursors", 1, async (world) => {
+groupTest("finished groups use no more memory than their cursors", 1, async (world) => {
   const groups = Array.from({ length: 20_000 }, (_, at) => `group ${at}`);
   await Promise.all(groups.map(async (group) => {
     await world.poll(1, { group });

@@ -2,29 +2,15 @@
 // and nacks, visibility timeouts, attempts and restarts.
 
 import { assertEquals } from "@std/assert";
-import { GroupWorld, PLAIN_POLL, resultOf } from "./testing/group_fixture.ts";
-import type { GroupWorldOptions } from "./testing/group_fixture.ts";
+import { groupTest, PLAIN_POLL, resultOf } from "./testing/group_fixture.ts";
 
-function test(
-  name: string,
-  records: number,
-  body: (world: GroupWorld) => Promise<void>,
-  options: GroupWorldOptions = {},
-): void {
-  Deno.test(name, async () => {
-    const world = await GroupWorld.open(records, options);
-    await body(world);
-    await world.close();
-  });
-}
-
-test("QU1 polls hand out every record once", 4, async (world) => {
+groupTest("QU1 polls hand out every record once", 4, async (world) => {
   assertEquals(await world.poll(2), "0#1 1#1");
   assertEquals(await world.poll(2), "2#1 3#1");
   assertEquals(await world.poll(2), "");
 });
 
-test("QU2 a claim that lapses is handed out again", 3, async (world) => {
+groupTest("QU2 a claim that lapses is handed out again", 3, async (world) => {
   assertEquals(await world.poll(3), "0#1 1#1 2#1");
   await world.time.pass(29_000);
   assertEquals(await world.poll(3), "");
@@ -32,7 +18,7 @@ test("QU2 a claim that lapses is handed out again", 3, async (world) => {
   assertEquals(await world.poll(3), "0#2 1#2 2#2");
 });
 
-test("QU3 the cursor is written when it moves", 4, async (world) => {
+groupTest("QU3 the cursor is written when it moves", 4, async (world) => {
   await world.poll(4);
   const written = [];
   for (const offset of [1, 3, 0, 2]) {
@@ -42,28 +28,28 @@ test("QU3 the cursor is written when it moves", 4, async (world) => {
   assertEquals(written, [null, null, 2, 4]);
 });
 
-test("QU4 a record acked above the cursor is not redelivered", 3, async (world) => {
+groupTest("QU4 a record acked above the cursor is not redelivered", 3, async (world) => {
   await world.poll(3);
   await world.group().ack(2);
   await world.time.pass(30_000);
   assertEquals(await world.poll(3), "0#2 1#2");
 });
 
-test("QU5 a restart preserves acks above a gap", 4, async (world) => {
+groupTest("QU5 a restart preserves acks above a gap", 4, async (world) => {
   await world.poll(4);
   for (const offset of [1, 2, 3]) await world.group().ack(offset);
   await world.restart();
   assertEquals(await world.poll(4), "0#1");
 });
 
-test("QU6 a restart keeps the cursor", 4, async (world) => {
+groupTest("QU6 a restart keeps the cursor", 4, async (world) => {
   await world.poll(4);
   for (const offset of [0, 1]) await world.group().ack(offset);
   await world.crash();
   assertEquals(await world.poll(4), "2#1 3#1");
 });
 
-test("QU7, QU8 nacked records are delivered before new ones", 2, async (world) => {
+groupTest("QU7, QU8 nacked records are delivered before new ones", 2, async (world) => {
   await world.poll(2);
   await world.append(8);
   world.group().nack(1, 0, 0);
@@ -73,7 +59,7 @@ test("QU7, QU8 nacked records are delivered before new ones", 2, async (world) =
   assertEquals(await world.poll(3), "0#2 1#3 2#1");
 });
 
-test("QU9, QU10 only the first ack or nack of a record takes effect", 2, async (world) => {
+groupTest("QU9, QU10 only the first ack or nack of a record takes effect", 2, async (world) => {
   await world.poll(2);
   const group = world.group();
   assertEquals(await resultOf(() => group.ack(0)), "ok");
@@ -84,21 +70,25 @@ test("QU9, QU10 only the first ack or nack of a record takes effect", 2, async (
   assertEquals(group.describe().committed, 2);
 });
 
-test("QU11, QU12, QU13 a late nack does not take a record from its holder", 2, async (world) => {
-  await world.poll(2);
-  await world.time.pass(31_000);
-  assertEquals(await world.poll(2), "0#2 1#2");
-  const group = world.group();
-  assertEquals(await resultOf(() => group.ack(0)), "ok", "the late ack");
-  assertEquals(await resultOf(() => group.ack(0)), "ok", "the new holder's");
-  assertEquals(group.describe().committed, 1);
-  assertEquals(await resultOf(() => group.nack(1, 1, 0)), "stale_claim fatal");
-  assertEquals(await world.poll(2), "", "the new holder keeps it");
-  assertEquals(await resultOf(() => group.nack(1, 0, 0)), "ok");
-  assertEquals(await world.poll(2), "1#3");
-});
+groupTest(
+  "QU11, QU12, QU13 a late nack does not take a record from its holder",
+  2,
+  async (world) => {
+    await world.poll(2);
+    await world.time.pass(31_000);
+    assertEquals(await world.poll(2), "0#2 1#2");
+    const group = world.group();
+    assertEquals(await resultOf(() => group.ack(0)), "ok", "the late ack");
+    assertEquals(await resultOf(() => group.ack(0)), "ok", "the new holder's");
+    assertEquals(group.describe().committed, 1);
+    assertEquals(await resultOf(() => group.nack(1, 1, 0)), "stale_claim fatal");
+    assertEquals(await world.poll(2), "", "the new holder keeps it");
+    assertEquals(await resultOf(() => group.nack(1, 0, 0)), "ok");
+    assertEquals(await world.poll(2), "1#3");
+  },
+);
 
-test("QU14, QU16 a nack with a delay redelivers after that delay", 1, async (world) => {
+groupTest("QU14, QU16 a nack with a delay redelivers after that delay", 1, async (world) => {
   await world.poll(1);
   const group = world.group();
   group.nack(0, 1, 60_000);
@@ -111,7 +101,7 @@ test("QU14, QU16 a nack with a delay redelivers after that delay", 1, async (wor
 });
 
 for (const [maxAttempts, expected] of [[5, "0#2"], [1, ""]] as const) {
-  test(
+  groupTest(
     `a resent nack is refused only after the first commits: ${maxAttempts} attempts`,
     1,
     async (world) => {
@@ -129,14 +119,14 @@ for (const [maxAttempts, expected] of [[5, "0#2"], [1, ""]] as const) {
   );
 }
 
-test("a resent nack waits until the first one's dead letter is written", 1, async (world) => {
+groupTest("a resent nack waits until the first one's dead letter is written", 1, async (world) => {
   await world.poll(1);
   world.disk.capacityBytes = 0;
   const nack = (attempts: number) => resultOf(() => world.group().nack(0, attempts, 0));
   assertEquals(await Promise.all([nack(1), nack(1), nack(0)]), Array(3).fill("storage full"));
 }, { maxAttempts: 1 });
 
-test("QU15 delayed records do not count against the in-flight limit", 3, async (world) => {
+groupTest("QU15 delayed records do not count against the in-flight limit", 3, async (world) => {
   for (const offset of [0, 1]) {
     assertEquals(await world.poll(1), `${offset}#1`);
     world.group().nack(offset, 1, 60_000);
@@ -148,26 +138,30 @@ test("QU15 delayed records do not count against the in-flight limit", 3, async (
   assertEquals(world.counters.capped, 1);
 }, { maxInFlight: 1 });
 
-test("QU17, QU18, QU19 only a current claim can be extended, up to a limit", 1, async (world) => {
-  await world.poll(1);
-  const group = world.group();
-  await world.time.pass(25_000);
-  assertEquals(group.extend(0, 1, 120_000), 120_000);
-  assertEquals(await resultOf(() => group.extend(0, 1, 0)), "invalid_request fatal");
-  await world.time.pass(6000);
-  assertEquals(await world.poll(1), "");
-  await world.time.pass(114_000);
-  assertEquals(await resultOf(() => group.extend(0, 1, 1000)), "stale_claim fatal", "lapsed");
-  assertEquals(await world.poll(1), "0#2");
-  assertEquals(await resultOf(() => group.extend(0, 1, 1000)), "stale_claim fatal", "not his");
-  assertEquals(group.extend(0, 2, 13 * 3_600_000), 43_200_000);
-  await world.time.pass(43_199_999);
-  assertEquals(await world.poll(1), "", "the refused extensions changed nothing");
-  await group.ack(0);
-  assertEquals(await resultOf(() => group.extend(0, 2, 1000)), "stale_claim fatal", "acked");
-});
+groupTest(
+  "QU17, QU18, QU19 only a current claim can be extended, up to a limit",
+  1,
+  async (world) => {
+    await world.poll(1);
+    const group = world.group();
+    await world.time.pass(25_000);
+    assertEquals(group.extend(0, 1, 120_000), 120_000);
+    assertEquals(await resultOf(() => group.extend(0, 1, 0)), "invalid_request fatal");
+    await world.time.pass(6000);
+    assertEquals(await world.poll(1), "");
+    await world.time.pass(114_000);
+    assertEquals(await resultOf(() => group.extend(0, 1, 1000)), "stale_claim fatal", "lapsed");
+    assertEquals(await world.poll(1), "0#2");
+    assertEquals(await resultOf(() => group.extend(0, 1, 1000)), "stale_claim fatal", "not his");
+    assertEquals(group.extend(0, 2, 13 * 3_600_000), 43_200_000);
+    await world.time.pass(43_199_999);
+    assertEquals(await world.poll(1), "", "the refused extensions changed nothing");
+    await group.ack(0);
+    assertEquals(await resultOf(() => group.extend(0, 2, 1000)), "stale_claim fatal", "acked");
+  },
+);
 
-test("QU20 a poll may ask for a longer claim", 1, async (world) => {
+groupTest("QU20 a poll may ask for a longer claim", 1, async (world) => {
   await world.poll(1, { visibilityMs: 300_000 });
   await world.time.pass(299_999);
   assertEquals(await world.poll(1), "");
@@ -175,29 +169,34 @@ test("QU20 a poll may ask for a longer claim", 1, async (world) => {
   assertEquals(await world.poll(1), "0#2");
 });
 
-test("QU21, QU22 a record that runs out of attempts becomes a dead letter", 1, async (world) => {
-  for (let attempt = 1; attempt <= 3; attempt++) {
-    assertEquals(await world.poll(1), `0#${attempt}`);
-    assertEquals(world.group().deadLetters(), []);
-    if (attempt === 2) world.group().nack(0, 0, 0);
-    else await world.time.pass(30_000);
-  }
-  assertEquals(world.group().deadLetters(), [0], "nobody has to poll for it");
-  assertEquals(await world.poll(1), "");
-  assertEquals(world.group().describe(), {
-    committed: 1,
-    tail: 1,
-    inFlight: 0,
-    owed: 0,
-    deadLetters: 1,
-    oldestClaimMs: 0,
-    finishedAhead: 0,
-    highestAttempts: 0,
-    waiting: 0,
-  });
-}, { maxAttempts: 3 });
+groupTest(
+  "QU21, QU22 a record that runs out of attempts becomes a dead letter",
+  1,
+  async (world) => {
+    for (let attempt = 1; attempt <= 3; attempt++) {
+      assertEquals(await world.poll(1), `0#${attempt}`);
+      assertEquals(world.group().deadLetters(), []);
+      if (attempt === 2) world.group().nack(0, 0, 0);
+      else await world.time.pass(30_000);
+    }
+    assertEquals(world.group().deadLetters(), [0], "nobody has to poll for it");
+    assertEquals(await world.poll(1), "");
+    assertEquals(world.group().describe(), {
+      committed: 1,
+      tail: 1,
+      inFlight: 0,
+      owed: 0,
+      deadLetters: 1,
+      oldestClaimMs: 0,
+      finishedAhead: 0,
+      highestAttempts: 0,
+      waiting: 0,
+    });
+  },
+  { maxAttempts: 3 },
+);
 
-test("QU24 a poison record does not hold up the others", 3, async (world) => {
+groupTest("QU24 a poison record does not hold up the others", 3, async (world) => {
   assertEquals(await world.poll(2), "0#1 1#1");
   await world.group().ack(1);
   await world.time.pass(30_000);
@@ -205,7 +204,7 @@ test("QU24 a poison record does not hold up the others", 3, async (world) => {
   assertEquals([world.group().deadLetters(), world.group().describe().committed], [[0], 2]);
 }, { maxAttempts: 1 });
 
-test(
+groupTest(
   "QU22 a nack of the last delivery makes a dead letter, whatever the delay",
   2,
   async (world) => {
@@ -216,7 +215,7 @@ test(
   { maxAttempts: 1 },
 );
 
-test("QU25 a dead letter that cannot be written changes nothing", 2, async (world) => {
+groupTest("QU25 a dead letter that cannot be written changes nothing", 2, async (world) => {
   await world.poll(1);
   world.disk.fail({ operation: "write", code: "io" });
   assertEquals(await resultOf(() => world.group().nack(0, 0, 0)), "storage io");
@@ -227,7 +226,7 @@ test("QU25 a dead letter that cannot be written changes nothing", 2, async (worl
   assertEquals(world.group().deadLetters(), [0]);
 }, { maxAttempts: 1 });
 
-test("QU36 an ack or nack past the end of the log is refused", 2, async (world) => {
+groupTest("QU36 an ack or nack past the end of the log is refused", 2, async (world) => {
   const group = world.group();
   for (const offset of [2, 102]) {
     assertEquals(await resultOf(() => group.ack(offset)), "invalid_request fatal");
@@ -237,18 +236,22 @@ test("QU36 an ack or nack past the end of the log is refused", 2, async (world) 
   assertEquals(group.describe().committed, null);
 });
 
-test("QU37, QU38 records delivered before a restart can be acked or nacked", 5, async (world) => {
-  await world.poll(5);
-  await world.restart();
-  const group = world.group();
-  assertEquals(await resultOf(() => group.ack(2)), "ok");
-  assertEquals(group.describe().committed, null);
-  await world.append(5);
-  assertEquals(await resultOf(() => group.ack(7)), "stale_claim retry");
-  assertEquals(await world.poll(10), "0#1 1#1 3#1 4#1 5#1 6#1 7#1 8#1 9#1");
-});
+groupTest(
+  "QU37, QU38 records delivered before a restart can be acked or nacked",
+  5,
+  async (world) => {
+    await world.poll(5);
+    await world.restart();
+    const group = world.group();
+    assertEquals(await resultOf(() => group.ack(2)), "ok");
+    assertEquals(group.describe().committed, null);
+    await world.append(5);
+    assertEquals(await resultOf(() => group.ack(7)), "stale_claim retry");
+    assertEquals(await world.poll(10), "0#1 1#1 3#1 4#1 5#1 6#1 7#1 8#1 9#1");
+  },
+);
 
-test("QU46 a poll hands out 1000 records at most", 2100, async (world) => {
+groupTest("QU46 a poll hands out 1000 records at most", 2100, async (world) => {
   const counts = [];
   for (let poll = 0; poll < 4; poll++) {
     counts.push((await world.poll(5000)).split(" ").filter(Boolean).length);
@@ -256,14 +259,14 @@ test("QU46 a poll hands out 1000 records at most", 2100, async (world) => {
   assertEquals(counts, [1000, 1000, 100, 0]);
 });
 
-test("QU50 groups are independent of each other", 2, async (world) => {
+groupTest("QU50 groups are independent of each other", 2, async (world) => {
   assertEquals(await world.poll(2), "0#1 1#1");
   assertEquals(await world.poll(2, { group: "others" }), "0#1 1#1");
   await world.group().ack(0);
   assertEquals(world.group("others").describe().committed, null);
 });
 
-test("QU62 describe reports the group's position and counts", 4, async (world) => {
+groupTest("QU62 describe reports the group's position and counts", 4, async (world) => {
   await world.poll(4);
   const group = world.group();
   await group.ack(0);
@@ -284,7 +287,7 @@ test("QU62 describe reports the group's position and counts", 4, async (world) =
   });
 });
 
-test("QU47, QU48 a poll's response holds about 4 MiB at most", 0, async (world) => {
+groupTest("QU47, QU48 a poll's response holds about 4 MiB at most", 0, async (world) => {
   const record = (mebibytes: number) => ({ payload: new Uint8Array(mebibytes * 1024 * 1024) });
   await world.appendRaw([3, 3, 3, 8, 1].map(record));
   await world.restart();
@@ -300,7 +303,7 @@ test("QU47, QU48 a poll's response holds about 4 MiB at most", 0, async (world) 
   assertEquals(sizes, [["0#1 3", "1#1 3"], ["2#1 3"], ["3#1 8"], ["4#1 1"]]);
 });
 
-test("nacked records scattered among claimed ones are all redelivered", 200, async (world) => {
+groupTest("nacked records scattered among claimed ones are all redelivered", 200, async (world) => {
   await world.poll(200);
   const group = world.group();
   const returned = [0, 1, 2, 30, 31, 90, 150, 199];
@@ -308,7 +311,7 @@ test("nacked records scattered among claimed ones are all redelivered", 200, asy
   assertEquals(await world.poll(200), returned.map((offset) => `${offset}#2`).join(" "));
 });
 
-test("acks sent together share one write of the cursor", 100, async (world) => {
+groupTest("acks sent together share one write of the cursor", 100, async (world) => {
   await world.poll(100);
   const group = world.group();
   const { moveCursor } = world.journal;
@@ -321,7 +324,7 @@ test("acks sent together share one write of the cursor", 100, async (world) => {
   assertEquals([world.journal.cursor("workers"), writes], [100, 1]);
 });
 
-test("a cursor that could not be written is written with the next ack", 3, async (world) => {
+groupTest("a cursor that could not be written is written with the next ack", 3, async (world) => {
   await world.poll(3);
   world.disk.fail({ operation: "write", code: "full" });
   assertEquals(await resultOf(() => world.group().ack(0)), "storage full");

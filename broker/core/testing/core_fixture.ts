@@ -154,3 +154,7 @@ export function blockShard(shard: StreamShard): Subscriber {
   shard.append([batchOf("blocker")]);
   return subscriber;
 }
+
+export function results(jobs: readonly TestPublish[]): string[] {
+  return jobs.map(({ result }) => result);
+}

@@ -1,12 +1,12 @@
 // Removing a group asks for confirmation, and requires `--yes` if it has active consumers.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { connectTo, networkTest } from "../../testing/fixture.ts";
+import { connectTo } from "../../testing/fixture.ts";
 import { ScriptedBroker } from "../../testing/scripted_broker.ts";
 import type { CommandHost } from "../host.ts";
 import { runCommand } from "../run_command.ts";
 
-networkTest("deleting a group with active consumers requires --yes", async () => {
+Deno.test("deleting a group with active consumers requires --yes", async () => {
   await using broker = await ScriptedBroker.start();
   broker.memory.fill("orders", ["a", "b"]);
   await using client = await connectTo(broker);

@@ -5,7 +5,7 @@
 import { assertEquals } from "@std/assert";
 import type { Message } from "@felix/wire";
 import type { BrokerStream } from "../../testing/broker_stream.ts";
-import { connectTo, networkTest, until } from "../../testing/fixture.ts";
+import { connectTo, until } from "../../testing/fixture.ts";
 import { MemoryBroker } from "../../testing/memory_broker.ts";
 import { ScriptedBroker } from "../../testing/scripted_broker.ts";
 
@@ -49,7 +49,7 @@ function cutter(broker: () => ScriptedBroker): { cuts: number; message: typeof m
   return script;
 }
 
-networkTest(`${CUTS} random disconnects leave no record unhandled (seed ${seed})`, async () => {
+Deno.test(`${CUTS} random disconnects leave no record unhandled (seed ${seed})`, async () => {
   const memory = new MemoryBroker({ orders: SHARDS });
   memory.groups.visibilityMs = 150;
   memory.groups.maxAttempts = Infinity;

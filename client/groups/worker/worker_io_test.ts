@@ -6,7 +6,7 @@ import { FEATURE_CONSUMER_GROUP, FEATURE_ERROR_CODES, FEATURE_STREAM_SHARDS } fr
 import { AuthError, ClosedError, StaleClaimError, UnsupportedError } from "../../errors/classes.ts";
 import { FelixError } from "../../errors/felix_error.ts";
 import type { BrokerConnection } from "../../testing/broker_stream.ts";
-import { connectTo, networkTest, until } from "../../testing/fixture.ts";
+import { connectTo, until } from "../../testing/fixture.ts";
 import { MemoryBroker } from "../../testing/memory_broker.ts";
 import type { MemoryGroup } from "../../testing/memory_groups.ts";
 import { ScriptedBroker } from "../../testing/scripted_broker.ts";
@@ -23,7 +23,7 @@ async function start(
   return { broker, group: memory.groups.group("orders", "g") };
 }
 
-networkTest("a worker drains the backlog, then waits for more records", async () => {
+Deno.test("a worker drains the backlog, then waits for more records", async () => {
   const { broker, group } = await start(numbers(200));
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -47,7 +47,7 @@ networkTest("a worker drains the backlog, then waits for more records", async ()
   assertEquals([stats.handled, stats.failed, stats.running, stats.held], [201n, 0n, 0, 0]);
 });
 
-networkTest("all shards are consumed, even with more shards than handlers", async () => {
+Deno.test("all shards are consumed, even with more shards than handlers", async () => {
   const memory = new MemoryBroker({ orders: 5 });
   for (let shard = 0; shard < 5; shard++) memory.fill("orders", numbers(20), shard);
   await using broker = await ScriptedBroker.start({}, { memory });
@@ -61,7 +61,7 @@ networkTest("all shards are consumed, even with more shards than handlers", asyn
   await until(() => [0, 1, 2, 3, 4].every(done));
 });
 
-networkTest("a failing record is retried after a delay, then dead-lettered", async () => {
+Deno.test("a failing record is retried after a delay, then dead-lettered", async () => {
   const { broker, group } = await start(["bad", "good", "odd"]);
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -87,7 +87,7 @@ networkTest("a failing record is retried after a delay, then dead-lettered", asy
   assertEquals([failed, nacked, handled], [3n, 3n, 3n]);
 });
 
-networkTest("claims are kept alive while their handlers run", async () => {
+Deno.test("claims are kept alive while their handlers run", async () => {
   const { broker, group } = await start(["slow"]);
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -104,7 +104,7 @@ networkTest("claims are kept alive while their handlers run", async () => {
   assertEquals(runs, 1);
 });
 
-networkTest("claims are extended in time if the broker's default is short", async () => {
+Deno.test("claims are extended in time if the broker's default is short", async () => {
   const { broker, group } = await start(["slow", "next"]);
   await using _broker = broker;
   broker.memory.groups.visibilityMs = 2000;
@@ -121,7 +121,7 @@ networkTest("claims are extended in time if the broker's default is short", asyn
   await until(() => group.committed === 2);
 });
 
-networkTest("claims are extended in time if the broker grants a shorter duration", async () => {
+Deno.test("claims are extended in time if the broker grants a shorter duration", async () => {
   const { broker, group } = await start(["slow"]);
   await using _broker = broker;
   broker.memory.groups.maxVisibilityMs = 1500;
@@ -136,7 +136,7 @@ networkTest("claims are extended in time if the broker grants a shorter duration
   await until(() => group.committed === 1);
 });
 
-networkTest("claims are still extended after the wall clock is set back", async () => {
+Deno.test("claims are still extended after the wall clock is set back", async () => {
   const { broker, group } = await start(["slow"]);
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -157,7 +157,7 @@ networkTest("claims are still extended after the wall clock is set back", async 
   }
 });
 
-networkTest("a lost claim aborts the handler's signal and settles nothing", async () => {
+Deno.test("a lost claim aborts the handler's signal and settles nothing", async () => {
   const { broker, group } = await start(["a"]);
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -175,7 +175,7 @@ networkTest("a lost claim aborts the handler's signal and settles nothing", asyn
   assertEquals([worker.stats().staleClaims, broker.of("group_ack").length], [1n, 1]);
 });
 
-networkTest("stop waits for handlers and releases unstarted records", async () => {
+Deno.test("stop waits for handlers and releases unstarted records", async () => {
   const { broker, group } = await start(numbers(10));
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -197,7 +197,7 @@ networkTest("stop waits for handlers and releases unstarted records", async () =
   assertEquals(polled.map((claim) => claim.text()), numbers(10).slice(2));
 });
 
-networkTest("a handler that does not end is abandoned after drainMs", async () => {
+Deno.test("a handler that does not end is abandoned after drainMs", async () => {
   const { broker } = await start(["a"]);
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -212,7 +212,7 @@ networkTest("a handler that does not end is abandoned after drainMs", async () =
   assertEquals(broker.of("group_nack").length, 1);
 });
 
-networkTest("closing the client stops its workers and settles their work", async () => {
+Deno.test("closing the client stops its workers and settles their work", async () => {
   const { broker, group } = await start(["a"]);
   await using _broker = broker;
   const client = await connectTo(broker);
@@ -227,7 +227,7 @@ networkTest("closing the client stops its workers and settles their work", async
   assertEquals(group.committed, 1);
 });
 
-networkTest("closing releases records whose handlers do not finish in time", async () => {
+Deno.test("closing releases records whose handlers do not finish in time", async () => {
   const { broker } = await start(["a"]);
   await using _broker = broker;
   const client = await connectTo(broker);
@@ -238,7 +238,7 @@ networkTest("closing releases records whose handlers do not finish in time", asy
   assertEquals(broker.of("group_nack").length, 1);
 });
 
-networkTest("a permanent failure rejects `done`", async () => {
+Deno.test("a permanent failure rejects `done`", async () => {
   const { broker } = await start([]);
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -256,7 +256,7 @@ networkTest("a permanent failure rejects `done`", async () => {
   await assertRejects(() => refused.done, UnsupportedError);
 });
 
-networkTest("a worker does not reprocess a group that is deleted while it runs", async () => {
+Deno.test("a worker does not reprocess a group that is deleted while it runs", async () => {
   const { broker, group } = await start(numbers(20));
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -275,7 +275,7 @@ networkTest("a worker does not reprocess a group that is deleted while it runs",
   assertEquals([(await ended).code, runs], ["group_removed", 19]);
 });
 
-networkTest("with an older broker the client waits, then nacks without a delay", async () => {
+Deno.test("with an older broker the client waits, then nacks without a delay", async () => {
   const features = FEATURE_ERROR_CODES | FEATURE_CONSUMER_GROUP | FEATURE_STREAM_SHARDS;
   const { broker, group } = await start(["a"], { features });
   await using _broker = broker;
@@ -287,7 +287,7 @@ networkTest("with an older broker the client waits, then nacks without a delay",
   assertEquals(broker.of("group_nack").length, 2);
 });
 
-networkTest("a record redelivered while it is still held is not run twice", async () => {
+Deno.test("a record redelivered while it is still held is not run twice", async () => {
   const { broker, group } = await start(["a"]);
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -308,7 +308,7 @@ networkTest("a record redelivered while it is still held is not run twice", asyn
   assertEquals(runs, 1);
 });
 
-networkTest("a silent connection is replaced, and its acks are resent", async () => {
+Deno.test("a silent connection is replaced, and its acks are resent", async () => {
   const { broker, group } = await start(numbers(40));
   await using _broker = broker;
   await using client = await connectTo(broker);

@@ -138,7 +138,6 @@ export class TestApi {
     return api;
   }
 
-  /** A token of `tenant` with these permissions. */
   async token(tenant: string, ...permissions: readonly string[]): Promise<string> {
     return await this.tokenFor("felix-controlplane", tenant, ...permissions);
   }

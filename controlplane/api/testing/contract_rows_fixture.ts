@@ -51,7 +51,7 @@ const BUILDER = ["t1", "ns.manage:namespace:t1/*"] as const;
 const STREAMS = ["t1", "stream.manage:tenant:t1"] as const;
 const CACHES = ["t1", "cache.manage:tenant:t1"] as const;
 
-const STREAM = {
+export const STREAM = {
   stream: "orders",
   kind: "Stream",
   shards: 1,

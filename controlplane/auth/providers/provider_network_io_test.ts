@@ -2,13 +2,15 @@
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { IdentityProvider } from "../../../tests/support/clusters/identity_provider.ts";
+import { freePortRange } from "../../../tests/support/free_ports.ts";
 import { ProviderDocumentError, ProviderDocuments } from "./provider_documents.ts";
 import { providerNetwork } from "./provider_network.ts";
 
 Deno.test("a request uses the given address but the URL's host name", async () => {
+  const unused = `http://localhost:${await freePortRange(1)}/`;
   const server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen: () => {} }, (request) => {
     const { pathname, search } = new URL(request.url);
-    if (pathname === "/moved") return Response.redirect("http://127.0.0.1:1/");
+    if (pathname === "/moved") return Response.redirect(unused);
     return Response.json({ host: request.headers.get("host"), path: pathname + search });
   });
   const host = `idp.invalid:${server.addr.port}`;
@@ -23,7 +25,7 @@ Deno.test("a request uses the given address but the URL's host name", async () =
     const address = `http://localhost:${server.addr.port}`;
     assertEquals((await documents.get(`${address}/x`))["path"], "/x");
     await assertRejects(() => documents.get(`${address}/moved`), ProviderDocumentError, "302");
-    await assertRejects(() => documents.get("http://localhost:1/"), ProviderDocumentError);
+    await assertRejects(() => documents.get(unused), ProviderDocumentError);
   } finally {
     await server.shutdown();
   }

@@ -10,6 +10,7 @@ import type {
   ShardAssignment,
   Stream,
 } from "../../model/records.ts";
+import { streamOf } from "../../state/testing/machine_fixture.ts";
 import {
   DEFAULT_PLACEMENT_POLICY,
   type PlacementInput,
@@ -21,6 +22,8 @@ import { plan } from "../plan.ts";
 import { carrySettled } from "../settled.ts";
 import { keyText } from "../shard.ts";
 
+export { streamOf };
+
 export interface BrokerOptions {
   readonly zone?: string;
   readonly region?: string;
@@ -28,23 +31,6 @@ export interface BrokerOptions {
   readonly weight?: number;
   /** Default true. */
   readonly hasStorage?: boolean;
-}
-
-/** A stream; by default durable, with one shard and one replica. */
-export function streamOf(name: string, changes: Partial<Stream> = {}): Stream {
-  return {
-    tenant_id: "t1",
-    namespace: "ns",
-    stream: name,
-    kind: "Stream",
-    shards: 1,
-    replication_factor: 1,
-    retention: { max_age_seconds: null, max_size_bytes: null },
-    consistency: "Leader",
-    delivery: "AtLeastOnce",
-    durable: true,
-    ...changes,
-  };
 }
 
 /** A cache; by default with one shard and one replica. */
@@ -228,7 +214,7 @@ export class Cluster {
 }
 
 /** Checks the state machine's invariants for an assignment (spec/controlplane.md §3). */
-export function checkShape(assignment: ShardAssignment): void {
+function checkShape(assignment: ShardAssignment): void {
   const { leader, replicas, successor, joining, replacing } = assignment;
   const about = JSON.stringify(assignment);
   assertEquals(new Set([leader, ...replicas]).size, replicas.length + 1, about);

@@ -90,7 +90,7 @@ export function keyOf(kid: string): SigningKey {
   return { kid, private_key: "private", public_key: "public" };
 }
 
-/** A stream of `t1/ns`. */
+/** A stream of `t1/ns`; by default durable, with one shard and one replica. */
 export function streamOf(stream: string, more: Partial<Stream> = {}): Stream {
   return {
     tenant_id: "t1",

@@ -6,13 +6,12 @@
 import { connect } from "@felix/client";
 import { assertEquals } from "@std/assert";
 import { startNginx } from "../../browser/nginx.ts";
-import { credentialsOf, felix, LONG_WAIT } from "../../support/clusters/operations_page.ts";
+import { Machines } from "../../support/clusters/machines.ts";
+import { LONG_WAIT } from "../../support/clusters/operations_page.ts";
 import { poll, sleep } from "../../support/poll.ts";
 import { print } from "../../support/print.ts";
 import { REPOSITORY_ROOT } from "../../support/repository.ts";
 import { metricIn } from "../../support/servers.ts";
-import { temporaryFolder } from "../../support/temporary_folder.ts";
-import { startThreeServers } from "../../support/clusters/three_servers.ts";
 import { Child } from "../child.ts";
 import type { ChatCounts, ChatSession } from "./users.ts";
 
@@ -44,22 +43,21 @@ function startUsers(index: number, caFile: string): Child {
 }
 
 async function hold(users: number, seconds: number): Promise<void> {
-  await using folder = await temporaryFolder();
-  const env = "FELIX_WEB_TRUSTED_PROXIES=127.0.0.0/8";
-  await using machines = await startThreeServers(folder.path, env, {});
+  await using machines = await Machines.create({});
+  await machines.launch([1, 2, 3], { env: "FELIX_WEB_TRUSTED_PROXIES=127.0.0.0/8" });
   const read = async (name: string) =>
-    JSON.parse(await Deno.readTextFile(`${folder.path}/${name}`));
-  await felix(machines, "credential create chat --allow 'stream.read,stream.append:room-*'");
+    JSON.parse(await Deno.readTextFile(`${machines.folder}/${name}`));
+  await machines.felix("credential create chat --allow 'stream.read,stream.append:room-*'");
   const credentials = await read("chat.credentials.json");
   const { brokers, tenant, ca } = credentials;
   const { brokerMetrics } = (await read("prod/node-1/cluster.json")).ports;
-  const caFile = `${folder.path}/ca.pem`;
+  const caFile = `${machines.folder}/ca.pem`;
   await Deno.writeTextFile(caFile, ca);
-  const nginx = await startNginx(`${folder.path}/nginx`, brokers, caFile, hostOf, true);
+  const nginx = await startNginx(`${machines.folder}/nginx`, brokers, caFile, hostOf, true);
   await using _nginx = nginx.process;
   const addresses = brokers.map((at: string) => `wss://localhost:${nginx.port}/${hostOf(at)}`);
   const rooms = Array.from({ length: ROOMS }, (_, at) => `room-${at}`);
-  await using admin = await connect(credentialsOf(machines));
+  await using admin = await connect(machines.admin);
   for (const room of rooms) await admin.stream(room, { create: true }).read({ maxRecords: 1 });
   await using backend = await connect({ credentials });
   await printBrokers("before", brokers, brokerMetrics);

@@ -11,7 +11,7 @@ import { Queue, Worker } from "bullmq";
 import { Redis } from "ioredis";
 import { connectTo } from "../../support/dev_client.ts";
 import { Machines } from "../../support/clusters/machines.ts";
-import { credentialsOf, found } from "../../support/clusters/operations_page.ts";
+import { found } from "../../support/clusters/operations_page.ts";
 import { poll } from "../../support/poll.ts";
 import { print } from "../../support/print.ts";
 import { DevBroker } from "../../support/servers.ts";
@@ -177,10 +177,9 @@ async function oneBroker(resources: AsyncDisposableStack): Promise<System[]> {
 }
 
 async function threeServers(resources: AsyncDisposableStack): Promise<System[]> {
-  const { path } = resources.use(await temporaryFolder("felix-bench-"));
-  const machines = resources.use(new Machines(path, path, {}));
+  const machines = resources.use(await Machines.create({}));
   await found(machines);
-  const client = resources.use(await connect({ ...credentialsOf(machines), transport: "tcp" }));
+  const client = resources.use(await connect({ ...machines.admin, transport: "tcp" }));
   return [felix(client, true), ...await nats(resources)];
 }
 

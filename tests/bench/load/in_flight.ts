@@ -74,7 +74,7 @@ export async function keepInFlight(
 }
 
 /** Starts calls on a fixed schedule (open loop); samples the time from when each was due. */
-export async function keepRate(
+async function keepRate(
   perSecond: number,
   durationMs: number,
   call: () => Promise<unknown>,

@@ -11,7 +11,6 @@ const NAME = "jobs";
 /** Removes finished jobs, as Felix does; retaining them would cost Redis memory and time. */
 const DROP = { removeOnComplete: { count: 0 } };
 
-/** Connects to the Redis of `target`. */
 export async function connectBullmq({ hostname, port }: Target): Promise<QueueLoad> {
   const connection = { host: hostname, port, maxRetriesPerRequest: null };
   const queue = new Queue<Job>(NAME, { connection });

@@ -5,11 +5,9 @@
 import { AdminClient } from "@felix/client/admin";
 import { freePortRange } from "../../support/free_ports.ts";
 import { Machines } from "../../support/clusters/machines.ts";
-import { boot, credentialsOf, felix, LONG_WAIT } from "../../support/clusters/operations_page.ts";
+import { LONG_WAIT } from "../../support/clusters/operations_page.ts";
 import { poll } from "../../support/poll.ts";
 import { print } from "../../support/print.ts";
-import { installFelix } from "../../support/clusters/shell_page.ts";
-import { temporaryFolder } from "../../support/temporary_folder.ts";
 import type { IngestCell, LoadResult, Target } from "../cell.ts";
 import { Child, cpuMicroseconds } from "../child.ts";
 import { keyFor } from "./keys.ts";
@@ -17,22 +15,17 @@ import { keyFor } from "./keys.ts";
 const sum = (numbers: readonly number[]) => numbers.reduce((total, one) => total + one, 0);
 
 async function measure(size: number, workers: number, shards: number, cell: IngestCell) {
-  await using folder = await temporaryFolder();
-  await using machines = new Machines(folder.path, folder.path, {});
-  await installFelix(folder.path);
+  await using machines = await Machines.create({});
   const ids = Array.from({ length: size }, (_, at) => at + 1);
   const port = await freePortRange(10 * workers);
-  await machines.shell.type(
-    `felix cluster init --hosts ${ids.map((id) => `127.0.0.${id}`)} --out prod ` +
-      `--base-port ${port} --workers ${workers}`,
-  );
-  await boot(machines, ...ids);
+  await machines.init(ids, `--base-port ${port} --workers ${workers}`);
+  await machines.boot(ids);
   const isServing = (id: number) => machines.log(id).split("serves clients").length > workers;
   await poll(() => ids.every(isServing), LONG_WAIT);
-  using admin = new AdminClient(credentialsOf(machines));
+  using admin = new AdminClient(machines.admin);
   const registered = async () => (await Array.fromAsync(admin.nodes.list())).length;
   await poll(async () => await registered() === size * workers, LONG_WAIT);
-  await felix(machines, `stream create wide --shards ${shards}`);
+  await machines.felix(`stream create wide --shards ${shards}`);
   await machines.status();
 
   await using stack = new AsyncDisposableStack();
@@ -40,7 +33,7 @@ async function measure(size: number, workers: number, shards: number, cell: Inge
   await Promise.all(loads.map(async (load, shard) => {
     await load.answer();
     const names = { stream: "wide", key: keyFor(shard, shards) };
-    const target: Target = { hostname: "127.0.0.1", port, ...credentialsOf(machines), ...names };
+    const target: Target = { hostname: "127.0.0.1", port, ...machines.admin, ...names };
     await load.ask({ op: "prepare", cell, target });
   }));
   const run = () => Promise.all(loads.map((load) => load.ask<LoadResult>({ op: "run" })));

@@ -38,7 +38,6 @@ export class Elections {
     this.#recorder = recorder;
   }
 
-  /** Runs until `signal` aborts. */
   async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       // Polls fail while the control plane is down; the next one picks up any change.

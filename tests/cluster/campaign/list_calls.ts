@@ -113,7 +113,6 @@ export class Follower {
     this.#end = end;
   }
 
-  /** Runs until `signal` aborts. */
   async run(client: FelixClient, recorder: Recorder, signal: AbortSignal): Promise<void> {
     const start = { start: "earliest", shard: 0, resumeDeadlineMs: TIMEOUT_MS } as const;
     await using subscription = await client.stream(this.list).subscribe(start);

@@ -18,7 +18,6 @@ export interface BrokerPlan {
   readonly directory: string;
   /** File that lists the peers from which the broker is partitioned. */
   readonly partitionFile: string;
-  /** Ports of the control plane's members. */
   readonly controlPlanePorts: readonly number[];
   /** Environment variables shared by all brokers. */
   readonly env: Readonly<Record<string, string>>;

@@ -370,18 +370,7 @@ export class ReplicatedCluster implements AsyncDisposable {
   /** Sends an API request to the control plane and returns the parsed response. */
   // deno-lint-ignore no-explicit-any -- tests look into bodies of every shape
   async ask(method: string, path: string, body?: object): Promise<any> {
-    const init = {
-      method,
-      headers: {
-        authorization: `Bearer ${await this.#plane.token()}`,
-        "content-type": "application/json",
-      },
-      ...(body === undefined ? {} : { body: JSON.stringify(body) }),
-    };
-    const send = async (api: string) => {
-      const response = await fetch(api + path, init);
-      return { status: response.status, text: await response.text() };
-    };
+    const send = (api: string) => this.#plane.send(api, method, path, body);
     const sendToEach = async () => {
       for (const api of this.#plane.apis) {
         const answer = await send(api).catch(() => null);

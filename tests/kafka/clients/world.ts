@@ -3,11 +3,9 @@
 
 import type { Credentials } from "@felix/client";
 import { assertEquals } from "@std/assert";
-import { freeKafkaPorts, type Machines } from "../../support/clusters/machines.ts";
-import { startThreeServers } from "../../support/clusters/three_servers.ts";
+import { freeKafkaPorts, Machines } from "../../support/clusters/machines.ts";
 import { poll, within } from "../../support/poll.ts";
 import { print } from "../../support/print.ts";
-import { temporaryFolder } from "../../support/temporary_folder.ts";
 
 /** Longer than a failover and a client's session timeout together. */
 export const DEADLINE_MS = 120_000;
@@ -69,7 +67,7 @@ export class World {
 
   /** Runs `felix` as the operator. */
   felix(line: string): Promise<string> {
-    return this.run(`felix --context prod/admin ${line}`);
+    return this.machines.felix(line);
   }
 
   /** Starts a single command in the background. */
@@ -121,9 +119,9 @@ export function until<T>(what: string, ask: () => T | Promise<T>) {
 
 /** Runs `check` against a new cluster. */
 export async function inWorld(check: (world: World) => Promise<void>): Promise<void> {
-  await using folder = await temporaryFolder();
   const { flags, kafkaPort } = await freeKafkaPorts();
-  await using machines = await startThreeServers(folder.path, "", {}, flags);
+  await using machines = await Machines.create({});
+  await machines.launch(SERVERS, { flags });
   const world = new World(machines, SERVERS.map((id) => `127.0.0.${id}:${kafkaPort}`).join());
   try {
     await configureClients(world);

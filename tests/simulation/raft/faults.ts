@@ -6,7 +6,6 @@ import type { Fault } from "./profile.ts";
 import type { SimulatedMember } from "./simulated_member.ts";
 import type { World } from "./world.ts";
 
-/** Injects faults until `untilMs`. */
 export function injectFaults(world: World, untilMs: number): void {
   const { queue, random, profile } = world;
   if (profile.faults.length === 0) return;

@@ -33,7 +33,6 @@ const text = (bytes: Uint8Array) => new TextDecoder().decode(bytes);
 const bytes = (data: string) => new TextEncoder().encode(data);
 const seen = ({ index, term, data }: Entry) => [index, term, text(data)] as const;
 
-/** The model of a restored journal. */
 export function modelOf(restored: Restored): Model {
   const { term, vote, voteWithheld, genesis, commitHint, snapshot, before, entries } = restored;
   return {

@@ -7,7 +7,6 @@ import type { Fault } from "./profile.ts";
 import type { SimulatedBroker } from "./simulated_broker.ts";
 import type { World } from "./world.ts";
 
-/** Injects faults until `untilMs`. */
 export function injectFaults(world: World, untilMs: number): void {
   const { queue, random, profile } = world;
   if (profile.faults.length === 0) return;

@@ -152,7 +152,6 @@ export class SimulatedBroker {
     this.store = `${this.id}/${++this.#wipes}`;
   }
 
-  /** Freezes the process for `forMs`. */
   freeze(forMs: number): void {
     const process = this.#process;
     if (process === null || process.backlog !== null) return;

@@ -13,7 +13,7 @@ import {
 } from "@felix/storage";
 import { everyCrash } from "../crash_points.ts";
 import { History, readAll } from "./history.ts";
-import { logsOf } from "./simulated_log.ts";
+import { everyByte, logsOf } from "./simulated_log.ts";
 
 const { openLog } = logsOf(160);
 
@@ -148,9 +148,6 @@ async function run(disk: SimulatedDisk, steps: Step[], history: History): Promis
     assert(error instanceof SimulatedCrash || error instanceof StorageError, String(error));
   }
 }
-
-const everyByte = (disk: SimulatedDisk) =>
-  disk.paths().map((path) => `${path} ${disk.bytes(path).toHex()}`);
 
 /** Recovers, checks the log against the history, reopens it, and writes again. */
 async function checkRecovered(disk: SimulatedDisk, history: History): Promise<void> {

@@ -13,7 +13,7 @@ import {
 } from "@felix/storage";
 import { everyCrash } from "../crash_points.ts";
 import { readAll } from "./history.ts";
-import { KEY, logsOf } from "./simulated_log.ts";
+import { everyByte, KEY, logsOf } from "./simulated_log.ts";
 
 const { openLog, openStore } = logsOf(200);
 
@@ -161,9 +161,6 @@ async function check(log: SegmentLog, promised: Promised, mayForget: boolean): P
     assert(base === 0 || base <= generations.floor, "no uncommitted record was removed");
   }
 }
-
-const everyByte = (disk: SimulatedDisk) =>
-  disk.paths().map((path) => `${path} ${disk.bytes(path).toHex()}`);
 
 async function checkRecovered(
   disk: SimulatedDisk,

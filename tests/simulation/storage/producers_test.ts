@@ -14,7 +14,7 @@ import {
 } from "@felix/storage";
 import { everyCrash } from "../crash_points.ts";
 import { readAll } from "./history.ts";
-import { KEY, logsOf } from "./simulated_log.ts";
+import { everyByte, KEY, logsOf } from "./simulated_log.ts";
 
 const { openLog, openStore } = logsOf(250);
 
@@ -103,9 +103,6 @@ async function check(log: SegmentLog): Promise<void> {
   for (const record of await readAll(log)) table.observe(record.offset, record);
   assertEquals(log.producers!.snapshot(log.tail), table.snapshot(log.tail));
 }
-
-const everyByte = (disk: SimulatedDisk) =>
-  disk.paths().map((path) => `${path} ${disk.bytes(path).toHex()}`);
 
 async function checkRecovered(disk: SimulatedDisk): Promise<void> {
   const log = await openLog(disk);

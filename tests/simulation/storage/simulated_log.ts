@@ -31,3 +31,7 @@ export function logsOf(segmentBytes: number) {
   }
   return { openStore, openLog };
 }
+
+/** Every file of a disk, as its path and its bytes in hex. */
+export const everyByte = (disk: SimulatedDisk) =>
+  disk.paths().map((path) => `${path} ${disk.bytes(path).toHex()}`);

@@ -2,8 +2,7 @@
 
 import { connect, type FelixClient } from "@felix/client";
 import { freePortRange } from "../free_ports.ts";
-import { poll } from "../poll.ts";
-import { ServerFailed, ServerProcess } from "../server_process.ts";
+import { ServerProcess } from "../server_process.ts";
 
 /** The contents of `dev.json`, which the launcher writes once all servers are serving. */
 export interface ClusterFile {
@@ -59,14 +58,8 @@ async function launch<File extends object>(
     args: ["--port", "0", "--metrics-port", "0", "--state", state, ...flags],
     env,
   });
-  const read = (): File | "ended" => {
-    if (launcher.status !== null) return "ended";
-    return JSON.parse(Deno.readTextFileSync(`${state}/dev.json`));
-  };
   try {
-    const dev = await poll(read, { deadlineMs: 60_000, what: "a serving cluster" });
-    if (dev === "ended") throw new ServerFailed(`the cluster ended: ${launcher.stderr}`);
-    return { launcher, dev };
+    return { launcher, dev: await launcher.serving<File>(`${state}/dev.json`) };
   } catch (error) {
     await launcher[Symbol.asyncDispose]();
     throw error;

@@ -6,7 +6,8 @@ import { connect } from "@felix/client";
 import { freePortRange } from "../free_ports.ts";
 import { poll, within } from "../poll.ts";
 import { REPOSITORY_ROOT } from "../repository.ts";
-import { Shell, shellBlocks } from "./shell_page.ts";
+import { type TemporaryFolder, temporaryFolder } from "../temporary_folder.ts";
+import { installFelix, Shell, shellBlocks } from "./shell_page.ts";
 
 const DEADLINE_MS = 120_000;
 /** Short timeouts, so that a lost machine is detected and replaced quickly. */
@@ -33,10 +34,50 @@ export async function freeKafkaPorts(): Promise<{ flags: string; kafkaPort: numb
 export class Machines implements AsyncDisposable {
   readonly shell: Shell;
   readonly #running = new Map<number, Deno.ChildProcess>();
+  #ownFolder: TemporaryFolder | null = null;
 
   /** `commands` is the folder that holds `felix`; `timing` is the settings for every server. */
   constructor(readonly folder: string, commands: string, timing: Record<string, string> = QUICK) {
     this.shell = new Shell(folder, commands, timing);
+  }
+
+  /** Installs the repository's `felix` in a temporary folder, which disposal removes. */
+  static async create(timing?: Record<string, string>): Promise<Machines> {
+    const folder = await temporaryFolder();
+    const machines = new Machines(folder.path, folder.path, timing);
+    machines.#ownFolder = folder;
+    await installFelix(folder.path);
+    return machines;
+  }
+
+  /** Connect options with the administrator's credentials. */
+  get admin(): { credentials: string } {
+    return { credentials: `${this.folder}/prod/admin/credentials.json` };
+  }
+
+  /** Runs a `felix` command as the administrator. */
+  felix(line: string): Promise<string> {
+    return this.shell.type(`felix --context prod/admin ${line}`);
+  }
+
+  /** Writes `prod/` for the machines `127.0.0.ID`. `flags` must set the ports, if given. */
+  async init(ids: readonly number[], flags?: string): Promise<void> {
+    const hosts = ids.map((id) => `127.0.0.${id}`);
+    flags ??= `--base-port ${await freeBasePort()}`;
+    await this.shell.type(`felix cluster init --hosts ${hosts} --out prod ${flags}`);
+  }
+
+  /** Starts machines on empty disks. `env` holds `NAME=VALUE` pairs for their servers. */
+  async boot(ids: readonly number[], env = ""): Promise<void> {
+    for (const id of ids) await this.install(id);
+    for (const id of ids) this.start(id, `env ${env} felix server prod/node-${id}`);
+  }
+
+  /** Runs `init` and `boot`, and waits until the new cluster is healthy. */
+  async launch(ids: readonly number[], options: { flags?: string; env?: string } = {}) {
+    await this.init(ids, options.flags);
+    await this.boot(ids, options.env);
+    await this.status();
   }
 
   /** Gives a machine an empty disk with a copy of `source`. */
@@ -95,7 +136,7 @@ export class Machines implements AsyncDisposable {
   /** Waits until the first records of `orders` are `expected`. */
   async expectRecords(expected: readonly string[]): Promise<void> {
     const read = `sub orders --from earliest --count ${expected.length}`;
-    const text = await poll(() => this.shell.type(`felix --context prod/admin ${read}`), {
+    const text = await poll(() => this.felix(read), {
       what: "the records",
       everyMs: 500,
       deadlineMs: DEADLINE_MS,
@@ -103,8 +144,13 @@ export class Machines implements AsyncDisposable {
     assertEquals(text.trim().split("\n"), expected);
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
+  async killAll(): Promise<void> {
     await Promise.all([...this.#running.keys()].map((id) => this.kill(id)));
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.killAll();
+    await this.#ownFolder?.[Symbol.asyncDispose]();
   }
 
   /** Waits until a server ends; resolves to its exit code. */
@@ -150,7 +196,7 @@ export async function foundAndReplace(machines: Machines): Promise<void> {
   };
   await write("before");
   const leader = async () => {
-    const shards = await shell.type("felix --context prod/admin shard list --json");
+    const shards = await machines.felix("shard list --json");
     return Number(/"leader":"node-(\d)"/.exec(shards)![1]);
   };
   const lost = await leader();
@@ -158,12 +204,11 @@ export async function foundAndReplace(machines: Machines): Promise<void> {
   await write("during");
   await machines.status(new RegExp(`127.0.0.${lost} does not answer.*\n.*felix server`));
 
-  await machines.install(lost);
-  machines.start(lost);
+  await machines.boot([lost]);
   assertMatch(await machines.status(), /All is well/);
   assert(!machines.log(lost).includes("group_founded"));
   await poll(async () => {
-    await shell.type(`felix --context prod/admin shard move orders/0 node-${lost} || true`);
+    await machines.felix(`shard move orders/0 node-${lost} || true`);
     return await leader() === lost;
   }, { what: "the new machine leads", everyMs: 500, deadlineMs: DEADLINE_MS });
   const other = lost % 3 + 1;
@@ -171,6 +216,6 @@ export async function foundAndReplace(machines: Machines): Promise<void> {
   assertMatch(machines.log(other), /"broker stopped"[^]*"shutting down"[^]*server: stopped\n$/);
   await write("after");
   await machines.expectRecords(records);
-  const { secret } = JSON.parse(await Deno.readTextFile(`${folder}/prod/admin/credentials.json`));
+  const { secret } = JSON.parse(await Deno.readTextFile(machines.admin.credentials));
   assertEquals([1, 2, 3].filter((id) => machines.log(id).includes(secret)), []);
 }

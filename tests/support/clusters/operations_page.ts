@@ -7,7 +7,7 @@ import { freeBasePort } from "./machines.ts";
 import type { Machines } from "./machines.ts";
 import { poll } from "../poll.ts";
 import { REPOSITORY_ROOT } from "../repository.ts";
-import { installFelix, shellBlocks } from "./shell_page.ts";
+import { shellBlocks } from "./shell_page.ts";
 
 /** Polling options with the deadline for one procedure. */
 export const LONG_WAIT = { everyMs: 300, deadlineMs: 120_000 };
@@ -21,32 +21,10 @@ export async function commandsOf(heading: string): Promise<string[]> {
 
 /** Starts three machines with the stream `orders`. */
 export async function found(machines: Machines, flags = ""): Promise<void> {
-  await installFelix(machines.folder);
-  const hosts = "--hosts 127.0.0.1,127.0.0.2,127.0.0.3";
-  await machines.shell.type(
-    `felix cluster init ${hosts} ${flags} --out prod --base-port ${await freeBasePort()}`,
-  );
+  await machines.init([1, 2, 3], `${flags} --base-port ${await freeBasePort()}`);
   await machines.shell.type((await commandsOf("Running a cluster"))[0]!);
-  await boot(machines, 1, 2, 3);
-  await poll(() => felix(machines, "stream create orders"), LONG_WAIT);
-}
-
-/** Starts machines on empty disks. */
-export async function boot(machines: Machines, ...ids: number[]): Promise<void> {
-  for (const id of ids) {
-    await machines.install(id);
-    machines.start(id);
-  }
-}
-
-/** Runs a command as the administrator. */
-export function felix({ shell }: Machines, line: string): Promise<string> {
-  return shell.type(`felix --context prod/admin ${line}`);
-}
-
-/** Returns the connect options for the administrator's credentials. */
-export function credentialsOf({ folder }: Machines): { credentials: string } {
-  return { credentials: `${folder}/prod/admin/credentials.json` };
+  await machines.boot([1, 2, 3]);
+  await poll(() => machines.felix("stream create orders"), LONG_WAIT);
 }
 
 /**
@@ -60,7 +38,7 @@ export async function underLoad(
   const { deadlineMs } = LONG_WAIT;
   const timeouts = { reconnect: { attempts: 1000, deadlineMs }, requestTimeoutMs: deadlineMs };
   await using client = await poll(
-    () => connect({ ...credentialsOf(machines), ...timeouts }),
+    () => connect({ ...machines.admin, ...timeouts }),
     LONG_WAIT,
   );
   const producer = await client.stream("orders").producer();
@@ -85,7 +63,7 @@ export async function expectMembers(
   ids: readonly number[],
   end = 0,
 ): Promise<void> {
-  using admin = new AdminClient(credentialsOf(machines));
+  using admin = new AdminClient(machines.admin);
   await poll(async () => {
     const { voters, learners } = await admin.consensus();
     assertEquals([...voters, ...learners].map(({ id }) => id), ids);

@@ -94,7 +94,6 @@ export function worldOf(disk: SimulatedDisk, log: SegmentLog | null): World {
   return { disk, log, shard, counters, queue, run, send };
 }
 
-/** A durable stream. */
 export async function durable(disk = new SimulatedDisk(), segmentBytes = 1 << 20): Promise<World> {
   return worldOf(disk, await openLog(disk, segmentBytes));
 }

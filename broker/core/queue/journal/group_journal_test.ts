@@ -4,25 +4,13 @@ import { assert, assertEquals, assertRejects } from "@std/assert";
 import { CacheLog, StorageError } from "@felix/storage";
 import fc from "fast-check";
 import {
+  groupTest,
   GroupWorld,
   type GroupWorldOptions,
   journalEnvironment,
   settled,
 } from "../testing/group_fixture.ts";
 import { VERSION_KEY } from "./journal_format.ts";
-
-function test(
-  name: string,
-  records: number,
-  body: (world: GroupWorld) => Promise<void>,
-  options: GroupWorldOptions = {},
-): void {
-  Deno.test(name, async () => {
-    const world = await GroupWorld.open(records, options);
-    await body(world);
-    await world.close();
-  });
-}
 
 function range(from: number, to: number): number[] {
   return Array.from({ length: to - from }, (_, at) => from + at);
@@ -66,25 +54,29 @@ async function everyPrefix(
   }
 }
 
-test("a crash preserves a delayed retry, and redelivers no acked record", 5001, async (world) => {
-  await world.poll(1);
-  await world.group().nack(0, 1, 600_000);
-  for (let from = 1; from < 5001; from += 500) await ack(world, from, from + 500);
-  assertEquals(world.journal.groups.get("workers")!.pages.size, 2, "a run stores only its ends");
-  world.wallOffsetMs += 100_000;
-  await world.crash();
-  const { finishedAhead, inFlight } = world.group().describe();
-  assertEquals([finishedAhead, inFlight], [5000, 1]);
-  await world.time.pass(499_999);
-  assertEquals(await world.poll(10), "");
-  await world.time.pass(1);
-  assertEquals(await world.poll(10), "0#2");
-  await world.group().ack(0);
-  const { pages, retries, position } = world.journal.groups.get("workers")!;
-  assertEquals([position?.cursor, [...pages.keys()], retries.size], [5001, [4], 0]);
-});
+groupTest(
+  "a crash preserves a delayed retry, and redelivers no acked record",
+  5001,
+  async (world) => {
+    await world.poll(1);
+    await world.group().nack(0, 1, 600_000);
+    for (let from = 1; from < 5001; from += 500) await ack(world, from, from + 500);
+    assertEquals(world.journal.groups.get("workers")!.pages.size, 2, "a run stores only its ends");
+    world.wallOffsetMs += 100_000;
+    await world.crash();
+    const { finishedAhead, inFlight } = world.group().describe();
+    assertEquals([finishedAhead, inFlight], [5000, 1]);
+    await world.time.pass(499_999);
+    assertEquals(await world.poll(10), "");
+    await world.time.pass(1);
+    assertEquals(await world.poll(10), "0#2");
+    await world.group().ack(0);
+    const { pages, retries, position } = world.journal.groups.get("workers")!;
+    assertEquals([position?.cursor, [...pages.keys()], retries.size], [5001, [4], 0]);
+  },
+);
 
-test("a wrong clock delays a retry by at most the maximum nack delay", 1, async (world) => {
+groupTest("a wrong clock delays a retry by at most the maximum nack delay", 1, async (world) => {
   await world.poll(1);
   await world.group().nack(0, 1, 10);
   world.wallOffsetMs = 0;
@@ -94,7 +86,7 @@ test("a wrong clock delays a retry by at most the maximum nack delay", 1, async 
   assertEquals(await world.poll(1), "0#2");
 }, { maxVisibilityMs: 60_000 });
 
-test("a restart does not dead-letter a job under a raised attempt limit", 1, async (world) => {
+groupTest("a restart does not dead-letter a job under a raised attempt limit", 1, async (world) => {
   await world.poll(1, { maxAttempts: 3 });
   await world.group().nack(0, 1, 1000);
   await world.restart();
@@ -103,14 +95,18 @@ test("a restart does not dead-letter a job under a raised attempt limit", 1, asy
   assertEquals(await world.poll(1, { maxAttempts: 3 }), "0#2");
 }, { maxAttempts: 1 });
 
-test("acks above an unacked record survive the group's eviction from memory", 3, async (world) => {
-  await ack(world, 1, 3);
-  await world.time.pass(3_600_000);
-  world.group("other");
-  assertEquals([world.groups.size, await world.poll(3)], [1, "0#1"]);
-});
+groupTest(
+  "acks above an unacked record survive the group's eviction from memory",
+  3,
+  async (world) => {
+    await ack(world, 1, 3);
+    await world.time.pass(3_600_000);
+    world.group("other");
+    assertEquals([world.groups.size, await world.poll(3)], [1, "0#1"]);
+  },
+);
 
-test(
+groupTest(
   "acks and nacks sent together share an fsync; a repeated ack waits for it",
   9,
   async (world) => {
@@ -129,14 +125,14 @@ test(
   },
 );
 
-test("an ack sent together with a seek does not survive the seek", 3, async (world) => {
+groupTest("an ack sent together with a seek does not survive the seek", 3, async (world) => {
   await Promise.all([ack(world, 1, 3), world.group().seek("earliest", false)]);
   await world.crash();
   assertEquals(await world.poll(3), "0#1 1#1 2#1");
 });
 
 for (const tail of [0, 2, 1024, 1500]) {
-  test(`all state past a stream that was cut at ${tail} is removed`, 4000, async (world) => {
+  groupTest(`all state past a stream that was cut at ${tail} is removed`, 4000, async (world) => {
     await pollAll(world);
     await ack(world, 1, 3000);
     await world.group().nack(3000, 1, 60_000);

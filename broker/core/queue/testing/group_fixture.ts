@@ -139,7 +139,6 @@ export class GroupWorld {
     return world;
   }
 
-  /** Returns the group with this name. */
   group(name = "workers"): Group {
     return this.groups.group(name);
   }
@@ -294,4 +293,18 @@ export function journalEnvironment(compactionFloorBytes?: number): CacheEnvironm
       throw new StorageError("io", `${label}: ${error}`);
     },
   };
+}
+
+/** Registers a test on a new shard with `records` records. */
+export function groupTest(
+  name: string,
+  records: number,
+  body: (world: GroupWorld) => Promise<void>,
+  options: GroupWorldOptions = {},
+): void {
+  Deno.test(name, async () => {
+    const world = await GroupWorld.open(records, options);
+    await body(world);
+    await world.close();
+  });
 }

@@ -12,7 +12,7 @@ const timeoutMs = CALL_MS;
 const STATE_KEY = "state";
 
 /** Reads a page from the beginning or near `end`; returns the offset after it. */
-export async function readPage(caller: Caller, list: string, end: number): Promise<bigint | null> {
+async function readPage(caller: Caller, list: string, end: number): Promise<bigint | null> {
   const { name, client, recorder, random } = caller;
   const from = BigInt(random.chance(0.2) ? 0 : Math.max(0, end - 8));
   const call = { kind: "read", client: name, object: list, shard: 0, records: [] } as const;

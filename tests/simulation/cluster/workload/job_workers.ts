@@ -26,7 +26,6 @@ export interface JobData {
   readonly padding: string;
 }
 
-/** One process of a worker. */
 export interface WorkerProcess {
   readonly process: SimulatedProcess;
   /** Periods in which the process was stalled, partitioned, without a token or dead. */
