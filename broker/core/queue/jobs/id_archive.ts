@@ -2,13 +2,13 @@
 // ids are stored on disk in blocks. Memory holds only each block's Bloom filter, which costs two
 // bytes per id.
 
-import { keyHash } from "@felix/storage";
 import type { GroupJournal } from "../journal/group_journal.ts";
 import {
   type ArchivedId,
   decodeBlock,
   encodeBlock,
   type IdBlock,
+  idHash,
   mayHold,
 } from "../journal/id_block.ts";
 import { PREFIX } from "../journal/job_format.ts";
@@ -73,7 +73,7 @@ export class IdArchive {
       each.id === id && (request ?? each.request) === each.request;
     const pending = this.#pending.findLast(matches);
     if (pending !== undefined) return pending;
-    const hash = keyHash(id);
+    const hash = idHash(id);
     const likely: [number, IdBlock][] = [];
     for (const entry of this.#journal.jobs.idBlocks) {
       if (mayHold(entry[1].filter, hash)) likely.push(entry);

@@ -1,6 +1,5 @@
 // A block of archived ids with its Bloom filter (spec/jobs.md §5). Pure.
 
-import { keyHash } from "@felix/storage";
 import { FieldReader, FieldWriter } from "./fields.ts";
 import type { IdEntry } from "./job_format.ts";
 
@@ -25,6 +24,13 @@ export function describeBlock(value: Uint8Array): IdBlock {
   return { writtenMs, end, filter: filter.slice() };
 }
 
+/** FNV-1a of an id's UTF-16 code units. Filters are stored, so it is the same in every process. */
+export function idHash(id: string): number {
+  let hash = 0x811c9dc5 | 0;
+  for (let at = 0; at < id.length; at++) hash = Math.imul(hash ^ id.charCodeAt(at), 0x01000193);
+  return hash;
+}
+
 function bitOf({ length }: Uint8Array, hash: number, probe: number): number {
   let mixed = Math.imul(hash + Math.imul(probe, 0x9e3779b9) | 0, 0x85ebca6b);
   mixed = Math.imul(mixed ^ mixed >>> 15, 0xc2b2ae35);
@@ -32,7 +38,7 @@ function bitOf({ length }: Uint8Array, hash: number, probe: number): number {
 }
 
 /**
- * Tests a block's Bloom filter for an id's `keyHash`. False means that the id is not in the block.
+ * Tests a block's Bloom filter for an id's `idHash`. False means that the id is not in the block.
  */
 export function mayHold(filter: Uint8Array, hash: number): boolean {
   for (let probe = 0; probe < FILTER_PROBES; probe++) {
@@ -46,7 +52,7 @@ export function encodeBlock(ids: readonly ArchivedId[], wallMs: number): Uint8Ar
   const filter = new Uint8Array(2 * ids.length);
   let [end, bytes] = [0, 16 + filter.length];
   for (const { id, type, offset } of ids) {
-    const hash = keyHash(id);
+    const hash = idHash(id);
     for (let probe = 0; probe < FILTER_PROBES; probe++) {
       const bit = bitOf(filter, hash, probe);
       filter[bit >> 3]! |= 1 << (bit & 7);
