@@ -46,7 +46,8 @@ export async function findKafkaGroups(
       return answer.leaders;
     });
   }
-  const byName = Map.groupBy(sorted, ({ group }) => group);
+  const byName = new Map(sorted.map(({ group }): [string, typeof sorted] => [group, []]));
+  for (const entry of sorted) byName.get(entry.group)!.push(entry);
   return {
     groups: [...byName.keys()].sort().map((name) => join(byName.get(name)!, ends)),
     isComplete,

@@ -49,7 +49,7 @@ export async function listGroups(
       }
     }
     // A shard's leader does not list a group that has read only other shards, so add those entries.
-    for (const group of new Set(found.values().map(({ group }) => group))) {
+    for (const group of new Set(Array.from(found.values(), ({ group }) => group))) {
       for (const [shard, tail] of tails) {
         const key = `${shard} ${group}`;
         if (found.has(key)) continue;
