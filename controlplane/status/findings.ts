@@ -50,7 +50,6 @@ function restoreFindings({ streams, caches }: PlacementInput): Observation[] {
   return [{
     code: "restore_unfinished",
     problem: `not served until their restore has finished: ${listed(names)}`,
-    advice: "if the restore was interrupted, delete them or run it again",
-    command: "felix backup restore DIR",
+    advice: "if the restore was interrupted, repeat it with the same arguments, or delete them",
   }];
 }

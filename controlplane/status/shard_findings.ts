@@ -104,7 +104,7 @@ function* replicaFindings(
     ...common,
     code: "replica_unreachable",
     problem: `leaders cannot reach their replicas on ${node_id}: ${names}`,
-    advice: "open its internal port (UDP and TCP) to the other brokers; to list the shards",
+    advice: "if it is running, open its internal port (UDP and TCP) to the others; to list them",
   }));
   yield* about(withFault("lagging"), (names) => ({
     ...common,

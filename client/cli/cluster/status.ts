@@ -3,8 +3,8 @@
 
 import { AdminClient } from "../../admin/admin_client.ts";
 import type { AdminOptions } from "../../admin/admin_client.ts";
-import { AdminError } from "../../admin/http/admin_error.ts";
 import type { Finding } from "../../admin/findings.ts";
+import { AdminError } from "../../admin/http/admin_error.ts";
 import { ConnectionError, TimeoutError } from "../../errors/classes.ts";
 import { FelixError } from "../../errors/felix_error.ts";
 import { adminOptions } from "../admin/access.ts";
@@ -89,17 +89,20 @@ function workersText(workers: MachineState["workers"]): string {
   return `, ${live < workers.length ? `${live} of ` : ""}${workers.length} workers`;
 }
 
+function findingJson({ nodeId, ...finding }: Finding): object {
+  return { ...finding, node_id: nodeId };
+}
+
 /** Prints the state of the cluster. @throws {FelixError} `unhealthy`, after printing */
 export async function showStatus(call: Call): Promise<void> {
   const options = { ...await adminOptions(call, false), timeoutMs: TIMEOUT_MS, retries: 0 };
   const state = await observe(options);
   const { machines, shards } = state;
   const context = call.flags.text("context");
-  const { summary, ...verdict } = verdictOf(
+  const { summary, problems, notices, canStopMachine } = verdictOf(
     state,
     context ? `felix --context ${context}` : "felix",
   );
-  const { problems, notices } = verdict;
   const counts = countsOf(state);
   const rows = machines.map(({ host, member, broker, workers }) => [
     host,
@@ -115,7 +118,14 @@ export async function showStatus(call: Call): Promise<void> {
     ...notices.flatMap(({ code, problem, advice }) => [`- ${problem} [${code}]`, `    ${advice}`]),
   ];
   call.print(
-    { healthy: problems.length === 0, machines, shards: shards && counts, ...verdict },
+    {
+      healthy: problems.length === 0,
+      can_stop_machine: canStopMachine,
+      machines,
+      shards: shards && counts,
+      problems: problems.map(findingJson),
+      notices: notices.map(findingJson),
+    },
     `${table(["HOST", "CONTROL PLANE", "BROKER", "SHARDS LED"], rows)}\n` +
       lines.map((line) => `${visible(line)}\n`).join(""),
   );
