@@ -87,6 +87,20 @@ Deno.test("a backup under load and through a failover restores into another clus
     );
     await felix("backup restore backups orders --backup 1 --as orders-first");
     assertEquals(await recordsOf(app, "orders-old"), acked);
+    // A second restore under the same name takes over, and the first one says so.
+    const slow = assertRejects(
+      () => felix("backup restore backups orders --as twice --mib-per-second 1"),
+      Error,
+      "another restore has taken it over",
+    );
+    const status = () => felix("cluster status || true");
+    await poll(async () => /restore_unfinished.*\n.*same arguments/.test(await status()), {
+      what: "the first restore",
+      deadlineMs: DEADLINE_MS,
+    });
+    await felix("backup restore backups orders --as twice");
+    await slow;
+    assertEquals(await recordsOf(app, "twice"), acked);
     const first = await recordsOf(app, "orders-first");
     for (const [offset, text] of ackedBefore) assertEquals(first.get(offset), text);
   }
@@ -97,6 +111,12 @@ Deno.test("a backup under load and through a failover restores into another clus
   await assertRejects(() => felix("backup create backups"), Error, "another cluster");
   assertMatch(await shell.type(restoreAll!), /^Restored backup 3 /);
   assertMatch(await shell.type(restoreAll!), /sent 0 B/);
+  await felix("credential delete app --yes");
+  const question = "Bring back credential default/app? Confirm with --yes";
+  await assertRejects(() => shell.type(restoreAll!), Error, question);
+  assertEquals(/^app /m.test(await felix("credential list")), false);
+  await felix("backup restore backups --yes");
+  assertEquals(JSON.parse(await felix("cluster status --json || true")).can_stop_machine, false);
   assertMatch(await felix("setting list"), /max_concurrent_shard_moves +2 +yes/);
   assertEquals((await felix("credential list")).match(/^\S+/gm), [
     "NAME",

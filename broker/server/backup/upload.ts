@@ -51,7 +51,8 @@ export class Upload {
     if (!isFree) return this.#inUse;
     const spare = Math.floor(this.#backups.spareBytes());
     if (bytes <= spare) return { type: "ok" };
-    const message = `shard ${shard.shard} of ${shard.name} needs ${bytes} bytes, and the broker ` +
+    const broker = context.settings.nodeId ?? "the broker";
+    const message = `shard ${shard.shard} of ${shard.name} needs ${bytes} bytes, and ${broker} ` +
       `has ${spare} to spare: free some space, and run the restore again`;
     return { code: "storage", message, retry: "retry", reason: "disk_full" };
   }

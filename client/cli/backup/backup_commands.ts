@@ -1,6 +1,7 @@
 // `felix backup`: creates, lists, verifies and restores backups (docs/backup.md).
 
 import { FelixError } from "../../errors/felix_error.ts";
+import { YES } from "../arguments.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { usageError } from "../flags.ts";
@@ -183,7 +184,7 @@ async function restore(call: Call): Promise<void> {
     call.host.err(`warning: ${visible(shard)} was unavailable when this backup was taken\n`);
   }
   await new Restore(site, folder, manifest, progress)
-    .run(selected, isWhole ? entries : entries.filter(isNeeded));
+    .run(selected, isWhole ? entries : entries.filter(isNeeded), (text) => call.confirm(text));
   const restored = selected.map(({ target }) => labelOf(target));
   const what = isWhole ? "" : `${visible(restored[0]!)} from `;
   call.print(
@@ -231,6 +232,7 @@ export const BACKUP_COMMANDS: readonly Command[] = [
       as: { takes: "NAME", summary: "restore it under this name" },
       cache: { summary: "NAME is a cache, although a stream has the same name" },
       ...TRANSFER,
+      ...YES,
     },
     examples: [
       "backup restore backups --context prod/admin",

@@ -51,6 +51,7 @@ export interface Metadata {
     readonly type: string;
     readonly tenant_id?: string;
     readonly namespace?: string;
+    readonly name?: string;
   }[];
   readonly streams: readonly Resource[];
   readonly caches: readonly Resource[];

@@ -49,10 +49,17 @@ export class Restore {
     this.#progress = progress;
   }
 
-  /** Restores the selected resources and the `entries` that the cluster lacks. */
-  async run(wanted: readonly Selected[], entries: Metadata["entries"]): Promise<void> {
+  /**
+   * Restores the selected resources and the `entries` that the cluster lacks. `confirm` throws
+   * unless the operator agrees.
+   */
+  async run(
+    wanted: readonly Selected[],
+    entries: Metadata["entries"],
+    confirm: (question: string) => void,
+  ): Promise<void> {
     for (const { source } of wanted) await this.#checkFiles(source);
-    const { streams, caches } = await this.#site.metadata();
+    const { streams, caches, entries: present } = await this.#site.metadata();
     const existing = new Map([...streams, ...caches].map((each) => [labelOf(each), each]));
     const selected = withKafkaOffsets(wanted.filter(({ target }) => this.#fits(target, existing)));
     if (this.#site.controlPlane === null) return await this.#intoBroker(selected, existing);
@@ -62,6 +69,15 @@ export class Restore {
         .filter((held) => !held.restoring && !isOurs(held) && !holdsKafkaGroups(held)).map(labelOf),
       "exists already: delete it first, or restore single ones under other names with --as",
     );
+    // If this restore has finished before, what the cluster lacks was probably deleted on purpose.
+    const earlier = selected.flatMap(({ target }) => existing.get(labelOf(target)) ?? [])
+      .filter((held) => isOurs(held) && storedShards(held).length > 0);
+    const known = new Set([...existing.keys(), ...present.map(entryLabel)]);
+    const lacking = [...entries.map(entryLabel), ...selected.map(({ target }) => labelOf(target))]
+      .filter((label) => !known.has(label));
+    if (earlier.length > 0 && lacking.length > 0 && !earlier.some(({ restoring }) => restoring)) {
+      confirm(`This backup was restored here before. Bring back ${listed(lacking)}?`);
+    }
     const isScope = ({ type }: { readonly type: string }) => ["tenant", "namespace"].includes(type);
     await this.#addEntries(entries.filter((entry) => isScope(entry) || entry.type === "setting"));
     // Reserve all names first, so that no application can create an empty stream or cache under one
@@ -75,7 +91,8 @@ export class Restore {
     }
     this.#progress.shards = begun.flatMap(({ source }) => storedShards(source)).length;
     for (const [done, each] of begun.entries()) {
-      await this.#fill(each).catch((error) => {
+      await this.#fill(each).catch(async (error) => {
+        if (await this.#isReplaced(each.target)) throw replaced(each.target);
         const more = done + 1 < begun.length ? ` and ${begun.length - done - 1} more` : "";
         this.#progress.note(`not served until restored or deleted: ${labelOf(each.target)}${more}`);
         throw error;
@@ -161,6 +178,19 @@ export class Restore {
     return { source, target: { ...resource, incarnation } };
   }
 
+  /** Whether `target` has been deleted, or another restore has begun under its name. */
+  async #isReplaced(target: Resource): Promise<boolean> {
+    // Do not retry: the caller has an error of its own to report if there is no answer.
+    const metadata = await this.#site.controlPlane?.get<Metadata>("/v1/backup", {
+      isVerbatim: true,
+    })
+      .catch(() => undefined);
+    return metadata !== undefined &&
+      ![...metadata.streams, ...metadata.caches].some((each) =>
+        labelOf(each) === labelOf(target) && each.incarnation === target.incarnation
+      );
+  }
+
   /** Sends each shard to its replicas, and has the control plane assign it to them. */
   async #fill({ source, target }: Selected): Promise<void> {
     if (storedShards(source).length === 0) return;
@@ -197,7 +227,8 @@ export class Restore {
       opened: "ok",
       address,
       // Do not retry on a full disk: each attempt would refill it and block other streams' writes.
-      isWorthRetrying: ({ detail }) => Promise.resolve(detail?.reason !== "disk_full"),
+      isWorthRetrying: async ({ code, detail }) =>
+        code === "not_found" ? !await this.#isReplaced(target) : detail?.reason !== "disk_full",
       run: async (stream, _, progressed) => {
         if (logs === null || logs.length === 0) return;
         let sentBytes = 0;
@@ -258,11 +289,26 @@ function withKafkaOffsets(selected: readonly Selected[]): Selected[] {
   });
 }
 
+/** Names an entry of the metadata, so that it can be recognized in another cluster. */
+function entryLabel({ type, tenant_id, namespace, name, ...rest }: Metadata["entries"][number]) {
+  const path = [tenant_id, namespace, name].filter((part) => part !== undefined).join("/");
+  const { issuer, policy, grouping } = rest as Record<string, Record<string, unknown> | undefined>;
+  const rule = Object.entries(policy ?? grouping ?? {}).sort().map(([, value]) => value);
+  return [type, path, ...issuer ? [issuer.issuer] : rule].join(" ");
+}
+
+function listed(labels: readonly string[]): string {
+  const more = labels.length > MAX_LISTED ? ` and ${labels.length - MAX_LISTED} more` : "";
+  return labels.slice(0, MAX_LISTED).join(", ") + more;
+}
+
+function replaced(target: Resource): FelixError {
+  const message = `${labelOf(target)} was deleted, or another restore has taken it over`;
+  return new FelixError("restore_conflict", { message, operation: "restore" });
+}
+
 function refuseIfAny(labels: readonly string[], problem: string): void {
   if (labels.length === 0) return;
-  const more = labels.length > MAX_LISTED ? ` and ${labels.length - MAX_LISTED} more` : "";
-  const message = `nothing was restored: ${
-    labels.slice(0, MAX_LISTED).join(", ")
-  }${more} ${problem}`;
+  const message = `nothing was restored: ${listed(labels)} ${problem}`;
   throw new FelixError("restore_conflict", { message, operation: "restore" });
 }
