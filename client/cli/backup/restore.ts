@@ -180,15 +180,13 @@ export class Restore {
 
   /** Whether `target` has been deleted, or another restore has begun under its name. */
   async #isReplaced(target: Resource): Promise<boolean> {
-    // Do not retry: the caller has an error of its own to report if there is no answer.
-    const metadata = await this.#site.controlPlane?.get<Metadata>("/v1/backup", {
-      isVerbatim: true,
-    })
-      .catch(() => undefined);
-    return metadata !== undefined &&
-      ![...metadata.streams, ...metadata.caches].some((each) =>
-        labelOf(each) === labelOf(target) && each.incarnation === target.incarnation
-      );
+    const asking = this.#site.controlPlane?.get<Metadata>("/v1/backup", { isVerbatim: true });
+    // Without a response, the caller reports the error that it already has.
+    const metadata = await asking?.catch(() => undefined);
+    if (metadata === undefined) return false;
+    const held = [...metadata.streams, ...metadata.caches]
+      .find((each) => labelOf(each) === labelOf(target));
+    return held?.incarnation !== target.incarnation;
   }
 
   /** Sends each shard to its replicas, and has the control plane assign it to them. */
