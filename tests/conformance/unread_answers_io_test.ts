@@ -41,7 +41,7 @@ Deno.test("unread responses stay within the connection's memory limit", async ()
   }
   assert(
     peak - before < ALLOWANCE,
-    `${Math.round((peak - before) / MEBIBYTE)} MiB more for answers that nobody reads`,
+    `${Math.round((peak - before) / MEBIBYTE)} MiB more for unread responses`,
   );
   await writing.assertServes();
 });

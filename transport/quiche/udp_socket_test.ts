@@ -19,12 +19,12 @@ for (const [name, bind] of KINDS) {
       right.space().set(datagram);
       right.send(datagram.byteLength, from);
     });
-    const nobody = await bind("127.0.0.1", 0, () => {});
-    nobody.close();
-    nobody.close();
+    const closed = await bind("127.0.0.1", 0, () => {});
+    closed.close();
+    closed.close();
     await until(() => {
       left.space().set(pattern(600));
-      left.send(600, nobody.local);
+      left.send(600, closed.local);
       left.space().set(pattern(700));
       left.send(700, right.local);
       return got.length > 2;

@@ -179,7 +179,7 @@ groupTest(
       if (attempt === 2) world.group().nack(0, 0, 0);
       else await world.time.pass(30_000);
     }
-    assertEquals(world.group().deadLetters(), [0], "nobody has to poll for it");
+    assertEquals(world.group().deadLetters(), [0], "no poll is needed");
     assertEquals(await world.poll(1), "");
     assertEquals(world.group().describe(), {
       committed: 1,
