@@ -2,7 +2,8 @@
 // bodies and unread responses are bounded, so that it cannot use up what the others need.
 
 import { Buffer } from "node:buffer";
-import type { IncomingMessage, ServerResponse } from "node:http";
+import type { ServerResponse } from "node:http";
+import type { HttpRequest } from "./http_server.ts";
 import { Problem } from "./problem.ts";
 import type { Reply } from "./reply.ts";
 
@@ -34,15 +35,16 @@ export class Exchange {
   readonly ended: Promise<void>;
   /** This exchange's index in the gateway's list of requests in progress. */
   index = 0;
-  readonly #request: IncomingMessage;
+  readonly #request: HttpRequest;
   readonly #response: ServerResponse;
   #budgets: readonly Budget[] = [];
   #heldBytes = 0;
   #abort: AbortController | undefined;
+  #abortBody: (() => void) | null = null;
   #isInterrupted = false;
   #hasEnded = false;
 
-  constructor(request: IncomingMessage, response: ServerResponse) {
+  constructor(request: HttpRequest, response: ServerResponse) {
     this.#request = request;
     this.#response = response;
     this.ended = new Promise((resolve) => {
@@ -50,6 +52,7 @@ export class Exchange {
       const end = (): void => {
         request.socket.off("close", end);
         this.#hasEnded = true;
+        this.#abortBody?.();
         this.interrupt();
         resolve();
       };
@@ -84,20 +87,15 @@ export class Exchange {
         new Problem(413, "limit_exceeded", `the body is larger than ${maxBytes} bytes`);
       if (Number(this.header("content-length")) > maxBytes) return reject(tooLarge());
       const chunks: Uint8Array[] = [];
-      const onData = (chunk: Uint8Array): void => {
-        const isTooLarge = this.#heldBytes + chunk.length > maxBytes;
-        if (!isTooLarge && this.hold(chunk.length)) return void chunks.push(chunk);
-        this.#request.off("data", onData);
-        reject(isTooLarge ? tooLarge() : overloaded());
+      const request = this.#request;
+      request.onBody = (chunk): void => {
+        const isTooLarge = this.#heldBytes + (chunk?.length ?? 0) > maxBytes;
+        if (chunk === null) resolve(chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks));
+        else if (!isTooLarge && this.hold(chunk.length)) return void chunks.push(chunk);
+        else reject(isTooLarge ? tooLarge() : overloaded());
+        request.onBody = this.#abortBody = null;
       };
-      this.#request.on("data", onData).on(
-        "end",
-        () => resolve(chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks)),
-      );
-      this.#request.on(
-        "error",
-        () => reject(new Problem(400, "invalid_request", "the body ended early")),
-      );
+      this.#abortBody = () => reject(new Problem(400, "invalid_request", "the body ended early"));
     });
   }
 
@@ -123,7 +121,6 @@ export class Exchange {
     if (type !== undefined) head["content-type"] = type;
     // Close the connection after refusing a request whose body has not been fully received.
     if (isLast || !this.#request.complete && this.#hasBody) head["connection"] = "close";
-    this.#request.resume();
     if (typeof body === "object" && Symbol.asyncIterator in body) {
       response.writeHead(status, { ...head, "x-accel-buffering": "no" });
       return await this.#stream(body);

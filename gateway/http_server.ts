@@ -4,7 +4,7 @@
 
 import type { HttpConnection } from "@felix/transport";
 import { Buffer } from "node:buffer";
-import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
+import { createServer, IncomingMessage, type ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
 import { setImmediate } from "node:timers";
@@ -22,7 +22,24 @@ const LINGER = { ms: 2000, bytes: 32 * 1024 * 1024 };
 const WRITE_BYTES = 256 * 1024;
 const MAX_UNPARSED_BYTES = 1024 * 1024;
 const MAX_PIPELINED = 16;
+
+/**
+ * A request whose body goes straight to a callback. Reading it as a stream would take several event
+ * loop ticks per request, and the socket cannot be paused anyway.
+ */
+export class HttpRequest extends IncomingMessage {
+  /** Receives each chunk of the body, then `null`. Without it, the body is discarded. */
+  onBody: ((chunk: Uint8Array | null) => void) | null = null;
+
+  override push(chunk: Uint8Array | null): boolean {
+    if (chunk === null) (this.socket as unknown as Link).onRequestRead();
+    this.onBody?.(chunk);
+    return true;
+  }
+}
+
 const SERVER_OPTIONS = {
+  IncomingMessage: HttpRequest,
   // Fits the largest token that a control plane issues plus the headers that proxies add.
   maxHeaderSize: 64 * 1024,
   // Upgrade only to WebSocket; other upgrades, such as the `h2c` of Java's client, are ignored.
@@ -34,7 +51,7 @@ interface Chunk {
   readonly encoding: Parameters<typeof Buffer.byteLength>[1];
 }
 
-export type OnRequest = (request: IncomingMessage, response: ServerResponse, link: Link) => void;
+export type OnRequest = (request: HttpRequest, response: ServerResponse, link: Link) => void;
 
 /** One connection, as the stream that `node:http` parses. */
 export class Link extends Duplex {
@@ -61,6 +78,11 @@ export class Link extends Duplex {
   /** Closes the connection if its read or write deadline has passed. */
   expire(nowMs: number): void {
     if (nowMs > Math.min(this.readDueMs, this.#writeDueMs)) this.destroy();
+  }
+
+  /** Cancels the read deadline while the request that has just arrived awaits its response. */
+  onRequestRead(): void {
+    if (this.requests > 0) this.readDueMs = Infinity;
   }
 
   /** Ends this stream but leaves the socket open, so that the caller can take it over. */
@@ -195,7 +217,6 @@ function parse(link: Link, onRequest: OnRequest): void {
   server.on("request", (request, response) => {
     if (++link.requests > MAX_PIPELINED) return void link.destroy();
     link.readDueMs = performance.now() + TRANSFER_MS;
-    request.on("end", () => link.requests > 0 && (link.readDueMs = Infinity));
     response.on("close", () => {
       if (--link.requests > 0 || link.writableEnded) return;
       link.readDueMs = performance.now() + IDLE_MS;
