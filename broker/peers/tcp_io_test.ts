@@ -1,13 +1,15 @@
 // Brokers that connect over TCP with mutual TLS, alone and among brokers that use QUIC only
 // (spec/replication.md §4.4).
 
-import { assertEquals, assertRejects, assertThrows } from "@std/assert";
+import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
+import { TLSSocket } from "node:tls";
+import { RecordRun } from "@felix/storage";
 import { nativeTransport, tcpTransport, TransportError } from "@felix/transport";
 import type { Connection, Transport } from "@felix/transport";
 import { createCertificateAuthority, issueCertificate } from "@felix/transport/certificates";
 import { freeUdpPort } from "../../tests/support/free_ports.ts";
 import { poll } from "../../tests/support/poll.ts";
-import { assertNoneAsked, authority, clusterTest, fence } from "./testing/peers_fixture.ts";
+import { assertNoneAsked, authority, clusterTest, fence, SHARD } from "./testing/peers_fixture.ts";
 import type { BrokerOptions, TestBroker } from "./testing/peers_fixture.ts";
 import { Kind } from "./protocol/mod.ts";
 import type { PeerMessage } from "./protocol/mod.ts";
@@ -194,4 +196,31 @@ clusterTest("tcp: a port in use fails the start and leaves nothing open", async 
     taken.close();
   }
   await start();
+});
+
+clusterTest("requests of many shards share a socket write, as do responses", async (cluster) => {
+  const [a] = [await cluster.start("a", overTcp()), await cluster.start("b", overTcp())];
+  const records = RecordRun.of([{ payload: new Uint8Array(100), timestampMicros: 1 }]);
+  const batch = { first: 6, records, commit: 6, epochs: [{ generation: 1, start: 0 }] };
+  const ship = (shard: number) =>
+    a.peers.ask("b", { ...SHARD, shard }, "stream", { node: "a", generation: 1 }, {
+      kind: "records",
+      batch,
+    });
+  await ship(0);
+
+  let writes = 0;
+  const { _write } = TLSSocket.prototype;
+  TLSSocket.prototype._write = function (...args) {
+    writes++;
+    _write.apply(this, args);
+  };
+  try {
+    const answers = await Promise.all(Array.from({ length: 64 }, (_, shard) => ship(shard)));
+    assertEquals(answers, Array(64).fill(STORED));
+  } finally {
+    TLSSocket.prototype._write = _write;
+  }
+  // One write in each direction; a keep-alive may add one on each side.
+  assert(writes >= 2 && writes <= 4, `${writes} writes`);
 });
