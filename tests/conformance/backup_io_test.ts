@@ -193,3 +193,19 @@ Deno.test("damage to an older backup is reported, and does not affect newer back
   const { out, err } = await felix(`backup list ${folder.path}`);
   assertMatch(out + err, / 2 .* damaged\n +3 .* complete\n.*manifest of backup 1 is damaged/m);
 });
+
+Deno.test("a damaged manifest of the newest backup does not stop the next one", async () => {
+  await using folder = await temporaryFolder();
+  const { broker, felix } = await start();
+  await using _ = broker;
+  for (const text of ["first", "second"]) {
+    await done(felix, `pub orders ${text}`);
+    await done(felix, `backup create ${folder.path}`);
+  }
+  await Deno.writeTextFile(`${folder.path}/backup-000002.json`, "{");
+  const { out, err } = await felix(`backup create ${folder.path} --keep 1`);
+  assertMatch(err, /manifest of backup 2 is damaged/);
+  assertMatch(out, /^Wrote backup 3 /);
+  await done(felix, `backup restore ${folder.path} orders --as spare`);
+  assertEquals(await done(felix, "stream read spare"), "first\nsecond\n");
+});

@@ -34,7 +34,11 @@ export async function createBackup(
   progress: Progress,
 ): Promise<Manifest> {
   const numbers = await folder.numbers();
-  const previous = numbers.length === 0 ? {} : (await folder.manifest()).shards;
+  const earlier = await folder.usable();
+  const previous = earlier.at(-1)?.shards ?? {};
+  if (earlier.at(-1)?.number !== numbers.at(-1)) {
+    progress.note(`the manifest of backup ${numbers.at(-1)} is damaged: copying its records again`);
+  }
   const started_at = new Date().toISOString();
   const metadata = await site.metadata();
   const copier = new Copier(site, folder, progress, { ...previous, ...await folder.partial() });
@@ -42,7 +46,6 @@ export async function createBackup(
   const resources = [...metadata.streams, ...metadata.caches].filter((each) => !each.restoring)
     .sort((one, other) => Number(holdsKafkaGroups(other)) - Number(holdsKafkaGroups(one)));
   const ids = resources.flatMap((each) => storedShards(each).map((at) => shardId(each, at)));
-  const earlier = await folder.usable();
   const isRestored = resources.some((each) => earlier.some(({ id }) => id === each.restored_from));
   const listed = new Set(ids);
   if (!isRestored) refuseOtherCluster(folder, previous, (id) => listed.has(id));
