@@ -17,6 +17,7 @@ export * from "./binary/publish_ack.ts";
 export * from "./binary/event_batch.ts";
 export * from "./binary/record_block.ts";
 export * from "./routing.ts";
+export * from "./messages/message_fields.ts";
 export * from "./messages/message_values.ts";
 export * from "./messages/messages_session.ts";
 export * from "./messages/messages_publish.ts";

@@ -1,6 +1,8 @@
 // Values that several messages share (spec/wire.md §4): members are named as on the wire, integers
 // of 64 bits are `bigint`, an optional member is absent when unset.
 
+import type { AboutShard } from "./message_fields.ts";
+
 /** Where a subscription or group begins; `offset` = first record not yet seen. */
 export type SubscribeStart = "latest" | "earliest" | { readonly offset: bigint };
 
@@ -226,29 +228,13 @@ export interface SubscriptionFilter {
 }
 
 /** The position at which a subscription listing continues. */
-export interface SubscriptionCursor {
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
+export interface SubscriptionCursor extends AboutShard {
   /** Subscriber id within the shard. */
   readonly subscriber_id: bigint;
 }
 
 /** One subscription. */
-export interface SubscriptionInfo {
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
+export interface SubscriptionInfo extends AboutShard {
   /** Subscriber id within the shard. */
   readonly subscriber_id: bigint;
   /** Subscription id. */

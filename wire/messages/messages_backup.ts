@@ -1,6 +1,8 @@
 // Backup and restore of a shard's logs (spec/backup.md). A stream carries one transfer, and its
 // records travel in frames with the flag `FLAG_LOG_BYTES`.
 
+import type { AboutNamespace } from "./message_fields.ts";
+
 /** Frame flag on a backup or restore stream: the frame holds records in their on-disk encoding. */
 export const FLAG_LOG_BYTES = 0x0001;
 
@@ -8,13 +10,9 @@ export const FLAG_LOG_BYTES = 0x0001;
 export type BackupLogName = BackupLog["log"];
 
 /** Identifies a shard of a stream or cache, in any tenant. */
-export interface BackupShard {
+export interface BackupShard extends AboutNamespace {
   /** Whether `name` is a stream or a cache. */
   readonly kind: "stream" | "cache";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
   /** The stream or cache. */
   readonly name: string;
   /** Index of the shard. */

@@ -1,20 +1,13 @@
 // Caches, watches and counters (spec/wire.md §4.6). Members are named as on the wire; 64-bit
 // integers are `bigint`.
 
+import type { AboutCache, AboutKey, WithRequestId } from "./message_fields.ts";
 import type { CacheCondition } from "./message_values.ts";
 
 /** Stores a value. */
-export interface CachePutMessage {
+export interface CachePutMessage extends AboutKey {
   /** Message type. */
   readonly type: "cache_put";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Cache. */
-  readonly cache: string;
-  /** Key. */
-  readonly key: string;
   /** The value. */
   readonly value: Uint8Array;
   /** Request id, chosen by the client and echoed. */
@@ -24,57 +17,31 @@ export interface CachePutMessage {
 }
 
 /** Reads a value. */
-export interface CacheGetMessage {
+export interface CacheGetMessage extends AboutKey {
   /** Message type. */
   readonly type: "cache_get";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Cache. */
-  readonly cache: string;
-  /** Key. */
-  readonly key: string;
   /** Request id, chosen by the client and echoed. */
   readonly request_id?: bigint;
 }
 
 /** Removes a value and returns it. */
-export interface CacheDeleteMessage {
+export interface CacheDeleteMessage extends AboutKey {
   /** Message type. */
   readonly type: "cache_delete";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Cache. */
-  readonly cache: string;
-  /** Key. */
-  readonly key: string;
   /** Request id, chosen by the client and echoed. */
   readonly request_id?: bigint;
 }
 
 /** Acknowledges a cache put, or the settlement (ack, nack) of a group record. */
-export interface CacheOkMessage {
+export interface CacheOkMessage extends WithRequestId {
   /** Message type. */
   readonly type: "cache_ok";
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
 }
 
 /** The response with a cache value, which is `null` if the key has none. */
-export interface CacheValueMessage {
+export interface CacheValueMessage extends AboutKey {
   /** Message type. */
   readonly type: "cache_value";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Cache. */
-  readonly cache: string;
-  /** Key. */
-  readonly key: string;
   /** The value. */
   readonly value: Uint8Array | null;
   /** Request id, chosen by the client and echoed. */
@@ -84,47 +51,27 @@ export interface CacheValueMessage {
 }
 
 /** Stores a value if a condition holds. */
-export interface CachePutIfMessage {
+export interface CachePutIfMessage extends AboutKey, WithRequestId {
   /** Message type. */
   readonly type: "cache_put_if";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Cache. */
-  readonly cache: string;
-  /** Key. */
-  readonly key: string;
   /** The value. */
   readonly value: Uint8Array;
   /** Time to live in milliseconds; if unset, the value never expires. */
   readonly ttl_ms?: bigint;
   /** The condition under which to write. */
   readonly condition: CacheCondition;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
 }
 
 /** Removes a value if it has the given version. */
-export interface CacheDeleteIfMessage {
+export interface CacheDeleteIfMessage extends AboutKey, WithRequestId {
   /** Message type. */
   readonly type: "cache_delete_if";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Cache. */
-  readonly cache: string;
-  /** Key. */
-  readonly key: string;
   /** The version that the value must have. */
   readonly version: bigint;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
 }
 
 /** Whether a conditional write was applied. */
-export interface CacheConditionResultMessage {
+export interface CacheConditionResultMessage extends WithRequestId {
   /** Message type. */
   readonly type: "cache_condition_result";
   /** Whether the condition held and the write was applied. */
@@ -133,20 +80,12 @@ export interface CacheConditionResultMessage {
    * The version written by an applied put, otherwise the current one; absent if there is no entry.
    */
   readonly version?: bigint;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
 }
 
 /** Watches a key or a prefix. */
-export interface CacheWatchMessage {
+export interface CacheWatchMessage extends AboutCache {
   /** Message type. */
   readonly type: "cache_watch";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Cache. */
-  readonly cache: string;
   /** Key. */
   readonly key?: string;
   /** Prefix of the keys to watch. */
@@ -207,77 +146,37 @@ export interface CacheWatchLaggedMessage {
 }
 
 /** Adds to a counter. */
-export interface CounterAddMessage {
+export interface CounterAddMessage extends AboutKey, WithRequestId {
   /** Message type. */
   readonly type: "counter_add";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Cache. */
-  readonly cache: string;
-  /** Key. */
-  readonly key: string;
   /** The amount to add. */
   readonly delta: bigint;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
 }
 
 /** Reads a counter. */
-export interface CounterGetMessage {
+export interface CounterGetMessage extends AboutKey, WithRequestId {
   /** Message type. */
   readonly type: "counter_get";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Cache. */
-  readonly cache: string;
-  /** Key. */
-  readonly key: string;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
 }
 
 /** Adds to a counter, sets its expiry if it has none, and asks for its remaining time. */
-export interface CounterAddExpiringMessage {
+export interface CounterAddExpiringMessage extends AboutKey, WithRequestId {
   /** Message type. */
   readonly type: "deno.counter_add_expiring";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Cache. */
-  readonly cache: string;
-  /** Key. */
-  readonly key: string;
   /** The amount to add. */
   readonly delta: bigint;
   /** Time to live in milliseconds; absent: no expiry is set. */
   readonly ttl_ms?: bigint;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
 }
 
 /** Deletes a counter; answered by `counter_value` with its last sum. */
-export interface CounterDeleteMessage {
+export interface CounterDeleteMessage extends AboutKey, WithRequestId {
   /** Message type. */
   readonly type: "deno.counter_delete";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Cache. */
-  readonly cache: string;
-  /** Key. */
-  readonly key: string;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
 }
 
 /** The response with a counter's value, which is absent if there is no such counter. */
-export interface CounterValueMessage {
+export interface CounterValueMessage extends WithRequestId {
   /** Message type. */
   readonly type: "counter_value";
   /** The value. */
@@ -286,24 +185,14 @@ export interface CounterValueMessage {
    * Milliseconds until the counter expires; only in the response to `deno.counter_add_expiring`.
    */
   readonly remaining_ms?: bigint;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
 }
 
 /** Asks for keys of one shard, in order; answered by `deno.cache_key_page`. */
-export interface CacheKeysMessage {
+export interface CacheKeysMessage extends AboutCache, WithRequestId {
   /** Message type. */
   readonly type: "deno.cache_keys";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Cache. */
-  readonly cache: string;
   /** Shard index. */
   readonly shard: number;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** Only keys with this prefix. */
   readonly prefix: string;
   /** Only keys after this one. */
@@ -313,11 +202,9 @@ export interface CacheKeysMessage {
 }
 
 /** A page of cache keys, without their values. */
-export interface CacheKeyPageMessage {
+export interface CacheKeyPageMessage extends WithRequestId {
   /** Message type. */
   readonly type: "deno.cache_key_page";
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** The keys, in ascending order of UTF-16 code units. */
   readonly keys: readonly string[];
   /** Whether further keys match. */

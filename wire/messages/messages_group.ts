@@ -1,6 +1,7 @@
 // Consumer groups and operator inspection (spec/wire.md §4.7, §4.11). Members are named as on the
 // wire; 64-bit integers are `bigint`.
 
+import type { AboutGroup, AboutNamespace, WithRequestId } from "./message_fields.ts";
 import type {
   DeadLetterRecord,
   GroupRecord,
@@ -12,25 +13,13 @@ import type {
 } from "./message_values.ts";
 
 /** Claims records for a consumer group member. */
-export interface GroupPollMessage {
+export interface GroupPollMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "group_poll";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
-  /** Group. */
-  readonly group: string;
   /** Maximum records in the response. */
   readonly max_records: number;
   /** Milliseconds to wait for a record. */
   readonly wait_ms: bigint;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** Name of the group member. */
   readonly consumer?: string;
   /** Whether this member's older claims move to this connection. */
@@ -57,23 +46,11 @@ export interface GroupPollMessage {
 }
 
 /** Acknowledges a record as processed. */
-export interface GroupAckMessage {
+export interface GroupAckMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "group_ack";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
-  /** Group. */
-  readonly group: string;
   /** Log offset. */
   readonly offset: bigint;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** This implementation only: the `log_id` from the poll's response, to detect a replaced log. */
   readonly log_id?: string;
   /** Attempt number of the delivery; with durable claims, a superseded one is rejected. */
@@ -87,23 +64,11 @@ export interface GroupAckMessage {
 }
 
 /** Releases a claimed record for redelivery. */
-export interface GroupNackMessage {
+export interface GroupNackMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "group_nack";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
-  /** Group. */
-  readonly group: string;
   /** Log offset. */
   readonly offset: bigint;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** Milliseconds until the record may be redelivered. */
   readonly delay_ms: bigint;
   /** Deliveries of the record so far. */
@@ -123,27 +88,15 @@ export interface GroupNackMessage {
 }
 
 /** Extends a claim. */
-export interface GroupExtendMessage {
+export interface GroupExtendMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "group_extend";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
-  /** Group. */
-  readonly group: string;
   /** Log offset. */
   readonly offset: bigint;
   /** Deliveries of the record so far. */
   readonly attempts: number;
   /** The claim's new timeout, in milliseconds from now. */
   readonly extend_ms: bigint;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** This implementation only: the `log_id` from the poll's response, to detect a replaced log. */
   readonly log_id?: string;
   /** This implementation only: the `token` from the poll's response (spec/jobs.md §4). */
@@ -153,23 +106,11 @@ export interface GroupExtendMessage {
 }
 
 /** Moves a record to the dead letters. */
-export interface GroupDeadLetterMessage {
+export interface GroupDeadLetterMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "group_dead_letter";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
-  /** Group. */
-  readonly group: string;
   /** Log offset. */
   readonly offset: bigint;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** This implementation only: the reason, stored with the dead letter. */
   readonly reason?: string;
   /** This implementation only: the `log_id` from the poll's response, to detect a replaced log. */
@@ -183,133 +124,59 @@ export interface GroupDeadLetterMessage {
 }
 
 /** Asks for the dead letters. */
-export interface GroupDeadLettersMessage {
+export interface GroupDeadLettersMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "group_dead_letters";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
-  /** Group. */
-  readonly group: string;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** This implementation only: asks for a page of `records` from this offset on. */
   readonly records_from?: bigint;
 }
 
 /** Discards a dead letter. */
-export interface GroupDiscardMessage {
+export interface GroupDiscardMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "group_discard";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
-  /** Group. */
-  readonly group: string;
   /** Log offset. */
   readonly offset: bigint;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
 }
 
 /** Requeues a dead letter for delivery. */
-export interface GroupRedriveMessage {
+export interface GroupRedriveMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "group_redrive";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
-  /** Group. */
-  readonly group: string;
   /** Log offset. */
   readonly offset: bigint;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
 }
 
 /** Moves a group's position on a shard. */
-export interface GroupSeekMessage {
+export interface GroupSeekMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "group_seek";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
-  /** Group. */
-  readonly group: string;
   /** The position to start from. */
   readonly start: SubscribeStart;
   /** Move the group only if it has no position yet. */
   readonly if_new: boolean;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
 }
 
 /** Asks for the group's state. */
-export interface GroupDescribeMessage {
+export interface GroupDescribeMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "group_describe";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
-  /** Group. */
-  readonly group: string;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** Asks for `finished` in the answer; other brokers may ignore it. */
   readonly with_finished?: boolean;
 }
 
 /** Deletes the group. */
-export interface GroupDeleteMessage {
+export interface GroupDeleteMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "group_delete";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
-  /** Group. */
-  readonly group: string;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
 }
 
 /** The records that a `group_poll` claimed. */
-export interface GroupRecordsMessage {
+export interface GroupRecordsMessage extends WithRequestId {
   /** Message type. */
   readonly type: "group_records";
   /** The records. */
   readonly records: readonly GroupRecord[];
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** This implementation only: opaque id of the shard's log, if the poll set `tell_claim`. */
   readonly log_id?: string;
   /** This implementation only: milliseconds from the poll's arrival until the claims expire. */
@@ -321,41 +188,35 @@ export interface GroupRecordsMessage {
 }
 
 /** The response to `group_extend`. */
-export interface GroupExtendedMessage {
+export interface GroupExtendedMessage extends WithRequestId {
   /** Message type. */
   readonly type: "group_extended";
   /** The claim's new timeout in milliseconds, as granted by the broker. */
   readonly visible_ms: bigint;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
 }
 
 /** Offsets of dead letters, ascending. */
-export interface GroupDeadLetterListMessage {
+export interface GroupDeadLetterListMessage extends WithRequestId {
   /** Message type. */
   readonly type: "group_dead_letter_list";
   /** Offsets, ascending. */
   readonly offsets: readonly bigint[];
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** Replaces `offsets` if `records_from` was given; empty after the last page. */
   readonly records?: readonly DeadLetterRecord[];
 }
 
 /** The group's position. */
-export interface GroupPositionMessage {
+export interface GroupPositionMessage extends WithRequestId {
   /** Message type. */
   readonly type: "group_position";
   /** The group's position after the seek: the next offset to deliver. */
   readonly offset: bigint;
   /** Whether the group's position changed. */
   readonly moved: boolean;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
 }
 
 /** The group's state. */
-export interface GroupInfoMessage {
+export interface GroupInfoMessage extends WithRequestId {
   /** Message type. */
   readonly type: "group_info";
   /** The group has finished all records below this offset; absent if it has no position yet. */
@@ -368,8 +229,6 @@ export interface GroupInfoMessage {
   readonly owed: bigint;
   /** Number of dead letters. */
   readonly dead_letters: bigint;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** Finished records above `committed`, if the request asked for it. */
   readonly finished?: bigint;
   /** Whether claims survive a failover (`durable`) or not (`leader`, the default). */
@@ -377,45 +236,35 @@ export interface GroupInfoMessage {
 }
 
 /** The response to `group_delete`. */
-export interface GroupDeletedMessage {
+export interface GroupDeletedMessage extends WithRequestId {
   /** Message type. */
   readonly type: "group_deleted";
   /** Whether the group existed. */
   readonly existed: boolean;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
 }
 
 /** Requests a shard's status, for operators. */
-export interface ShardInspectMessage {
+export interface ShardInspectMessage extends AboutNamespace, WithRequestId {
   /** Message type. */
   readonly type: "shard_inspect";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
   /** Name of the stream or cache. */
   readonly name: string;
   /** Whether `name` is a stream or a cache. */
   readonly kind: "stream" | "cache";
   /** Shard index. */
   readonly shard: number;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
 }
 
 /** A shard as its broker sees it. */
-export interface ShardInspectInfoMessage {
+export interface ShardInspectInfoMessage extends WithRequestId {
   /** Message type. */
   readonly type: "shard_inspect_info";
   /** The shard's status on this broker. */
   readonly view: ShardView;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
 }
 
 /** Asks for subscriptions. */
-export interface SubscriptionsListMessage {
+export interface SubscriptionsListMessage extends WithRequestId {
   /** Message type. */
   readonly type: "subscriptions_list";
   /** Which subscriptions to list. */
@@ -424,12 +273,10 @@ export interface SubscriptionsListMessage {
   readonly limit?: number;
   /** `next_cursor` of the previous page. */
   readonly cursor?: SubscriptionCursor;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
 }
 
 /** A page of subscriptions, in response to `subscriptions_list`. */
-export interface SubscriptionsListInfoMessage {
+export interface SubscriptionsListInfoMessage extends WithRequestId {
   /** Message type. */
   readonly type: "subscriptions_list_info";
   /** Broker's id. */
@@ -438,6 +285,4 @@ export interface SubscriptionsListInfoMessage {
   readonly subscriptions: readonly SubscriptionInfo[];
   /** Where the next page begins. */
   readonly next_cursor?: SubscriptionCursor;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
 }

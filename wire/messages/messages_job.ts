@@ -1,6 +1,13 @@
 // Jobs, schedules and group settings (spec/jobs.md §6). Types that start with `deno.` belong to
 // this implementation; other brokers answer them with `unsupported`.
 
+import type {
+  AboutGroup,
+  AboutNamespace,
+  AboutShard,
+  AboutStream,
+  WithRequestId,
+} from "./message_fields.ts";
 import type { RoutingMapping } from "../routing.ts";
 
 /** The state of a job; `expired`: it has finished, and its outcome is no longer stored. */
@@ -184,19 +191,9 @@ export interface GroupLimits {
 }
 
 /** Adds jobs to one shard; answered by `deno.job_added`. */
-export interface JobAddMessage {
+export interface JobAddMessage extends AboutShard, WithRequestId {
   /** Message type. */
   readonly type: "deno.job_add";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /**
    * The consumer group whose unfinished jobs retention must preserve, unless the shard already has
    * such a group.
@@ -218,11 +215,9 @@ export interface JobAddMessage {
 }
 
 /** Confirms that the added jobs are committed. */
-export interface JobAddedMessage {
+export interface JobAddedMessage extends WithRequestId {
   /** Message type. */
   readonly type: "deno.job_added";
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** One receipt per job, in the order of the request. */
   readonly jobs: readonly JobReceipt[];
   /** Opaque id of the log that the offsets belong to, if the request had `shards`. */
@@ -244,21 +239,9 @@ export interface JobAck {
 }
 
 /** Several acks; answered by `cache_ok`. After an error, any of them may have taken effect. */
-export interface JobAckMessage {
+export interface JobAckMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "deno.job_ack";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
-  /** Consumer group. */
-  readonly group: string;
   /** The `log_id` from the poll's response, by which the broker detects a replaced log. */
   readonly log_id?: string;
   /** The acks; at most 1,024. */
@@ -266,21 +249,9 @@ export interface JobAckMessage {
 }
 
 /** Cancels a job that is not running; answered by `deno.job_changed`. */
-export interface JobCancelMessage {
+export interface JobCancelMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "deno.job_cancel";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
-  /** Consumer group. */
-  readonly group: string;
   /** The job's id, unless `offset` is given. */
   readonly id?: string;
   /** Offset of the job's record. */
@@ -294,21 +265,9 @@ export interface JobCancelMessage {
 }
 
 /** Makes a delayed or retrying job due now; answered by `deno.job_changed`. */
-export interface JobPromoteMessage {
+export interface JobPromoteMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "deno.job_promote";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
-  /** Consumer group. */
-  readonly group: string;
   /** The job's id, unless `offset` is given. */
   readonly id?: string;
   /** Offset of the job's record. */
@@ -320,21 +279,9 @@ export interface JobPromoteMessage {
 }
 
 /** Cancels one batch of a queue's jobs that are not running; answered by `deno.queue_drained`. */
-export interface QueueDrainMessage {
+export interface QueueDrainMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "deno.queue_drain";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
-  /** Consumer group. */
-  readonly group: string;
   /** Cancels delayed jobs too. */
   readonly delayed: boolean;
   /** To continue a drain: the `next` of the previous response. */
@@ -342,11 +289,9 @@ export interface QueueDrainMessage {
 }
 
 /** Confirms one committed step of a queue drain. */
-export interface QueueDrainedMessage {
+export interface QueueDrainedMessage extends WithRequestId {
   /** Message type. */
   readonly type: "deno.queue_drained";
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** Number of jobs that this step cancelled. */
   readonly count: number;
   /**
@@ -357,11 +302,9 @@ export interface QueueDrainedMessage {
 }
 
 /** The response to a job cancel or promote, or to a change of a schedule. */
-export interface JobChangedMessage {
+export interface JobChangedMessage extends WithRequestId {
   /** Message type. */
   readonly type: "deno.job_changed";
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /**
    * Whether the job is now cancelled or was promoted; for a schedule, whether it existed before.
    */
@@ -371,21 +314,9 @@ export interface JobChangedMessage {
 }
 
 /** Asks for one job; answered by `deno.job_page`. */
-export interface JobGetMessage {
+export interface JobGetMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "deno.job_get";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
-  /** Consumer group. */
-  readonly group: string;
   /** The job's id, unless `offset` is given. */
   readonly id?: string;
   /** Offset of the job's record. */
@@ -403,21 +334,9 @@ export interface JobGetMessage {
 }
 
 /** Asks for the jobs in one state; answered by `deno.job_page`. */
-export interface JobListMessage {
+export interface JobListMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "deno.job_list";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
-  /** Consumer group. */
-  readonly group: string;
   /** The state of the jobs to list. */
   readonly state: JobState;
   /** `next` of the previous page. */
@@ -431,11 +350,9 @@ export interface JobListMessage {
 }
 
 /** A page of jobs, ordered by offset or due time. */
-export interface JobPageMessage {
+export interface JobPageMessage extends WithRequestId {
   /** Message type. */
   readonly type: "deno.job_page";
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** The jobs. The page may be empty even if `next` is set. */
   readonly jobs: readonly JobEntry[];
   /** The `after` value for the next request; absent on the last page. */
@@ -445,21 +362,9 @@ export interface JobPageMessage {
 }
 
 /** Changes the settings of a group; answered by `deno.queue_info`. */
-export interface QueueConfigureMessage {
+export interface QueueConfigureMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "deno.queue_configure";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
-  /** Consumer group. */
-  readonly group: string;
   /** The settings to change. */
   readonly settings: GroupLimits;
   /** Changes only the settings that are not set. */
@@ -467,29 +372,15 @@ export interface QueueConfigureMessage {
 }
 
 /** Asks for `deno.queue_info`. */
-export interface QueueDescribeMessage {
+export interface QueueDescribeMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "deno.queue_describe";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
-  /** Consumer group. */
-  readonly group: string;
 }
 
 /** A group's settings and its job counts by state. */
-export interface QueueInfoMessage {
+export interface QueueInfoMessage extends WithRequestId {
   /** Message type. */
   readonly type: "deno.queue_info";
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** Settings that are not at their default. */
   readonly settings: GroupLimits;
   /** Jobs that are not due yet. */
@@ -507,19 +398,9 @@ export interface QueueInfoMessage {
 }
 
 /** Creates or updates a schedule; answered by `deno.job_changed`. */
-export interface SchedulePutMessage {
+export interface SchedulePutMessage extends AboutShard, WithRequestId {
   /** Message type. */
   readonly type: "deno.schedule_put";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** The consumer group whose unfinished jobs retention must preserve, as in `deno.job_add`. */
   readonly group?: string;
   /** The schedule's name. */
@@ -531,49 +412,25 @@ export interface SchedulePutMessage {
 }
 
 /** Deletes a schedule; answered by `deno.job_changed`. */
-export interface ScheduleDeleteMessage {
+export interface ScheduleDeleteMessage extends AboutShard, WithRequestId {
   /** Message type. */
   readonly type: "deno.schedule_delete";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** The schedule's name. */
   readonly name: string;
 }
 
 /** Asks for `deno.schedule_page`. */
-export interface ScheduleListMessage {
+export interface ScheduleListMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "deno.schedule_list";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
-  /** Consumer group. */
-  readonly group: string;
   /** `next` of the previous page. */
   readonly after?: string;
 }
 
 /** A page of schedules, ordered by name. */
-export interface SchedulePageMessage {
+export interface SchedulePageMessage extends WithRequestId {
   /** Message type. */
   readonly type: "deno.schedule_page";
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** The schedules of this page. */
   readonly schedules: readonly ScheduleEntry[];
   /** The `after` value for the next request; absent on the last page. */
@@ -581,45 +438,29 @@ export interface SchedulePageMessage {
 }
 
 /** Sets whether a group's claims are durable; answered by `group_configured`. */
-export interface GroupConfigureMessage {
+export interface GroupConfigureMessage extends AboutStream, WithRequestId {
   /** Message type. */
   readonly type: "group_configure";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
   /** Shard index; absent: every shard. */
   readonly shard?: number;
   /** Consumer group. */
   readonly group: string;
   /** Whether claims survive a failover. */
   readonly claims: "leader" | "durable";
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
 }
 
 /** Confirms a group's effective `claims` setting. */
-export interface GroupConfiguredMessage {
+export interface GroupConfiguredMessage extends WithRequestId {
   /** Message type. */
   readonly type: "group_configured";
   /** Whether claims survive a failover. */
   readonly claims: "leader" | "durable";
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
 }
 
 /** Asks for the queues of a namespace on the shards that a broker leads. */
-export interface QueueListMessage {
+export interface QueueListMessage extends AboutNamespace, WithRequestId {
   /** Message type. */
   readonly type: "deno.queue_list";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** The `next` of the previous page. */
   readonly after?: string;
 }
@@ -633,11 +474,9 @@ export interface QueueEntry {
 }
 
 /** The response to `deno.queue_list`. */
-export interface QueuePageMessage {
+export interface QueuePageMessage extends WithRequestId {
   /** Message type. */
   readonly type: "deno.queue_page";
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** Queues that the token may consume from. */
   readonly queues: readonly QueueEntry[];
   /** Addresses of the other brokers that lead durable shards of the namespace. */

@@ -1,5 +1,6 @@
 // Steps, waits and state changes of jobs (spec/jobs.md §6, §8).
 
+import type { AboutGroup, AboutShard, WithRequestId } from "./message_fields.ts";
 import type { JobContent, ScheduleRule } from "./messages_job.ts";
 
 /** A state change of a job. */
@@ -15,21 +16,9 @@ export interface JobChange {
 }
 
 /** Stores steps or progress under a worker's claim; answered by `deno.job_saved`. */
-export interface JobSaveMessage {
+export interface JobSaveMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "deno.job_save";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
-  /** Consumer group. */
-  readonly group: string;
   /** Offset of the job's record. */
   readonly offset: bigint;
   /** Delivery number of the claim. */
@@ -47,11 +36,9 @@ export interface JobSaveMessage {
 }
 
 /** Confirms that the steps and progress of a `deno.job_save` are committed. */
-export interface JobSavedMessage {
+export interface JobSavedMessage extends WithRequestId {
   /** Message type. */
   readonly type: "deno.job_saved";
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** The leader's Unix time. */
   readonly now_ms: bigint;
   /** All steps, oldest first; absent if they were not asked for or exceed `load_bytes`. */
@@ -61,21 +48,9 @@ export interface JobSavedMessage {
 }
 
 /** Suspends (parks) a job: ends its claim without using an attempt. Answered by `cache_ok`. */
-export interface JobParkMessage {
+export interface JobParkMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "deno.job_park";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
-  /** Consumer group. */
-  readonly group: string;
   /** Offset of the job's record. */
   readonly offset: bigint;
   /** Delivery number of the claim. */
@@ -96,21 +71,9 @@ export interface JobParkMessage {
 }
 
 /** Sends wake-ups to a suspended (parked) or running job; answered by `deno.job_changed`. */
-export interface JobWakeMessage {
+export interface JobWakeMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "deno.job_wake";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
-  /** Consumer group. */
-  readonly group: string;
   /** Offset of the job's record. */
   readonly offset: bigint;
   /** Number of wake-ups. */
@@ -120,21 +83,9 @@ export interface JobWakeMessage {
 /**
  * Sets how long the ids and outcomes of child jobs are retained; answered by `deno.job_changed`.
  */
-export interface JobHoldMessage {
+export interface JobHoldMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "deno.job_hold";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
-  /** Consumer group. */
-  readonly group: string;
   /** The ids of the child jobs; at most 1,024. */
   readonly ids: readonly string[];
   /** How long to retain them, in milliseconds from now. */
@@ -142,21 +93,9 @@ export interface JobHoldMessage {
 }
 
 /** Waits for state changes of a queue's jobs; answered by `deno.queue_event_page`. */
-export interface QueueEventsMessage {
+export interface QueueEventsMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "deno.queue_events";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
-  /** Consumer group. */
-  readonly group: string;
   /**
    * The `next` of the previous response. If absent, the broker responds immediately with a cursor
    * for the current time.
@@ -167,11 +106,9 @@ export interface QueueEventsMessage {
 }
 
 /** State changes, oldest first. */
-export interface QueueEventPageMessage {
+export interface QueueEventPageMessage extends WithRequestId {
   /** Message type. */
   readonly type: "deno.queue_event_page";
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** The state changes; at most 1,024. */
   readonly events: readonly JobChange[];
   /** Cursor for the next request. */
@@ -181,19 +118,9 @@ export interface QueueEventPageMessage {
 }
 
 /** Like `deno.schedule_put`, for a rule with members that older brokers would ignore. */
-export interface ScheduleSetMessage {
+export interface ScheduleSetMessage extends AboutShard, WithRequestId {
   /** Message type. */
   readonly type: "deno.schedule_set";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /**
    * The consumer group whose unfinished jobs retention must preserve, unless the shard already has
    * such a group.

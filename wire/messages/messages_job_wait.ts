@@ -1,23 +1,12 @@
 // Waiting for any of many jobs in one request (spec/jobs.md §6).
 
+import type { AboutGroup, WithRequestId } from "./message_fields.ts";
 import type { JobEntry } from "./messages_job.ts";
 
 /** Waits until one of up to 128 jobs has ended or is unknown; answered by `deno.job_waited`. */
-export interface JobWaitMessage {
+export interface JobWaitMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "deno.job_wait";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
-  /** Consumer group. */
-  readonly group: string;
   /** Jobs by offset. The response identifies jobs by their index in `offsets`, then `ids`. */
   readonly offsets: readonly bigint[];
   /** Jobs by their ids. */
@@ -34,11 +23,9 @@ export interface JobWaitMessage {
 }
 
 /** The jobs of a `deno.job_wait` that have ended, up to 1 MiB of results. */
-export interface JobWaitedMessage {
+export interface JobWaitedMessage extends WithRequestId {
   /** Message type. */
   readonly type: "deno.job_waited";
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** The index of each entry of `jobs` in the request. */
   readonly ended: readonly number[];
   /** The final states of the jobs that have ended, without payloads. */

@@ -2,6 +2,8 @@
 // implementation. Coordinators report committed offsets and leaders report end offsets; the client
 // combines the two to compute lag.
 
+import type { AboutNamespace, WithRequestId } from "./message_fields.ts";
+
 /** Maximum topics in one `deno.kafka_ends`. */
 export const MAX_KAFKA_END_TOPICS = 16;
 
@@ -14,15 +16,9 @@ export interface KafkaOffset {
 }
 
 /** Asks for the Kafka groups of a namespace that a broker coordinates. */
-export interface KafkaGroupsMessage {
+export interface KafkaGroupsMessage extends AboutNamespace, WithRequestId {
   /** Message type. */
   readonly type: "deno.kafka_groups";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** Only the offsets in this topic. */
   readonly topic?: string;
   /** The `next` of the previous page. */
@@ -44,11 +40,9 @@ export interface KafkaGroupEntry {
 }
 
 /** The response to `deno.kafka_groups`. */
-export interface KafkaGroupPageMessage {
+export interface KafkaGroupPageMessage extends WithRequestId {
   /** Message type. */
   readonly type: "deno.kafka_group_page";
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** The groups and topics that the client's token may read. */
   readonly groups: readonly KafkaGroupEntry[];
   /** Addresses of the tenant's other coordinators. */
@@ -76,25 +70,17 @@ export interface KafkaTopicEnds {
 }
 
 /** Asks for the end offsets of the partitions that a broker leads. */
-export interface KafkaEndsMessage {
+export interface KafkaEndsMessage extends AboutNamespace, WithRequestId {
   /** Message type. */
   readonly type: "deno.kafka_ends";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** The topics, each with a group that the client's token is allowed to read on that topic. */
   readonly topics: readonly KafkaTopicGroup[];
 }
 
 /** The response to `deno.kafka_ends`. */
-export interface KafkaEndsInfoMessage {
+export interface KafkaEndsInfoMessage extends WithRequestId {
   /** Message type. */
   readonly type: "deno.kafka_ends_info";
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** For each topic, the offset after the newest event of each partition. */
   readonly topics: readonly KafkaTopicEnds[];
   /** Addresses of the other leaders of these topics. */

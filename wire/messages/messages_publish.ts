@@ -1,19 +1,14 @@
 // Publishing in JSON and idempotent producers (spec/wire.md §4.4). Members are named as on the
 // wire; 64-bit integers are `bigint`.
 
+import type { AboutStream, WithRequestId } from "./message_fields.ts";
 import type { ErrorDetail, RefusedReason } from "./message_values.ts";
 import type { RoutingMapping } from "../routing.ts";
 
 /** Publishes one record. */
-export interface PublishMessage {
+export interface PublishMessage extends AboutStream {
   /** Message type. */
   readonly type: "publish";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
   /** The record's bytes. */
   readonly payload: Uint8Array;
   /** Routing key, which picks the shard. */
@@ -27,15 +22,9 @@ export interface PublishMessage {
 }
 
 /** Publishes records that get contiguous offsets. */
-export interface PublishBatchMessage {
+export interface PublishBatchMessage extends AboutStream {
   /** Message type. */
   readonly type: "publish_batch";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
   /** The records' bytes. */
   readonly payloads: readonly Uint8Array[];
   /** This implementation only: each record's key and headers (§5.7). */
@@ -51,15 +40,9 @@ export interface PublishBatchMessage {
 }
 
 /** Declares the shard count by which the following keyed batches were routed. No response. */
-export interface PublishWidthMessage {
+export interface PublishWidthMessage extends AboutStream {
   /** Message type. */
   readonly type: "publish_width";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
   /** Shard count. */
   readonly shards: number;
   /** How keys pick a shard; absent = modulo. */
@@ -67,21 +50,17 @@ export interface PublishWidthMessage {
 }
 
 /** Accepts a publish. */
-export interface PublishOkMessage {
+export interface PublishOkMessage extends WithRequestId {
   /** Message type. */
   readonly type: "publish_ok";
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** Log offset of the first published record. */
   readonly offset?: bigint;
 }
 
 /** Refuses a publish. */
-export interface PublishErrorMessage {
+export interface PublishErrorMessage extends WithRequestId {
   /** Message type. */
   readonly type: "publish_error";
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** Human-readable error message. */
   readonly message: string;
   /** Error code. */
@@ -93,33 +72,23 @@ export interface PublishErrorMessage {
 }
 
 /** Asks for a producer id. */
-export interface ProducerInitMessage {
+export interface ProducerInitMessage extends WithRequestId {
   /** Message type. */
   readonly type: "producer_init";
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
 }
 
 /** The response to `producer_init`, with a new producer id. */
-export interface ProducerInitOkMessage {
+export interface ProducerInitOkMessage extends WithRequestId {
   /** Message type. */
   readonly type: "producer_init_ok";
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** Producer id, 64 random bits. */
   readonly producer_id: bigint;
 }
 
 /** Publishes a batch of an idempotent producer, identified by its sequence number. */
-export interface PublishIdempotentMessage {
+export interface PublishIdempotentMessage extends AboutStream, WithRequestId {
   /** Message type. */
   readonly type: "publish_idempotent";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
   /** The records' bytes. */
   readonly payloads: readonly Uint8Array[];
   /** This implementation only: each record's key and headers (§5.7). */
@@ -128,8 +97,6 @@ export interface PublishIdempotentMessage {
   readonly key?: Uint8Array;
   /** Shard index. */
   readonly shard?: number;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** Producer id, 64 random bits. */
   readonly producer_id: bigint;
   /** Sequence number of the batch, counted from 0 per producer and shard. */
@@ -137,11 +104,9 @@ export interface PublishIdempotentMessage {
 }
 
 /** Refuses an idempotent or conditional publish. */
-export interface PublishRefusedMessage {
+export interface PublishRefusedMessage extends WithRequestId {
   /** Message type. */
   readonly type: "publish_refused";
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** Why the publish was refused. */
   readonly reason: RefusedReason;
   /** Human-readable error message. */
@@ -149,15 +114,9 @@ export interface PublishRefusedMessage {
 }
 
 /** Publishes only if the shard's next offset is the expected one. */
-export interface PublishIfMessage {
+export interface PublishIfMessage extends AboutStream, WithRequestId {
   /** Message type. */
   readonly type: "publish_if";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
   /** The records' bytes. */
   readonly payloads: readonly Uint8Array[];
   /** This implementation only: each record's key and headers (§5.7). */
@@ -168,6 +127,4 @@ export interface PublishIfMessage {
   readonly shard?: number;
   /** Write only if this is the shard's next offset. */
   readonly expected_offset: bigint;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
 }

@@ -1,6 +1,7 @@
 // Session messages and generic responses (spec/wire.md §3, §4.2). Members are named as on the wire;
 // 64-bit integers are `bigint`.
 
+import type { AboutCache, AboutNamespace, AboutStream, WithRequestId } from "./message_fields.ts";
 import type { AckDurability, BrokerAddress, ErrorDetail, ShardOwner } from "./message_values.ts";
 import type { RoutingMapping } from "../routing.ts";
 
@@ -103,27 +104,17 @@ export interface TopologyViewMessage {
 }
 
 /** Asks for a stream's shard count. */
-export interface StreamShardsMessage {
+export interface StreamShardsMessage extends AboutStream, WithRequestId {
   /** Message type. */
   readonly type: "stream_shards";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
 }
 
 /** A stream's shard count; 0 if this broker does not know the stream. */
-export interface StreamShardsViewMessage {
+export interface StreamShardsViewMessage extends WithRequestId {
   /** Message type. */
   readonly type: "stream_shards_view";
   /** Shard count. */
   readonly shards: number;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** How keys pick a shard; absent = modulo. */
   readonly routing?: RoutingMapping;
   /** The durability guarantee of acks; sent only to clients that offered the feature. */
@@ -131,53 +122,35 @@ export interface StreamShardsViewMessage {
 }
 
 /** Asks for a cache's shard count. */
-export interface CacheShardsMessage {
+export interface CacheShardsMessage extends AboutCache, WithRequestId {
   /** Message type. */
   readonly type: "cache_shards";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Cache. */
-  readonly cache: string;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
 }
 
 /** A cache's shard count; 0 if this broker does not know the cache. */
-export interface CacheShardsViewMessage {
+export interface CacheShardsViewMessage extends WithRequestId {
   /** Message type. */
   readonly type: "cache_shards_view";
   /** Shard count. */
   readonly shards: number;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
 }
 
 /** Asks who owns the shards of a stream or cache. */
-export interface ShardOwnersMessage {
+export interface ShardOwnersMessage extends AboutNamespace, WithRequestId {
   /** Message type. */
   readonly type: "shard_owners";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
   /** Name of the stream or cache. */
   readonly name: string;
   /** Whether `name` is a stream or a cache. */
   readonly kind: "stream" | "cache";
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
 }
 
 /** The owner of each shard, in order; empty if the stream or cache is unknown. */
-export interface ShardOwnersViewMessage {
+export interface ShardOwnersViewMessage extends WithRequestId {
   /** Message type. */
   readonly type: "shard_owners_view";
   /** One entry per shard. */
   readonly owners: readonly ShardOwner[];
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
 }
 
 /** Redirects to the broker that leads the shard (§4.10). */

@@ -1,11 +1,11 @@
 // A broker's traffic and health, for operators (spec/wire.md §4.11).
 
+import type { WithRequestId } from "./message_fields.ts";
+
 /** Asks one broker for its statistics; answered by `deno.broker_stats_info`. */
-export interface BrokerStatsMessage {
+export interface BrokerStatsMessage extends WithRequestId {
   /** Message type. */
   readonly type: "deno.broker_stats";
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** Asks for the list of client connections too. */
   readonly with_connections?: boolean;
 }
@@ -39,11 +39,9 @@ export interface ConnectionEntry {
 }
 
 /** Statistics of one broker or worker. Counts cover all tenants since it started. */
-export interface BrokerStatsInfoMessage {
+export interface BrokerStatsInfoMessage extends WithRequestId {
   /** Message type. */
   readonly type: "deno.broker_stats_info";
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** The broker that answered; empty outside a cluster. */
   readonly node_id: string;
   /** Milliseconds since the broker started, on a monotonic clock. */

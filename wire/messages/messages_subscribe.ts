@@ -1,18 +1,13 @@
 // Subscribing, event streams, commits, bounded reads (spec/wire.md §4.5, §4.8, §4.9). Members are
 // named as on the wire; 64-bit integers are `bigint`.
 
+import type { AboutShard, AboutStream, WithRequestId } from "./message_fields.ts";
 import type { StateChange, StreamRecord, SubscribeStart } from "./message_values.ts";
 
 /** Opens a subscription to one shard. */
-export interface SubscribeMessage {
+export interface SubscribeMessage extends AboutStream {
   /** Message type. */
   readonly type: "subscribe";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
   /** Subscription id. */
   readonly subscription_id?: bigint;
   /** The position to start from. */
@@ -74,15 +69,9 @@ export interface EventStreamHelloMessage {
 }
 
 /** One event, JSON form. */
-export interface EventMessage {
+export interface EventMessage extends AboutStream {
   /** Message type. */
   readonly type: "event";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
   /** The record's bytes. */
   readonly payload: Uint8Array;
   /** Log offset. */
@@ -90,15 +79,9 @@ export interface EventMessage {
 }
 
 /** Events, JSON form. */
-export interface EventBatchMessage {
+export interface EventBatchMessage extends AboutStream {
   /** Message type. */
   readonly type: "event_batch";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
   /** The records' bytes. */
   readonly payloads: readonly Uint8Array[];
   /** Offset of the first event. */
@@ -150,23 +133,15 @@ export interface SubscriptionLaggedMessage {
 }
 
 /** Writes an event and state changes as one record. */
-export interface CommitMessage {
+export interface CommitMessage extends AboutStream, WithRequestId {
   /** Message type. */
   readonly type: "commit";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
   /** Key of the entity; picks the shard. */
   readonly entity_key: Uint8Array;
   /** The event's bytes. */
   readonly event: Uint8Array;
   /** State changes. */
   readonly changes: readonly StateChange[];
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** Write only if this is the shard's next offset. */
   readonly expected_offset?: bigint;
   /** Shard index. */
@@ -174,37 +149,27 @@ export interface CommitMessage {
 }
 
 /** Accepts a commit. */
-export interface CommitOkMessage {
+export interface CommitOkMessage extends WithRequestId {
   /** Message type. */
   readonly type: "commit_ok";
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** Log offset of the commit's record. */
   readonly offset: bigint;
 }
 
 /** Reads state written by commits. */
-export interface StateGetMessage {
+export interface StateGetMessage extends AboutStream, WithRequestId {
   /** Message type. */
   readonly type: "state_get";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
   /** Key of the entity; picks the shard. */
   readonly entity_key: Uint8Array;
   /** The state key to read. */
   readonly key: string;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** Shard index. */
   readonly shard?: number;
 }
 
 /** The response to `state_get`; `value` is `null` if the key has none. */
-export interface StateValueMessage {
+export interface StateValueMessage extends WithRequestId {
   /** Message type. */
   readonly type: "state_value";
   /** The value. */
@@ -213,22 +178,12 @@ export interface StateValueMessage {
   readonly version?: bigint;
   /** Offset of the newest commit that this result reflects. */
   readonly as_of?: bigint;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
 }
 
 /** Reads a page of records. */
-export interface StreamReadMessage {
+export interface StreamReadMessage extends AboutShard, WithRequestId {
   /** Message type. */
   readonly type: "stream_read";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
   /** First offset to read. */
   readonly from: bigint;
   /** Exclusive end offset. */
@@ -237,80 +192,52 @@ export interface StreamReadMessage {
   readonly max_records: number;
   /** Maximum payload bytes in the response; 0 = the broker's limit. */
   readonly max_bytes: bigint;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** This implementation only: asks for keys and headers, which then count towards `max_bytes`. */
   readonly with_blocks?: boolean;
 }
 
 /** A page of records. */
-export interface StreamRecordsMessage {
+export interface StreamRecordsMessage extends WithRequestId {
   /** Message type. */
   readonly type: "stream_records";
   /** The records. */
   readonly records: readonly StreamRecord[];
   /** Where the next page begins. */
   readonly next_offset: bigint;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
 }
 
 /** Asks for the first offset at or after a time. */
-export interface OffsetForTimeMessage {
+export interface OffsetForTimeMessage extends AboutShard, WithRequestId {
   /** Message type. */
   readonly type: "offset_for_time";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
   /** Time, microseconds since the Unix epoch. */
   readonly at_micros: bigint;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
 }
 
 /** The response to `offset_for_time`; `offset` is absent if no record is that recent. */
-export interface OffsetValueMessage {
+export interface OffsetValueMessage extends WithRequestId {
   /** Message type. */
   readonly type: "offset_value";
   /** Offset of the first record at or after the requested time. */
   readonly offset?: bigint;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
 }
 
 /** Hides the records below an offset. */
-export interface TrimBeforeMessage {
+export interface TrimBeforeMessage extends AboutShard, WithRequestId {
   /** Message type. */
   readonly type: "trim_before";
-  /** Tenant. */
-  readonly tenant_id: string;
-  /** Namespace. */
-  readonly namespace: string;
-  /** Stream. */
-  readonly stream: string;
-  /** Shard index. */
-  readonly shard: number;
   /** First offset to retain. */
   readonly before: bigint;
   /** Write only if this is the shard's next offset. */
   readonly expected_offset: bigint;
   /** Opaque bytes that are stored with the trim record. */
   readonly headers?: Uint8Array;
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
 }
 
 /** Accepts a trim. */
-export interface TrimOkMessage {
+export interface TrimOkMessage extends WithRequestId {
   /** Message type. */
   readonly type: "trim_ok";
-  /** Request id, chosen by the client and echoed. */
-  readonly request_id: bigint;
   /** Offset of the trim record; absent if nothing had to be written. */
   readonly offset?: bigint;
   /** The oldest readable offset after the trim. */
