@@ -6,7 +6,7 @@ import { todaysNames } from "./names.ts";
 
 Deno.test("every released setting, command, flag and metric still exists", async () => {
   const folder = new URL("released/", import.meta.url);
-  const released = [...Deno.readDirSync(folder)]
+  const released = [...Deno.readDirSync(folder)].filter(({ isDirectory }) => isDirectory)
     .map(({ name }) => Deno.readTextFileSync(new URL(`${name}/names.txt`, folder))).join("");
   const today = await todaysNames();
   const missing = released.trim().split("\n").filter((line) => {

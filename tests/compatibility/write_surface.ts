@@ -3,10 +3,10 @@
 // check pass. The folders of earlier releases stay.
 
 import { todaysNames } from "./names.ts";
+import { type Declarations, declarationsIn, writeRelease } from "./release_record.ts";
 import { type Described, TypeText } from "./type_text.ts";
 
 const ROOT = new URL("../../", import.meta.url);
-const COLUMNS = 100;
 /** Interfaces that programs implement and pass to another package: no new required members. */
 const IMPLEMENTED = new Map([["@felix/transport", "Transport"], ["@felix/storage", "Disk"], [
   "@felix/client/tokens",
@@ -71,27 +71,22 @@ class EntryPoint {
     });
   }
 
-  /** Prints the entry point's exported types, followed by one type for all its values. */
+  /** Prints the entry point's exported types, and its values as members of an object type. */
   lines(): string[] {
-    const types: string[] = [];
-    const constants: string[] = [];
-    const values: string[] = [];
+    const lines: string[] = [];
     for (const { name, declarations } of this.#symbols) {
       const functions: Described[] = [];
       for (const { kind, def } of declarations) {
         if (kind === "function") functions.push(def);
-        else if (kind === "variable") constants.push(`${name}: ${this.#constant(def)};`);
-        else types.push(this.#type(name, kind, def));
+        else if (kind === "variable") lines.push(`${name}: ${this.#constant(def)};`);
+        else lines.push(this.#type(name, kind, def));
         if (kind === "class" && this.#values.has(name)) {
-          values.push(`  ${name}: ${this.#constructors(def)};`);
+          lines.push(`${name}: ${this.#constructors(def)};`);
         }
       }
-      if (functions.length > 0) values.push(`  ${name}: ${this.#text.overloaded(functions)};`);
+      if (functions.length > 0) lines.push(`${name}: ${this.#text.overloaded(functions)};`);
     }
-    if (constants.length > 0) values.unshift(`  ${constants.join(" ")}`);
-    return values.length === 0
-      ? types
-      : [...types, "type ModuleValues = Kept<typeof now, {", ...values, "}>;"];
+    return lines;
   }
 
   /** `deno doc` describes an array that is `as const` as a mutable one. */
@@ -148,49 +143,20 @@ function instanceOf(def: Described) {
   return { properties: [...properties, ...declared], methods };
 }
 
-/** Breaks a line between members and arguments so that it fits. */
-function wrapped(line: string): string {
-  const lines: string[] = [];
-  const indent = line.startsWith(" ") ? "    " : "  ";
-  let rest = line;
-  while (rest.length > COLUMNS) {
-    const gap = ["; ", "{ ", ", ", " => ", " | ", " & ", " "].find((gap) =>
-      rest.lastIndexOf(gap, COLUMNS - gap.length) > COLUMNS / 3
-    );
-    if (gap === undefined) break;
-    const at = rest.lastIndexOf(gap, COLUMNS - gap.length) + gap.trimEnd().length;
-    lines.push(rest.slice(0, at));
-    rest = indent + rest.slice(at).trimStart();
-  }
-  return [...lines, rest].join("\n");
-}
-
 async function main(release: string | undefined): Promise<void> {
   if (release === undefined) throw new TypeError("usage: write_surface.ts RELEASE");
-  const folder = new URL(`released/${release}/`, import.meta.url);
-  await Deno.mkdir(folder, { recursive: true });
+  const entries = new Map<string, [string, Declarations]>();
   for (const [entry, file] of await entryPoints()) {
     const lines = new EntryPoint(await symbolsOf(file), await import(new URL(file, ROOT).href))
       .lines();
     const own = IMPLEMENTED.get(entry);
     if (own !== undefined) lines.push(`type Own${own} = Kept<${own}, now.${own}>;`);
     const name = entry.slice("@felix/".length).replaceAll("/", "_");
-    const text = [
-      "// deno-fmt-ignore-file",
-      "// deno-lint-ignore-file -- names and signatures of a release stay as they were",
-      `// What ${entry} gives to programs, as it was released. The type checker holds`,
-      "// today's code to it (kept.ts). Written by write_surface.ts, which says when to do so.",
-      "",
-      `import type * as now from "${entry === TESTING ? `../../../../${file}` : entry}";`,
-      `import type { Grown, Kept, Named, Without } from "../../kept.ts";`,
-      "",
-      ...lines.map(wrapped),
-      "",
-    ];
-    await Deno.writeTextFile(new URL(`${name}.ts`, folder), text.join("\n"));
+    const specifier = entry === TESTING ? `../../../../${file}` : entry;
+    entries.set(`${name}.ts`, [specifier, declarationsIn(lines.join("\n"))]);
   }
   const names = [...await todaysNames()].map(([name, what]) => [`${name}:`, ...what].join(" "));
-  await Deno.writeTextFile(new URL("names.txt", folder), `${names.sort().join("\n")}\n`);
+  writeRelease(release, entries, names);
 }
 
 if (import.meta.main) await main(Deno.args[0]);

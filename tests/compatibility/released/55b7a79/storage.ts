@@ -1,33 +1,36 @@
 // deno-fmt-ignore-file
 // deno-lint-ignore-file -- names and signatures of a release stay as they were
-// What @felix/storage gives to programs, as it was released. The type checker holds
-// today's code to it (kept.ts). Written by write_surface.ts, which says when to do so.
+// What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "@felix/storage";
-import type { Grown, Kept, Named } from "../../kept.ts";
+import type { Grown, Kept, Named, Without } from "../../kept.ts";
+import type { BatchTag, CacheChange, CacheCondition, CacheEntry, CacheEnvironment, CommitBody,
+  CommitBodyFault, CompactionEnvironment, CorruptionError, CrashShape, DiskLock, DiskOperation,
+  EncodeBuffer, Epoch, Fault, FormatKind, FsyncMode, KeyFilter, LogKind, LogSettings,
+  OffsetMismatchError, OpenMode, Pace, ProducerTable, ReadLimits, RecordKind, RecoveryPlan,
+  Refusal, RetentionPolicy, SimulatedCrash, StagedAppend, TrimmedError, ValueMemory,
+  VersionedValue, WatchResult, WatchStart, WriteResult } from "../a769997/storage.ts";
 
-type Disk = Named<now.Disk, { open: (path: string, mode: OpenMode, isHint?: boolean) => DiskFile;
+export type Disk = Named<now.Disk, {
+  open: (path: string, mode: OpenMode, isHint?: boolean) => DiskFile;
   list: (path: string) => string[] | null; fileSize: (path: string) => number | null;
   makeDirectory: (path: string) => Promise<void>; keepPrivate?: (path: string) => void;
   rename: (from: string, to: string) => void; unlink: (path: string) => void;
   removeDirectory: (path: string) => void; syncDirectory: (path: string) => Promise<void>;
   lock: (path: string, owner: string) => DiskLock | null; holder: (path: string) => string }>;
-type DiskFile = Named<now.DiskFile, {
+export type DiskFile = Named<now.DiskFile, {
   write: (bytes: Uint8Array, start: number, end: number, position: number) => number;
   read: (buffer: Uint8Array, position: number) => Promise<number>;
   readSync: (buffer: Uint8Array, position: number) => number; size: () => number;
   truncate: (length: number) => void; syncData: () => Promise<void>; syncDataNow?: () => boolean;
   sync: () => Promise<void>; close: () => void }>;
-type DiskLock = Named<now.DiskLock, { release: () => void }>;
-type OpenMode = Grown<now.OpenMode, "read" | "write" | "create">;
-type RealDisk = Kept<now.RealDisk, { open: (path: string, mode: OpenMode) => DiskFile;
+export type RealDisk = Kept<now.RealDisk, { open: (path: string, mode: OpenMode) => DiskFile;
   list: (path: string) => string[] | null; fileSize: (path: string) => number | null;
   makeDirectory: (path: string) => Promise<void>; keepPrivate: (path: string) => void;
   rename: (from: string, to: string) => void; unlink: (path: string) => void;
   removeDirectory: (path: string) => void; syncDirectory: (path: string) => Promise<void>;
   lock: (path: string, owner: string) => DiskLock | null; holder: (path: string) => string }>;
-type SimulatedCrash = Kept<now.SimulatedCrash, Error & { name: string; operation: DiskOperation }>;
-type SimulatedDisk = Kept<now.SimulatedDisk, { capacityBytes: any; maxWriteBytes: any;
+export type SimulatedDisk = Kept<now.SimulatedDisk, { capacityBytes: any; maxWriteBytes: any;
   beforeSync: ((() => Promise<void>)) | null; onSync: (((isNow: boolean) => void)) | null;
   beforeOperation: ((() => void)) | null; operations: number; crashed: boolean;
   crashAfter: (operations: number) => void; fail: (fault: Fault) => void;
@@ -41,59 +44,42 @@ type SimulatedDisk = Kept<now.SimulatedDisk, { capacityBytes: any; maxWriteBytes
   step: (operation: DiskOperation) => void;
   takeFault: (operation: DiskOperation, partial: boolean) => Fault | null;
   roomBytes: () => number }>;
-type CrashShape = Named<now.CrashShape, { names: "lost" | "kept"; data: DataShape }>;
-type DiskOperation = Grown<now.DiskOperation,
-  "create" | "write" | "truncate" | "sync" | "rename" | "unlink" | "makeDirectory" |
-  "removeDirectory" | "syncDirectory">;
-type Fault = Named<now.Fault, { operation: DiskOperation; code: "io" | "full";
-  afterBytes?: number }>;
-type DataShape = Grown<now.DataShape, "lost" | "kept" | "torn" | "zeroed" | "sized">;
-type CommitBody = Named<now.CommitBody, { event: Uint8Array;
-  operations: readonly CommitOperation[] }>;
-type CommitBodyFault = Grown<now.CommitBodyFault,
-  "truncated" | "unknown_version" | "unknown_op" | "key_not_utf8" | "trailing_bytes">;
-type CommitOperation = Grown<now.CommitOperation, { op: "put"; key: string;
-  value: Uint8Array } | { op: "delete"; key: string }>;
-type Epoch = Named<now.Epoch, { generation: number; start: number }>;
-type RecordExtension = Named<now.RecordExtension, { publisher: string | null; block: Uint8Array }>;
-type RecordKind = Named<now.RecordKind, (typeof now.RecordKind)[keyof typeof now.RecordKind]>;
-type BatchTag = Named<now.BatchTag, { producerId: bigint; sequence: bigint; length: number }>;
-type LogRecord = Named<now.LogRecord, { offset: number; timestampMicros: number; kind: RecordKind;
-  tag: BatchTag | null; payload: Uint8Array; extension?: Uint8Array }>;
-type NewRecord = Named<now.NewRecord, { payload: Uint8Array; kind?: RecordKind; tag?: BatchTag;
-  extension?: Uint8Array; timestampMicros?: number }>;
-type RecordRun = Kept<now.RecordRun, { length: number; body: Uint8Array;
+export type RecordExtension = Named<now.RecordExtension, { publisher: string | null;
+  block: Uint8Array }>;
+export type LogRecord = Named<now.LogRecord, { offset: number; timestampMicros: number;
+  kind: RecordKind; tag: BatchTag | null; payload: Uint8Array; extension?: Uint8Array }>;
+export type NewRecord = Named<now.NewRecord, { payload: Uint8Array; kind?: RecordKind;
+  tag?: BatchTag; extension?: Uint8Array; timestampMicros?: number }>;
+export type RecordRun = Kept<now.RecordRun, { length: number; body: Uint8Array;
   times: Float64Array | null; kinds: (readonly RecordKind[]) | null; tags: readonly BatchTag[];
   extensions: (readonly (Uint8Array | null)[]) | null; size: number; extensionBytes: number;
   version: number; [Symbol.iterator]: () => Generator<NewRecord, void, void>;
   without: (count: number) => now.RecordRun;
   encode: (bytes: Uint8Array, view: DataView, first: number, nowMicros: number) => number }>;
-type ShardKey = Named<now.ShardKey, { tenant: string; namespace: string; name: string;
+export type ShardKey = Named<now.ShardKey, { tenant: string; namespace: string; name: string;
   shard: number; incarnation?: number }>;
-type TrimBody = Named<now.TrimBody, { before: number; headers: Uint8Array | null }>;
-type Trim = Named<now.Trim, TrimBody & { offset: number }>;
-type EncodeBuffer = Kept<now.EncodeBuffer, { take: (size: number) => any }>;
-type BodyShape = Named<now.BodyShape, { maxRecords: number; maxBytes: number; isTimed?: boolean }>;
-type LogBody = Named<now.LogBody, { first: number; count: number; payloadBytes: number;
+export type TrimBody = Named<now.TrimBody, { before: number; headers: Uint8Array | null }>;
+export type Trim = Named<now.Trim, TrimBody & { offset: number }>;
+export type BodyShape = Named<now.BodyShape, { maxRecords: number; maxBytes: number;
+  isTimed?: boolean }>;
+export type LogBody = Named<now.LogBody, { first: number; count: number; payloadBytes: number;
   timestampMicros: number; storage: Uint8Array; publisher?: string; blocks?: Uint8Array }>;
-type BodyPage = Named<now.BodyPage, { bodies: readonly LogBody[]; next: number }>;
-type LogPage = Named<now.LogPage, { records: LogRecord[]; next: number }>;
-type ReadLimits = Named<now.ReadLimits, { maxBytes?: number; maxRecords?: number; until?: number }>;
-type RunPage = Named<now.RunPage, { records: now.RecordRun; next: number }>;
-type Generations = Kept<now.Generations, { state: any; history: readonly Epoch[]; isLost: boolean;
-  isStale: boolean; accepted: number; leader: string | null; commit: number; floor: number;
-  of: (offset: number) => number | null;
+export type BodyPage = Named<now.BodyPage, { bodies: readonly LogBody[]; next: number }>;
+export type LogPage = Named<now.LogPage, { records: LogRecord[]; next: number }>;
+export type RunPage = Named<now.RunPage, { records: now.RecordRun; next: number }>;
+export type Generations = Kept<now.Generations, { state: any; history: readonly Epoch[];
+  isLost: boolean; isStale: boolean; accepted: number; leader: string | null; commit: number;
+  floor: number; of: (offset: number) => number | null;
   accepts: (generation: number, leader?: string | null) => boolean;
   accept: (generation: number, leader?: string | null) => Promise<void>;
   hold: (holds: boolean) => Promise<void>; advance: (commit: number) => Promise<void>;
   label: (from: number, epochs: readonly Epoch[]) => Promise<void>; forget: () => void;
   settle: () => Promise<void>; cut: (offset: number) => Promise<void>; close: () => Promise<void>;
   checkCut: (offset: number) => void }>;
-type OpenSegments = Kept<now.OpenSegments, { disk: Disk; limit: number; size: number;
+export type OpenSegments = Kept<now.OpenSegments, { disk: Disk; limit: number; size: number;
   use: <Result>(path: string, read: (open: any) => Promise<Result>) => Promise<Result>;
   drop: (path: string) => void }>;
-type RetentionPolicy = Named<now.RetentionPolicy, { maxBytes?: number; maxAgeMicros?: number }>;
-type SegmentLog = Kept<now.SegmentLog, { segmentBytes: number; isFollowing: boolean;
+export type SegmentLog = Kept<now.SegmentLog, { segmentBytes: number; isFollowing: boolean;
   recovery: Pick<RecoveryPlan, "removals" | "cuts">; label: string; tail: number; base: number;
   newestMicros: number; durable: number; readable: number; producers: now.ProducerTable | null;
   landmarks: Readonly<Pick<any, "trim" | "commit">>; generations: now.Generations; bytes: number;
@@ -112,28 +98,20 @@ type SegmentLog = Kept<now.SegmentLog, { segmentBytes: number; isFollowing: bool
   beginGeneration: (generation: number) => Promise<number>;
   truncate: (offset: number) => Promise<void>; reset: (base: number) => Promise<void>;
   close: () => Promise<void> }>;
-type StagedAppend = Named<now.StagedAppend, { first: number; next: number }>;
-type FsyncMode = Grown<now.FsyncMode, "none" | "periodic" | "on_commit">;
-type LogEnvironment = Named<now.LogEnvironment, { disk: Disk; settings: LogSettings;
+export type LogEnvironment = Named<now.LogEnvironment, { disk: Disk; settings: LogSettings;
   nowMicros: () => number; encodeBuffer: now.EncodeBuffer; openSegments: now.OpenSegments;
   counters: now.StorageCounters; pace?: any; plans?: Map<string, any>;
   warn?: (what: string) => void }>;
-type LogSettings = Named<now.LogSettings, { fsync: FsyncMode; segmentBytes: number;
-  indexSpacingBytes: number; maxRecordsPerRead: number; verifyAllOnOpen: boolean;
-  repairChecksumTail: boolean }>;
-type StorageCounters = Kept<now.StorageCounters, { appendedRecords: number; appendedBytes: number;
-  syncs: number; syncFailures: number; syncedRecords: number; segmentRolls: number;
-  segmentRollFailures: number; indexWriteFailures: number; readRecords: number; readBytes: number;
-  retentionSegmentsDeleted: number; retentionBytesReclaimed: number; retentionFailures: number;
-  recoveryTruncatedBytes: number; recoveryAbandonedRolls: number; recoveryIndexRebuilds: number;
-  producerStateRebuilds: number; producerWriteFailures: number; fullWrites: number;
-  writeFailed: (reason: unknown) => void }>;
-type CacheEntry = Kept<now.CacheEntry, { value: Uint8Array | null; newer: now.CacheEntry | null;
-  older: now.CacheEntry | null; key: string; offset: number; version: number; expiresAtMs: number;
-  bytes: number; expired: (nowMs: number) => boolean }>;
-type CacheLog = Kept<now.CacheLog, { projection: any; staged: Map<string, any>; size: number;
-  label: string; frontier: number; base: number; watches: number; compactions: number;
-  sizes: { logBytes: number; liveBytes: number };
+export type StorageCounters = Kept<now.StorageCounters, { appendedRecords: number;
+  appendedBytes: number; syncs: number; syncFailures: number; syncedRecords: number;
+  segmentRolls: number; segmentRollFailures: number; indexWriteFailures: number;
+  readRecords: number; readBytes: number; retentionSegmentsDeleted: number;
+  retentionBytesReclaimed: number; retentionFailures: number; recoveryTruncatedBytes: number;
+  recoveryAbandonedRolls: number; recoveryIndexRebuilds: number; producerStateRebuilds: number;
+  producerWriteFailures: number; fullWrites: number; writeFailed: (reason: unknown) => void }>;
+export type CacheLog = Kept<now.CacheLog, { projection: any; staged: Map<string, any>;
+  size: number; label: string; frontier: number; base: number; watches: number;
+  compactions: number; sizes: { logBytes: number; liveBytes: number };
   find: (key: string, nowMs: number) => now.CacheEntry | null;
   entryOf: (key: string) => now.CacheEntry | undefined;
   entries: () => IterableIterator<now.CacheEntry>;
@@ -153,83 +131,34 @@ type CacheLog = Kept<now.CacheLog, { projection: any; staged: Map<string, any>; 
   remove: (key: string, bytes: number) => void; notify: (change: CacheChange) => void;
   copyBelow: (cut: number, spend: (bytes: number) => Promise<void>) => Promise<void>;
   holdsBelow: (cut: number) => boolean; readersGone: () => Promise<unknown> }>;
-type CacheEnvironment = Named<now.CacheEnvironment, CompactionEnvironment & {
-  values: now.ValueMemory; nowMs: () => number }>;
-type VersionedValue = Named<now.VersionedValue, { value: Uint8Array; version: number }>;
-type CacheChange = Named<now.CacheChange, { key: string; value: Uint8Array | null; offset: number;
-  expiresAtMs: number }>;
-type CacheWatch = Kept<now.CacheWatch, { resumeOffset: number; resnapshot: boolean;
+export type CacheWatch = Kept<now.CacheWatch, { resumeOffset: number; resnapshot: boolean;
   currentValues: number; onReady: ((() => void)) | null; onClose: ((() => void)) | null;
   behind: boolean; missed: number | null; ended: boolean; restart: number | null; queued: number;
   take: () => CacheChange | undefined; fetch: () => Promise<void>;
   offer: (change: CacheChange) => void; matches: (key: string) => boolean; end: () => void;
   close: () => void }>;
-type KeyFilter = Grown<now.KeyFilter, { key: string } | { prefix: string }>;
-type WatchResult = Grown<now.WatchResult, { kind: "watching";
-  watch: now.CacheWatch } | { kind: "in_future"; available: number }>;
-type WatchStart = Grown<now.WatchStart, { kind: "live" } | { kind: "retained";
-  nowMs: number } | { kind: "from"; offset: number; nowMs: number }>;
-type CacheCondition = Grown<now.CacheCondition, "absent" | { version: number }>;
-type WriteResult = Named<now.WriteResult, { applied: boolean; version: number | null;
-  value: Uint8Array | null }>;
-type CommitState = Kept<now.CommitState, {
+export type CommitState = Kept<now.CommitState, {
   get: (key: string, until: number) => Promise<StateValue> }>;
-type StateValue = Named<now.StateValue, { value: Uint8Array | null; version: number | null;
+export type StateValue = Named<now.StateValue, { value: Uint8Array | null; version: number | null;
   asOf: number | null }>;
-type CounterLog = Kept<now.CounterLog, { projection: any; size: number; compactions: number;
+export type CounterLog = Kept<now.CounterLog, { projection: any; size: number; compactions: number;
   get: (key: string) => bigint | null; getInOrder: (key: string) => Promise<bigint | null>;
   add: (key: string, delta: bigint) => Promise<bigint | null>; compacted: () => Promise<void>;
   close: () => Promise<void>; copyBelow: (cut: number,
   spend: (bytes: number) => Promise<void>) => Promise<void>; holdsBelow: (cut: number) => boolean;
   readersGone: () => Promise<unknown> }>;
-type LogKeeper = Named<now.LogKeeper, {
+export type LogKeeper = Named<now.LogKeeper, {
   commit: (staged: Pick<StagedAppend, "next">) => Promise<void>;
   secure: (next: number) => Promise<void> }>;
-type CompactionEnvironment = Named<now.CompactionEnvironment, { pace: now.Pace;
-  onCompactionFailed: (label: string, error: unknown) => void; compactionFloorBytes?: number }>;
-type Pace = Kept<now.Pace, { spend: (bytes: number, signal: AbortSignal) => Promise<void> }>;
-type UseOrder<Entry extends { newer: Entry | null;
+export type UseOrder<Entry extends { newer: Entry | null;
   older: Entry | null }> = Kept<now.UseOrder<Entry>, { oldest: Entry | null;
   use: (entry: Entry) => void; add: (entry: Entry) => void; remove: (entry: Entry) => void }>;
-type ValueMemory = Kept<now.ValueMemory, { bytes: number; budgetBytes: number;
-  hold: (entry: now.CacheEntry, value: Uint8Array) => void; use: (entry: now.CacheEntry) => void;
-  drop: (entry: now.CacheEntry) => void }>;
-type ProducerTable = Kept<now.ProducerTable, { size: number; isEmpty: boolean;
-  observe: (offset: number, record: any) => void;
-  admit: (argument0: OfferedBatch, tail: number) => Admission;
-  openBatch: (tail: number) => any | null; forgetBelow: (base: number) => void;
-  snapshot: (asOf: number) => any }>;
-type Admission = Grown<now.Admission, { kind: "append" } | { kind: "resume"; first: number;
-  held: number } | { kind: "duplicate"; first: number;
-  length: number } | { kind: "sequence_reused"; first: number; length: number;
-  held: number } | { kind: "sequence_gap";
-  expected: bigint } | { kind: "sequence_expired" } | { kind: "unknown_producer" }>;
-type OfferedBatch = Named<now.OfferedBatch, { producerId: bigint; sequence: bigint;
-  payloads: readonly Uint8Array[] }>;
-type PlannedCut = Named<now.PlannedCut, { segment: number; length: number; discardedBytes: number;
-  cause: string }>;
-type FoundSegment = Named<now.FoundSegment, { id: number; version: number; base: number;
-  next: number; bytes: number; newestTimestampMicros: number; index: any | null;
-  firstMark: number | null }>;
-type RecoveryPlan = Named<now.RecoveryPlan, { removals: readonly number[];
-  cuts: readonly PlannedCut[]; indexes: readonly FoundSegment[]; sealed: readonly FoundSegment[];
-  newest: FoundSegment | null }>;
-type CorruptionError = Kept<now.CorruptionError, now.StorageError & { name: string;
-  kind: FormatKind; label: string; segment: number; position: number }>;
-type OffsetMismatchError = Kept<now.OffsetMismatchError, now.StorageError & { name: string;
-  expected: number; tail: number }>;
-type StorageError = Kept<now.StorageError, Error & { name: string; code: StorageCode }>;
-type TrimmedError = Kept<now.TrimmedError, now.StorageError & { name: string; requested: number;
-  oldest: number }>;
-type FormatKind = Grown<now.FormatKind,
-  "Truncated" | "SegmentMagic" | "SegmentVersion" | "SegmentFlags" | "SegmentHeaderChecksum" |
-  "RecordHeaderChecksum" | "RecordFlags" | "RecordTooLarge" | "RecordChecksum" |
-  "OffsetOutOfOrder">;
-type StorageCode = Grown<now.StorageCode,
+export type StorageError = Kept<now.StorageError, Error & { name: string; code: StorageCode }>;
+export type StorageCode = Grown<now.StorageCode,
   "io" | "full" | "busy" | "sync_failed" | "corruption" | "trimmed" | "below_commit" |
   "stale_generation" | "outside_log" | "closed" | "invalid_range" | "invalid_config" |
   "too_large" | "offset_mismatch" | "locked">;
-type LogStore = Kept<now.LogStore, { counters: now.StorageCounters; settings: LogSettings;
+export type LogStore = Kept<now.LogStore, { counters: now.StorageCounters; settings: LogSettings;
   logs: now.SegmentLog[]; damagedLogs: number;
   isDamaged: (kind: LogKind, key: ShardKey) => boolean;
   directoryOf: (kind: LogKind, key: ShardKey) => string;
@@ -239,17 +168,14 @@ type LogStore = Kept<now.LogStore, { counters: now.StorageCounters; settings: Lo
   closeLog: (kind: LogKind, key: ShardKey) => Promise<void>;
   removeLog: (kind: LogKind, key: ShardKey) => Promise<void>; flush: () => Promise<void>;
   retain: () => Promise<void>; close: () => Promise<void> }>;
-type LogKind = Grown<now.LogKind, "streams" | "caches" | "counters" | "groups" | "dead-letters">;
-type Refusal = Named<now.Refusal, { directory: string; error: now.StorageError }>;
-type StoreOptions = Named<now.StoreOptions, { disk: Disk; root: string;
+export type StoreOptions = Named<now.StoreOptions, { disk: Disk; root: string;
   settings?: Partial<LogSettings>; fsyncOf?: Partial<Record<LogKind, FsyncMode>>;
   nowMicros: () => number; owner: string | null; warn?: (what: string) => void }>;
-type Values = Kept<typeof now, {
-  CRASH_SHAPES: readonly CrashShape[]; MAX_PUBLISHER_BYTES: 255; BODY_HEADROOM_BYTES: number;
-    EXTENDED_VERSION: 7; MAX_PAYLOAD_BYTES: number; RecordKind: { plain: number;
-    batchStart: number; batchContinuation: number; generationStart: number; commit: number;
-    trim: number }; DEFAULT_LOG_SETTINGS: LogSettings;
-  RealDisk: (new () => any) & object;
+export type Values = Kept<typeof now, { CRASH_SHAPES: readonly CrashShape[];
+  MAX_PUBLISHER_BYTES: 255; BODY_HEADROOM_BYTES: number; EXTENDED_VERSION: 7;
+  MAX_PAYLOAD_BYTES: number; RecordKind: { plain: number; batchStart: number;
+  batchContinuation: number; generationStart: number; commit: number; trim: number };
+  DEFAULT_LOG_SETTINGS: LogSettings; RealDisk: (new () => any) & object;
   SimulatedCrash: (new (operation: DiskOperation) => any) & object;
   SimulatedDisk: (new () => any) & object;
   readWhole: (disk: Disk, path: string) => Promise<Uint8Array | null>;
@@ -258,45 +184,40 @@ type Values = Kept<typeof now, {
   crc32: (bytes: Uint8Array, start: number, end: number, before?: number) => number;
   decodeExtension: (bytes: Uint8Array) => RecordExtension;
   encodeExtensions: (publisher: string | null,
-    blocks: readonly Uint8Array[]) => (Uint8Array | null)[];
+  blocks: readonly Uint8Array[]) => (Uint8Array | null)[];
   getU64: (view: DataView, at: number) => number;
   setU64: (view: DataView, at: number, value: number) => void;
-  bodyOf: (parts: readonly Uint8Array[]) => Uint8Array;
-  holdsEvent: (kind: RecordKind) => boolean;
+  bodyOf: (parts: readonly Uint8Array[]) => Uint8Array; holdsEvent: (kind: RecordKind) => boolean;
   RecordRun: (new (length: number, body: Uint8Array, times?: Float64Array | null,
-    kinds?: (readonly RecordKind[]) | null, tags?: readonly BatchTag[],
-    extensions?: (readonly (Uint8Array | null)[]) | null) => any) & {
-    of: (records: readonly NewRecord[]) => now.RecordRun;
-    join: (runs: readonly now.RecordRun[]) => now.RecordRun };
-  shardDirectoryName: (key: ShardKey) => string;
-  shardLabel: (argument0: ShardKey) => string;
-  encodeTrimBody: (argument0: TrimBody) => Uint8Array;
-  EncodeBuffer: (new () => any) & object;
+  kinds?: (readonly RecordKind[]) | null, tags?: readonly BatchTag[],
+  extensions?: (readonly (Uint8Array | null)[]) | null) => any) & {
+  of: (records: readonly NewRecord[]) => now.RecordRun;
+  join: (runs: readonly now.RecordRun[]) => now.RecordRun };
+  shardDirectoryName: (key: ShardKey) => string; shardLabel: (argument0: ShardKey) => string;
+  encodeTrimBody: (argument0: TrimBody) => Uint8Array; EncodeBuffer: (new () => any) & object;
   OpenSegments: (new (disk: Disk, limit?: number | ((() => number))) => any) & object;
   writeFileSynced: (disk: Disk, path: string, bytes: Uint8Array) => Promise<void>;
   SegmentLog: { open: (environment: LogEnvironment, directory: string, label: string,
-    base?: number, producers?: boolean) => Promise<now.SegmentLog> };
+  base?: number, producers?: boolean) => Promise<now.SegmentLog> };
   StorageCounters: (new () => any) & object;
   CacheEntry: (new (key: string, offset: number, version: number, expiresAtMs: number,
-    bytes: number) => any) & object;
-  CacheLog: { open: (log: now.SegmentLog, environment: CacheEnvironment,
-    replayed?: any) => Promise<now.CacheLog>;
-    follow: (log: now.SegmentLog, environment: CacheEnvironment) => now.CacheLog };
+  bytes: number) => any) & object; CacheLog: {
+  open: (log: now.SegmentLog, environment: CacheEnvironment,
+  replayed?: any) => Promise<now.CacheLog>;
+  follow: (log: now.SegmentLog, environment: CacheEnvironment) => now.CacheLog };
   CommitState: (new (log: now.SegmentLog) => any) & object;
   CounterLog: { open: (log: now.SegmentLog,
-    environment: CompactionEnvironment) => Promise<now.CounterLog>;
-    follow: (log: now.SegmentLog, environment: CompactionEnvironment) => now.CounterLog };
+  environment: CompactionEnvironment) => Promise<now.CounterLog>;
+  follow: (log: now.SegmentLog, environment: CompactionEnvironment) => now.CounterLog };
   Pace: (new (bytesPerSecond: number, nowMs: () => number, sleep: (ms: number,
-    signal: AbortSignal) => Promise<void>) => any) & object;
-  UseOrder: (new () => any) & object;
+  signal: AbortSignal) => Promise<void>) => any) & object; UseOrder: (new () => any) & object;
   ValueMemory: (new (budgetBytes: number) => any) & object;
   ProducerTable: (new (limits?: any) => any) & {
-    restore: (snapshot: any, limits?: any) => now.ProducerTable };
+  restore: (snapshot: any, limits?: any) => now.ProducerTable };
   CorruptionError: (new (kind: FormatKind, label: string, segment: number, position: number,
-    detail?: string) => any) & object;
+  detail?: string) => any) & object;
   OffsetMismatchError: (new (label: string, expected: number, tail: number) => any) & object;
   StorageError: (new (code: StorageCode, message: string, options?: ErrorOptions) => any) & object;
   TrimmedError: (new (label: string, requested: number, oldest: number) => any) & object;
-  LogStore: { open: (options: StoreOptions) => Promise<now.LogStore> };
-}>;
-type OwnDisk = Kept<Disk, now.Disk>;
+  LogStore: { open: (options: StoreOptions) => Promise<now.LogStore> }; }>;
+export type OwnDisk = Kept<Disk, now.Disk>;

@@ -1,24 +1,22 @@
 // deno-fmt-ignore-file
 // deno-lint-ignore-file -- names and signatures of a release stay as they were
-// What @felix/transport/certificates gives to programs, as it was released. The type checker holds
-// today's code to it (kept.ts). Written by write_surface.ts, which says when to do so.
+// What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "@felix/transport/certificates";
-import type { Grown, Kept, Named } from "../../kept.ts";
+import type { Grown, Kept, Named, Without } from "../../kept.ts";
 
-type CertificateRequest = Named<now.CertificateRequest, { names: readonly string[];
+export type CertificateRequest = Named<now.CertificateRequest, { names: readonly string[];
   validFrom?: Date; validUntil?: Date }>;
-type KeyedCertificate = Named<now.KeyedCertificate, { cert: string; key: string }>;
-type DevelopmentCertificates = Named<now.DevelopmentCertificates, { caFile: string;
+export type KeyedCertificate = Named<now.KeyedCertificate, { cert: string; key: string }>;
+export type DevelopmentCertificates = Named<now.DevelopmentCertificates, { caFile: string;
   certFile: string; keyFile: string; ca: string; cert: string; key: string }>;
-type CertificateMaker = Named<now.CertificateMaker, {
+export type CertificateMaker = Named<now.CertificateMaker, {
   createCertificateAuthority: (commonName: string) => Promise<KeyedCertificate>;
   issueCertificate: (authority: KeyedCertificate,
   request: CertificateRequest) => Promise<KeyedCertificate>;
   ensureDevelopmentCertificates: (directory: string,
   names?: readonly string[]) => Promise<DevelopmentCertificates> }>;
-type Values = Kept<typeof now, {
+export type Values = Kept<typeof now, {
   createCertificateAuthority: (CertificateMaker)["createCertificateAuthority"];
-    ensureDevelopmentCertificates: (CertificateMaker)["ensureDevelopmentCertificates"];
-    issueCertificate: (CertificateMaker)["issueCertificate"];
-}>;
+  ensureDevelopmentCertificates: (CertificateMaker)["ensureDevelopmentCertificates"];
+  issueCertificate: (CertificateMaker)["issueCertificate"]; }>;

@@ -1,13 +1,12 @@
 // deno-fmt-ignore-file
 // deno-lint-ignore-file -- names and signatures of a release stay as they were
-// What @felix/client gives to programs, as it was released. The type checker holds
-// today's code to it (kept.ts). Written by write_surface.ts, which says when to do so.
+// What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "@felix/client";
-import type { Grown, Kept, Named } from "../../kept.ts";
+import type { Grown, Kept, Named, Without } from "../../kept.ts";
 
-type FelixClient = Named<now.FelixClient, AsyncDisposable & { tenant: string; closed: boolean;
-  namespace: (name: string) => NamespaceView;
+export type FelixClient = Named<now.FelixClient, AsyncDisposable & { tenant: string;
+  closed: boolean; namespace: (name: string) => NamespaceView;
   stream: (name: string, options?: { namespace?: string }) => StreamHandle;
   cache: (name: string, options?: { namespace?: string }) => CacheHandle;
   counters: (cache: string, options?: { namespace?: string }) => CounterHandle;
@@ -19,11 +18,11 @@ type FelixClient = Named<now.FelixClient, AsyncDisposable & { tenant: string; cl
   supports: (feature: FeatureName) => boolean; connections: () => readonly ConnectionInfo[];
   flush: (options?: CallOptions) => Promise<void>; metrics: () => ClientMetrics;
   close: (options?: { drainMs?: number }) => Promise<void> }>;
-type NamespaceView = Named<now.NamespaceView, { name: string;
+export type NamespaceView = Named<now.NamespaceView, { name: string;
   stream: (name: string) => StreamHandle; cache: (name: string) => CacheHandle;
   counters: (cache: string) => CounterHandle;
   group: (stream: string, group: string, options?: StreamGroupOptions) => GroupHandle }>;
-type StreamHandle = Named<now.StreamHandle, { namespace: string; name: string;
+export type StreamHandle = Named<now.StreamHandle, { namespace: string; name: string;
   publish: (payload: BytesLike, options?: PublishOptions) => Promise<PublishResult>;
   publishBatch: (payloads: readonly BytesLike[],
   options?: PublishOptions) => Promise<PublishResult>;
@@ -35,7 +34,7 @@ type StreamHandle = Named<now.StreamHandle, { namespace: string; name: string;
   group: (name: string, options?: StreamGroupOptions) => GroupHandle;
   groups: (options?: CallOptions) => Promise<StreamGroupShard[]>;
   routing: (options?: CallOptions) => Promise<StreamRouting> }>;
-type CacheHandle = Named<now.CacheHandle, { namespace: string; name: string;
+export type CacheHandle = Named<now.CacheHandle, { namespace: string; name: string;
   put: (key: string, value: BytesLike, options?: CachePutOptions) => Promise<void>;
   get: (key: string, options?: CallOptions) => Promise<Uint8Array | null>;
   getText: (key: string, options?: CallOptions) => Promise<string | null>;
@@ -44,41 +43,42 @@ type CacheHandle = Named<now.CacheHandle, { namespace: string; name: string;
   watch: (options: WatchOptions) => Promise<CacheWatch>;
   mirror: (options: { prefix: string } & CallOptions) => Promise<CacheMirror>;
   shards: (options?: CallOptions) => Promise<number> }>;
-type CachePutOptions = Named<now.CachePutOptions, CacheWriteOptions & { ttlMs?: number }>;
-type CacheWriteOptions = Named<now.CacheWriteOptions, CallOptions & { idempotentRetry?: boolean }>;
-type CacheMirror = Named<now.CacheMirror, AsyncDisposable & { ready: Promise<void>; size: number;
-  failure: now.FelixError | null; get: (key: string) => Uint8Array | undefined;
+export type CachePutOptions = Named<now.CachePutOptions, CacheWriteOptions & { ttlMs?: number }>;
+export type CacheWriteOptions = Named<now.CacheWriteOptions, CallOptions & {
+  idempotentRetry?: boolean }>;
+export type CacheMirror = Named<now.CacheMirror, AsyncDisposable & { ready: Promise<void>;
+  size: number; failure: now.FelixError | null; get: (key: string) => Uint8Array | undefined;
   has: (key: string) => boolean; entries: () => IterableIterator<[string, Uint8Array]>;
   changes: () => AsyncIterable<CacheChange>; close: () => Promise<void> }>;
-type CacheChange = Named<now.CacheChange, { key: string; value: Uint8Array | null;
+export type CacheChange = Named<now.CacheChange, { key: string; value: Uint8Array | null;
   previous: Uint8Array | undefined }>;
-type CacheChangeItem = Named<now.CacheChangeItem, { type: "change"; key: string;
+export type CacheChangeItem = Named<now.CacheChangeItem, { type: "change"; key: string;
   value: Uint8Array | null; offset: Offset; shard: number; expiresAt: Date | null;
   retained: boolean }>;
-type CacheWatch = Named<now.CacheWatch, AsyncIterable<WatchItem> & AsyncDisposable & {
+export type CacheWatch = Named<now.CacheWatch, AsyncIterable<WatchItem> & AsyncDisposable & {
   retainedCount: bigint | null; resumeOffset: Offset | null;
   resumeOffsets: () => Map<number, Offset>;
   next: (options?: CallOptions) => Promise<WatchItem | null>; close: () => Promise<void> }>;
-type WatchItem = Grown<now.WatchItem, CacheChangeItem | { type: "stateComplete" } | {
+export type WatchItem = Grown<now.WatchItem, CacheChangeItem | { type: "stateComplete" } | {
   type: "lagged"; shard: number; resumeFrom: Offset } | { type: "resnapshot";
   shard: number } | { type: "shardMoved"; shard: number;
   addr: string | null } | { type: "shardClosed"; shard: number; error: now.FelixError }>;
-type WatchOptions = Named<now.WatchOptions, CallOptions & { key?: string; prefix?: string;
+export type WatchOptions = Named<now.WatchOptions, CallOptions & { key?: string; prefix?: string;
   retained?: boolean; from?: Offset | Readonly<Record<number, Offset>> | ReadonlyMap<number,
   Offset>; shard?: number | "all"; onLag?: "rewatch" | "end" }>;
-type CounterHandle = Named<now.CounterHandle, { namespace: string; cache: string;
+export type CounterHandle = Named<now.CounterHandle, { namespace: string; cache: string;
   add: (key: string, delta: bigint | number, options?: CallOptions) => Promise<bigint>;
   get: (key: string, options?: CallOptions) => Promise<bigint | null> }>;
-type Claim = Named<now.Claim, ClaimControl & AsyncDisposable & { shard: number; offset: Offset;
-  attempts: number; payload: Uint8Array; publisher?: string; skippedBefore: bigint; deadline: Date;
-  settled: boolean; text: () => string; json: <T = unknown>() => T }>;
-type ClaimControl = Named<now.ClaimControl, { ack: (options?: CallOptions) => Promise<void>;
+export type Claim = Named<now.Claim, ClaimControl & AsyncDisposable & { shard: number;
+  offset: Offset; attempts: number; payload: Uint8Array; publisher?: string; skippedBefore: bigint;
+  deadline: Date; settled: boolean; text: () => string; json: <T = unknown>() => T }>;
+export type ClaimControl = Named<now.ClaimControl, { ack: (options?: CallOptions) => Promise<void>;
   nack: (options?: CallOptions & { delayMs?: number }) => Promise<void>;
   extend: (extendMs: number, options?: CallOptions) => Promise<number>;
   deadLetter: (options?: CallOptions) => Promise<void> }>;
-type RecordReference = Named<now.RecordReference, { shard: number; offset: Offset }>;
-type GroupDescription = Named<now.GroupDescription, { shards: readonly GroupShard[] }>;
-type GroupHandle = Named<now.GroupHandle, { stream: string; name: string;
+export type RecordReference = Named<now.RecordReference, { shard: number; offset: Offset }>;
+export type GroupDescription = Named<now.GroupDescription, { shards: readonly GroupShard[] }>;
+export type GroupHandle = Named<now.GroupHandle, { stream: string; name: string;
   poll: (options?: PollOptions) => Promise<Claim[]>;
   ackAll: (claims: readonly Claim[], options?: CallOptions) => Promise<void>;
   claimed: (record: RecordReference & { attempts?: number }) => ClaimControl;
@@ -90,31 +90,32 @@ type GroupHandle = Named<now.GroupHandle, { stream: string; name: string;
   describe: (options?: CallOptions) => Promise<GroupDescription>;
   delete: (options?: CallOptions) => Promise<boolean>;
   consume: (handler: ClaimHandler, options?: GroupWorkerOptions) => GroupWorker }>;
-type GroupOptions = Named<now.GroupOptions, StreamGroupOptions & { namespace?: string }>;
-type GroupPosition = Named<now.GroupPosition, RecordReference & { moved: boolean }>;
-type GroupShard = Named<now.GroupShard, { shard: number; committed: Offset | null; tail: Offset;
-  lag: bigint; inFlight: number; owed: number; deadLetters: number }>;
-type PollOptions = Named<now.PollOptions, CallOptions & { maxRecords?: number; waitMs?: number;
-  visibilityMs?: number; reclaim?: boolean }>;
-type StreamGroupOptions = Named<now.StreamGroupOptions, { shards?: "all" | number;
+export type GroupOptions = Named<now.GroupOptions, StreamGroupOptions & { namespace?: string }>;
+export type GroupPosition = Named<now.GroupPosition, RecordReference & { moved: boolean }>;
+export type GroupShard = Named<now.GroupShard, { shard: number; committed: Offset | null;
+  tail: Offset; lag: bigint; inFlight: number; owed: number; deadLetters: number }>;
+export type PollOptions = Named<now.PollOptions, CallOptions & { maxRecords?: number;
+  waitMs?: number; visibilityMs?: number; reclaim?: boolean }>;
+export type StreamGroupOptions = Named<now.StreamGroupOptions, { shards?: "all" | number;
   consumer?: string; assumedVisibilityMs?: number }>;
-type StreamGroupShard = Named<now.StreamGroupShard, GroupShard & { group: string;
+export type StreamGroupShard = Named<now.StreamGroupShard, GroupShard & { group: string;
   oldestClaimMs: number; highestAttempts: number }>;
-type ClaimHandler = Named<now.ClaimHandler, (claim: Claim,
+export type ClaimHandler = Named<now.ClaimHandler, (claim: Claim,
   context: HandlerContext) => void | Verdict | (Promise<void | Verdict>)>;
-type GroupWorker = Named<now.GroupWorker, AsyncDisposable & { done: Promise<void>;
+export type GroupWorker = Named<now.GroupWorker, AsyncDisposable & { done: Promise<void>;
   stop: () => Promise<void>; stats: () => WorkerStats }>;
-type GroupWorkerOptions = Named<now.GroupWorkerOptions, { concurrency?: number; prefetch?: number;
-  waitMs?: number; visibilityMs?: number; heartbeat?: boolean; retry?: WorkerRetry;
-  onError?: (error: unknown, claim: Claim) => Verdict | void; signal?: AbortSignal;
-  drainMs?: number }>;
-type HandlerContext = Named<now.HandlerContext, { signal: AbortSignal }>;
-type Verdict = Grown<now.Verdict, "ack" | "nack" | "deadLetter" | { nack: { delayMs: number } }>;
-type WorkerRetry = Named<now.WorkerRetry, { baseMs?: number; maxMs?: number;
+export type GroupWorkerOptions = Named<now.GroupWorkerOptions, { concurrency?: number;
+  prefetch?: number; waitMs?: number; visibilityMs?: number; heartbeat?: boolean;
+  retry?: WorkerRetry; onError?: (error: unknown, claim: Claim) => Verdict | void;
+  signal?: AbortSignal; drainMs?: number }>;
+export type HandlerContext = Named<now.HandlerContext, { signal: AbortSignal }>;
+export type Verdict = Grown<now.Verdict, "ack" | "nack" | "deadLetter" | { nack: {
+  delayMs: number } }>;
+export type WorkerRetry = Named<now.WorkerRetry, { baseMs?: number; maxMs?: number;
   maxAttempts?: number }>;
-type WorkerStats = Named<now.WorkerStats, { handled: bigint; failed: bigint; nacked: bigint;
+export type WorkerStats = Named<now.WorkerStats, { handled: bigint; failed: bigint; nacked: bigint;
   deadLettered: bigint; staleClaims: bigint; running: number; held: number; reconnects: bigint }>;
-type ConnectOptions = Named<now.ConnectOptions, { addresses: string | (readonly string[]);
+export type ConnectOptions = Named<now.ConnectOptions, { addresses: string | (readonly string[]);
   tenant: string; namespace?: string;
   token: string | TokenProvider | ((() => string | Promise<string>)); serverName?: string;
   tls?: TlsOptions; clientName?: string; discovery?: boolean; pools?: PoolOptions;
@@ -124,23 +125,23 @@ type ConnectOptions = Named<now.ConnectOptions, { addresses: string | (readonly 
   dialTimeoutMs?: number; keepAliveMs?: number; idleTimeoutMs?: number; maxFrameBytes?: number;
   logger?: FelixLogger; hooks?: ClientHooks; transport?: import("@felix/transport").Transport;
   signal?: AbortSignal; timeoutMs?: number }>;
-type FlowLimits = Named<now.FlowLimits, { publishQueueDepth?: number;
+export type FlowLimits = Named<now.FlowLimits, { publishQueueDepth?: number;
   publishInflightBytes?: number; cacheInflight?: number; eventRouterMaxPending?: number }>;
-type PoolOptions = Named<now.PoolOptions, { topology?: "perWorkload" | "shared";
+export type PoolOptions = Named<now.PoolOptions, { topology?: "perWorkload" | "shared";
   event?: { connections?: number }; cache?: { connections?: number;
   streamsPerConnection?: number }; publish?: { connections?: number; streamsPerConnection?: number;
   sharding?: "hashStream" | "roundRobin"; shardStreams?: number };
   shared?: { maxConnections?: number; streamsPerConnection?: number }; eager?: boolean }>;
-type TlsOptions = Named<now.TlsOptions, { caCerts?: readonly string[]; caFile?: string | URL;
-  clientCert?: { cert: string; key: string }; offerAlpn?: boolean }>;
-type ReconnectPolicy = Named<now.ReconnectPolicy, { attempts?: number; backoffMs?: number;
+export type TlsOptions = Named<now.TlsOptions, { caCerts?: readonly string[];
+  caFile?: string | URL; clientCert?: { cert: string; key: string }; offerAlpn?: boolean }>;
+export type ReconnectPolicy = Named<now.ReconnectPolicy, { attempts?: number; backoffMs?: number;
   maxBackoffMs?: number; deadlineMs?: number }>;
-type PublishOptions = Named<now.PublishOptions, CallOptions & { key?: BytesLike; ack?: AckMode;
-  delivery?: "report" | "atLeastOnce"; retrySafe?: boolean }>;
-type PublishResult = Named<now.PublishResult, { offset: Offset | null; count: number;
+export type PublishOptions = Named<now.PublishOptions, CallOptions & { key?: BytesLike;
+  ack?: AckMode; delivery?: "report" | "atLeastOnce"; retrySafe?: boolean }>;
+export type PublishResult = Named<now.PublishResult, { offset: Offset | null; count: number;
   shard: number | null; broker: string; forwarded: boolean; attempts: number;
   mayBeDuplicated: boolean }>;
-type IdempotentProducer = Named<now.IdempotentProducer, AsyncDisposable & { id: bigint;
+export type IdempotentProducer = Named<now.IdempotentProducer, AsyncDisposable & { id: bigint;
   state: "ready" | "inDoubt" | "stopped";
   publish: (payload: BytesLike, options?: ProducerPublishOptions) => Promise<PublishResult>;
   publishBatch: (payloads: readonly BytesLike[],
@@ -148,51 +149,52 @@ type IdempotentProducer = Named<now.IdempotentProducer, AsyncDisposable & { id: 
   publishBatches: (batches: readonly (readonly BytesLike[])[],
   options?: ProducerPublishOptions) => Promise<PublishResult[]>;
   resolve: (options?: CallOptions) => Promise<void>; close: () => Promise<void> }>;
-type ProducerOptions = Named<now.ProducerOptions, CallOptions & { window?: number;
+export type ProducerOptions = Named<now.ProducerOptions, CallOptions & { window?: number;
   onUnknownProducer?: "throw" | "reinitialise" }>;
-type ProducerPublishOptions = Named<now.ProducerPublishOptions, CallOptions & { key?: BytesLike }>;
-type Batcher = Named<now.Batcher, AsyncDisposable & { pendingBytes: number;
+export type ProducerPublishOptions = Named<now.ProducerPublishOptions, CallOptions & {
+  key?: BytesLike }>;
+export type Batcher = Named<now.Batcher, AsyncDisposable & { pendingBytes: number;
   add: (payload: BytesLike, key?: BytesLike) => Promise<PublishResult>;
   flush: () => Promise<void> }>;
-type BatcherOptions = Named<now.BatcherOptions, { ack?: AckMode;
+export type BatcherOptions = Named<now.BatcherOptions, { ack?: AckMode;
   delivery?: "report" | "atLeastOnce"; maxRecords?: number; maxBytes?: number;
   maxDelayMs?: number }>;
-type WritableRecord = Grown<now.WritableRecord, BytesLike | { payload: BytesLike;
+export type WritableRecord = Grown<now.WritableRecord, BytesLike | { payload: BytesLike;
   key?: BytesLike }>;
-type OverflowPolicy = Grown<now.OverflowPolicy, "block" | "dropNew" | "dropOld">;
-type SubscribeOptions = Named<now.SubscribeOptions, CallOptions & { start?: StartPosition;
+export type OverflowPolicy = Grown<now.OverflowPolicy, "block" | "dropNew" | "dropOld">;
+export type SubscribeOptions = Named<now.SubscribeOptions, CallOptions & { start?: StartPosition;
   shard?: number; queueCapacity?: number; buffer?: { maxEvents?: number; maxBytes?: number;
   overflow?: OverflowPolicy }; onGap?: "resume" | "report" | "throw";
   onCursorError?: "throw" | "nearest" | "earliest" | "latest"; follow?: boolean;
   resumeDeadlineMs?: number }>;
-type Subscription = Named<now.Subscription, AsyncIterable<FelixEvent> & AsyncDisposable & {
+export type Subscription = Named<now.Subscription, AsyncIterable<FelixEvent> & AsyncDisposable & {
   stream: string; shard: number; startOffset: Offset | null; liveOffset: Offset | null;
   caughtUp: Promise<void>; position: Offset | null; stats: SubscriptionStats; closed: boolean;
   next: (options?: CallOptions) => Promise<FelixEvent | null>;
   readBatch: (max: number, options?: CallOptions) => Promise<FelixEvent[]>;
   readable: () => ReadableStream<FelixEvent>; close: () => Promise<void> }>;
-type SubscriptionStats = Named<now.SubscriptionStats, { delivered: bigint; dropped: bigint;
+export type SubscriptionStats = Named<now.SubscriptionStats, { delivered: bigint; dropped: bigint;
   duplicatesDiscarded: bigint; resumes: number; moves: number; buffered: number }>;
-type FelixEvent = Named<now.FelixEvent, { tenant: string; namespace: string; stream: string;
+export type FelixEvent = Named<now.FelixEvent, { tenant: string; namespace: string; stream: string;
   shard: number; payload: Uint8Array; offset: Offset | null; skippedBefore: bigint;
   droppedBefore: bigint; publisher?: string; text: () => string; json: <T = unknown>() => T }>;
-type ShardedSubscribeOptions = Named<now.ShardedSubscribeOptions, Omit<SubscribeOptions,
+export type ShardedSubscribeOptions = Named<now.ShardedSubscribeOptions, Omit<SubscribeOptions,
   "shard"> & { shards?: "all" | (readonly number[]); resume?: ShardPositions | StreamCheckpoint }>;
-type ShardedSubscription = Named<now.ShardedSubscription,
+export type ShardedSubscription = Named<now.ShardedSubscription,
   AsyncIterable<ShardItem> & AsyncDisposable & { shards: number;
   next: (options?: CallOptions) => Promise<ShardItem | null>;
   events: () => AsyncIterable<FelixEvent>; positions: () => Map<number, Offset>;
   checkpoint: () => StreamCheckpoint; close: () => Promise<void> }>;
-type ShardItem = Grown<now.ShardItem, { type: "event"; shard: number;
+export type ShardItem = Grown<now.ShardItem, { type: "event"; shard: number;
   event: FelixEvent } | { type: "shardLost"; shard: number;
   error: now.FelixError } | { type: "shardRecovered"; shard: number } | { type: "shardMoved";
   shard: number; nodeId: string | null; addr: string | null;
   generation: bigint } | { type: "shardEnded"; shard: number }>;
-type ShardPositions = Grown<now.ShardPositions, ReadonlyMap<number,
+export type ShardPositions = Grown<now.ShardPositions, ReadonlyMap<number,
   Offset> | Readonly<Record<string, Offset>>>;
-type StreamCheckpoint = Named<now.StreamCheckpoint, { v: 1; stream: string;
+export type StreamCheckpoint = Named<now.StreamCheckpoint, { v: 1; stream: string;
   next: Readonly<Record<string, string>> }>;
-type FeatureName = Grown<now.FeatureName,
+export type FeatureName = Grown<now.FeatureName,
   "ackOffset" | "ackOnCommit" | "binaryIdempotent" | "cacheDelete" | "cacheShards" | "cacheWatch" |
   "cacheWatchRetained" | "consumerGroup" | "counters" | "errorCodes" | "eventOffsets" |
   "eventSkipped" | "groupAdmin" | "groupClaimControl" | "groupConsumer" | "groupDeadLetters" |
@@ -200,12 +202,12 @@ type FeatureName = Grown<now.FeatureName,
   "redirect" | "sequenceReused" | "shardMoved" | "shardOwners" | "streamDeleted" |
   "streamPublishWindow" | "streamShards" | "subscribeQueue" | "subscriptionLagged" | "topology" |
   "unsupported">;
-type ClientHooks = Named<now.ClientHooks, { onConnect?: (info: { broker: string; role: string;
-  features: readonly string[]; ms: number }) => void; onDisconnect?: (info: { broker: string;
-  role: string; code?: number; reason?: string; error?: now.FelixError }) => void;
-  onRedirect?: (info: { operation: string; resource: string; from: string; to: string;
-  generation: bigint }) => void; onRetry?: (info: { operation: string; resource?: string;
-  attempt: number; delayMs: number; error: now.FelixError }) => void;
+export type ClientHooks = Named<now.ClientHooks, { onConnect?: (info: { broker: string;
+  role: string; features: readonly string[]; ms: number }) => void;
+  onDisconnect?: (info: { broker: string; role: string; code?: number; reason?: string;
+  error?: now.FelixError }) => void; onRedirect?: (info: { operation: string; resource: string;
+  from: string; to: string; generation: bigint }) => void; onRetry?: (info: { operation: string;
+  resource?: string; attempt: number; delayMs: number; error: now.FelixError }) => void;
   onForwarded?: (info: { resource: string; shard: number; owner: string }) => void;
   onDrop?: (info: { resource: string; shard: number; dropped: bigint; from: Offset;
   to: Offset }) => void; onGapPossible?: (info: { resource: string; shard: number }) => void;
@@ -213,13 +215,14 @@ type ClientHooks = Named<now.ClientHooks, { onConnect?: (info: { broker: string;
   onShardMoved?: (info: { resource: string; shard: number; addr: string | null;
   generation: bigint }) => void; onTokenRefresh?: (info: { expiresAt: Date | null;
   error?: Error }) => void }>;
-type FelixLogger = Named<now.FelixLogger, { debug: (message: string, fields?: LogFields) => void;
+export type FelixLogger = Named<now.FelixLogger, {
+  debug: (message: string, fields?: LogFields) => void;
   info: (message: string, fields?: LogFields) => void;
   warn: (message: string, fields?: LogFields) => void;
   error: (message: string, fields?: LogFields) => void }>;
-type LogFields = Named<now.LogFields, Record<string,
+export type LogFields = Named<now.LogFields, Record<string,
   string | number | bigint | boolean | undefined>>;
-type ClientMetrics = Named<now.ClientMetrics, { connections: { open: number; dialed: bigint;
+export type ClientMetrics = Named<now.ClientMetrics, { connections: { open: number; dialed: bigint;
   failed: bigint; closed: bigint }; publish: { requests: bigint; records: bigint; bytes: bigint;
   acked: bigint; failed: bigint; outcomeUnknown: bigint; forwarded: bigint; unackedLost: bigint;
   inflightBytes: number; cancelledAfterEnqueue: bigint }; subscribe: { active: number;
@@ -228,56 +231,55 @@ type ClientMetrics = Named<now.ClientMetrics, { connections: { open: number; dia
   inflight: number }; groups: { polls: bigint; claims: bigint; acks: bigint; nacks: bigint;
   staleClaims: bigint }; retries: Readonly<Record<string, bigint>>; redirects: bigint;
   tokenRefreshes: bigint }>;
-type TokenProvider = Named<now.TokenProvider, { token: (options?: {
+export type TokenProvider = Named<now.TokenProvider, { token: (options?: {
   signal?: AbortSignal }) => Promise<string>; invalidate?: (rejected: string) => void }>;
-type AckMode = Grown<now.AckMode, "none" | "perMessage" | "perBatch">;
-type BrokerInfo = Named<now.BrokerInfo, { nodeId: string; addr: string }>;
-type BytesLike = Grown<now.BytesLike, Uint8Array | ArrayBuffer | string>;
-type CallOptions = Named<now.CallOptions, { signal?: AbortSignal; timeoutMs?: number }>;
-type ConnectionInfo = Named<now.ConnectionInfo, { broker: string; role: ConnectionRole;
+export type AckMode = Grown<now.AckMode, "none" | "perMessage" | "perBatch">;
+export type BrokerInfo = Named<now.BrokerInfo, { nodeId: string; addr: string }>;
+export type BytesLike = Grown<now.BytesLike, Uint8Array | ArrayBuffer | string>;
+export type CallOptions = Named<now.CallOptions, { signal?: AbortSignal; timeoutMs?: number }>;
+export type ConnectionInfo = Named<now.ConnectionInfo, { broker: string; role: ConnectionRole;
   streams: number; state: "open" | "draining" | "closed"; openedAt: Date }>;
-type ConnectionRole = Grown<now.ConnectionRole, "event" | "cache" | "publish" | "shared">;
-type Offset = Named<now.Offset, bigint>;
-type ShardOwner = Named<now.ShardOwner, { shard: number; nodeId: string; addr: string | null;
-  generation: bigint }>;
-type StartPosition = Grown<now.StartPosition, "latest" | "earliest" | Offset>;
-type StreamRouting = Named<now.StreamRouting, { shards: number; mapping: "modulo" | "jumpHash" }>;
-type FelixError = Kept<now.FelixError, Error & { name: string; code: any; brokerCode?: string;
-  retry?: any; detail?: any; retryable: boolean; outcomeUnknown: boolean; operation: string;
-  resource?: string; broker?: string; attempts: number }>;
-type ByteStream = Named<now.ByteStream, ReceiveStream & SendStream & object>;
-type CloseInfo = Named<now.CloseInfo, { by: "local" | "peer" | "lost"; applicationCode: number;
-  reason: string }>;
-type CommonOptions = Named<now.CommonOptions, { alpn?: readonly string[]; keepAliveMs?: number;
-  idleTimeoutMs?: number; maxBidirectionalStreams?: number; maxUnidirectionalStreams?: number;
-  connectionWindowBytes?: number; streamWindowBytes?: number }>;
-type Connection = Named<now.Connection, { remoteAddress: string;
+export type ConnectionRole = Grown<now.ConnectionRole, "event" | "cache" | "publish" | "shared">;
+export type Offset = Named<now.Offset, bigint>;
+export type ShardOwner = Named<now.ShardOwner, { shard: number; nodeId: string;
+  addr: string | null; generation: bigint }>;
+export type StartPosition = Grown<now.StartPosition, "latest" | "earliest" | Offset>;
+export type StreamRouting = Named<now.StreamRouting, { shards: number;
+  mapping: "modulo" | "jumpHash" }>;
+export type FelixError = Kept<now.FelixError, Error & { name: string; code: any;
+  brokerCode?: string; retry?: any; detail?: any; retryable: boolean; outcomeUnknown: boolean;
+  operation: string; resource?: string; broker?: string; attempts: number }>;
+export type ByteStream = Named<now.ByteStream, ReceiveStream & SendStream & object>;
+export type CloseInfo = Named<now.CloseInfo, { by: "local" | "peer" | "lost";
+  applicationCode: number; reason: string }>;
+export type CommonOptions = Named<now.CommonOptions, { alpn?: readonly string[];
+  keepAliveMs?: number; idleTimeoutMs?: number; maxBidirectionalStreams?: number;
+  maxUnidirectionalStreams?: number; connectionWindowBytes?: number; streamWindowBytes?: number }>;
+export type Connection = Named<now.Connection, { remoteAddress: string;
   peerCertificate: Uint8Array | null; closed: Promise<CloseInfo>;
   openBidirectional: () => Promise<ByteStream>; openUnidirectional: () => Promise<SendStream>;
   acceptBidirectional: () => Promise<ByteStream | null>;
   acceptUnidirectional: () => Promise<ReceiveStream | null>;
   close: (applicationCode?: number, reason?: string) => void }>;
-type TransportConnectOptions = Named<now.TransportConnectOptions, CommonOptions & {
+export type TransportConnectOptions = Named<now.TransportConnectOptions, CommonOptions & {
   hostname: string; port: number; serverName?: string; caCerts?: readonly string[];
   clientCertificate?: { cert: string; key: string }; handshakeTimeoutMs?: number;
   signal?: AbortSignal }>;
-type IncomingConnection = Named<now.IncomingConnection, { accept: () => Promise<Connection>;
+export type IncomingConnection = Named<now.IncomingConnection, { accept: () => Promise<Connection>;
   refuse: () => void }>;
-type Listener = Named<now.Listener, { address: string; port: number;
+export type Listener = Named<now.Listener, { address: string; port: number;
   accept: () => Promise<IncomingConnection | null>; stopAccepting: () => void;
   close: (applicationCode?: number, reason?: string) => Promise<void> }>;
-type ListenOptions = Named<now.ListenOptions, CommonOptions & { hostname: string; port: number;
-  cert: string; key: string; clientCa?: string }>;
-type ReceiveStream = Named<now.ReceiveStream, {
+export type ListenOptions = Named<now.ListenOptions, CommonOptions & { hostname: string;
+  port: number; cert: string; key: string; clientCa?: string }>;
+export type ReceiveStream = Named<now.ReceiveStream, {
   read: (into: Uint8Array<ArrayBuffer>) => Promise<Uint8Array<ArrayBuffer> | null>;
   cancel: () => void }>;
-type SendStream = Named<now.SendStream, { write: (bytes: Uint8Array) => Promise<void>;
+export type SendStream = Named<now.SendStream, { write: (bytes: Uint8Array) => Promise<void>;
   finish: () => Promise<void>; reset: (applicationCode: number) => void }>;
-type Transport = Named<now.Transport, { name: "native" | "quiche"; canReset: boolean;
+export type Transport = Named<now.Transport, { name: "native" | "quiche"; canReset: boolean;
   canVerifyClients: boolean; listen: (options: ListenOptions) => Promise<Listener>;
   connect: (options: ConnectOptions) => Promise<Connection> }>;
-type Values = Kept<typeof now, {
-  connect: (options: ConnectOptions) => Promise<FelixClient>;
+export type Values = Kept<typeof now, { connect: (options: ConnectOptions) => Promise<FelixClient>;
   configFromEnv: (env?: Readonly<Record<string, string | undefined>>) => Partial<ConnectOptions>;
-  connectFromEnv: (overrides?: Partial<ConnectOptions>) => Promise<FelixClient>;
-}>;
+  connectFromEnv: (overrides?: Partial<ConnectOptions>) => Promise<FelixClient>; }>;

@@ -1,14 +1,17 @@
 // deno-fmt-ignore-file
 // deno-lint-ignore-file -- names and signatures of a release stay as they were
-// What @felix/client/errors gives to programs, as it was released. The type checker holds
-// today's code to it (kept.ts). Written by write_surface.ts, which says when to do so.
+// What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "@felix/client/errors";
 import type { Grown, Kept, Named, Without } from "../../kept.ts";
+import type { AuthError, ClosedError, ConnectionError, ConnectionPhase, ErrorDetail,
+  FelixErrorInit, InvalidArgumentError, NotFoundError, NotLeaderError, OutcomeUnknownError,
+  OverloadedError, ProducerError, ProtocolError, RetryClass, ShardUnavailableError,
+  StaleClaimError, SubscriptionLaggedError, SubscriptionLostError, TimeoutError,
+  UnsupportedError } from "../a769997/client_errors.ts";
+import type { CursorError, OffsetMismatchError } from "../55b7a79/client_errors.ts";
 
-type RetryClass = Grown<now.RetryClass,
-  "retry" | "retry_after" | "redirect" | "outcome_unknown" | "fatal">;
-type FelixErrorCode = Grown<now.FelixErrorCode,
+export type FelixErrorCode = Grown<now.FelixErrorCode,
   "broker_error" | "closed" | "connection" | "cursor_in_future" | "cursor_too_old" | "forbidden" |
   "group_removed" | "invalid_argument" | "invalid_request" | "job_cancelled" | "job_dead" |
   "job_expired" | "job_unknown" | "limit_exceeded" | "not_found" | "not_leader" |
@@ -16,44 +19,11 @@ type FelixErrorCode = Grown<now.FelixErrorCode,
   "protocol" | "runtime_unsupported" | "sequence_expired" | "sequence_gap" | "sequence_reused" |
   "shard_unavailable" | "stale_claim" | "subscription_lagged" | "subscription_lost" | "timeout" |
   "unauthenticated" | "unknown_producer" | "unsupported" | (string & Record<never, never>)>;
-type ErrorDetail = Named<now.ErrorDetail, Readonly<Record<string, string | number>>>;
-type FelixErrorInit = Named<now.FelixErrorInit, { message: string; operation: string;
-  resource?: string | undefined; broker?: string | undefined; attempts?: number | undefined;
-  brokerCode?: string | undefined; retry?: RetryClass | undefined;
-  detail?: ErrorDetail | undefined; retryable?: boolean | undefined; cause?: unknown }>;
-type FelixError = Kept<now.FelixError, Error & { name: string; code: FelixErrorCode;
+export type FelixError = Kept<now.FelixError, Error & { name: string; code: FelixErrorCode;
   brokerCode?: string; retry?: RetryClass; detail?: ErrorDetail; retryable: boolean;
   outcomeUnknown: boolean; operation: string; resource?: string; broker?: string;
   attempts: number }>;
-type ConnectionPhase = Grown<now.ConnectionPhase, "dial" | "handshake" | "auth" | "request">;
-type ConnectionError = Kept<now.ConnectionError, now.FelixError & { name: string;
-  phase: ConnectionPhase }>;
-type TimeoutError = Kept<now.TimeoutError, now.FelixError & { name: string; timeoutMs: number }>;
-type ShardUnavailableError = Kept<now.ShardUnavailableError, now.FelixError & { name: string;
-  reason: string }>;
-type NotLeaderError = Kept<now.NotLeaderError, now.ShardUnavailableError & { name: string;
-  nodeId: string; addr: string | null; generation: bigint }>;
-type OverloadedError = Kept<now.OverloadedError, now.FelixError & { name: string; reason: string;
-  retryAfterMs: number }>;
-type OutcomeUnknownError = Kept<now.OutcomeUnknownError, now.FelixError & { name: string }>;
-type AuthError = Kept<now.AuthError, now.FelixError & { name: string }>;
-type NotFoundError = Kept<now.NotFoundError, now.FelixError & { name: string }>;
-type CursorError = Kept<now.CursorError, now.FelixError & { name: string; requested: bigint;
-  available: bigint; trimHeaders?: Uint8Array | undefined }>;
-type OffsetMismatchError = Kept<now.OffsetMismatchError, now.FelixError & { name: string;
-  tail: bigint }>;
-type SubscriptionLaggedError = Kept<now.SubscriptionLaggedError, now.FelixError & { name: string;
-  resumeFrom: bigint | null; lastOffset: bigint | null }>;
-type SubscriptionLostError = Kept<now.SubscriptionLostError, now.FelixError & { name: string;
-  resumeFrom: bigint | null }>;
-type ProducerError = Kept<now.ProducerError, now.FelixError & { name: string }>;
-type StaleClaimError = Kept<now.StaleClaimError, now.FelixError & { name: string }>;
-type InvalidArgumentError = Kept<now.InvalidArgumentError, now.FelixError & { name: string }>;
-type UnsupportedError = Kept<now.UnsupportedError, now.FelixError & { name: string;
-  feature: string }>;
-type ProtocolError = Kept<now.ProtocolError, now.FelixError & { name: string }>;
-type ClosedError = Kept<now.ClosedError, now.FelixError & { name: string }>;
-type JobError = Kept<now.JobError, now.FelixError & { name: string }>;
+export type JobError = Kept<now.JobError, now.FelixError & { name: string }>;
 type ModuleValues = Kept<typeof now, {
   FelixError: (new (code: FelixErrorCode, init: FelixErrorInit) => any) & object;
   ConnectionError: (new (phase: ConnectionPhase, init: FelixErrorInit) => any) & object;

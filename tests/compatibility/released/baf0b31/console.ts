@@ -1,13 +1,13 @@
 // deno-fmt-ignore-file
 // deno-lint-ignore-file -- names and signatures of a release stay as they were
-// What @felix/console gives to programs, as it was released. The type checker holds
-// today's code to it (kept.ts). Written by write_surface.ts, which says when to do so.
+// What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "@felix/console";
 import type { Grown, Kept, Named, Without } from "../../kept.ts";
 
-type ConsoleUnavailable = Kept<now.ConsoleUnavailable, Error & { name: string; code: string }>;
-type SignInLinks = Kept<now.SignInLinks, { link: (address: string) => string;
+export type ConsoleUnavailable = Kept<now.ConsoleUnavailable, Error & { name: string;
+  code: string }>;
+export type SignInLinks = Kept<now.SignInLinks, { link: (address: string) => string;
   redeem: (code: string) => any | null;
   token: (secret: string, audience: any) => Promise<string | null>;
   end: (secret: string) => void }>;

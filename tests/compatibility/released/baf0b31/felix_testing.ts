@@ -1,18 +1,17 @@
 // deno-fmt-ignore-file
 // deno-lint-ignore-file -- names and signatures of a release stay as they were
-// What @felix/felix/testing gives to programs, as it was released. The type checker holds
-// today's code to it (kept.ts). Written by write_surface.ts, which says when to do so.
+// What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "../../../../testing.ts";
 import type { Grown, Kept, Named, Without } from "../../kept.ts";
 
-type TestBrokerOptions = Named<now.TestBrokerOptions, { catalog?: string;
+export type TestBrokerOptions = Named<now.TestBrokerOptions, { catalog?: string;
   settings?: Readonly<Record<string, string>> }>;
-type TestBroker = Named<now.TestBroker, AsyncDisposable & {
+export type TestBroker = Named<now.TestBroker, AsyncDisposable & {
   client: import("@felix/client").FelixClient; admin: import("@felix/client/admin").AdminClient;
   options: import("@felix/client").ConnectOptions; env: { FELIX_DEV_FILE: string };
   stop: () => Promise<void> }>;
-type TestBrokerError = Kept<now.TestBrokerError, Error & { name: string; code: string }>;
+export type TestBrokerError = Kept<now.TestBrokerError, Error & { name: string; code: string }>;
 type ModuleValues = Kept<typeof now, {
   TestBrokerError: object;
   startFelix: (argument0?: TestBrokerOptions) => Promise<TestBroker>;

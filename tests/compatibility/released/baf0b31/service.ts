@@ -1,111 +1,114 @@
 // deno-fmt-ignore-file
 // deno-lint-ignore-file -- names and signatures of a release stay as they were
-// What @felix/service gives to programs, as it was released. The type checker holds
-// today's code to it (kept.ts). Written by write_surface.ts, which says when to do so.
+// What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "@felix/service";
 import type { Grown, Kept, Named, Without } from "../../kept.ts";
 
-type ProbeRoutes<Ready = Response> = Named<now.ProbeRoutes<Ready>, { "/live": () => Response;
-  "/ready": () => Ready; "/healthz": () => Response; "/metrics": () => Promise<string> }>;
-type MetricsPage = Kept<now.MetricsPage, { read: () => readonly FamilySnapshot[];
+export type ProbeRoutes<Ready = Response> = Named<now.ProbeRoutes<Ready>, {
+  "/live": () => Response; "/ready": () => Ready; "/healthz": () => Response;
+  "/metrics": () => Promise<string> }>;
+export type MetricsPage = Kept<now.MetricsPage, { read: () => readonly FamilySnapshot[];
   render: (others?: readonly (readonly FamilySnapshot[])[]) => Promise<string> }>;
-type ProcessRequests = Kept<now.ProcessRequests, { toldToStop: AbortSignal;
+export type ProcessRequests = Kept<now.ProcessRequests, { toldToStop: AbortSignal;
   handle: (actions: RequestActions) => void; close: () => void }>;
-type RequestActions = Named<now.RequestActions, { stop: (cause: string) => void;
+export type RequestActions = Named<now.RequestActions, { stop: (cause: string) => void;
   reload: () => void }>;
-type ConfigError = Kept<now.ConfigError, Error & { name: string; code: ConfigErrorCode }>;
-type ConfigErrorCode = Grown<now.ConfigErrorCode,
+export type ConfigError = Kept<now.ConfigError, Error & { name: string; code: ConfigErrorCode }>;
+export type ConfigErrorCode = Grown<now.ConfigErrorCode,
   "bad_argument" | "bad_file" | "bad_value" | "conflict" | "missing" | "not_available" |
   "unknown_key">;
-type SettingsTable = Kept<now.SettingsTable, { all: readonly Setting[];
+export type SettingsTable = Kept<now.SettingsTable, { all: readonly Setting[];
   byKey: ReadonlyMap<string, Setting>; byName: ReadonlyMap<string, Setting>;
   unknownKey: (key: string, known?: Iterable<string>) => string }>;
-type UnknownVariable = Named<now.UnknownVariable, { name: string; didYouMean: readonly string[] }>;
-type FileSettings = Named<now.FileSettings, { path: string | null;
+export type UnknownVariable = Named<now.UnknownVariable, { name: string;
+  didYouMean: readonly string[] }>;
+export type FileSettings = Named<now.FileSettings, { path: string | null;
   values: ReadonlyMap<string, FileValue> }>;
-type FileValue = Named<now.FileValue, { setting: Setting; text: string; where: string }>;
-type CertifiedListener<Shown extends KeyPair = KeyPair> = Named<now.CertifiedListener<Shown>, {
-  name: string; shown: Shown; read: () => Shown | Promise<Shown>; show: (next: Shown) => void }>;
-type CertificateWatch = Kept<now.CertificateWatch, { family: Family;
+export type FileValue = Named<now.FileValue, { setting: Setting; text: string; where: string }>;
+export type CertifiedListener<Shown extends KeyPair = KeyPair> =
+  Named<now.CertifiedListener<Shown>, { name: string; shown: Shown;
+  read: () => Shown | Promise<Shown>; show: (next: Shown) => void }>;
+export type CertificateWatch = Kept<now.CertificateWatch, { family: Family;
   firstToExpire: { listener: string; endMs: number } | undefined;
   add: <Shown extends KeyPair>(listener: CertifiedListener<Shown>) => void;
   look: () => Promise<void>; close: () => void }>;
-type KeyPair = Named<now.KeyPair, { cert: string; key: string }>;
-type Answer = Named<now.Answer, (request: Request, remote: { remoteAddr: {
+export type KeyPair = Named<now.KeyPair, { cert: string; key: string }>;
+export type Answer = Named<now.Answer, (request: Request, remote: { remoteAddr: {
   hostname: string } }) => Response | Promise<Response>>;
-type Credentials = Named<now.Credentials, KeyPair & { ca?: string }>;
-type Patience = Named<now.Patience, Readonly<Record<"handshakeMs" | "idleMs", number>>>;
-type Listener = Kept<now.Listener, { port: number; address: string;
+export type Credentials = Named<now.Credentials, KeyPair & { ca?: string }>;
+export type Patience = Named<now.Patience, Readonly<Record<"handshakeMs" | "idleMs", number>>>;
+export type Listener = Kept<now.Listener, { port: number; address: string;
   show: (argument0: KeyPair) => void; stop: (deadline: AbortSignal) => Promise<number> }>;
-type LogFormat = Grown<now.LogFormat, "json" | "text">;
-type LogSettings = Named<now.LogSettings, { log: string; logFormat: LogFormat | null }>;
-type LogOptions = Named<now.LogOptions, { component: string; filter: string; format: LogFormat;
-  fields?: LogFields; write: (line: string) => void }>;
-type FilterLevel = Grown<now.FilterLevel, LogLevel | "off">;
-type LogFilter = Named<now.LogFilter, { root: FilterLevel;
+export type LogFormat = Grown<now.LogFormat, "json" | "text">;
+export type LogSettings = Named<now.LogSettings, { log: string; logFormat: LogFormat | null }>;
+export type LogOptions = Named<now.LogOptions, { component: string; filter: string;
+  format: LogFormat; fields?: LogFields; write: (line: string) => void }>;
+export type FilterLevel = Grown<now.FilterLevel, LogLevel | "off">;
+export type LogFilter = Named<now.LogFilter, { root: FilterLevel;
   components: ReadonlyMap<string, FilterLevel> }>;
-type LogGate = Kept<now.LogGate, { suppressed: number; everyMs: number;
+export type LogGate = Kept<now.LogGate, { suppressed: number; everyMs: number;
   open: (nowMs: number) => boolean; takeSuppressed: () => number }>;
-type LogFields = Named<now.LogFields, Readonly<Record<string, unknown>>>;
-type Logger = Named<now.Logger, { trace: (msg: string, fields?: LogFields) => void;
+export type LogFields = Named<now.LogFields, Readonly<Record<string, unknown>>>;
+export type Logger = Named<now.Logger, { trace: (msg: string, fields?: LogFields) => void;
   debug: (msg: string, fields?: LogFields) => void;
   info: (msg: string, fields?: LogFields) => void; warn: (msg: string, fields?: LogFields) => void;
   error: (msg: string, fields?: LogFields) => void; child: (component: string) => Logger;
   enabled: (level: LogLevel) => boolean }>;
-type LogLevel = Grown<now.LogLevel, "trace" | "debug" | "info" | "warn" | "error">;
-type Sample = Named<now.Sample, { value: number; labels: Readonly<Record<string, string | number>>;
-  metricName?: string }>;
-type FamilySnapshot = Named<now.FamilySnapshot, { name: string; help: string;
+export type LogLevel = Grown<now.LogLevel, "trace" | "debug" | "info" | "warn" | "error">;
+export type Sample = Named<now.Sample, { value: number;
+  labels: Readonly<Record<string, string | number>>; metricName?: string }>;
+export type FamilySnapshot = Named<now.FamilySnapshot, { name: string; help: string;
   type: "counter" | "gauge" | "histogram"; values: readonly Sample[]; aggregator: Aggregator }>;
-type Aggregator = Grown<now.Aggregator, "sum" | "first">;
-type Family = Named<now.Family, { name: string; get: () => FamilySnapshot }>;
-type Labelled = Named<now.Labelled, Iterable<readonly [string, number]>>;
-type Counts<Label extends string> = Kept<now.Counts<Label>, { samples: readonly Sample[];
+export type Aggregator = Grown<now.Aggregator, "sum" | "first">;
+export type Family = Named<now.Family, { name: string; get: () => FamilySnapshot }>;
+export type Labelled = Named<now.Labelled, Iterable<readonly [string, number]>>;
+export type Counts<Label extends string> = Kept<now.Counts<Label>, { samples: readonly Sample[];
   add: (labels: Readonly<Record<Label, string | number>>, times?: number) => void }>;
-type Histogram = Kept<now.Histogram, { bounds: Float64Array; counts: Float64Array; sum: number;
-  count: number; observe: (value: number) => void }>;
-type RefuseToken = Named<now.RefuseToken, (what: string) => Error>;
-type TokenParts = Named<now.TokenParts, { header: Readonly<Record<string, unknown>>;
+export type Histogram = Kept<now.Histogram, { bounds: Float64Array; counts: Float64Array;
+  sum: number; count: number; observe: (value: number) => void }>;
+export type RefuseToken = Named<now.RefuseToken, (what: string) => Error>;
+export type TokenParts = Named<now.TokenParts, { header: Readonly<Record<string, unknown>>;
   payload: Uint8Array; signature: Uint8Array }>;
-type Parsed<Value> = Grown<now.Parsed<Value>, { value: Value } | { problem: string }>;
-type Kind<Value> = Named<now.Kind<Value>, { takes: string;
+export type Parsed<Value> = Grown<now.Parsed<Value>, { value: Value } | { problem: string }>;
+export type Kind<Value> = Named<now.Kind<Value>, { takes: string;
   parse: (text: string, inFile: boolean) => Parsed<Value | null> }>;
-type BindAddress = Named<now.BindAddress, { hostname: string; port: number }>;
-type Source = Grown<now.Source, "flag" | "env" | "file" | "default">;
-type ResolvedSetting = Named<now.ResolvedSetting, { setting: Setting; value: unknown;
+export type BindAddress = Named<now.BindAddress, { hostname: string; port: number }>;
+export type Source = Grown<now.Source, "flag" | "env" | "file" | "default">;
+export type ResolvedSetting = Named<now.ResolvedSetting, { setting: Setting; value: unknown;
   source: Source; from: string }>;
-type SettingSources = Named<now.SettingSources, { flags?: ReadonlyMap<string, string>;
+export type SettingSources = Named<now.SettingSources, { flags?: ReadonlyMap<string, string>;
   read: (variable: string) => string | undefined; file?: FileSettings }>;
-type ResolvedSettings = Kept<now.ResolvedSettings, { all: ReadonlyMap<string, ResolvedSetting>;
-  get: (name: string) => ResolvedSetting; isSet: (name: string) => boolean;
-  number: (name: string) => number; boolean: (name: string) => boolean;
-  textOrNull: (name: string) => string | null; address: (name: string) => BindAddress;
-  addressOrNull: (name: string) => BindAddress | null }>;
-type KnownSettings = Named<now.KnownSettings, { isSet: (name: string) => boolean;
+export type ResolvedSettings = Kept<now.ResolvedSettings, {
+  all: ReadonlyMap<string, ResolvedSetting>; get: (name: string) => ResolvedSetting;
+  isSet: (name: string) => boolean; number: (name: string) => number;
+  boolean: (name: string) => boolean; textOrNull: (name: string) => string | null;
+  address: (name: string) => BindAddress; addressOrNull: (name: string) => BindAddress | null }>;
+export type KnownSettings = Named<now.KnownSettings, { isSet: (name: string) => boolean;
   number: (name: string) => number }>;
-type SettingDetails = Named<now.SettingDetails, { key?: string | null; summary: string;
+export type SettingDetails = Named<now.SettingDetails, { key?: string | null; summary: string;
   preferredAliases?: readonly string[]; aliases?: readonly string[];
   foreign?: readonly [string, (text: string) => string | null];
   derive?: (settings: KnownSettings) => unknown; atMost?: string; secret?: boolean;
   effect?: "accepted" | "absent" | "refused"; harmless?: unknown }>;
-type Setting<Value = unknown> = Named<now.Setting<Value>, SettingDetails & { name: string;
+export type Setting<Value = unknown> = Named<now.Setting<Value>, SettingDetails & { name: string;
   key: string | null; kind: Kind<Value>; default: string | null }>;
-type SettingGroup = Named<now.SettingGroup, { [member: string]: Setting | SettingGroup }>;
-type Values<Group> = Named<now.Values<Group>, any>;
+export type SettingGroup = Named<now.SettingGroup, { [member: string]: Setting | SettingGroup }>;
+export type Values<Group> = Named<now.Values<Group>, any>;
 type ModuleValues = Kept<typeof now, {
   EXIT: { clean: number; failed: number; configuration: number; internal: number };
     BROKER_ACTIONS: readonly ("rbac.view" | "rbac.policy.manage" | "rbac.assignment.manage" |
     "tenant.manage" | "ns.manage" | "stream.manage" | "cache.manage" | "stream.publish" |
     "stream.subscribe" | "stream.trim" | "cache.read" | "cache.write" | "group.consume" |
     "group.manage")[]; VIEW_CLUSTER: "node.view:cluster:*"; TEST_ONLY_NAMES: readonly string[];
-    PROCESS_SETTINGS: { log: any; logFormat: any; stopWithStdin: any }; silentLog: Logger;
+    PROCESS_SETTINGS: { log: any; logFormat: any; stopWithStdin: any };
     MILLISECOND_BOUNDS: readonly number[]; SECOND_BOUNDS: readonly number[];
     COUNT_BOUNDS: readonly number[]; MAX_TOKEN_LENGTH: 65536; BOOLEAN: Kind<boolean>;
     COUNT: Kind<number>; COUNT_OR_ZERO: Kind<number>; MILLISECONDS: Kind<number>;
     MILLISECONDS_OR_ZERO: Kind<number>; BYTES: Kind<number>; BYTES_OR_ZERO: Kind<number>;
     PATH: Kind<string>; TEXT: Kind<string>; ADDRESS: Kind<BindAddress>; HOST_PORT: Kind<string>;
     URL_TEXT: Kind<string>; URLS: Kind<string>; LOG_FILTER: Kind<string>;
+  silentLog: Logger;
   listenToProbes: (address: { hostname: string;
     port: number }, routes: ProbeRoutes<Response | Promise<Response>>) => Promise<now.Listener>;
   cleanText: (text: string) => string;

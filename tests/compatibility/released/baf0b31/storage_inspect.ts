@@ -1,7 +1,6 @@
 // deno-fmt-ignore-file
 // deno-lint-ignore-file -- names and signatures of a release stay as they were
-// What @felix/storage/inspect gives to programs, as it was released. The type checker holds
-// today's code to it (kept.ts). Written by write_surface.ts, which says when to do so.
+// What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "@felix/storage/inspect";
 import type { Grown, Kept, Named, Without } from "../../kept.ts";

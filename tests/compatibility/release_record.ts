@@ -1,0 +1,128 @@
+// The files in `released/`. A release records only what is new or changed since the releases before
+// it, whose files are checked as well. A declaration counts as changed if a type that it uses has.
+
+/** Declarations on one line each, by name. The name of a value ends with a colon. */
+export type Declarations = ReadonlyMap<string, string>;
+
+const RELEASED = new URL("released/", import.meta.url);
+const COLUMNS = 100;
+
+/** The declarations in the text of a file. */
+export function declarationsIn(text: string): Declarations {
+  const code = text.replace(/^(\/\/.*|import [^;]*;)/gm, "").replace(/\s+/g, " ");
+  const all = statementsOf(code).map((each) => each.replace(/^export /, "")).flatMap((each) =>
+    each.startsWith("type ModuleValues ") ? statementsOf(each.slice(each.indexOf("{") + 1)) : each
+  );
+  return new Map(all.map((each) => [/^(?:type )?(\w+:?)/.exec(each)![1]!, each]));
+}
+
+/**
+ * The text that records an entry point; `null` if nothing has changed. `earlier` has the
+ * declarations that each earlier release recorded for it, oldest first.
+ */
+export function recordOf(
+  file: string,
+  specifier: string,
+  current: Declarations,
+  earlier: ReadonlyMap<string, Declarations>,
+): string | null {
+  const releaseOf = (name: string) => [...earlier].findLast(([, all]) => all.has(name))?.[0] ?? "";
+  const usedBy = (name: string) =>
+    current.get(name)!.match(/(?<![.\w"])\w+/g)!.filter((word) => current.has(word));
+  const names = [...current.keys()];
+  const changed = new Set(
+    names.filter((name) => earlier.get(releaseOf(name))?.get(name) !== current.get(name)),
+  );
+  // The iteration also visits the names that are added during it.
+  for (const used of changed) {
+    for (const name of names) if (usedBy(name).includes(used)) changed.add(name);
+  }
+  if (changed.size === 0) return null;
+
+  const imported = new Set([...changed].flatMap(usedBy)).difference(changed);
+  const lines = names.filter((name) => changed.has(name)).map((name) => current.get(name)!);
+  const { type = [], constant = [], value = [] } = Object.groupBy(
+    lines,
+    (line) => line.startsWith("type ") ? "type" : /^[A-Z\d_]+:/.test(line) ? "constant" : "value",
+  );
+  const values = [constant.join(" "), ...value].filter(Boolean).map((each) => wrapped(`  ${each}`));
+  return [
+    "// deno-fmt-ignore-file",
+    "// deno-lint-ignore-file -- names and signatures of a release stay as they were",
+    "// What this release added or changed. Written by write_surface.ts; do not edit.",
+    "",
+    `import type * as now from "${specifier}";`,
+    `import type { Grown, Kept, Named, Without } from "../../kept.ts";`,
+    ...Array.from(
+      Map.groupBy([...imported].sort(), releaseOf),
+      ([release, used]) =>
+        wrapped(`import type { ${used.join(", ")} } from "../${release}/${file}";`),
+    ),
+    "",
+    ...type.map((each) => wrapped(`export ${each}`)),
+    ...values.length === 0 ? [] : ["type ModuleValues = Kept<typeof now, {", ...values, "}>;"],
+    "",
+  ].join("\n");
+}
+
+/** Records a release after those in `releases.txt`. `entries`: specifier and API by file name. */
+export function writeRelease(
+  release: string,
+  entries: ReadonlyMap<string, readonly [string, Declarations]>,
+  names: readonly string[],
+): void {
+  const releases = read("releases.txt").split("\n").filter((each) => each && each !== release);
+  const write = (path: string, text: string) =>
+    Deno.writeTextFileSync(new URL(path, RELEASED), text);
+  Deno.mkdirSync(new URL(release, RELEASED), { recursive: true });
+  for (const [file, [specifier, current]] of entries) {
+    const earlier = new Map(
+      releases.map((each) => [each, declarationsIn(read(`${each}/${file}`))]),
+    );
+    const text = recordOf(file, specifier, current, earlier);
+    if (text !== null) write(`${release}/${file}`, text);
+  }
+  const known = new Set(releases.flatMap((each) => read(`${each}/names.txt`).split("\n")));
+  const added = names.filter((line) => !known.has(line)).sort();
+  write(`${release}/names.txt`, added.map((line) => `${line}\n`).join(""));
+  write("releases.txt", `${[...releases, release].join("\n")}\n`);
+}
+
+function read(path: string): string {
+  try {
+    return Deno.readTextFileSync(new URL(path, RELEASED));
+  } catch (error) {
+    if (error instanceof Deno.errors.NotFound) return "";
+    throw error;
+  }
+}
+
+/** Splits after each semicolon that is outside all brackets, up to an unmatched closing one. */
+function statementsOf(code: string): string[] {
+  const statements: string[] = [];
+  for (let at = 0, start = 0, depth = 0; at < code.length && depth >= 0; at++) {
+    if ("({[".includes(code[at]!)) depth++;
+    else if (")}]".includes(code[at]!)) depth--;
+    else if (code[at] === ";" && depth === 0) {
+      statements.push(code.slice(start, start = at + 1).trim());
+    }
+  }
+  return statements;
+}
+
+/** Breaks a line between members and arguments so that it fits. */
+function wrapped(line: string): string {
+  const lines: string[] = [];
+  const indent = line.startsWith(" ") ? "    " : "  ";
+  let rest = line;
+  while (rest.length > COLUMNS) {
+    const gap = ["; ", "{ ", ", ", " => ", " | ", " & ", " "].find((gap) =>
+      rest.lastIndexOf(gap, COLUMNS - gap.length) > COLUMNS / 3
+    );
+    if (gap === undefined) break;
+    const at = rest.lastIndexOf(gap, COLUMNS - gap.length) + gap.trimEnd().length;
+    lines.push(rest.slice(0, at));
+    rest = indent + rest.slice(at).trimStart();
+  }
+  return [...lines, rest].join("\n");
+}

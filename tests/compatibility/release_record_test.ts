@@ -1,0 +1,17 @@
+import { assertEquals, assertStringIncludes } from "@std/assert";
+import { declarationsIn, recordOf } from "./release_record.ts";
+
+const FIRST = `type Code = "a"; type Name = string; type Failure = { code: Code; name: Name };
+  fail: () => Failure; greet: (name: Name) => void; LIMIT: 1;`;
+const earlier = new Map([["first", declarationsIn(FIRST)]]);
+const record = (text: string) => recordOf("a.ts", "@felix/a", declarationsIn(text), earlier);
+
+Deno.test("a release with an unchanged entry point records no file for it", () => {
+  assertEquals(record(FIRST), null);
+});
+
+Deno.test("a changed type is recorded again, with everything that uses it", () => {
+  const text = record(FIRST.replace('"a"', '"a" | "b"'))!;
+  assertEquals([...declarationsIn(text).keys()], ["Code", "Failure", "fail:"]);
+  assertStringIncludes(text, 'import type { Name } from "../first/a.ts";');
+});
