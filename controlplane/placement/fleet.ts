@@ -85,7 +85,7 @@ export class Fleet {
   /** Cache for `eligible`, keyed by storage requirement and region. */
   readonly #eligibleFor = new Map<string, readonly Broker[]>();
   readonly #bridges: ReadonlySet<string>;
-  /** Number of shards each broker will lead, per stream or cache. Empty without workers. */
+  /** Number of shards each broker will lead, per stream or cache. */
   readonly #ownLeads = new Map<string, Map<string, number>>();
   readonly #receiving = new Set<string>();
   /** Whether any machine has several workers that take shards. */
@@ -237,7 +237,6 @@ export class Fleet {
     const broker = next?.standing === "live" ? next : this.#byId.get(leader);
     if (broker === undefined) return;
     broker.leads += change;
-    if (!this.hasWorkers) return;
     const owner = ownerText(assignment);
     const counts = this.#ownLeads.get(owner) ?? new Map<string, number>();
     this.#ownLeads.set(owner, counts.set(broker.id, (counts.get(broker.id) ?? 0) + change));

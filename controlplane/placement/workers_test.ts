@@ -158,6 +158,20 @@ Deno.test("workers: leaders and followers are spread evenly, also over added wor
   assert([...fresh.assignments.values()].every(({ generation }) => generation === 1));
 });
 
+Deno.test("with one worker each, a rolling restart leaves every stream's leaders spread", () => {
+  const cluster = open({ ...THREE, streams: Array(4).fill({ ...THREE.streams[0], shards: 6 }) });
+  settle(cluster);
+  for (const at of [0, 1, 2]) {
+    cluster.set("draining", [`node-${at + 1}`]);
+    advance(cluster, 200);
+    resize(cluster, THREE, at, 1);
+    settle(cluster);
+  }
+  assertEquals(Object.values(cluster.leads()), [8, 8, 8]);
+  const led = Map.groupBy(cluster.assignments.values(), (one) => `${one.stream} ${one.leader}`);
+  for (const [name, { length }] of led) assert(length <= 3, `${name} leads ${length} of 6`);
+});
+
 Deno.test("workers: a machine is evicted although the others have idle workers", () => {
   const cluster = open({ ...THREE, machines: [2, 2, 2] });
   settle(cluster);

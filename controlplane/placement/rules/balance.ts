@@ -31,13 +31,15 @@ export function leadsTooMuchOf({ fleet }: Pass, shard: Shard, id: string): boole
 }
 
 /**
- * Whether moving a shard's leader improves the balance. On machines with several workers, an even
- * spread of the shard's own stream takes priority; no move worsens it, so balancing converges.
+ * Whether moving a shard's leader improves the balance. No move makes the leaders of the shard's
+ * own stream less even. On machines with several workers, spreading them takes priority.
  */
 export function improvesBalance(pass: Pass, shard: Shard, from: string, to: string): boolean {
   const { fleet } = pass;
   const isEvener = isOverShare(pass, from) && isUnderShare(pass, to);
-  if (!fleet.hasWorkers) return isEvener;
+  if (!fleet.hasWorkers) {
+    return isEvener && fleet.ownLeads(shard, from).worker > fleet.ownLeads(shard, to).worker;
+  }
   if (fleet.broker(to)?.weight === 0 || !fleet.isHealthy(to)) return false;
   const [source, capacity] = [leaderCapacity(fleet, shard, from), leaderCapacity(fleet, shard, to)];
   if (capacity.worker <= 0) return false;

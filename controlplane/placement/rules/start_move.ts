@@ -66,7 +66,11 @@ function chooseDestination(
   const inSync = replicaSet.filter((id) =>
     report?.caught_up.includes(id) && isUnderShare(pass, id) && helps(id)
   );
-  if (inSync.length > 0) return furthest(fleet, shard, inSync);
+  const ownLeads = (id: string) => fleet.ownLeads(shard, id).worker;
+  const fewest = Math.min(...inSync.map(ownLeads));
+  if (inSync.length > 0) {
+    return furthest(fleet, shard, inSync.filter((id) => ownLeads(id) === fewest));
+  }
   const fresh = fleet.eligible(shard).filter((broker) =>
     broker.id !== current.leader && !current.replicas.includes(broker.id) && hasCapacity(broker) &&
     fleet.isHealthy(broker.id) && mayReceive(pass, shard, current, broker.id) &&
@@ -81,11 +85,14 @@ function chooseDestination(
       id,
       spread: spreadUnder(pass, shard, current, id),
       share: isUnderShare(pass, id) ? 1 : 0,
+      ownLeads: ownLeads(id),
       score: fleet.score(shard, id),
     }))
     .filter(({ spread }) => spread >= least)
-    .sort((a, b) => b.spread - a.spread || b.share - a.share || (a.score < b.score ? 1 : -1))[0]
-    ?.id;
+    .sort((a, b) =>
+      b.spread - a.spread || b.share - a.share || a.ownLeads - b.ownLeads ||
+      (a.score < b.score ? 1 : -1)
+    )[0]?.id;
 }
 
 /** Moves a shard off a leader that is draining or leads more than its share. */
