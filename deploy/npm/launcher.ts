@@ -20,6 +20,7 @@ interface Programs {
 
 const HERE = dirname(fileURLToPath(import.meta.url));
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+const SERVERS = ["server", "broker", "controlplane", "dev"];
 
 /** Finds the Deno that npm installed beside this package, else the one on the PATH. */
 function findDeno(): string {
@@ -59,11 +60,14 @@ function start(args: readonly string[]): ChildProcess {
   const env = { ...process.env, NPM_FELIX_COMMAND: commandLine() } as NodeJS.ProcessEnv;
   // npm sets INIT_CWD to the directory that a project script was run from; it does not apply here.
   delete env["INIT_CWD"];
+  // A server stops when this pipe closes, so it does not keep its ports if the launcher is killed.
+  const hasPipe = SERVERS.includes(name) && env["FELIX_STOP_WITH_STDIN"] === undefined;
+  if (hasPipe) env["FELIX_STOP_WITH_STDIN"] = "true";
   const child = spawn(findDeno(), [
     ...before.slice(0, -1),
     join(HERE, before.at(-1)!),
     ...isProgram ? rest : args,
-  ], { stdio: "inherit", env });
+  ], { stdio: [hasPipe ? "pipe" : "inherit", "inherit", "inherit"], env });
   child.on("error", (error) => {
     const missing = "code" in error && error.code === "ENOENT";
     const what = missing ? `Deno is missing: npm install deno@${deno}` : error.message;

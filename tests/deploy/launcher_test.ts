@@ -18,17 +18,26 @@ Deno.addSignalListener("SIGTERM", () => {
 setTimeout(() => { console.log(requests); Deno.exit(1); }, 20000);
 Deno.writeTextFileSync("started", "");`;
 
+const SERVER_WITH_STDIN = `setTimeout(() => Deno.exit(1), 20000);
+Deno.writeTextFileSync("started", "");
+if (Deno.env.get("FELIX_STOP_WITH_STDIN") === "true") {
+  await Deno.stdin.readable.pipeTo(new WritableStream());
+  console.log("stopped");
+  Deno.exit(0);
+}`;
+
 /** Like the real wrapper, it forwards no signals. */
 const WRAPPER = `require("node:child_process")
   .spawnSync(${JSON.stringify(Deno.execPath())}, process.argv.slice(2), { stdio: "inherit" });`;
 
-testWith("node", "a server gets one SIGTERM when the shell of npx ends", async () => {
-  await using folder = await temporaryFolder();
-  const programs = { felix: ["run", "--no-config", "--allow-write=.", "server.js"] };
+/** Writes the launcher into `folder`, with `server` as every program. */
+async function install(folder: { path: string }, server: string): Promise<void> {
+  const felix = ["run", "--no-config", "--allow-write=.", "--allow-env", "server.js"];
+  const programs = { felix, server: felix };
   const files = {
     "programs.json": JSON.stringify({ deno: Deno.version.deno, programs }),
     "package.json": `{ "type": "module" }`,
-    "server.js": SERVER,
+    "server.js": server,
     "node_modules/deno/package.json": "{}",
     "node_modules/deno/bin.cjs": WRAPPER,
   };
@@ -39,6 +48,26 @@ testWith("node", "a server gets one SIGTERM when the shell of npx ends", async (
   const source = new URL("deploy/npm/launcher.ts", REPOSITORY_ROOT).pathname;
   const transpile = ["transpile", "--quiet", "--source-map", "none", "--output"];
   await succeed(Deno.execPath(), [...transpile, `${folder.path}/launcher.js`, source]);
+}
+
+testWith("node", "a server stops when its launcher is killed", async () => {
+  await using folder = await temporaryFolder();
+  await install(folder, SERVER_WITH_STDIN);
+  const launcher = new Deno.Command("node", {
+    args: ["launcher.js", "server"],
+    cwd: folder.path,
+    stdin: "null",
+    stdout: "piped",
+  }).spawn();
+  await poll(() => Deno.stat(`${folder.path}/started`), { what: "the server's start" });
+  launcher.kill("SIGKILL");
+  const { stdout } = await within(launcher.output(), "the server's end");
+  assertEquals(new TextDecoder().decode(stdout), "stopped\n");
+});
+
+testWith("node", "a server gets one SIGTERM when the shell of npx ends", async () => {
+  await using folder = await temporaryFolder();
+  await install(folder, SERVER);
   const shell = new Deno.Command("sh", {
     args: ["-c", "node launcher.js; true"],
     cwd: folder.path,
