@@ -120,6 +120,24 @@ function withKafka({ flags }: Call, ports: Ports): Ports {
   return { ...others, kafka };
 }
 
+/** Refuses ports that `felix server` would refuse once it adds those of its workers. */
+function checkWorkerPorts(ports: Ports, machines: readonly Machine[]): void {
+  const { client, peer, brokerMetrics, kafka } = ports;
+  const taken = new Set(Object.values(ports));
+  for (let added = 1; added < maxWorkers(machines); added++) {
+    const needed = [client, peer, brokerMetrics].map((first) => first + 10 * added);
+    for (const port of kafka === undefined ? needed : [...needed, kafka + added]) {
+      if (port > 65_535 || taken.has(port)) {
+        usageError(
+          `worker ${added + 1} needs port ${port}, which is not available: ` +
+            "lower --workers, or choose another --base-port or --kafka-port",
+        );
+      }
+      taken.add(port);
+    }
+  }
+}
+
 function kafkaNote({ kafka }: Ports, machines: readonly Machine[]): string {
   if (kafka === undefined) return "";
   const more = maxWorkers(machines) - 1;
@@ -164,6 +182,7 @@ async function init(call: Call): Promise<void> {
     usageError(`--tenant takes letters, digits, "-", "_" and ".", not "${tenant}"`);
   }
   const ports = withKafka(call, portsOf(call));
+  checkWorkerPorts(ports, machines);
   // Refuses a bad --days before anything is written.
   certificateEnd(call);
   for (const name of ["admin", ...machines.map(nodeName)]) {
@@ -269,6 +288,7 @@ async function add(call: Call): Promise<void> {
   const machines = [...others, ...added].sort((a, b) => a.id - b.id);
   checkSize(machines);
   const cluster = { ...before, machines, ports: withKafka(call, before.ports) };
+  checkWorkerPorts(cluster.ports, machines);
   const hasNewPort = cluster.ports.kafka !== before.ports.kafka;
   for (const machine of added) {
     const secret = await brokerSecret(admin, nodeName(machine));

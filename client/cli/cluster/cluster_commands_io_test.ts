@@ -30,6 +30,12 @@ Deno.test("init gives no machine an administrator secret, and overwrites nothing
       ["init --hosts 127.0.0.1,127.0.0.2 --out new --zones a", "one name for each"],
       ["init --hosts 127.0.0.1 --out new --workers 17", "1 to 16"],
       ["init --hosts 127.0.0.1 --out new --kafka-port 5000", "--kafka-port"],
+      [
+        "init --hosts 127.0.0.1 --out new --workers 2 --kafka-port 5010",
+        "worker 2 needs port 5010",
+      ],
+      ["init --hosts 127.0.0.1 --out new --workers 5 --kafka --base-port 7000", "port 7010"],
+      ["init --hosts 127.0.0.1 --out new --workers 4 --base-port 65520", "port 65540"],
       ["remove", "name one machine"],
       ["remove node-1 --hosts 127.0.0.1", "name one machine"],
       ["recover prod/admin", "felix server runs on"],
