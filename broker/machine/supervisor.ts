@@ -38,7 +38,8 @@ export async function supervise(
   };
   const start = (program: "broker" | "controlplane", variables: Record<string, string>) => {
     void spawn(program, variables).status.then(({ code }) => {
-      if (!stopping.aborted) print(`the ${program} exited with code ${code}; see its log`);
+      const name = program === "broker" ? `broker ${variables["FELIX_NODE_ID"]}` : program;
+      if (!stopping.aborted) print(`the ${name} exited with code ${code}; see its log`);
       supervisor.stop(code || 1);
     });
   };

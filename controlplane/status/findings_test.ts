@@ -184,7 +184,7 @@ Deno.test("the workers of a machine count as one machine, and are reported as on
   const down = () =>
     found().filter(({ code }) => code === "broker_down").map((one) => [one.node_id, one.command]);
   cluster.kill("node-1.worker-2");
-  assertEquals(down(), [["node-1.worker-2", "felix cluster remove node-1"]]);
+  assertEquals(down(), [["node-1.worker-2", undefined]], "a running machine must not be removed");
   cluster.kill("node-1");
   assertEquals(down(), [["node-1", "felix cluster remove node-1"]]);
 });

@@ -59,6 +59,8 @@ export function* brokerFindings(
   const maxSilenceMs = Math.max(2 * policy.heartbeatIntervalMs, policy.expiryTimeoutMs * 2 / 3);
   const isUp = (node: Node): boolean =>
     isServing(node) && nowMillis - node.status.last_heartbeat_at_millis <= maxSilenceMs;
+  const running = nodes.filter(isUp);
+  const runningMachines = new Set(running.map(({ node_id }) => machineOf(node_id)));
   const reported = new Set<string>();
   // Sorted by id, so that a finding shared by all workers is reported under their machine.
   for (const node of nodes.toSorted((a, b) => compareText(a.node_id, b.node_id))) {
@@ -67,14 +69,13 @@ export function* brokerFindings(
     const name = `${node_id} on ${host}`;
     const found = isUp(node)
       ? ofRunning(node, name, health.get(node_id) ?? {}, nowMillis)
-      : [ofStopped(node, name)];
+      : [ofStopped(node, name, runningMachines.has(machineOf(node_id)))];
     for (const finding of found) {
       const key = `${machineOf(node_id)} ${finding.code}`;
       if (!reported.has(key)) yield { ...finding, node_id, host };
       reported.add(key);
     }
   }
-  const running = nodes.filter(isUp);
   const hasNoMajority = ({ node_id }: Node) => health.get(node_id)?.clock?.offset_ms === null;
   if (running.length > 1 && running.length === nodes.length && running.every(hasNoMajority)) {
     yield {
@@ -97,11 +98,17 @@ export function* brokerFindings(
   };
 }
 
-function ofStopped({ node_id, status }: Node, name: string): Observation {
+function ofStopped({ node_id, status }: Node, name: string, isMachineUp: boolean): Observation {
   const hasLeft = status.lifecycle === "left";
+  const problem = `broker ${name} ${hasLeft ? "has been stopped" : "sends no heartbeats"}`;
+  if (isMachineUp) {
+    const advice = "if its server is restarting or now has fewer workers, wait; otherwise read " +
+      "its log and restart felix server there";
+    return { code: "broker_down", problem, advice };
+  }
   return {
     code: "broker_down",
-    problem: `broker ${name} ${hasLeft ? "has been stopped" : "sends no heartbeats"}`,
+    problem,
     advice: "read its log and start it; if it is permanently gone, remove it",
     command: `felix cluster remove ${machineOf(node_id)}`,
   };
