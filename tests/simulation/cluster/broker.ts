@@ -1,13 +1,17 @@
 // A real broker on a simulated machine, started through the production path. Like a service
 // manager, the machine restarts a broker that exits on its own.
 
-import type { ProbeRoutes, RequestActions } from "@felix/service";
+import { type ProbeRoutes, type RequestActions, workerId } from "@felix/service";
 import { createCertificateAuthority } from "@felix/transport/certificates";
+import { fileURLToPath } from "node:url";
+import { ControlPlane } from "../../../broker/cluster/control_plane/control_plane_client.ts";
 import { loadConfig, type LoadedConfig } from "../../../broker/config/load.ts";
+import { kafkaPortOf, type Machine, portOf } from "../../../broker/machine/plan.ts";
+import { retireSurplus } from "../../../broker/machine/retirement.ts";
 import type { BrokerHost } from "../../../broker/process/host.ts";
 import { runBroker } from "../../../broker/process/run.ts";
 import { MAX_ATTEMPTS } from "../../cluster/campaign/queue_calls.ts";
-import { poll } from "../../support/poll.ts";
+import { poll, sleep } from "../../support/poll.ts";
 import { metricIn } from "../../support/servers.ts";
 import { CONTROL_PLANE_URL, type SimulatedControlPlane } from "./control_plane.ts";
 import { KAFKA_PORT, socketsOver } from "./kafka/sockets.ts";
@@ -20,6 +24,9 @@ import { DATA_DIRECTORY, Volume } from "./volume.ts";
 const CERTIFICATE = await createCertificateAuthority("Simulation");
 const RESTART_MS = 2000;
 const SHUTDOWN_MS = 60_000;
+/** Does not exist, so the retirement finds surplus workers by their registration. */
+const NO_DIRECTORY = fileURLToPath(new URL("./no-directory", import.meta.url));
+const REQUEST_MS = 5000;
 
 /** One broker across its restarts. */
 export class SimulatedBroker {
@@ -36,14 +43,16 @@ export class SimulatedBroker {
   #stopRequest = new AbortController();
 
   constructor(
-    index: number,
+    /** The numbers of its machine, and of this worker on it; both start at 1. */
+    readonly machine: number,
+    readonly worker: number,
     plane: SimulatedControlPlane,
     profile: Profile,
     env: Readonly<Record<string, string>> = {},
   ) {
-    this.id = `b${index}`;
+    this.id = profile.workers > 1 ? workerId(`node-${machine}`, worker) : `b${machine - 1}`;
     this.volume = new Volume(profile.syncMs);
-    this.process = new SimulatedProcess(plane.process.scheduler, this.id, `192.0.2.${10 + index}`);
+    this.process = new SimulatedProcess(plane.process.scheduler, this.id, `192.0.2.${9 + machine}`);
     this.process.kill();
     this.#plane = plane;
     this.#profile = profile;
@@ -52,7 +61,11 @@ export class SimulatedBroker {
 
   /** The address on which the broker serves clients. */
   get address(): string {
-    return `${this.process.address}:5000`;
+    return `${this.process.address}:${portOf(5000, this.worker)}`;
+  }
+
+  get kafkaPort(): number {
+    return kafkaPortOf(KAFKA_PORT, this.worker);
   }
 
   /** Starts the broker unless it is already running. */
@@ -102,10 +115,12 @@ export class SimulatedBroker {
   }
 
   #run(): Promise<number> {
+    const peerAddress = `${this.process.address}:${portOf(5001, this.worker)}`;
     const env = {
       FELIX_NODE_ID: this.id,
       FELIX_NODE_TOKEN: this.#plane.operatorToken,
-      FELIX_NODE_ADVERTISE_ADDR: `${this.process.address}:5001`,
+      FELIX_NODE_ADVERTISE_ADDR: peerAddress,
+      FELIX_INTERNAL_BIND: peerAddress,
       FELIX_QUIC_BIND: this.address,
       FELIX_CONTROLPLANE_URL: CONTROL_PLANE_URL,
       FELIX_DURABLE_STORAGE_DIR: DATA_DIRECTORY,
@@ -116,7 +131,7 @@ export class SimulatedBroker {
       FELIX_GROUP_MAX_ATTEMPTS: `${MAX_ATTEMPTS}`,
       FELIX_GROUP_VISIBILITY_TIMEOUT_MS: `${this.#profile.claimMs}`,
       ...this.#profile.kafka === "on" &&
-        { FELIX_KAFKA_LISTEN: `${this.process.address}:${KAFKA_PORT}` },
+        { FELIX_KAFKA_LISTEN: `${this.process.address}:${this.kafkaPort}` },
       ...this.#env,
     };
     const { settings } = loadConfig({ args: [], env, readFile: () => null }) as LoadedConfig;
@@ -160,4 +175,43 @@ export class SimulatedBroker {
       },
     };
   }
+}
+
+/** Retires all but the first `count` of a machine's `workers`, through the production code. */
+export async function retireWorkers(
+  plane: SimulatedControlPlane,
+  workers: readonly SimulatedBroker[],
+  count: number,
+): Promise<void> {
+  const controlPlane = new ControlPlane({
+    urls: [CONTROL_PLANE_URL],
+    token: () => plane.operatorToken,
+    fetch: plane.fetch,
+  });
+  const request = { timeoutMs: REQUEST_MS, signal: new AbortController().signal };
+  const machine = {
+    cluster: { id: workers[0]!.machine },
+    workers: count,
+    dataDirectory: NO_DIRECTORY,
+  };
+  await retireSurplus({
+    machine: machine as Machine,
+    ask: (method, path) => controlPlane.ask(method, path, request),
+    start(worker) {
+      const surplus = workers[worker - 1]!;
+      surplus.start();
+      const { process } = surplus;
+      return {
+        get hasExited() {
+          return process.isDead;
+        },
+        get status() {
+          return poll(() => process.isDead, { deadlineMs: Infinity });
+        },
+        signal: () => void surplus.stop(),
+      };
+    },
+    pause: (ms) => sleep(ms).then(() => true),
+    print: (line) => plane.process.scheduler.trace("SERVER", line),
+  });
 }

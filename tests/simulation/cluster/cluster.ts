@@ -8,7 +8,7 @@ import type {
   Copies,
 } from "../../cluster/replication/replicated_cluster.ts";
 import { poll } from "../../support/poll.ts";
-import { SimulatedBroker } from "./broker.ts";
+import { retireWorkers, SimulatedBroker } from "./broker.ts";
 import { SimulatedControlPlane, TENANT } from "./control_plane.ts";
 import { eventually } from "./workload/liveness.ts";
 import type { Profile } from "./profile.ts";
@@ -40,7 +40,8 @@ type Machine = SimulatedBroker | SimulatedControlPlane;
 
 export class SimulatedCluster {
   readonly plane: SimulatedControlPlane;
-  readonly brokers: readonly SimulatedBroker[];
+  /** Every worker of every machine. */
+  brokers: readonly SimulatedBroker[] = [];
   /** Every process that has connected a client. */
   readonly clientProcesses = new Set<SimulatedProcess>();
   /** How the clients' token source currently fails; `null` if it works. */
@@ -51,12 +52,27 @@ export class SimulatedCluster {
     readonly profile: Profile,
     readonly settings: ClusterSettings = {},
   ) {
-    const plane = this.plane = new SimulatedControlPlane(scheduler);
-    const length = profile.brokers;
-    this.brokers = Array.from(
-      { length },
-      (_, index) => new SimulatedBroker(index, plane, profile, settings.brokers),
-    );
+    this.plane = new SimulatedControlPlane(scheduler);
+    for (let machine = 1; machine <= profile.brokers; machine++) {
+      for (let worker = 1; worker <= profile.workers; worker++) this.#addWorker(machine, worker);
+    }
+  }
+
+  /** Restarts a broker's machine with `count` workers, and waits until the others are retired. */
+  async resize(broker: SimulatedBroker, count: number): Promise<void> {
+    const before = this.workersOf(broker);
+    await Promise.all(before.map((worker) => worker.stop()));
+    for (let worker = before.length + 1; worker <= count; worker++) {
+      this.#addWorker(broker.machine, worker);
+    }
+    for (const worker of this.workersOf(broker).slice(0, count)) worker.start();
+    await retireWorkers(this.plane, before, count);
+    this.brokers = this.brokers.filter((each) => !before.slice(count).includes(each));
+  }
+
+  /** The workers on a broker's machine, including that broker, in the order of their numbers. */
+  workersOf({ machine }: SimulatedBroker): SimulatedBroker[] {
+    return this.brokers.filter((broker) => broker.machine === machine);
   }
 
   /** Starts every process, and waits until all brokers are members. */
@@ -195,6 +211,12 @@ export class SimulatedCluster {
       shard.current_replicas < shard.desired_replicas || shard.unavailable || shard.halted
     );
     return short === undefined ? null : `a shard is under-replicated: ${JSON.stringify(short)}`;
+  }
+
+  #addWorker(machine: number, worker: number): void {
+    const { plane, profile, settings } = this;
+    const added = new SimulatedBroker(machine, worker, plane, profile, settings.brokers);
+    this.brokers = [...this.brokers, added];
   }
 
   #token(): Promise<string> {

@@ -4,6 +4,7 @@
 import { ALL_BROKER_ACTIONS, CertificateWatch } from "@felix/service";
 import { ACTIONS } from "../../../controlplane/auth/permissions.ts";
 import { LeaderLoops } from "../../../controlplane/leader/leader_loops.ts";
+import type { ShardAssignment } from "../../../controlplane/model/records.ts";
 import { assemble, type Assembly } from "../../../controlplane/process/assemble.ts";
 import { readSettings } from "../../../controlplane/process/settings.ts";
 import { MemoryStore } from "../../../controlplane/store/memory_store.ts";
@@ -44,9 +45,11 @@ export class SimulatedControlPlane {
     this.process.after(0, () => {
       const log = traceLog(this.process);
       const { signal } = new AbortController();
+      const store = new MemoryStore(() => Date.now());
+      store.watch(() => this.#checkPlacement(store));
       this.#assembly = assemble({
         settings: readSettings((name) => env[name] ?? ENVIRONMENT[name], () => null),
-        store: new MemoryStore(() => Date.now()),
+        store,
         name: "memory",
         log,
         audit: () => {},
@@ -124,9 +127,28 @@ export class SimulatedControlPlane {
     return await promise.finally(() => signal?.removeEventListener("abort", abort));
   };
 
+  /** Runs after every write, so that it also sees assignments that are replaced at once. */
+  #checkPlacement({ state }: MemoryStore): void {
+    const { scheduler } = this.process;
+    const shared = [...state.assignments.values()].find(sharesMachine);
+    if (shared === undefined || scheduler.violations.length > 0) return;
+    scheduler.violated(`two replicas are on one machine: ${JSON.stringify(shared)}`);
+  }
+
   async #token(audience: string): Promise<string> {
     const body = { principal: "operator", audience };
     const answer = await this.ask<{ felix_token: string }>("POST", `${BOOTSTRAP}/dev-token`, body);
     return answer.felix_token;
   }
+}
+
+/**
+ * Whether two replicas of a shard are on one machine. Only the learner of a move may share a
+ * machine with a member (spec/controlplane.md §9.11).
+ */
+function sharesMachine(assignment: ShardAssignment): boolean {
+  const { leader, replicas, successor, successor_is_learner } = assignment;
+  const set = [leader, ...replicas.filter((id) => !successor_is_learner || id !== successor)];
+  // Not `machineOf`, so that the check shares no code with placement.
+  return new Set(set.map((id) => id.split(".")[0])).size < set.length;
 }

@@ -1,7 +1,7 @@
 // Every fault by name: how it begins, how it heals, and what the cluster promises under it.
 
 import { CRASH_SHAPES, SimulatedDisk } from "@felix/storage";
-import { sleep } from "../../support/poll.ts";
+import { sleep, within } from "../../support/poll.ts";
 import type { Random } from "../random.ts";
 import type { SimulatedBroker } from "./broker.ts";
 import { SCRATCH, type SimulatedCluster } from "./cluster.ts";
@@ -38,54 +38,83 @@ const TABLE = {
   crash: {
     isTolerated: true,
     async begin(scene) {
+      const killed = workerOrMachine(scene);
       await crash(scene);
-      return () => scene.target.start();
+      for (const worker of killed) worker.kill();
+      // When one worker exits, `felix server` stops the others.
+      const workers = scene.cluster.workersOf(scene.target);
+      const others = workers.filter((worker) => !killed.includes(worker));
+      await Promise.all(others.map((worker) => worker.stop()));
+      return () => workers.forEach((worker) => worker.start());
     },
   },
   restart: {
     isTolerated: true,
     isGraceful: true,
-    async begin({ target }) {
-      await target.stop();
-      return () => target.start();
+    async begin({ cluster, target }) {
+      const workers = cluster.workersOf(target);
+      await Promise.all(workers.map((worker) => worker.stop()));
+      return () => workers.forEach((worker) => worker.start());
+    },
+  },
+  resize: {
+    isTolerated: true,
+    isGraceful: true,
+    isExclusive: true,
+    begin({ cluster, target, random, note }) {
+      const { length } = cluster.workersOf(target);
+      const count = random.pick([1, 2, 3, 4].filter((count) => count !== length));
+      note(`from ${length} to ${count} workers`);
+      const resized = cluster.resize(target, count);
+      return () => within(resized, "the retirement of surplus workers", LIVENESS_MS);
     },
   },
   "power-loss": {
     isTolerated: true,
     cutsPower: true,
-    begin: (scene) => cutPower(scene, [scene.target]),
+    begin: (scene) => cutPower(scene, scene.cluster.workersOf(scene.target)),
   },
   blackout: { cutsPower: true, begin: (scene) => cutPower(scene, scene.cluster.brokers) },
   pause: {
     isTolerated: true,
-    begin({ target: { process } }) {
+    begin: onWorkerOrMachine(({ target: { process } }) => {
       process.pause();
       return () => process.resume();
-    },
+    }),
   },
   isolate: {
     isTolerated: true,
-    begin: (scene) =>
-      partition(scene, (...ends) => ends.includes(scene.target.id) && !ends.some(isClient)),
+    begin(scene) {
+      const ids = workerOrMachine(scene).map(({ id }) => id);
+      return partition(
+        scene,
+        (from, to) => ids.includes(from) !== ids.includes(to) && ![from, to].some(isClient),
+      );
+    },
   },
   "one-way": {
     isTolerated: true,
     begin(scene) {
-      const { cluster, target, random, note } = scene;
-      const peers = cluster.brokers.map(({ id }) => id).filter((id) => id !== target.id);
-      const sides = [[target.id], random.chance(0.5) ? peers : [random.pick(peers)]];
+      const { cluster, random, note } = scene;
+      const ids = workerOrMachine(scene).map(({ id }) => id);
+      const peers = cluster.brokers.map(({ id }) => id).filter((id) => !ids.includes(id));
+      const sides = [ids, random.chance(0.5) ? peers : [random.pick(peers)]];
       const [senders, receivers] = random.chance(0.5) ? sides : sides.reverse();
       note(`drops packets from ${senders} to ${receivers}`);
       return partition(scene, (from, to) => senders!.includes(from) && receivers!.includes(to));
     },
   },
   "lost-replies": {
-    begin: (scene) => partition(scene, (from, to) => from === scene.target.id && isClient(to)),
+    begin: onWorkerOrMachine((scene) =>
+      partition(scene, (from, to) => from === scene.target.id && isClient(to))
+    ),
   },
   "control-plane": {
     begin(scene) {
-      const { cluster, target, random, note } = scene;
-      const ids = (random.chance(0.5) ? cluster.brokers : [target]).map(({ id }) => id);
+      const { cluster, random, note } = scene;
+      const ids = (random.chance(0.5) ? cluster.brokers : workerOrMachine(scene)).map(({ id }) =>
+        id
+      );
       note(`unreachable from ${ids}`);
       const { name } = cluster.plane.process;
       return partition(
@@ -96,13 +125,15 @@ const TABLE = {
   },
   "clock-jump": {
     begin({ cluster, target, random, note }) {
-      const { process } = random.chance(0.25) ? cluster.plane : target;
+      const hosts = random.chance(0.25) ? [cluster.plane] : cluster.workersOf(target);
+      const processes = hosts.map(({ process }) => process);
+      const process = processes[0]!;
       cluster.scheduler.hasClockJumped = true;
       const setClock = (offsetMs: number): void => {
         const nowMs = cluster.scheduler.wallMs();
         const step = { fromMs: nowMs + process.wallOffsetMs, toMs: nowMs + offsetMs };
         cluster.scheduler.clockSteps.push(step);
-        process.wallOffsetMs = offsetMs;
+        for (const each of processes) each.wallOffsetMs = offsetMs;
       };
       setClock(random.pick([-1, 1]) * random.pick([2000, 30_000, 3_600_000]));
       note(`wall clock of ${process.name} by ${process.wallOffsetMs} ms`);
@@ -133,22 +164,22 @@ const TABLE = {
     },
   },
   "slow-disk": {
-    begin({ target: { volume }, random, note }) {
+    begin: onWorkerOrMachine(({ target: { volume }, random, note }) => {
       volume.slowMs = random.pick([50, 300, 2000]);
       note(`${volume.slowMs} ms`);
       return () => volume.slowMs = 0;
-    },
+    }),
   },
   "hung-disk": {
     isTolerated: true,
-    begin({ target: { volume } }) {
+    begin: onWorkerOrMachine(({ target: { volume } }) => {
       volume.isHung = true;
       return () => volume.isHung = false;
-    },
+    }),
   },
   "failing-disk": {
     isTolerated: true,
-    begin({ cluster, target, random, note }) {
+    begin: onWorkerOrMachine(({ cluster, target, random, note }) => {
       target.volume.failureRate = random.pick([0.05, 1]);
       note(`failure rate ${target.volume.failureRate}`);
       return async () => {
@@ -156,15 +187,15 @@ const TABLE = {
         // An unreplicated log whose fsync has failed is only promised to recover on a restart.
         if (cluster.profile.replicas === 1) await target.stop().then(() => target.start());
       };
-    },
+    }),
   },
   "full-disk": {
     isTolerated: true,
-    begin({ target: { volume: { disk } }, random }) {
+    begin: onWorkerOrMachine(({ target: { volume: { disk } }, random }) => {
       const usedBytes = disk.paths().reduce((sum, path) => sum + disk.fileSize(path)!, 0);
       disk.capacityBytes = usedBytes + random.below(500);
       return () => disk.capacityBytes = Infinity;
-    },
+    }),
   },
   "bit-rot": {
     destroysData: true,
@@ -224,6 +255,21 @@ export const FAULTS: Readonly<Record<FaultName, Fault>> = TABLE;
 
 function isClient(name: string): boolean {
   return name === "clients" || name.startsWith("worker");
+}
+
+/** The target alone or, half the time, all workers of its machine. */
+function workerOrMachine({ cluster, target, random, note }: Scene): SimulatedBroker[] {
+  const workers = cluster.workersOf(target);
+  if (workers.length === 1 || random.chance(0.5)) return [target];
+  note("on the whole machine");
+  return workers;
+}
+
+function onWorkerOrMachine(begin: (scene: Scene) => Heal): Fault["begin"] {
+  return (scene) => {
+    const heals = workerOrMachine(scene).map((target) => begin({ ...scene, target }));
+    return () => Promise.all(heals.map((heal) => heal()));
+  };
 }
 
 /** Kills the target between two disk operations, or after a short delay if it does too few. */

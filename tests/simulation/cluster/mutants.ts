@@ -1,8 +1,8 @@
-// Broker safeguards to remove, each with the scenario that must then fail.
+// Safeguards to remove, each with the scenario that must then fail.
 
 import type { Mutant } from "../mutant.ts";
 
-/** Files are below `broker/`. */
+/** Paths are relative to `broker/`. */
 export const MUTANTS: readonly Mutant[] = [
   // One replica: leadership and its hand-over.
   {
@@ -106,6 +106,14 @@ export const MUTANTS: readonly Mutant[] = [
     from: "store.replicas.checkBase(directory, log.base)",
     to: "",
     profile: "a segment that one cache replica lost",
+  },
+  // Placement.
+  {
+    name: "placement treats the workers of one machine as separate machines",
+    file: "../controlplane/placement/fleet.ts",
+    from: "const machine = machineOf(node_id);",
+    to: "const machine = node_id;",
+    profile: "all workers of a machine",
   },
   // Kafka clients.
   {

@@ -10,6 +10,9 @@ import { eventually, LIVENESS_MS } from "./workload/liveness.ts";
 import { replicaDifference } from "./replicas.ts";
 import type { Workload } from "./workload/workload.ts";
 
+/** With several workers, `resize` is chosen this many times as often as any other fault. */
+const RESIZE_WEIGHT = 4;
+
 /** One round of faults, from the first injection until recovery. */
 export interface Round {
   readonly faults: readonly FaultName[];
@@ -32,8 +35,10 @@ export class Nemesis {
 
   /** Runs rounds for `seconds`, choosing from the `faults` that apply to the profile. */
   async run(faults: readonly FaultName[], seconds: number): Promise<void> {
-    const { replicas } = this.#cluster.profile;
-    const usable = faults.filter((name) => replicas >= 3 || !FAULTS[name].destroysData);
+    const { replicas, workers } = this.#cluster.profile;
+    const resizes = Array<FaultName>(workers > 1 ? RESIZE_WEIGHT : 0).fill("resize");
+    const usable = faults.filter((name) => replicas >= 3 || !FAULTS[name].destroysData)
+      .flatMap((name) => name === "resize" ? resizes : name);
     await this.#recover("before any fault");
     if (usable.length === 0) return await sleep(seconds * 1000);
     const endMs = performance.now() + seconds * 1000;
@@ -50,11 +55,11 @@ export class Nemesis {
     if (random.chance(0.7) || isAlone) faults.pop();
     const round = { faults, startMs: performance.now(), endMs: Infinity };
     this.rounds.push(round);
-    const targets = [...cluster.brokers];
+    let targets = [...cluster.brokers];
     const heals = [];
     for (const name of faults) {
       const target = targets.find(({ id }) => id === busyLeader) ?? random.pick(targets);
-      targets.splice(targets.indexOf(target), 1);
+      targets = targets.filter(({ machine }) => machine !== target.machine);
       this.#note(`${name} ${target.id}`);
       const note = (text: string) => this.#note(`  ${text}`);
       const backup = backups.get(target)!;

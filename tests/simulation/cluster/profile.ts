@@ -5,7 +5,10 @@ import { Random } from "../random.ts";
 
 /** The shape of a cluster and of all its streams and caches. */
 export interface Profile {
+  /** The number of machines. */
   readonly brokers: number;
+  /** Brokers on each machine at the start, as in `felix server --workers`. */
+  readonly workers: number;
   readonly replicas: number;
   readonly consistency: "Leader" | "Quorum";
   readonly fsync: FsyncMode;
@@ -43,6 +46,7 @@ export function profileOf(seed: number, fixed: Partial<Profile> = {}): Profile {
     claimMs: random.pick([5000, 5000, 10_000, 10_000, 30_000]),
     tokenSeconds: random.pick([5, 20, 900]),
     kafka: random.pick(["on", "off", "off", "off"]),
+    workers: random.pick([1, 1, 1, 1, 1, 1, 2, 3]),
     ...fixed,
   };
   return { ...profile, brokers: Math.max(profile.brokers, profile.replicas) };

@@ -30,6 +30,7 @@ export interface ScenarioTask {
 
 export const SCENARIO_PROFILE: Profile = {
   brokers: 3,
+  workers: 1,
   replicas: 3,
   consistency: "Quorum",
   fsync: "on_commit",

@@ -39,10 +39,14 @@ export function check(errorCode: number, what: string): void {
 }
 
 /** Connects to one broker, and authenticates. */
-export async function login(cluster: SimulatedCluster, host: string): Promise<KafkaClient> {
+export async function login(
+  cluster: SimulatedCluster,
+  host: string,
+  port: number,
+): Promise<KafkaClient> {
   const { plane, profile, scheduler } = cluster;
   const token = await plane.userToken(NAMESPACE, profile.tokenSeconds).catch(() => "");
-  const client = await dialOver(scheduler.network.transport(currentProcess()!), host);
+  const client = await dialOver(scheduler.network.transport(currentProcess()!), host, port);
   // Retry a refused login: a broker whose clock is wrong refuses a valid token.
   const { errorCode } = await client.login(`${TENANT}/${NAMESPACE}`, token);
   if (errorCode !== ErrorCode.NONE) throw new Retry("the token was refused");
@@ -80,16 +84,17 @@ export class Route {
 
   async #connect(): Promise<KafkaClient> {
     const { brokers, scheduler } = this.cluster;
-    const bootstrap = await login(this.cluster, scheduler.random.pick(brokers).process.address);
-    const host = await this.#hostOf(bootstrap).finally(() => bootstrap.close());
-    return await login(this.cluster, host);
+    const { process, kafkaPort } = scheduler.random.pick(brokers);
+    const bootstrap = await login(this.cluster, process.address, kafkaPort);
+    const { host, port } = await this.#addressOf(bootstrap).finally(() => bootstrap.close());
+    return await login(this.cluster, host, port);
   }
 
-  async #hostOf(client: KafkaClient): Promise<string> {
+  async #addressOf(client: KafkaClient): Promise<{ host: string; port: number }> {
     if (this.target === "coordinator") {
-      const { errorCode, host } = await client.ask("FindCoordinator", { key: GROUP }, 3);
+      const { errorCode, host, port } = await client.ask("FindCoordinator", { key: GROUP }, 3);
       check(errorCode, "FindCoordinator");
-      return host;
+      return { host, port };
     }
     const { brokers, topics: [topic] } = await client.ask("Metadata", {
       topics: [{ name: TOPIC }],
@@ -97,6 +102,6 @@ export class Route {
     check(topic!.errorCode, "Metadata");
     const { errorCode, leaderId } = topic!.partitions[this.target]!;
     check(errorCode, "Metadata");
-    return brokers.find(({ nodeId }) => nodeId === leaderId)!.host;
+    return brokers.find(({ nodeId }) => nodeId === leaderId)!;
   }
 }

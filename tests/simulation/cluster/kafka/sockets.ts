@@ -47,10 +47,14 @@ async function serve(connection: Connection, options: SocketListenOptions): Prom
 }
 
 /** Connects to the Kafka listener of a broker. */
-export async function dialOver(transport: Transport, hostname: string): Promise<KafkaClient> {
+export async function dialOver(
+  transport: Transport,
+  hostname: string,
+  port: number,
+): Promise<KafkaClient> {
   const connection = await transport.connect({
     hostname,
-    port: KAFKA_PORT,
+    port,
     serverName: hostname,
     caCerts: [],
   });

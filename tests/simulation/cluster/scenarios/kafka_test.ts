@@ -9,6 +9,7 @@ import { poll, sleep } from "../../../support/poll.ts";
 import type { SimulatedBroker } from "../broker.ts";
 import type { SimulatedCluster } from "../cluster.ts";
 import { GROUP, login, Route, TOPIC } from "../kafka/routes.ts";
+import { KAFKA_PORT } from "../kafka/sockets.ts";
 import type { Scenarios } from "../scenario.ts";
 import { create, nextLeader } from "./scene.ts";
 import { asSteps } from "./steps.ts";
@@ -17,7 +18,7 @@ const profile = { kafka: "on" } as const;
 const PRODUCER = { producerId: 1, producerEpoch: 0 };
 
 function dial(cluster: SimulatedCluster, { process }: SimulatedBroker): Promise<KafkaClient> {
-  return login(cluster, process.address);
+  return login(cluster, process.address, KAFKA_PORT);
 }
 
 /** Repeats a request at the group's coordinator until it has no error. */
