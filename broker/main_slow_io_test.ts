@@ -184,7 +184,7 @@ Deno.test("a broker that is waiting for its control plane exits cleanly on SIGTE
     FELIX_NODE_ID: "b",
     FELIX_NODE_ADVERTISE_ADDR: `127.0.0.1:${peers}`,
     FELIX_NODE_TOKEN: "t",
-    // No server listens there.
+    // No server listens on this port.
     FELIX_CONTROLPLANE_URL: `http://127.0.0.1:${controlPlane}`,
     FELIX_QUIC_BIND: "127.0.0.1:0",
     FELIX_BROKER_METRICS_BIND: "127.0.0.1:0",

@@ -66,7 +66,6 @@ export function hasExpired(
 
 /** What one verified token allows. Immutable. */
 export interface Grants {
-  /** Tenant that the token belongs to. */
   readonly tenant: string;
   /** Principal id (`sub`). */
   readonly subject: string;

@@ -8,7 +8,6 @@ import { KeySetError, parseKeySet } from "./key_set.ts";
 import type { KeySet } from "./key_set.ts";
 import type { AuthMetrics } from "../metrics/counters.ts";
 
-/** The wall clock and a monotonic clock. */
 export interface AuthClock {
   /** Milliseconds since the epoch. */
   wallMs(): number;

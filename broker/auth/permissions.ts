@@ -18,7 +18,6 @@ const KNOWN_ACTIONS: ReadonlySet<string> = new Set(ALL_BROKER_ACTIONS);
 const MEMO_ENTRIES = 256;
 const MEMO_OBJECT_LENGTH = 512;
 
-/** Identity and permissions of a verified token. */
 export interface GrantClaims {
   readonly tenant: string;
   readonly subject: string;
@@ -27,13 +26,11 @@ export interface GrantClaims {
   readonly credentialIds?: readonly string[];
 }
 
-/** Grants, and the number of permissions that were ignored. */
 export interface ParsedGrants {
   readonly grants: Grants;
   readonly unknown: number;
 }
 
-/** Compiles the permissions of a token. */
 export function grantsFrom(claims: GrantClaims): ParsedGrants {
   const patterns = new Map<string, ObjectPatterns>();
   let unknown = 0;

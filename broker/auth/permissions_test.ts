@@ -11,7 +11,6 @@ function grants(...permissions: string[]): Grants {
   return grantsFrom(claims).grants;
 }
 
-/** A naive matcher, as the reference. */
 function reference(pattern: string, text: string): boolean {
   if (pattern === "") return text === "";
   if (pattern[0] !== "*") {

@@ -23,7 +23,6 @@ const MAX_BODY_BYTES = 1024 * 1024;
 const LOG_EVERY_MS = 10_000;
 
 export interface UrlKeySourceOptions {
-  /** The JWKS address of a tenant. */
   urlOf(tenant: string): string;
   /** How long expired keys may stay in use, in seconds. */
   readonly staleMaxSeconds: number;
@@ -47,7 +46,6 @@ interface Failure {
   readonly reason: AuthRefusal;
 }
 
-/** Keys of each tenant from its own URL. */
 export class UrlKeySource implements KeySource {
   readonly #options: UrlKeySourceOptions;
   readonly #cached = new Map<string, CachedKeys>();

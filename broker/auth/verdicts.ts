@@ -36,7 +36,6 @@ export class Verdicts {
     return verdict.grants;
   }
 
-  /** Remembers that `token` was verified with `keySet`. */
   add(tenant: string, token: string, keySet: KeySet, grants: Grants): void {
     const key = keyOf(tenant, token);
     this.#drop(key);

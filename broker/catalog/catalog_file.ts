@@ -3,7 +3,6 @@
 import type { RetentionPolicy } from "@felix/storage";
 import type { CacheDefinition, StreamDefinition } from "../core/mod.ts";
 
-/** A stream as a catalog file lists it. */
 export interface ListedStream extends StreamDefinition {
   /** Retention per shard of a durable stream; the broker's default fills in absent limits. */
   readonly retention?: RetentionPolicy;
@@ -14,7 +13,6 @@ export interface ListedStream extends StreamDefinition {
 /** The value of `max_age_seconds` or `max_size_bytes` that lifts the broker's default limit. */
 export const UNLIMITED: number = Number.MAX_SAFE_INTEGER;
 
-/** What a catalog file lists. */
 export interface CatalogFile {
   readonly tenants: readonly string[];
   readonly streams: readonly ListedStream[];

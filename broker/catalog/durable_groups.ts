@@ -22,7 +22,6 @@ import { guardJobs } from "./job_retention.ts";
 import { streamShardKey } from "./shard_keys.ts";
 import { unlimitedQueueCheck } from "./unlimited_queues.ts";
 
-/** Dependencies of `DurableGroups`. */
 export interface DurableGroupsOptions {
   readonly store: LogStore;
   /** Resources shared by the journals' logs. */
@@ -56,7 +55,6 @@ interface Replicated {
 
 const KIND_OF = { group_cursors: "groups", group_dead_letters: "dead-letters" } as const;
 
-/** The groups of every shard of one broker. */
 export class DurableGroups {
   readonly #options: DurableGroupsOptions;
   readonly #shards = new Map<StreamShard, ShardGroups | Promise<ShardGroups>>();
@@ -207,7 +205,6 @@ export class DurableGroups {
     await this.#closeLogs(keyOf(shard));
   }
 
-  /** Closes the groups of every shard. */
   async stop(): Promise<void> {
     for (const shard of [...this.#shards.keys(), ...this.#holds.keys()]) await this.close(shard);
   }

@@ -15,7 +15,6 @@ const MOVE_WAIT_MS = 5000;
 export interface JobRetentionOptions {
   readonly store: LogStore;
   readonly after: GroupEnvironment["after"];
-  /** Whether a shard is replicated. */
   readonly isReplicated: (shard: ShardKey) => boolean;
   /** The groups of a shard that this broker leads. */
   readonly groupsOf: (shard: ShardKey) => ShardGroups | undefined;

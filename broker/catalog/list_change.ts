@@ -5,7 +5,6 @@ import { CoreError } from "../core/mod.ts";
 import type { CacheDefinition, StreamDefinition } from "../core/mod.ts";
 import { identityOf } from "./shard_keys.ts";
 
-/** The refused change, and the reason. */
 export interface RefusedChange {
   readonly name: string;
   readonly error: string;
@@ -66,12 +65,10 @@ export async function unlessDamaged<Opened>(
   }
 }
 
-/** A stream's name in messages. */
 export function streamName(definition: StreamDefinition): string {
   return `stream ${definition.tenant}/${definition.namespace}/${definition.stream}`;
 }
 
-/** A cache's name in messages. */
 export function cacheName(definition: CacheDefinition): string {
   return `cache ${definition.tenant}/${definition.namespace}/${definition.cache}`;
 }

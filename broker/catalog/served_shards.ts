@@ -7,12 +7,10 @@ import type { Committer, JournalLeader, JournalLogName } from "../core/mod.ts";
 import type { DurableGroups } from "./durable_groups.ts";
 import { identityOf, streamShardKey } from "./shard_keys.ts";
 
-/** One shard of a stream or cache. */
 export interface CatalogShard extends ShardKey {
   readonly kind: "stream" | "cache";
 }
 
-/** The retention and cleanup policy of a stream. */
 export interface StreamPolicy {
   /** Includes the broker's defaults; an absent limit is unlimited. */
   readonly retention: RetentionPolicy;
@@ -23,7 +21,6 @@ export interface StreamPolicy {
 /** The policy of a stream that keeps everything and is not marked as compact. */
 export const NO_POLICY: StreamPolicy = { retention: {}, isCompact: false };
 
-/** The parts of a catalog that `ServedShards` acts on. */
 export interface ServedShardsOptions {
   readonly streams: StreamRegistry;
   readonly caches: CacheRegistry;
@@ -37,7 +34,6 @@ export interface ServedShardsOptions {
   readonly isReplicated: (shard: CatalogShard) => boolean;
 }
 
-/** The shards that this broker serves. */
 export class ServedShards {
   readonly streams: StreamRegistry;
   readonly caches: CacheRegistry;
@@ -190,7 +186,6 @@ export class ServedShards {
     return (stream && this.#policyByStream.get(identityOf(stream.definition))) ?? NO_POLICY;
   }
 
-  /** Whether a shard is served here now. */
   isServed(shard: CatalogShard): boolean {
     if (shard.kind === "stream") return this.#find(shard)?.served === true;
     return this.#findCache(shard)?.elsewhere.has(shard.shard) === false;

@@ -17,7 +17,6 @@ export class ShardBackups {
     this.#store = store;
   }
 
-  /** Whether this broker serves a shard. */
   isServed(shard: CatalogShard): boolean {
     return this.#shards.isServed(shard);
   }

@@ -45,7 +45,6 @@ interface Deletion {
   readonly deleted?: Pick<Resource, "shards" | "incarnation">;
 }
 
-/** Removes one broker's unneeded logs. */
 export class LogCollector {
   readonly #options: LogCollectorOptions;
   /** Labels of the shards whose replica set includes this broker. */

@@ -8,7 +8,6 @@ import { heartbeatDelayMs, heartbeatTimeoutMs } from "./heartbeat_schedule.ts";
 import { elapsedMs, Lease } from "./lease.ts";
 import type { Instant } from "./lease.ts";
 
-/** The body of a broker's registration. */
 export interface Registration {
   readonly node_id: string;
   /** `IP:port`. */
@@ -74,7 +73,6 @@ interface Registered extends Terms {
 export const FIRST_TERMS: Terms = { heartbeat_interval_ms: 5000, expiry_timeout_ms: 15_000 };
 const REGISTER_TIMEOUT_MS = 5000;
 
-/** Maintains one broker's cluster membership. */
 export class Membership {
   readonly lease = new Lease();
   readonly #options: MembershipOptions;

@@ -7,7 +7,6 @@ import type { ClusterClock } from "./cluster_clock.ts";
 /** Interval between checks of the clock and the disk. */
 const WATCH_MS = 500;
 
-/** Where the reported facts come from. */
 export interface HealthSources {
   readonly version: string;
   readonly clock: ClusterClock;

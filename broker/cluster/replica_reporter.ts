@@ -15,7 +15,6 @@ const MAX_SHARDS = 256;
 const PAUSE_MS = 100;
 const TIMEOUT_MS = 5000;
 
-/** The source of reports. */
 export interface Reported {
   /** The reports of every shard that this broker leads. */
   reports(): ReportedShard[];
@@ -57,7 +56,6 @@ interface Sent {
   readonly atMs: number;
 }
 
-/** Sends one broker's replica status reports. */
 export class ReplicaReporter {
   readonly #options: ReplicaReporterOptions;
   /** The last report that was sent, by shard. */
@@ -82,7 +80,6 @@ export class ReplicaReporter {
     this.#waking.abort();
   }
 
-  /** Reports until `signal` is aborted. */
   async run(signal: AbortSignal): Promise<void> {
     const { nowMs, sleep } = this.#options;
     const nextTick = () => nowMs() + Math.min(this.#options.tickMs, this.#repeatMs);

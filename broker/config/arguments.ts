@@ -3,10 +3,8 @@
 import { ConfigError, readArguments } from "@felix/service";
 import { SETTINGS } from "./table.ts";
 
-/** The action that the command line selects. */
 export type Mode = "run" | "print" | "check" | "help" | "version";
 
-/** A parsed command line. */
 export interface Arguments {
   readonly mode: Mode;
   /** `--config`; `null`: not given. */
@@ -15,7 +13,6 @@ export interface Arguments {
   readonly sets: ReadonlyMap<string, string>;
 }
 
-/** The output of `--help`. */
 export const USAGE = `felix-broker: serves streams, queues and caches over QUIC, TCP and WebSocket
 
 Usage: felix-broker [options]

@@ -42,7 +42,6 @@ export interface BrokerSettings
     Values<typeof QUOTA_SETTINGS>,
     Values<typeof DELIVERY_SETTINGS>,
     Values<typeof LIFECYCLE_SETTINGS> {
-  /** The Kafka listener. */
   readonly kafka: KafkaSettings;
   /** Connections to the other brokers. */
   readonly internal: InternalSettings;

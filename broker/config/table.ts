@@ -29,7 +29,6 @@ const GROUPS: Readonly<Record<string, SettingGroup>> = {
 export const SECTIONS: readonly (readonly [title: string, settings: readonly Setting[]])[] = Object
   .entries(GROUPS).map(([title, group]) => [title, settingsIn(group)] as const);
 
-/** Every setting. */
 export const SETTINGS: SettingsTable = new SettingsTable([
   ...SECTIONS.flatMap(([, settings]) => settings),
   ...REFUSED_SETTINGS,

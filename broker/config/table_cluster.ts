@@ -15,7 +15,6 @@ import {
   TEXT,
 } from "@felix/service";
 
-/** Cluster membership. */
 export const CLUSTER_SETTINGS = {
   nodeId: setting("FELIX_NODE_ID", TEXT, null, {
     key: "node.id",

@@ -11,7 +11,6 @@ import {
   TEXT,
 } from "@felix/service";
 
-/** The Kafka listener, its topics and its groups. */
 export const KAFKA_SETTINGS = {
   listen: setting("FELIX_KAFKA_LISTEN", ADDRESS, null, {
     key: "kafka.listen",

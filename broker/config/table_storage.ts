@@ -24,7 +24,6 @@ const TIMER_SECONDS: Kind<number> = {
   },
 };
 
-/** Durable storage. */
 export const STORAGE_SETTINGS = {
   durableStorageDir: setting("FELIX_DURABLE_STORAGE_DIR", PATH, null, {
     key: "storage.dir",
@@ -113,7 +112,6 @@ export const STORAGE_SETTINGS = {
   }),
 };
 
-/** Consumer groups. */
 export const GROUP_SETTINGS = {
   groups: {
     visibilityMs: setting("FELIX_GROUP_VISIBILITY_TIMEOUT_MS", MILLISECONDS, "30000", {

@@ -75,5 +75,4 @@ export class NotReadyError extends Error {
   }
 }
 
-/** Why a commit failed. */
 export type CommitFailure = StorageError | CommitUnknownError;

@@ -10,7 +10,6 @@ export class Ring<T> {
   #head = 0;
   #length = 0;
 
-  /** Elements held. */
   get length(): number {
     return this.#length;
   }
@@ -26,7 +25,6 @@ export class Ring<T> {
     return this.#slots[(this.#head + index) & this.#mask];
   }
 
-  /** Adds at the back. */
   push(element: T): void {
     if (this.#length > this.#mask) this.#grow();
     this.#slots[(this.#head + this.#length) & this.#mask] = element;

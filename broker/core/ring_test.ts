@@ -1,4 +1,4 @@
-// A ring is an array with `push`, `unshift` and `shift`.
+// Compares `Ring` with an array under `push`, `unshift` and `shift`.
 
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";

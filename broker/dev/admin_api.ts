@@ -41,7 +41,6 @@ const UserToken = z.strictObject({
   ttl_seconds: z.int().min(1).max(3600).default(900),
 });
 
-/** Signs a token for the broker. */
 export type MintToken = (
   request: Pick<DevelopmentTokenRequest, "tenant" | "principal" | "permissions" | "ttlSeconds">,
 ) => Promise<string>;

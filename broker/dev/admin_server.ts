@@ -21,7 +21,6 @@ const AUDIENCE = "felix-controlplane";
 export interface AdminAccess {
   readonly controlplanes: readonly string[];
   readonly operatorTokenFile: string;
-  /** URL of the web console. */
   readonly console: string;
 }
 

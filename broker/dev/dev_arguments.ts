@@ -3,14 +3,12 @@
 import { ConfigError, readArguments } from "@felix/service";
 import { KAFKA_PORT } from "./kafka.ts";
 
-/** A parsed command line. */
 export type DevCommand =
   | { readonly kind: "run"; readonly options: DevOptions }
   | { readonly kind: "token"; readonly options: TokenOptions }
   | { readonly kind: "help" };
 
 export interface DevOptions {
-  /** State directory. */
   readonly state: string;
   /** UDP and TCP port; `null`: not given. */
   readonly port: number | null;
@@ -35,7 +33,6 @@ export interface TokenOptions {
   readonly ttlSeconds: number;
 }
 
-/** The output of `--help`. */
 export const DEV_USAGE = `deno task dev: a Felix broker for development, on this machine only
 
 Usage: deno task dev [options]

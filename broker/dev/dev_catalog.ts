@@ -30,7 +30,6 @@ export type CatalogDocument = {
   tenants: { readonly id: string; namespaces?: NamespaceEntry[] | null }[];
 };
 
-/** Identifies a namespace. */
 export interface Scope {
   readonly tenant: string;
   readonly namespace: string;
@@ -49,7 +48,6 @@ export function namespaceIn(
     ?.find(({ name }) => name === namespace);
 }
 
-/** The catalog in one state directory. */
 export class DevCatalog {
   /** Entries created through the admin API; persisted unless the broker runs in memory. */
   created: CatalogDocument = { tenants: [] };

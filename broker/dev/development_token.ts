@@ -10,7 +10,6 @@ const KEY_FILE = "signing_key.json";
 const JWKS_FILE = "jwks.json";
 
 export interface DevelopmentKey {
-  /** Key id. */
   readonly kid: string;
   /** Private half. Secret. */
   readonly privateKey: CryptoKey;
@@ -18,7 +17,6 @@ export interface DevelopmentKey {
   readonly jwksFile: string;
 }
 
-/** The claims of a token to sign. */
 export interface DevelopmentTokenRequest {
   readonly tenant: string;
   /** Principal, such as `p:dev`. */

@@ -16,7 +16,6 @@ export interface RunningBrokerInfo {
   readonly kafka?: string;
   /** Base URL of metrics and probes. */
   readonly metrics: string;
-  /** Process id. */
   readonly pid: number;
 }
 

@@ -1,5 +1,5 @@
-// What surrounds the Kafka listener of `felix dev` and `felix server`: topic administration as
-// the anonymous client, the hidden cache of groups, and its backup.
+// Tests the Kafka features of `felix dev` and `felix server`: topic administration as the anonymous
+// client, the hidden cache of groups, and its backup.
 
 import { KAFKA_GROUPS } from "@felix/service";
 import { assert, assertEquals, assertRejects, assertStringIncludes } from "@std/assert";

@@ -12,17 +12,13 @@ import { catalogOf, parseCatalog } from "../catalog/parse_catalog.ts";
 import type { CatalogFile } from "../catalog/catalog_file.ts";
 import { ensureDevelopmentKey, signDevelopmentToken, writeWhole } from "./development_token.ts";
 
-/** Tenant of the development catalog. */
 export const TENANT = "t1";
-/** Namespace of the development catalog. */
 export const NAMESPACE = "default";
-/** Principal of the development token. */
 const PRINCIPAL = "p:dev";
 const CATALOG = "catalog.yml";
 /** Lifetime of the tokens in a state directory. */
 export const TOKEN_TTL_SECONDS = 7 * 24 * 3600;
 
-/** The built-in streams and caches. */
 export function builtInCatalog(durable: boolean) {
   return {
     streams: [{ name: "events", shards: 1, durable }, { name: "wide", shards: 8, durable }],
@@ -76,7 +72,6 @@ export async function makeStateDirectory(directory: string): Promise<void> {
   if (isOurs && !existsSync(ignore)) await Deno.writeTextFile(ignore, "*\n");
 }
 
-/** Where the certificates of a broker are. */
 type CertificateFiles = Pick<DevelopmentCertificates, "caFile" | "certFile" | "keyFile">;
 
 /**

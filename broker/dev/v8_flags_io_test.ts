@@ -1,4 +1,5 @@
-// Every way to start a broker tunes V8 alike. The installed command takes its flags from the task.
+// Every way to start a broker passes the same V8 flags. The installed command takes its flags from
+// the task.
 
 import { assertEquals } from "@std/assert";
 import { brokerArguments } from "./child.ts";

@@ -28,7 +28,6 @@ export interface Caller {
   allowedGroup?: string;
 }
 
-/** An authentication attempt was rejected. */
 class Refused extends Error {
   constructor(message: string, readonly isFinal = true) {
     super(message);

@@ -22,7 +22,6 @@ export interface BrokerList {
 }
 
 export class Brokers {
-  /** The port that this broker listens on. */
   port = 0;
   readonly #broker: BrokerContext;
 

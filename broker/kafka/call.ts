@@ -51,7 +51,6 @@ export class Deferred<Api extends ApiName> {
   constructor(readonly response: Promise<Response<Api> | "none" | "close">) {}
 }
 
-/** Handles the requests of one type. */
 export type Handler<Api extends ApiName> = (
   request: Request<Api>,
   call: Call,

@@ -35,7 +35,6 @@ interface Owed {
 /** Logs why a connection is closed. */
 type OnRefused = (reason: string) => void;
 
-/** Serves one socket. */
 export class KafkaConnection implements SocketReceiver, Link {
   readonly remoteHost: string;
   readonly localHost: string;
@@ -78,7 +77,6 @@ export class KafkaConnection implements SocketReceiver, Link {
     this.#activeMs = kafka.broker.nowMs();
   }
 
-  /** Resolves when the connection has closed. */
   get closed(): Promise<void> {
     return this.#closed.promise;
   }

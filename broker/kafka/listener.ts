@@ -20,7 +20,7 @@ export interface KafkaOptions {
   readonly tls: KeyPair;
   /** CA in PEM whose certificates clients must present; `null`: none are required. */
   readonly clientCa: string | null;
-  /** Reaches the control plane. */
+  /** The `fetch` used for requests to the control plane. */
   readonly fetch: typeof fetch;
   /** Where credentials are exchanged; `null`: only tokens are accepted. */
   readonly controlPlane: GatewayOptions["controlPlane"];
@@ -28,7 +28,6 @@ export interface KafkaOptions {
   readonly listen?: typeof listenToSockets | undefined;
 }
 
-/** A listener that is accepting clients. */
 export class KafkaListener implements RunningKafka {
   readonly #kafka: KafkaContext;
   readonly #credentials: Credentials;

@@ -31,7 +31,6 @@ interface Produce {
   readonly budget: { remainingBytes: number };
 }
 
-/** A decoded batch. */
 interface Append {
   readonly partition: Partition;
   readonly batch: RecordBatch;

@@ -16,7 +16,6 @@ import { createTopics, deleteTopics } from "./topic_requests.ts";
 
 type Authenticated = Exclude<ApiName, "ApiVersions" | "SaslHandshake" | "SaslAuthenticate">;
 
-/** Handlers by request type. */
 export const HANDLERS: { readonly [Api in Authenticated]: Handler<Api> } = {
   Produce: produce,
   InitProducerId: initProducerId,

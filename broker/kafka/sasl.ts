@@ -1,6 +1,5 @@
 // Parses the client's message of SASL PLAIN (RFC 4616) and OAUTHBEARER (RFC 7628).
 
-/** The mechanisms that the listener offers. */
 export const MECHANISMS: readonly string[] = ["PLAIN", "OAUTHBEARER"];
 
 /** Who a client claims to be. */

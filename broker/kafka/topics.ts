@@ -30,7 +30,6 @@ const ID_BYTES = 16;
 const MAX_NAMES = 100_000;
 const IDS = new WeakMap<Stream["definition"], Uint8Array>();
 
-/** Whether Kafka allows a name. */
 export function isTopicName(name: string): boolean {
   return STREAM_NAME.pattern.test(name);
 }

@@ -67,9 +67,11 @@ export interface Machine {
   readonly address: string;
   /** The IP address to listen on. */
   readonly bind: string;
-  /** How many brokers it runs, not counting those that are being retired. */
+  /** How many brokers the machine runs, not counting those that are being retired. */
   readonly workers: number;
-  /** Whether its directory still has `FOUNDING_FILE`. */
+  /**
+   * Whether the machine's directory still has `FOUNDING_FILE`, which allows creating the cluster.
+   */
   readonly mayFound: boolean;
   /** Whether the broker reads a configuration file, whose settings a variable would override. */
   readonly hasConfigFile?: boolean;

@@ -8,7 +8,7 @@ import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
 import type { Machine } from "./plan.ts";
 import { whyRemoved } from "./removal.ts";
 
-/** Runs the check of machine 2 against one that responds after `delayMs`, or never if `null`. */
+/** Runs machine 2's removal check against a peer that responds after `delayMs`; `null`: never. */
 async function check(removed: number[], delayMs: number | null): Promise<string | null> {
   await using folder = await temporaryFolder();
   const { ca, cert, key } = await testCertificates();

@@ -20,7 +20,6 @@ const TIMEOUT_MS = 5000;
 
 type SurplusProcess = Pick<Child, "hasExited" | "signal"> & { readonly status: Promise<unknown> };
 
-/** What a retirement needs of the server. */
 export interface Retirement {
   readonly machine: Machine;
   /** Sends a request to the control plane. @throws {ControlPlaneError} */

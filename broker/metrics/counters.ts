@@ -19,7 +19,6 @@ export interface ConnectionMetrics {
   refusedLimit: number;
   /** Refused: more than `maxConnectionsPerIp` from one address. */
   refusedPerIp: number;
-  /** Handshakes that failed. */
   handshakeFailures: number;
 }
 
@@ -81,7 +80,6 @@ export class PublishMetrics {
     (mode === "commit" ? this.latencyCommit : this.latencyEnqueue).observe(elapsedMs);
   }
 
-  /** Counts a publish that came as JSON. */
   json(frame: JsonPublish): void {
     this.jsonFrames[frame]++;
   }
@@ -89,7 +87,6 @@ export class PublishMetrics {
 
 /** Subscriptions and delivery (spec/operations.md §9.2). */
 export interface SubscribeMetrics {
-  /** Requests by result. */
   readonly requests: { ok: number; error: number; refused: number };
   /** Payload bytes handed to writers. */
   bytes: number;
@@ -125,7 +122,6 @@ export type Settlement = "ack" | "nack" | "extend" | "dead_letter";
 
 /** Consumer groups (spec/operations.md §9.3, plus additions). */
 export interface GroupMetrics {
-  /** Polls by outcome. */
   readonly polls: { records: number; empty: number; error: number };
   /** Records that consumers acked, nacked, extended or dead-lettered, by action. */
   readonly settled: Record<Settlement, number>;
@@ -146,13 +142,10 @@ export class AuthMetrics {
   };
   /** Token verifications served from the cache. */
   verdictsRemembered = 0;
-  /** Signatures checked. */
   signaturesChecked = 0;
   /** Permissions in tokens whose action or object this build does not know. */
   unknownPermissions = 0;
-  /** Key sets loaded. */
   keySetLoads = 0;
-  /** Key sets that could not be loaded. */
   keySetFailures = 0;
   /** Verifications that used cached keys past their lifetime. */
   staleKeySets = 0;
@@ -166,7 +159,6 @@ export class AuthMetrics {
     this.refusals = Object.fromEntries(zeros) as Record<AuthRefusal, number>;
   }
 
-  /** Counts a stream that was refused. */
   refused(reason: AuthRefusal): void {
     this.refusals[reason]++;
   }
@@ -204,7 +196,7 @@ export interface KafkaGroupView {
   /** `Empty`, `PreparingRebalance`, `CompletingRebalance` or `Stable`. */
   readonly state: string;
   readonly members: number;
-  /** Its committed offsets: the next to read in each partition. */
+  /** The group's committed offsets: the next to read in each partition. */
   readonly positions: readonly { topic: string; partition: number; offset: number }[];
 }
 
@@ -212,7 +204,6 @@ export interface KafkaGroupView {
 export interface KafkaMetrics {
   /** Requests by the name of their type. */
   readonly requests: Map<string, number>;
-  /** Returns the number of open connections. */
   connections: () => number;
   /** Returns the groups that this broker coordinates. */
   groups: () => Iterable<KafkaGroupView>;
@@ -226,7 +217,6 @@ export interface BrokerMetrics {
   /** Absent if a program written for an earlier release built these counters itself. */
   readonly kafka?: KafkaMetrics;
   readonly publish: PublishMetrics;
-  /** The publish pipeline's own counters. */
   readonly pipeline: PublishCounters;
   /** Subscriber queues. */
   readonly delivery: DeliveryCounters;

@@ -43,7 +43,6 @@ export interface ProcessReadings {
   readonly cluster?: ClusterMetrics | null;
   /** Records that consumer groups have in flight. */
   readonly groupsInFlight?: () => number;
-  /** Source of the job and queue metrics. */
   readonly groups?: DurableGroups | null;
   /** Lists the streams; absent without a Kafka listener. */
   readonly kafkaTopics?: (() => readonly Stream[]) | undefined;

@@ -6,7 +6,6 @@ import type { FollowerStatus, LeadPhase } from "../replication/mod.ts";
 import { counter, gauge, labelled } from "@felix/service";
 import type { Family } from "@felix/service";
 
-/** The replication metrics of a broker. */
 export interface ReplicationReadings extends Pick<ReplicationCounters, "shipped" | "replicated"> {
   /** Lag and halted count of the followers of the shards that this broker leads. */
   readonly followers: FollowerStatus;
@@ -24,7 +23,6 @@ export interface ReplicationReadings extends Pick<ReplicationCounters, "shipped"
   readonly unhealthy: Readonly<Record<string, number>>;
 }
 
-/** The sources of the inter-broker metrics. */
 export interface PeerReadings {
   readonly counters: PeerCounters;
   /** `null` if the broker holds no replicas. */

@@ -36,7 +36,6 @@ export class PeerCounters {
   };
   /** Forwarded client requests, by outcome. */
   readonly forwards = { ok: 0, refused: 0, exhausted: 0, indeterminate: 0 };
-  /** Retries of forwarded requests. */
   forwardRetries = 0;
   /** Requests served for other brokers, by outcome. */
   readonly served = { ok: 0, refused: 0, error: 0, unsupported_kind: 0 };

@@ -22,7 +22,6 @@ export type AnswerForward = (
   incarnation: number | null,
 ) => Promise<PeerMessage>;
 
-/** Whether `message` is a forwarded client request. */
 export function isForward(message: PeerMessage): message is ForwardMessage {
   switch (message.kind) {
     case Kind.forwardPublish:

@@ -8,7 +8,6 @@ export class LeaderWatch {
   #heardMs = new Map<string, number>();
   #lookedMs = -Infinity;
 
-  /** Starts with no leaders to watch. */
   constructor(windowMs: number) {
     this.#windowMs = windowMs;
   }

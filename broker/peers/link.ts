@@ -72,12 +72,10 @@ export class Link {
     this.ready = this.#open(tickets, address);
   }
 
-  /** Number of pending requests. */
   get inFlight(): number {
     return this.#waiting.size;
   }
 
-  /** Whether the connection is over TCP. */
   get isTcp(): boolean {
     return this.#connection?.isTcp === true;
   }
@@ -102,7 +100,6 @@ export class Link {
     return promise;
   }
 
-  /** Ends the connection. */
   close(reason = ""): void {
     if (this.#hasEnded) return;
     this.#hasEnded = true;

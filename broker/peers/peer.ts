@@ -40,7 +40,6 @@ export class Peer {
     this.#node = node;
   }
 
-  /** Number of pending requests. */
   get inFlight(): number {
     return this.#inFlight;
   }

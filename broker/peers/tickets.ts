@@ -40,7 +40,6 @@ export class Tickets {
     return challenged !== undefined;
   }
 
-  /** Invalidates a ticket. */
   withdraw(ticket: Uint8Array): void {
     this.#issued.delete(ticket.toHex());
   }

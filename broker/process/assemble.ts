@@ -46,7 +46,6 @@ export interface Parts {
   readonly clock: BrokerClock;
 }
 
-/** Creates the components, with zeroed metrics and an empty catalog. */
 export function makeParts(
   settings: BrokerSettings,
   store: LogStore | null,

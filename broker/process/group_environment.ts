@@ -5,7 +5,6 @@ import type { Logger } from "@felix/service";
 import type { GroupCounters, GroupEnvironment, GroupSettings } from "../core/mod.ts";
 import { type BrokerClock, SYSTEM_CLOCK } from "../cluster/cluster_clock.ts";
 
-/** Builds the environment of a broker's consumer groups. */
 export function groupEnvironment(
   settings: GroupSettings,
   counters: GroupCounters,

@@ -16,10 +16,8 @@ import { faultyDisk } from "./storage_faults.ts";
 
 export type StopRequests = Pick<ProcessRequests, "toldToStop" | "handle" | "close">;
 
-/** The listener for health probes and metrics. */
 export type ProbeListener = Pick<Listener, "address" | "port" | "stop">;
 
-/** The machine that a broker runs on. */
 export interface BrokerHost {
   /** The file system that holds the data directory. */
   readonly disk: Disk;
@@ -31,7 +29,7 @@ export interface BrokerHost {
   readonly peerTransport: Transport;
   /** Opens the Kafka listener. Default: on a real socket. */
   readonly listenToSockets?: typeof listenToSockets;
-  /** Reaches the control plane and key servers. */
+  /** The `fetch` used for requests to the control plane and key servers. */
   readonly fetch: typeof fetch;
   /** Reads a small text file of the data directory; `null` if it does not exist. */
   readText(path: string): string | null;

@@ -13,7 +13,6 @@ import { readPeerFiles, readTlsFiles } from "./certificates.ts";
 import type { PeerIdentity } from "./certificates.ts";
 import { replaceSecret } from "./files.ts";
 
-/** The contents of the configured files. */
 export interface Prepared {
   /** The operator's certificate; `null`: one is to be generated. */
   readonly tls: KeyPair | null;

@@ -23,7 +23,6 @@ const SOURCES: Readonly<Record<Program, string>> = {
  */
 const BROKER_V8_FLAGS = "--v8-flags=--initial-old-space-size=64,--no-allocation-site-pretenuring";
 
-/** The URL of a program's entry module. */
 export function programUrl(program: Program): URL {
   return new URL(isBundle ? `./${program}.js` : SOURCES[program], import.meta.url);
 }

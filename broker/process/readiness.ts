@@ -1,6 +1,5 @@
 // The broker's readiness probe.
 
-/** The lifecycle state of the process. */
 export type ReadyState = "starting" | "ready" | "draining";
 
 export interface ProbeState {

@@ -5,7 +5,6 @@ import type { Logger } from "@felix/service";
 import type { ProcessMetrics } from "../metrics/counters.ts";
 import type { ProbeState } from "./readiness.ts";
 
-/** The shutdown steps and their timeouts. */
 export interface ShutdownOptions {
   readonly predrainMs: number;
   readonly drainMs: number;

@@ -2,7 +2,6 @@
 
 import manifest from "../deno.json" with { type: "json" };
 
-/** Version of the broker. */
 export const VERSION: string = manifest.version;
 /** The commit that the broker was built from; `unknown` when it runs from source. */
 export const COMMIT = "unknown";

@@ -46,7 +46,7 @@ export interface FollowerStatus {
 /** A broker's lease from the control plane. */
 export interface KnownLease {
   readonly isValid: boolean;
-  /** How long one heartbeat extends it; 0 before the first. */
+  /** How long one heartbeat extends the lease; 0 before the first heartbeat. */
   readonly usableMs: number;
 }
 
@@ -112,7 +112,7 @@ export class ReplicationDriver {
     await Promise.all(gone.map((replica) => this.#drop(replica)));
   }
 
-  /** Answers a broker that leads a shard, or is about to. */
+  /** Handles a request from a shard's leader or a candidate. */
   async answer(
     sender: Leadership,
     shard: ShardKey,

@@ -178,7 +178,7 @@ Deno.test("driver: a moving shard is drained once the destination has every reco
   assertEquals([report?.isDrained, report?.caughtUp], [true, ["b", "c"]]);
 });
 
-Deno.test("driver: a replica that stores nothing is not reported as nearly in sync", async () => {
+Deno.test("driver: a replica whose write failed is not reported until it recovers", async () => {
   const [brokers, a, , c] = await three();
   await brokers.assign({});
   await a!.write([record("x")]);

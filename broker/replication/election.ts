@@ -37,7 +37,8 @@ export async function elect(
   const electFor = async (name: ShardLogName): Promise<StartedLog | LostElection | null> => {
     const direct = askAbout(shard, leadership, name);
     const ask = isGroupLog(name) ? toleratingOlderBrokers(direct) : direct;
-    // With learners, always create the journal: only a newer one replaces a stale one they hold.
+    // With learners, always create the journal: a stale journal on a learner is replaced only by a
+    // newer one.
     const isNeeded = name === "group_cursors" && set.learners.length > 0;
     if (!logs.exists(name) && !isNeeded) {
       const own = { ...EMPTY_LOG, node: self, isUnverified };

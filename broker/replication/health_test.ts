@@ -237,7 +237,7 @@ Deno.test("a lost generation history is rebuilt from the log", async () => {
   assertEquals(again.leader?.isServing, true);
 });
 
-Deno.test("an election cuts off a producer's batch that a crash has torn", async () => {
+Deno.test("an election truncates a producer's batch that a crash left incomplete", async () => {
   const { brokers, pass, a, b, c } = await three();
   const torn = [{ ...record("p")[0]!, tag: { producerId: 7n, sequence: 0n, length: 3 } }];
   for (const { driver } of [a, b, c]) await driver.logOf(SHARD)!.append(RecordRun.of(torn));

@@ -65,7 +65,6 @@ export interface ReplicationRefusal {
   readonly code: RefusalCode;
   /** The offset to continue from after `log_gap`, otherwise 0. */
   readonly expected: number;
-  /** Human-readable explanation. */
   readonly detail: string;
 }
 

@@ -27,7 +27,7 @@ export interface TakeOptions {
   /** This replica may lack records that it once confirmed. */
   readonly isUnverified?: boolean;
   readonly stragglers?: Stragglers;
-  /** The generation starts with a record even in an empty log. */
+  /** Whether to write a generation-start record even if the log is empty. */
   readonly needsRecord?: boolean;
 }
 
@@ -43,7 +43,7 @@ export async function takeLead(
   { isUnverified = false, stragglers, needsRecord = false }: TakeOptions = {},
 ): Promise<TakenLead> {
   const { log } = replica;
-  // A newer leader may store records here at any await, and those must not be cut.
+  // A newer leader may store records here at any await, and those must not be truncated.
   const isCurrent = (): boolean => log.generations.accepts(self.generation, self.node);
   try {
     await log.generations.accept(self.generation, self.node);
@@ -63,7 +63,8 @@ export async function takeLead(
     if (log.generations.floor < log.base) {
       await log.generations.advance(Math.min(log.base, Math.max(...logs.map((it) => it.commit))));
     }
-    // A batch that a crash tore was never acknowledged, and its producer sends all of it again.
+    // A batch that a crash left incomplete was never acknowledged, and its producer resends all of
+    // it.
     const torn = log.producers?.openBatch(log.tail)?.first ?? -1;
     if (logs.every(({ commit }) => commit <= torn)) await log.truncate(torn);
     if (!isCurrent()) return { kind: "superseded" };

@@ -71,7 +71,7 @@ export type LeadPhase = "opening" | "fencing" | "active" | "draining" | "failed"
 /** A replica as an operator sees it. */
 export interface ReplicaStatus {
   readonly phase: LeadPhase | null;
-  /** Why its logs cannot be used. */
+  /** Why the replica's logs cannot be used. */
   readonly failure: string | null;
   readonly lead: LeadState | null;
   /** Offsets and accepted generation of the main log; `null` while it is not open. */
@@ -158,7 +158,6 @@ export class Replica {
     return this.leader?.isServing ? "active" : "fencing";
   }
 
-  /** The status for operators. */
   get standing(): ReplicaStatus {
     const { phase, leader } = this;
     const log = this.logOf();
@@ -192,12 +191,12 @@ export class Replica {
     }
   }
 
-  /** One of its logs, by default the main one; `null` while that is not open. */
+  /** One of the replica's logs, by default the main one; `null` while that log is not open. */
   logOf(name: ShardLogName = this.shard.kind): SegmentLog | null {
     return this.#logs?.all.get(name)?.log ?? null;
   }
 
-  /** Takes an assignment, unless a newer one is known. */
+  /** Applies an assignment, unless a newer one is known. */
   assign(assigned: AssignedShard): void {
     if (!isNewer(assigned.set, this.set)) return;
     this.#assigned = assigned;
@@ -207,7 +206,7 @@ export class Replica {
     this.#reconcile();
   }
 
-  /** Answers a broker that leads the shard, or is about to. */
+  /** Handles a request from the shard's leader or a candidate. */
   async answer(sender: Leadership, name: ShardLogName, request: LogRequest): Promise<LogAnswer> {
     const lease = request.kind === "fence" && name === "cache" ? request.lease : undefined;
     // Accept a read lease's release even from a deposed leader: its successor may be waiting.
@@ -269,7 +268,7 @@ export class Replica {
     }
   }
 
-  /** Takes no more writes, because another broker is to lead next. */
+  /** Stops accepting writes, because another broker is about to take over. */
   quiesce(): void {
     this.leader?.releaseReadLease();
     if (this.shard.kind === "cache") this.#leave();
@@ -281,7 +280,7 @@ export class Replica {
     return this.#leaving === 0 && this.leader?.isReplicated !== false;
   }
 
-  /** Sends and writes nothing any more. The logs stay open. */
+  /** Stops sending and writing. The logs stay open. */
   stop(): void {
     this.#cancelRetry?.();
     this.#become({ kind: "stopped", logs: this.#logs });

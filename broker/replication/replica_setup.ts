@@ -64,7 +64,6 @@ export interface ShardServer {
   pause(shard: ReplicatedShard, log: ShardLogName): () => void;
   /** Brings a follower's cache index up to date, so that a failover reads little. */
   follow(shard: ReplicatedShard, values: SegmentLog, counters: SegmentLog): void;
-  /** Whether the shard is served now. */
   isServed(shard: ReplicatedShard): boolean;
 }
 
@@ -74,7 +73,7 @@ type LogLine = (message: string, fields: Record<string, string | number>) => voi
 export interface ReplicaSetup {
   /** Node id of this broker. */
   readonly self: string;
-  /** Id of its data directory. */
+  /** Id of this broker's data directory. */
   readonly storeId: string;
   readonly store: LogStore;
   readonly retentionOf: (shard: ShardKey) => RetentionPolicy;
@@ -85,7 +84,7 @@ export interface ReplicaSetup {
   readonly later: Later;
   /** Clocks for read leases. Without them this broker neither grants nor uses any. */
   readonly clocks?: Clocks;
-  /** Whether it requests read leases for the caches that it leads. It grants them either way. */
+  /** Whether this broker requests read leases for caches that it leads. It always grants them. */
   readonly usesReadLeases?: boolean;
   readonly log: Readonly<Record<"info" | "warn" | "error", LogLine>>;
 }

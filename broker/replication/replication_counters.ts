@@ -2,7 +2,7 @@
 
 import type { LogAnswer, LogRequest } from "./messages.ts";
 
-/** Requests that this broker sent as a leader; `unreachable`: there was no answer. */
+/** Outcomes of the requests that this broker sent as a leader; `unreachable`: no response. */
 export type ShippedOutcome =
   | "ok"
   | "bootstrapped"
@@ -13,7 +13,7 @@ export type ShippedOutcome =
   | "fenced"
   | "unreachable";
 
-/** Requests that it answered as a follower. */
+/** Outcomes of the requests that this broker answered as a follower. */
 export type ReplicatedOutcome =
   | "ok"
   | "bootstrapped"

@@ -32,7 +32,6 @@ export class ReplicationThrottle {
   readonly settling: Semaphore = new Semaphore(AT_ONCE);
   /** Memory that leaders use for records that their followers still need. */
   readonly recent: RecentTotal = { bytes: 0 };
-  /** Rebuilds in progress. */
   rebuilding = 0;
   readonly #limits: ReplicationLimits;
 

@@ -1,7 +1,6 @@
 // Limits concurrent work, in FIFO order. A broker that is assigned thousands of shards at once must
 // keep responding, or it is considered dead.
 
-/** A counting semaphore. */
 export class Semaphore {
   readonly #permits: number;
   #running = 0;

@@ -1,4 +1,4 @@
-// A leader and its followers hear of a changed set at different times.
+// Tests a replica set change that the leader and its followers learn of at different times.
 
 import { assertEquals } from "@std/assert";
 import { assignedShard } from "./assigned_shard.ts";

@@ -11,7 +11,6 @@ export interface NamedShard {
   readonly shard: number;
 }
 
-/** The replicas of a shard. */
 export interface ReplicaAssignment {
   /** Whether a write is acknowledged only after a majority of the replicas has it. */
   readonly isQuorum: boolean;
@@ -58,7 +57,6 @@ export interface ClusterView {
   inspect?(shard: NamedShard): Partial<ShardView>;
   /** Whether the credential with this id was deleted; absent: there is no control plane. */
   isRevoked?(credentialId: string): boolean;
-  /** Whether this broker serves a shard. */
   serves(shard: NamedShard): boolean;
   /** Brokers that clients may connect to, this one included. */
   brokers(): BrokerAddress[];

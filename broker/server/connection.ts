@@ -66,7 +66,7 @@ const MAX_CLIENTS = 64;
 export interface Feed {
   /** Whether events are in flight or queued. */
   readonly busy: boolean;
-  /** The client that opened it. */
+  /** The client that opened the event stream. */
   readonly client: ClientInfo;
   /** Stops at once and discards the queue. */
   abandon(): void;
@@ -86,7 +86,7 @@ export interface StreamSession {
   readonly busy: boolean;
   /** Serves until the stream ends. Never rejects. */
   run(): Promise<void>;
-  /** The client that opened it; `null` before authentication. */
+  /** The client that opened the stream; `null` before authentication. */
   readonly client: ClientInfo | null;
   /** Aborts the session because the client has disconnected. */
   abandon(): void;
@@ -105,7 +105,7 @@ export interface SessionMaker {
 export class ClientConnection {
   readonly preauth: PreauthGate;
   readonly budget: ConnectionBudget;
-  /** Bytes of pending responses on all its streams. */
+  /** Bytes of pending responses on all streams of this connection. */
   readonly answers: AnswerBudget = new AnswerBudget();
   /** Event streams by subscription id. */
   readonly subscriptions = new Map<bigint, Feed>();

@@ -16,7 +16,6 @@ import type { TurnQueue } from "./output/turn.ts";
 
 /** Health data about the broker's process, storage and certificates. Absent fields are unknown. */
 export interface BrokerHealth {
-  /** The broker's version. */
   readonly version?: string;
   /** The resident memory of the process. */
   readonly memoryBytes?: number;

@@ -51,12 +51,10 @@ export class PreauthGate {
     else next();
   }
 
-  /** Records that a token was accepted. */
   accepted(): void {
     this.#isKnown = true;
   }
 
-  /** Records that a token was refused. */
   refused(): void {
     if (this.#isKnown) return;
     this.#refused++;

@@ -33,7 +33,6 @@ export interface FormContext {
   readonly cluster: Pick<ClusterView, "features" | "awaitsFeatures"> | null;
 }
 
-/** Whether the format is enabled. */
 export function writes({ settings, cluster }: FormContext, form: RecordForm): boolean {
   if (cluster?.features !== undefined) return cluster.features.has(form);
   if (form === "publisher_principal") return settings.recordPublishers;

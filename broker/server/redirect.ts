@@ -9,7 +9,6 @@ import type { ClientInfo } from "./negotiation.ts";
 import { encodeError } from "./refusal.ts";
 import type { Refusal } from "./refusal.ts";
 
-/** The tenant, namespace, name and index of a stream shard. */
 export function namesOf({ stream, index }: StreamShard): NamedShard {
   const { tenant, namespace, stream: name } = stream.definition;
   return { kind: "stream", tenant, namespace, name, shard: index };

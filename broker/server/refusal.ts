@@ -187,7 +187,6 @@ export function errorMessage(refusal: Refusal, readsCodes: boolean): ErrorMessag
   return { type: "error", message: refusal.message, ...(readsCodes ? codes(refusal) : {}) };
 }
 
-/** Appends the `error` message for a refusal to `out`. */
 export function encodeError(refusal: Refusal, readsCodes: boolean, out: ByteWriter): void {
   encodeMessage(errorMessage(refusal, readsCodes), out);
 }
@@ -202,7 +201,6 @@ export function ackError(refusal: Refusal, flags: number): PublishAckError {
   return { ...error, reason: reason ?? "", retryAfterMs: BigInt(retryAfterMs ?? 0) };
 }
 
-/** The `publish_error` message for a refusal. */
 export function publishErrorMessage(
   requestId: bigint,
   refusal: Refusal,

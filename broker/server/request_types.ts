@@ -87,5 +87,4 @@ export type RequestRow<Request> =
   | JournalRow<Request>
   | HandlerRow<Request>;
 
-/** Rows by message type. */
 export type RequestTable = { readonly [Each in Message as Each["type"]]?: RequestRow<Each> };

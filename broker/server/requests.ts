@@ -31,7 +31,6 @@ export class Requests {
     this.#outbox = outbox;
   }
 
-  /** The number of pending responses. */
   get owed(): number {
     return this.#answers?.owed ?? 0;
   }

@@ -99,7 +99,6 @@ export class LabKeyServer {
     }
   };
 
-  /** Answers every request with `text`. */
   serve(text: string): void {
     this.answer = () => new Response(text);
   }

@@ -27,7 +27,6 @@ export interface ControlPlaneOptions {
   readonly fetch: typeof fetch;
 }
 
-/** A broker's HTTP client for the control plane. */
 export class ControlPlane {
   readonly #options: ControlPlaneOptions;
   /** Index in `urls` of the instance to try first: the last one that responded. */

@@ -11,7 +11,6 @@ export interface AssignmentKey {
   readonly kind: "stream" | "cache";
 }
 
-/** The leader and replicas of a shard. */
 export interface Assignment extends AssignmentKey {
   readonly leader: string;
   readonly replicas: readonly string[];
@@ -32,7 +31,6 @@ export interface Assignment extends AssignmentKey {
   readonly stores?: Readonly<Record<string, string>>;
 }
 
-/** One entry of the change feed. */
 export interface AssignmentChange {
   readonly seq: number;
   readonly op: "assigned" | "updated" | "unassigned";

@@ -17,7 +17,6 @@ export interface CatalogChange {
   readonly key?: Names;
 }
 
-/** The records of one feed. */
 export class CatalogTable<Item extends object> implements FollowedTable<Item, CatalogChange> {
   /** Whether there was a change since this was last set to `false`. */
   changed = false;

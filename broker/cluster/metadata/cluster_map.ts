@@ -101,7 +101,6 @@ export interface LocalReplicas {
   inspect(shard: NamedShard): ReplicaStatus | null;
 }
 
-/** This broker's view of the cluster. */
 export class ClusterMap implements ClusterView {
   readonly tenants = new CatalogTable<{ readonly tenant_id: string }>("tenant");
   readonly streams = new CatalogTable<ControlPlaneStream>("stream");
@@ -131,7 +130,6 @@ export class ClusterMap implements ClusterView {
     this.#storeId = storeId;
   }
 
-  /** Replaces the list of brokers. */
   setBrokers(brokers: readonly KnownBroker[]): void {
     this.#brokers = new Map(brokers.map((broker) => [broker.node_id, broker]));
     this.#storeBefore ??= this.#brokers.get(this.self.node_id)?.store_id ?? null;
@@ -163,7 +161,6 @@ export class ClusterMap implements ClusterView {
     return this.revocations.get({ id }) !== undefined;
   }
 
-  /** Whether this broker serves a shard. */
   serves(shard: CatalogShard): boolean {
     const assignment = this.assignments.get(keyOf(shard));
     return assignment?.leader === this.self.node_id && this.#holds(assignment) &&

@@ -1,13 +1,11 @@
 // Checks whether a page of a change feed can be applied (spec/controlplane.md §6). Rule: after a
 // gap or a reset, only a snapshot is applied.
 
-/** The response of a snapshot route. */
 export interface FeedSnapshot<Item> {
   readonly items: readonly Item[];
   readonly next_seq: number;
 }
 
-/** One page of a change feed. */
 export interface FeedChanges<Change extends { readonly seq: number }> {
   readonly items: readonly Change[];
   readonly next_seq: number;

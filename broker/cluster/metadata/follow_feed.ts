@@ -3,7 +3,6 @@
 
 import type { FeedChanges, FeedSnapshot, ResyncReason } from "./feed_page.ts";
 
-/** A table that mirrors a feed. */
 export interface FollowedTable<Item, Change extends { readonly seq: number }> {
   readonly next: number | null;
   /** Replaces the table's contents. Returns `false` if the snapshot is older than the table. */
@@ -12,7 +11,6 @@ export interface FollowedTable<Item, Change extends { readonly seq: number }> {
   applyChanges(page: FeedChanges<Change>): ResyncReason | { readonly hasMore: boolean };
 }
 
-/** Asks the control plane for `path`. */
 export type Ask = <Answer>(path: string, waitMs?: number) => Promise<Answer>;
 
 /**

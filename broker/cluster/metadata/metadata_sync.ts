@@ -58,7 +58,6 @@ interface NodePage {
   readonly next_cursor?: string;
 }
 
-/** Keeps a broker's metadata in sync with the control plane. */
 export class MetadataSync {
   readonly #options: MetadataSyncOptions;
   #isUnsaved = false;
@@ -97,7 +96,6 @@ export class MetadataSync {
     }
   }
 
-  /** Keeps synchronizing until `signal` is aborted. */
   async run(signal: AbortSignal): Promise<void> {
     const { sleep, syncIntervalMs } = this.#options;
     while (!signal.aborted) {

@@ -123,7 +123,6 @@ export class CacheRegistry {
     return removed;
   }
 
-  /** The cache of this name. */
   find(tenant: string, namespace: string, cache: string): Cache | undefined {
     return this.#caches.get(scopeKey(tenant, namespace, cache));
   }

@@ -13,11 +13,8 @@ export const ENTRY_OVERHEAD_BYTES = 160;
 const [EXPIRY, VERSION, COST] = [0, 1, 2];
 const COLUMNS = 3;
 
-/** The memory of all caches of one broker. */
 export class CacheMemory {
-  /** Entries that were evicted. */
   evicted = 0;
-  /** Entries that were removed because they had expired. */
   expired = 0;
   /** The values of all entries, in their order of use; for `CacheStore`. */
   readonly held: HeldValues = new HeldValues();
@@ -147,7 +144,6 @@ export class CacheStore {
     return removed;
   }
 
-  /** Removes every entry. */
   clear(): void {
     this.#table.clear();
     this.#sweepRow = this.#expiring = this.#bytes = 0;

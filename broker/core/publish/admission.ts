@@ -16,7 +16,6 @@ export type AdmissionResult = "room" | "connection_bytes" | "process_bytes" | "q
 export class Admission {
   /** Bytes charged in the whole process. */
   usedBytes = 0;
-  /** Publishes waiting for capacity. */
   waiting = 0;
   /** Whether capacity has been freed since the waiting publishes were last checked. */
   freed = false;
@@ -90,7 +89,6 @@ export class Admission {
     this.freed = true;
   }
 
-  /** Publishes of one connection that wait. */
   waitersOf(budget: ConnectionBudget): QueuedPublish[] {
     return this.#waiters.filter((each) => each.state === WAITING && each.job.budget === budget);
   }

@@ -8,7 +8,6 @@ import { Ring } from "../ring.ts";
 /** Credit, in cost units (about bytes), that a tenant earns per round-robin turn. */
 export const QUANTUM = 65_536;
 
-/** An item in the queue. */
 export interface QueuedJob {
   /** The credit that running the job uses up, in the units of `QUANTUM`; 1 or more. */
   readonly cost: number;
@@ -48,7 +47,6 @@ export class TenantQueue<Job extends QueuedJob> {
   constructor(readonly name: string) {}
 }
 
-/** The publish queue of one broker. */
 export class FairQueue<Job extends QueuedJob> {
   /** Number of jobs queued for all shards. */
   queued = 0;

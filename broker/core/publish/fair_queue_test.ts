@@ -11,7 +11,7 @@ interface TestJob {
   readonly cost: number;
 }
 
-/** Takes the next job and gives its lane back at once. */
+/** Takes the next job and at once releases its shard queue (lane). */
 function runNext(queue: FairQueue<TestJob>): { lane: Lane<TestJob>; job: TestJob } | null {
   const lane = queue.next();
   if (lane === null) return null;

@@ -102,7 +102,7 @@ function append(
   return null;
 }
 
-/** The rest of a batch after its first records. */
+/** Returns `batch` without its first `records` records. */
 function withoutFirst(batch: RecordBatch, records: number): RecordBatch {
   if (records === 0) return batch;
   const body = batch.body.subarray(skipRecords(batch.body, 0, records));

@@ -22,7 +22,6 @@ export class PublishCounters {
   ingressRejected = 0;
   /** Publishes that had to wait for capacity. */
   ingressWaited = 0;
-  /** Times that the publish queue was full. */
   queueFull = 0;
   /** Times that the process's byte budget was exhausted. */
   bytesFull = 0;

@@ -48,7 +48,6 @@ export type PublishOutcome =
 
 /** One publish on its way to one shard. */
 export interface PublishJob {
-  /** The shard's tenant. */
   readonly tenant: string;
   readonly shard: StreamShard;
   /**

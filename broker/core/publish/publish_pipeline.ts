@@ -79,7 +79,6 @@ export class PublishPipeline {
     return this.admission.usedBytes;
   }
 
-  /** The byte budget of a new connection. */
   createBudget(): ConnectionBudget {
     return new ConnectionBudget(this.#settings.connectionInflightBytes);
   }

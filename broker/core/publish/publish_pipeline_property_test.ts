@@ -169,7 +169,7 @@ class World {
     this.#registry.remove(`tenant ${at % 2}`, "main", `stream ${at}`);
   }
 
-  /** Bounds that hold at any time. */
+  /** Asserts the limits that must hold at all times. */
   check(): void {
     const { queueDepth, executors, connectionInflightBytes, inflightBytes } = this.settings;
     assert(this.pipeline.queuedJobs <= queueDepth * executors);
@@ -179,7 +179,7 @@ class World {
     this.witnesses.forEach((witness, at) => this.records[at]!.push(...drain(witness)));
   }
 
-  /** Lets everything finish. */
+  /** Unsubscribes the blocking readers and runs the remaining publishes. */
   finish(): void {
     for (const blocker of this.blockers) blocker.shard.unsubscribe(blocker);
     this.turn();

@@ -7,7 +7,7 @@ import type { PublishCondition } from "./publish_condition.ts";
 import type { PublishJob, PublishOutcome } from "./publish_job.ts";
 import type { RecordBatch } from "../stream/record_batch.ts";
 
-/** The states of a publish. */
+/** The initial state of a publish, before admission has decided on it. */
 const ADMITTING = 0;
 /** The publish waits for admission. */
 export const WAITING = 1;
@@ -23,7 +23,6 @@ export function publisherBytes({ log }: PublishJob["shard"], batch: RecordBatch)
   return log === null ? 0 : batch.count * (batch.publisher?.length ?? 0);
 }
 
-/** A publish in the pipeline. */
 export class QueuedPublish implements RecordBatch, QueuedJob {
   body: Uint8Array;
   blocks: Uint8Array | null;
@@ -40,9 +39,8 @@ export class QueuedPublish implements RecordBatch, QueuedJob {
   settled = false;
   /** Whether the publish was refused while queued, and so must not be appended. */
   isWithdrawn = false;
-  /** Whether the publish had to wait for capacity. */
   waited = false;
-  /** `body` is the pipeline's own copy. */
+  /** Whether `body` is the pipeline's own copy, rather than a view of the read buffer. */
   owned = false;
   /** When an acked job times out; `Infinity` = never. */
   deadlineMs: number;

@@ -34,7 +34,6 @@ const MAX_EXPIRED = 1024;
 /** Maximum queues per shard that get metrics; equal to the limit on groups with settings. */
 const MAX_MEASURED = 256;
 
-/** The metrics of one queue on one shard. */
 export interface QueueReading {
   readonly group: string;
   readonly counts: Record<

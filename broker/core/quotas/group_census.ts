@@ -16,9 +16,7 @@ interface Entry {
 
 /** Groups by an id that is unique across tenants. Times are monotonic milliseconds. */
 export class GroupCensus {
-  /** Groups by tenant. */
   readonly tenants: Tally = new Tally();
-  /** Groups by creator. */
   readonly creators: Tally = new Tally();
   readonly #entries = new Map<string, Entry>();
 

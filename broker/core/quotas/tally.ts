@@ -9,12 +9,10 @@ export class Tally {
     return this.#counts.size;
   }
 
-  /** Every key with its count. */
   entries(): Iterable<readonly [string, number]> {
     return this.#counts;
   }
 
-  /** The count of `key`. */
   of(key: string): number {
     return this.#counts.get(key) ?? 0;
   }

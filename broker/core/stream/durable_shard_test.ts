@@ -179,7 +179,7 @@ Deno.test("ST16: after eight catch-ups from the log, the overflow policy applies
   assertEquals(drain(subscriber).length, 19);
 });
 
-Deno.test("ST31: a client that goes away between append and flush changes nothing", async () => {
+Deno.test("ST31: a client that disconnects between append and flush changes nothing", async () => {
   const { disk, shard, publish, disconnect } = await world();
   const subscriber = subscribed(shard);
   let release = () => {};

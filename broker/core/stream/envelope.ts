@@ -25,7 +25,6 @@ export type FrameEncoder = (envelope: Envelope, shape: FrameShape) => Uint8Array
 
 /** Counts encoding (a test and a metric show that a batch is encoded once). */
 export interface EncodeStats {
-  /** Frames encoded. */
   encodes: number;
   /** Times that an encoded frame was reused (`felix_sub_shared_batch_handles_total`). */
   shares: number;
@@ -41,11 +40,10 @@ export interface Delivery {
   readonly bodyStart: number;
   /** Offset of the first record. */
   readonly base: number;
-  /** Number of records delivered. */
   readonly count: number;
   /** Bytes of those records without their lengths. */
   readonly payloadBytes: number;
-  /** Their keys and headers, as in a `RecordBatch`. */
+  /** The keys and headers of the delivered records, as in a `RecordBatch`. */
   readonly blocks: Uint8Array | null;
 }
 
@@ -80,7 +78,6 @@ export class Envelope implements Delivery {
     return 0;
   }
 
-  /** Where the body begins in `storage`. */
   get bodyStart(): number {
     return HEADROOM_BYTES;
   }

@@ -29,7 +29,7 @@ export function eventOf({ kind, payload, offset }: LogRecord, label: string): Ui
 export interface RecordOrigin {
   /** When it was appended, microseconds since 1970. */
   readonly timestampMicros: number;
-  /** Its publisher; `null`: not recorded. */
+  /** The record's publisher; `null`: not recorded. */
   readonly publisher: string | null;
 }
 

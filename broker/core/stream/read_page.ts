@@ -39,10 +39,10 @@ export type PageResult =
     readonly next: number;
   }
   | {
-    /** The page would begin before the oldest record or after the end. */
+    /** The page would begin before the oldest record (`too_old`) or after the end (`in_future`). */
     readonly kind: "too_old" | "in_future";
     readonly requested: number;
-    /** The oldest offset, or the end. */
+    /** The oldest available offset for `too_old`, or the end offset for `in_future`. */
     readonly available: number;
   };
 

@@ -16,7 +16,7 @@ export interface RecentBounds {
 
 /** The records of one envelope. */
 export interface RecentRecords {
-  /** Offset of the first one. */
+  /** Offset of the first record. */
   readonly first: number;
   readonly payloads: Uint8Array[];
   /** Key and headers of each record; `null` if no record has them. */
@@ -28,7 +28,6 @@ export interface RecentRecords {
 
 /** The newest appended batches of a shard, oldest first. */
 export class RecentEnvelopes {
-  /** Bytes held. */
   bytes = 0;
   readonly #bounds: RecentBounds;
   readonly #ring = new Ring<Envelope>();
@@ -85,7 +84,6 @@ export class RecentEnvelopes {
     }
   }
 
-  /** Drops everything. */
   clear(): void {
     this.#ring.clear();
     this.bytes = 0;

@@ -19,7 +19,7 @@ export interface RecordBatch {
   readonly payloadBytes: number;
   /** Each record's key and headers, in the layout of `body`; immutable. `null` if none has any. */
   readonly blocks?: Uint8Array | null;
-  /** Their publisher; `null`: not recorded. */
+  /** The publisher of the records; `null`: not recorded. */
   readonly publisher?: string | null;
 }
 

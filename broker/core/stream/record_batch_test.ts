@@ -1,4 +1,4 @@
-// A batch body is its records with their lengths, and every record is found again.
+// A batch's body is its length-prefixed records, and each record can be read back from it.
 
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";

@@ -22,7 +22,7 @@ import { Ring } from "../ring.ts";
 import { columnsOf, commitRecord } from "./stored_records.ts";
 import type { StoredForm } from "./stored_records.ts";
 
-/** Appends of one shard that may wait for their flush (spec/semantics.md §3.3). */
+/** Maximum appends of one shard that may wait for their flush (spec/semantics.md §3.3). */
 const MAX_FLUSHING = 32;
 /** Bytes of history read at once. */
 const PAGE_BYTES = 1024 * 1024;
@@ -44,7 +44,6 @@ interface Append {
   committed: boolean;
 }
 
-/** History of a shard. */
 export interface HistoryPage {
   /** The records in batches. Offsets are contiguous within a batch, but may jump between two. */
   readonly envelopes: readonly Envelope[];
@@ -52,9 +51,7 @@ export interface HistoryPage {
   readonly next: number;
 }
 
-/** Callbacks of a shard's log. */
 export interface ShardLogOwner {
-  /** Whether an append may be published now. */
   mayPublish(): boolean;
   /** Makes an append visible to readers. */
   publish(envelope: Envelope): void;
@@ -64,7 +61,6 @@ export interface ShardLogOwner {
   onCapacity(): void;
 }
 
-/** The log of one durable shard. */
 export class ShardLog {
   /** While the shard is moving, how long a publish may wait; otherwise `null`. */
   moveHoldMs: number | null = null;
@@ -105,7 +101,6 @@ export class ShardLog {
     if (isShared(committer)) committer.onStalled = () => this.#owner.onCapacity();
   }
 
-  /** Whether this wraps `log`. */
   isOn(log: SegmentLog): boolean {
     return this.#log === log;
   }

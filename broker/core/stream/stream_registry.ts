@@ -15,7 +15,6 @@ import type { DeliveryCounters } from "./subscriber.ts";
 
 /** A registered stream. */
 export class Stream implements RegisteredStream {
-  /** The stream's shards by index. */
   readonly shards: StreamShard[] = [];
   /** `false` once removed: nothing is appended any more. */
   active = true;
@@ -30,9 +29,7 @@ export interface StreamRegistryOptions {
   readonly ringRecords?: number;
   /** Maximum bytes that a shard holds in memory (8 MiB). */
   readonly ringBytes?: number;
-  /** Counts encoded frames. */
   readonly encodeStats?: EncodeStats;
-  /** Counts deliveries. */
   readonly deliveryCounters?: DeliveryCounters;
 }
 
@@ -44,7 +41,6 @@ export class StreamRegistry {
   /** By shard handle, a counter that changes when the handle is reused. */
   readonly #generations: number[] = [];
 
-  /** An empty registry. */
   constructor(options: StreamRegistryOptions = {}) {
     this.#options = {
       ringRecords: options.ringRecords ?? 1024,
@@ -124,7 +120,6 @@ export class StreamRegistry {
     return stream.shards[index] = this.#shard(stream, index, log, committer);
   }
 
-  /** The stream of this name. */
   find(tenant: string, namespace: string, stream: string): Stream | undefined {
     return this.#streams.get(scopeKey(tenant, namespace, stream));
   }

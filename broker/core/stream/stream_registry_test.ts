@@ -1,4 +1,5 @@
-// Registration of streams: same definition same stream, another one refused, handles dense.
+// Stream registration: an equal definition returns the same stream, a different one is refused, and
+// shard handles are consecutive.
 
 import { assert, assertEquals, assertStrictEquals, assertThrows } from "@std/assert";
 import { batchOf, drain, streamIn, subscribed } from "../testing/core_fixture.ts";

@@ -23,7 +23,6 @@ import type { DeliveryCounters, SubscribedShard, SubscriberOptions } from "./sub
 /** Where a subscription begins; `offset` = first record the client has not seen. */
 export type SubscribeStart = "latest" | "earliest" | { readonly offset: number };
 
-/** The outcome of a subscribe. */
 export type SubscribeResult =
   | {
     readonly kind: "subscribed";
@@ -47,9 +46,7 @@ export interface ShardOptions {
   readonly ringRecords: number;
   /** Maximum bytes of recent records that a shard holds in memory. */
   readonly ringBytes: number;
-  /** Counts encoded frames. */
   readonly encodeStats: EncodeStats;
-  /** Counts deliveries. */
   readonly deliveryCounters: DeliveryCounters;
 }
 

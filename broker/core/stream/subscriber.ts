@@ -32,7 +32,6 @@ const MAX_RETURNS = 8;
 
 /** Bounds and policy of one subscription's queue. */
 export interface SubscriberOptions {
-  /** The overflow policy. */
   readonly policy: QueuePolicy;
   /** Maximum live batches in the queue; 1 or more. */
   readonly capacityEnvelopes: number;
@@ -70,7 +69,6 @@ export interface SubscribedShard {
   readonly tail: number;
   /** Loads the subscriber's next page of history. */
   replay(subscriber: Subscriber): Promise<void>;
-  /** Ends the subscription. */
   unsubscribe(subscriber: Subscriber): void;
   /** Makes the subscriber catch up from the log at `from`; `false` if there is no log. */
   returnToHistory(subscriber: Subscriber, from: number): boolean;
@@ -100,7 +98,6 @@ export class Subscriber {
   discarded = 0;
   /** Offset of the first dropped record; -1 if none was dropped. */
   firstDroppedAt = -1;
-  /** Records queued now. */
   queuedRecords = 0;
   /** Bytes queued now, lengths and backlog included. */
   queuedBytes = 0;
@@ -115,7 +112,6 @@ export class Subscriber {
   /** Its index in the shard's list of subscribers. Set by the shard. */
   slot = -1;
 
-  /** The overflow policy. */
   readonly policy: QueuePolicy;
   /** Maximum live batches in the queue. */
   readonly capacityEnvelopes: number;

@@ -65,7 +65,7 @@ Deno.test("B3: empty records count towards the byte budget by their length prefi
   assertEquals([subscriber.queuedBytes, subscriber.dropped], [16, 3]);
 });
 
-Deno.test("B6: a full `block` subscriber holds its shard up until it is read or goes away", () => {
+Deno.test("B6: a full `block` subscriber blocks its shard until it is read or closed", () => {
   const shard = newShard();
   const reader = subscribed(shard, "latest", { policy: "block", capacityEnvelopes: 2 });
   const idle = subscribed(shard, "latest", { policy: "block", budgetBytes: 20 });

@@ -81,7 +81,7 @@ export function textsOf(storage: Uint8Array, count: number): string[] {
   return recordsAt(storage, HEADROOM_BYTES, count).map((record) => decoder.decode(record));
 }
 
-/** A publish that remembers what became of it. */
+/** A publish that records its outcomes. */
 export class TestPublish implements PublishJob {
   readonly outcomes: PublishOutcome[] = [];
   admissions = 0;

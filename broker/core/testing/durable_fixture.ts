@@ -1,4 +1,4 @@
-// A durable shard on a simulated disk, with a pipeline before it. Used by tests only.
+// A durable shard on a simulated disk, with a publish pipeline. Used by tests only.
 
 import { LogStore, SimulatedDisk } from "@felix/storage";
 import type { SegmentLog } from "@felix/storage";
@@ -16,11 +16,10 @@ export interface DurableWorld {
   readonly log: SegmentLog;
   readonly shard: StreamShard;
   readonly pipeline: PublishPipeline;
-  /** Publishes one batch and resolves with its outcome. */
   publish(...texts: string[]): Promise<PublishOutcome>;
   /** Publishes one batch at this offset, or not at all. */
   publishAt(expected: number, ...texts: string[]): Promise<PublishOutcome>;
-  /** The publishing client goes away. */
+  /** Simulates a disconnect of the publishing client. */
   disconnect(): void;
 }
 

@@ -17,7 +17,6 @@ import { type Group, GroupShard, RETENTION_MS } from "./group_shard.ts";
  */
 const EXPIRY_MS = 60_000;
 
-/** The tenant and namespace of a group. */
 interface Scope {
   readonly tenant: string;
   readonly namespace: string;
@@ -34,7 +33,6 @@ export function quotaIdOf({ tenant, namespace }: Scope, group: string): string {
   return JSON.stringify([tenant, namespace, group]);
 }
 
-/** The groups that one broker coordinates. */
 export class Coordinator {
   readonly #broker: BrokerContext;
   /** The loaded shards of the group cache, by shard index and tenant. */

@@ -152,7 +152,6 @@ const signal: BodyCodec<Signal> = {
   write: () => {},
 };
 
-/** Codecs of the handshake and liveness messages, by kind. */
 export const INTRODUCTIONS: readonly (readonly [Kind, BodyCodec<Introduction>])[] = [
   [Kind.hello, hello],
   [Kind.helloOk, hello],

@@ -5,7 +5,6 @@
 export const MAGIC = 0x464c5849;
 /** Framing version; never incremented. */
 export const VERSION = 1;
-/** Size of the frame header. */
 export const HEADER_BYTES = 12;
 /** Maximum size of a frame body. */
 export const MAX_BODY_BYTES: number = 64 * 1024 * 1024;

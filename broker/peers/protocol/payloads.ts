@@ -8,7 +8,6 @@ import { ProtocolError } from "./protocol_error.ts";
 /** Maximum payloads per message. */
 export const MAX_PAYLOADS = 65_536;
 
-/** A sequence of payloads. */
 export interface PayloadRun {
   readonly count: number;
   /** The length-prefixed payloads, concatenated; parts split only between payloads. */

@@ -17,7 +17,6 @@ export const SHARD = { tenant: "t1", namespace: "ns", name: "orders", shard: 3, 
 /** A received replication request. */
 export type Asked = Parameters<AnswerReplica>;
 
-/** Options that a test may override. */
 export type BrokerOptions = Partial<PeersOptions>;
 
 /** A test broker and the requests it received. */

@@ -52,12 +52,10 @@ export interface PeerLinkOptions {
   readonly log: Logger;
 }
 
-/** One broker's connections to the other brokers. */
 export class PeerLink {
   readonly #options: PeerLinkOptions;
   /** This broker's replicas; `null`: it has no storage. */
   readonly replicas: ReplicationDriver | null;
-  /** Replication metrics. */
   readonly replication: ReplicationReadings | null;
   readonly #reporter: ReplicaReporter | null;
   /** Client requests forwarded to and from other brokers. */
@@ -119,7 +117,6 @@ export class PeerLink {
     return Number(/\d+$/.exec(this.#peers!.address));
   }
 
-  /** Counters of inter-broker traffic. */
   get counters(): PeerCounters {
     return this.#peers!.counters;
   }

@@ -91,7 +91,7 @@ Deno.test("replicas: the next leader serves every acknowledged record [FE7]", as
   await brokers.close();
 });
 
-Deno.test("replicas: an old uncommitted record blocks no re-elected leader [SH7]", async () => {
+Deno.test("replicas: an uncommitted record does not block a re-elected leader [SH7]", async () => {
   const { brokers, a, b } = await three();
   await brokers.assignLeaders({ replicas: ["b", "c"] });
   await poll(() => shardOf(a).active, { what: "a leader" });

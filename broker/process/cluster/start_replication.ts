@@ -17,7 +17,6 @@ import {
 import type { DriverSetup, OwnLogName, ShardServer } from "../../replication/mod.ts";
 import type { ClusterMap } from "../../cluster/metadata/cluster_map.ts";
 
-/** Where replicas are stored. */
 export interface ReplicaStorage {
   readonly store: LogStore;
   /** Id of the data directory. */
@@ -35,7 +34,6 @@ export interface ReplicationOptions
   readonly log: Logger;
 }
 
-/** The replicas of a broker, and their metrics. */
 export interface Replication {
   readonly driver: ReplicationDriver;
   readonly readings: ReplicationReadings;

@@ -5,7 +5,6 @@ import type { FamilySnapshot, KeyPair } from "@felix/service";
 import type { BrokerSettings } from "../../config/settings.ts";
 import type { Prepared } from "../prepare.ts";
 
-/** A message to a worker. */
 export type WorkerOrder =
   | { readonly type: "start"; readonly start: WorkerStart }
   /** The client address of each worker. */
@@ -26,7 +25,6 @@ export interface WorkerStart {
   readonly tls: KeyPair;
 }
 
-/** A message from a worker. */
 export type WorkerReport =
   | { readonly type: "serving"; readonly port: number }
   | { readonly type: "metrics"; readonly values: readonly FamilySnapshot[] }
@@ -34,7 +32,6 @@ export type WorkerReport =
 
 export interface WorkerEnd {
   readonly type: "ended";
-  /** The worker's exit code. */
   readonly code: number;
   /** The subsystems that did not drain in time. */
   readonly forced: readonly string[];

@@ -104,7 +104,6 @@ export class Leader implements ShardLeader {
       : null;
   }
 
-  /** The replica set of the current generation. */
   get set(): ReplicaSet {
     return this.#set;
   }
@@ -176,7 +175,6 @@ export class Leader implements ShardLeader {
     this.#ship(log).wake();
   }
 
-  /** Whether a log is being replicated. */
   has(name: ShardLogName): boolean {
     return this.#logs.has(name);
   }

@@ -7,7 +7,7 @@ import { NotLeadingError } from "../replica_setup.ts";
 
 const RECORD = [{ payload: new Uint8Array(1) }];
 
-/** `a` is named leader of three. */
+/** Opens three replicas, with `a` assigned as leader. */
 async function open({ isQuorum = true, cutOff = [] as string[] } = {}) {
   const brokers = Object.assign(new TestDrivers(), { isQuorum, cutOff });
   const a = await brokers.start("a");

@@ -39,7 +39,6 @@ export interface ShipperSetup {
   readonly later: Later;
   /** Called when the high watermark rises to `watermark`. */
   readonly onHighWatermark: (watermark: number) => void;
-  /** Whether the log is compacted. */
   readonly isCompacted: boolean;
   /** Whether a follower may be sent records now; absent: always. */
   readonly mayShip?: (node: string) => boolean;
@@ -97,7 +96,7 @@ export type FollowerState =
 
 /** Ships a log at one generation. It must be ended before the replica accepts another leader. */
 export class LogShipper {
-  /** Where the log ended once the generation had started. */
+  /** The log's end offset just after the generation started. */
   readonly inherited: number;
   readonly #setup: ShipperSetup;
   readonly #followers: readonly Follower[];
@@ -171,7 +170,6 @@ export class LogShipper {
     return cursor?.halted === null && (base === tail ? cursor.next : cursor.confirmed) >= offset;
   }
 
-  /** The replication progress of each follower. */
   get followers(): readonly FollowerState[] {
     return this.#followers;
   }
@@ -211,7 +209,8 @@ export class LogShipper {
       } else if (end !== null && end.end < log.tail) {
         follower.cursor = { next: end.end, confirmed: 0, halted: null };
       } else if (end !== null && end.commit < commit && log.base < log.tail) {
-        // Resend the last record: only records carry the commit offset, which its retention needs.
+        // Resend the last record, because only records carry the commit offset, which the
+        // follower's retention needs.
         follower.cursor = { ...cursor, next: log.tail - 1 };
       }
       this.wake();
@@ -231,7 +230,6 @@ export class LogShipper {
     }
   }
 
-  /** Stops shipping. */
   end(): void {
     const { log } = this.#setup.copy;
     if (!this.#ended) log.areReplicasFull = false;

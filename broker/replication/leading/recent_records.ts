@@ -1,6 +1,6 @@
 // The leader's latest appends, kept in memory until the followers have them, so that a follower
-// that keeps up costs no read of the disk (spec/replication.md §8.1). Rules: it is only a shortcut,
-// and whatever it lacks is read from the log; it is bounded for each log and for the broker.
+// that keeps up costs no disk read (spec/replication.md §8.1). Rules: this is only a cache, and
+// missing records are read from the log; its size is bounded per log and per broker.
 
 import { RecordRun } from "@felix/storage";
 import { MAX_RECORDS } from "../whole_batches.ts";
@@ -47,7 +47,9 @@ export class RecentRecords {
     this.#dropWhile(() => this.#bytes > MAX_LOG_BYTES || this.#total.bytes > MAX_BROKER_BYTES);
   }
 
-  /** Whole appends of about `maxBytes` from `from` on; `null` when none begins there. */
+  /**
+   * Reads whole appends, about `maxBytes`, from offset `from`; `null` if no append begins there.
+   */
   read(from: number, maxBytes: number): RecordRun | null {
     const appends = this.#appends;
     const runs: RecordRun[] = [];

@@ -4,13 +4,15 @@
 
 import { majorityOf } from "./high_watermark.ts";
 
-/** Where a log ends. */
+/** The end of one replica's log, as compared in an election. */
 export interface LogEnd {
-  /** The generation of its last record; 0 for an empty log, `null` if its history is damaged. */
+  /**
+   * The generation of the log's last record; 0 for an empty log, `null` if its history is damaged.
+   */
   readonly lastGeneration: number | null;
   /** Offset of the next record. */
   readonly end: number;
-  /** One past the last record that it knows to be committed. */
+  /** One past the last record that the replica knows to be committed. */
   readonly commit: number;
   /**
    * Whether the replica may have lost confirmed records. Its log can win, but counts for no quorum.

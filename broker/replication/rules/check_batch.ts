@@ -2,7 +2,6 @@
 // older generation that are not known to match the leader's are compared before anything is
 // appended after them, and only those may be truncated.
 
-/** The state of a follower's log. */
 export interface HeldLog {
   /** The oldest offset that is held. */
   readonly base: number;
@@ -16,7 +15,6 @@ export interface HeldLog {
   readonly verified: number;
 }
 
-/** What to do with a batch. */
 export type BatchVerdict =
   /** The batch does not connect to the log: the leader must continue at `expected`. */
   | { readonly kind: "gap"; readonly expected: number }
@@ -41,8 +39,9 @@ export function checkBatch(
 }
 
 /**
- * What a difference means. `cut`: the local records from there on were never acknowledged.
- * `below_commit`: the leader contradicts a committed record.
+ * What a differing record means. `cut`: the local records from there on were never acknowledged.
+ * `below_commit`: the leader contradicts a committed record. `conflict`: the local log already has
+ * records of the leader's generation or a newer one, or the offset was already verified.
  */
 export type Difference = "cut" | "conflict" | "below_commit";
 
@@ -55,12 +54,12 @@ export function checkDifference(held: HeldLog, generation: number, offset: numbe
 
 /** What a follower does when its leader requests a rebuild. */
 export type RebuildVerdict =
-  /** No committed record has to stay: the log is reset to `base`. */
+  /** The log has no committed record at or after `base`, so it is reset to `base`. */
   | { readonly kind: "reset"; readonly base: number }
   /** Committed records stay, and are compared from `next` on. */
   | { readonly kind: "keep"; readonly cut: number; readonly next: number };
 
-/** Decides a rebuild, where the leader's log begins at `base` (spec/replication.md §7.3). */
+/** Decides how to rebuild when the leader's log begins at `base` (spec/replication.md §7.3). */
 export function checkRebuild(held: HeldLog, base: number): RebuildVerdict {
   const from = Math.max(held.base, base);
   const committedEnd = Math.min(held.commit, held.tail);

@@ -13,7 +13,7 @@ export interface ReplicaSet {
   readonly followers: readonly string[];
   /** Followers that are still catching up, and do not count towards a majority. */
   readonly learners: readonly string[];
-  /** Whether a majority acknowledges its writes. */
+  /** Whether a write is acknowledged only once a majority holds it. */
   readonly isQuorum: boolean;
   /** The leader is handing over: it ships what it has, and accepts no more writes. */
   readonly isDraining: boolean;

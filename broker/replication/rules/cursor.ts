@@ -1,22 +1,21 @@
-// How far a leader has shipped one log to one follower (spec/replication.md §8.1). Pure. Rule: only
-// the follower's own answers, given at the leader's generation, move it.
+// How far a leader has shipped one log to one follower (spec/replication.md §8.1). Pure. Rule: the
+// cursor moves only on the follower's own responses, given at the leader's generation.
 
 import type { LogRequest, ReplicationRefusal } from "../messages.ts";
 
 /** Why replication to a follower has stopped. */
 export type Halt =
-  /** Its records differ from the leader's at the same offset. */
+  /** The follower's records differ from the leader's at the same offset. */
   | "diverged"
-  /** Its log ends before the leader's begins. */
+  /** The follower's log ends before the leader's begins. */
   | "needs_bootstrap"
-  /** It has accepted a newer leader. */
+  /** The follower has accepted a newer leader. */
   | "fenced";
 
 /** A follower as its leader sees it. */
 export interface Cursor {
-  /** The next offset to send. */
   readonly next: number;
-  /** The offset below which it has confirmed the leader's log. */
+  /** The offset below which the follower has confirmed the leader's log. */
   readonly confirmed: number;
   readonly halted: Halt | null;
 }

@@ -4,7 +4,6 @@
 
 import type { ReplicaSet } from "./check_sender.ts";
 
-/** Whether `set` supersedes `known`. */
 export function isNewer(set: ReplicaSet, known: ReplicaSet): boolean {
   if (set.generation !== known.generation) return set.generation > known.generation;
   return set.isQuorum && !known.isQuorum;

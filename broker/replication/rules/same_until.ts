@@ -5,8 +5,8 @@
 import type { Epoch } from "@felix/storage";
 
 /**
- * One past the last record that both hold for certain; 0 when their histories have nothing in
- * common. `ends` are where the logs end; a history is complete from its first entry on.
+ * One past the last record that both logs certainly share; 0 if their histories have nothing in
+ * common. `ends` are the logs' end offsets; a history is complete from its first entry on.
  */
 export function sameUntil(
   one: readonly Epoch[],

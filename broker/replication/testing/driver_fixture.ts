@@ -1,5 +1,5 @@
-// Brokers in memory whose drivers ask each other about one shard. Time passes when a test says so.
-// Used by tests only.
+// In-memory brokers whose replication drivers exchange requests about one shard. Time advances only
+// when the test says so. Used by tests only.
 
 import { LogStore, SimulatedDisk } from "@felix/storage";
 import type { NewRecord, StagedAppend } from "@felix/storage";
@@ -23,7 +23,6 @@ export const SHARD: ReplicatedShard = {
   incarnation: 5,
 };
 
-/** A broker with its disk. */
 export interface TestDriver {
   readonly driver: ReplicationDriver;
   readonly disk: SimulatedDisk;
@@ -31,9 +30,9 @@ export interface TestDriver {
   readonly throttle: ReplicationThrottle;
   /** What was done to the log: `open`, `close`, `set aside`. */
   readonly done: string[];
-  /** Codes of its warnings and errors. */
+  /** Codes of the warnings and errors that the broker logged. */
   readonly logged: unknown[];
-  /** Its leadership of the shard, if it has one. */
+  /** The broker's leadership of the shard, if it has one. */
   readonly leader: Leader | null;
   readonly report: ShardReport | null;
   /** Gives only this broker an assignment; `null` removes the shard's assignment. */
@@ -44,7 +43,7 @@ export interface TestDriver {
 
 /** Brokers by their id, each with the data directory `disk of ID`. */
 export class TestDrivers {
-  /** Whether a majority acknowledges, from the next assignment on. */
+  /** Whether later assignments use `Quorum` consistency. */
   isQuorum = true;
   /** Brokers that are partitioned from all others, in both directions. */
   cutOff: readonly string[] = [];
@@ -110,7 +109,6 @@ export class TestDrivers {
     return started;
   }
 
-  /** The running broker of this id. */
   of(self: string): TestDriver {
     return this.#drivers.get(self)!;
   }
@@ -120,7 +118,7 @@ export class TestDrivers {
     return isCut ? undefined : this.#drivers.get(to)?.driver;
   }
 
-  /** Takes a broker away from the others. */
+  /** Stops a broker's driver, and removes the broker from the test cluster. */
   stop(self: string): void {
     this.#drivers.get(self)!.driver.stop();
     this.#drivers.delete(self);

@@ -65,7 +65,6 @@ export class Download {
     };
   }
 
-  /** Releases the shard's snapshots. */
   close(): void {
     for (const snapshot of this.#snapshots.values()) snapshot.release();
   }

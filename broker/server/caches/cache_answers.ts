@@ -21,7 +21,6 @@ export function cacheValue(
   };
 }
 
-/** The response to a put. */
 export function cacheOk(requestId: bigint | undefined): Message {
   return requestId === undefined ? { type: "ok" } : { type: "cache_ok", request_id: requestId };
 }

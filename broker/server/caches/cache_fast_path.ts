@@ -100,7 +100,6 @@ export class QuickCache {
     return into.acceptsRaw || rest === 1 && payload[into.idEnd] === CLOSE;
   }
 
-  /** The request id of `request`, whose frame had this payload. */
   requestId(payload: Uint8Array, { idStart, idEnd }: QuickRequest): bigint {
     let digits = "";
     for (let at = idStart; at < idEnd; at++) digits += String.fromCharCode(payload[at]!);

@@ -28,7 +28,6 @@ import type { KeyRow } from "../request_types.ts";
 /** A cache request. Counter requests require a durable cache. */
 export type CacheRequest = LogCacheRequest;
 
-/** Serves the cache requests of one client stream. */
 export class CacheRequests {
   readonly #context: BrokerContext;
   readonly #client: ClientInfo;

@@ -57,7 +57,6 @@ export interface QuickValue {
 
 export type OpenCounters = () => Promise<ServedCounters>;
 
-/** Serves one client stream. */
 export class LogCacheRequests {
   readonly #context: BrokerContext;
   readonly #client: ClientInfo;

@@ -32,9 +32,7 @@ const BEGINNING = ((): Uint8Array => {
 const RETAINED_BYTES = 2;
 
 export interface WatchStreamOptions {
-  /** Id of the subscription. */
   readonly id: bigint;
-  /** The client that opened the watch. */
   readonly client: ClientInfo;
   /** Whether the client asked to distinguish expiries from deletions. */
   readonly sendsExpiry: boolean;

@@ -13,7 +13,6 @@ export const MAX_ATTEMPTS = 3;
 const FIRST_DELAY_MS = 5;
 const MAX_DELAY_MS = 80;
 
-/** What to do next. */
 export type ForwardStep =
   | { readonly kind: "done"; readonly answer: ForwardDone }
   /** Send the request to `leader` immediately. */

@@ -17,7 +17,6 @@ const refused = (code: ForwardRefusal, detail = ""): ForwardAnswer => ({
 });
 const toC: ForwardAnswer = { kind: "not_leader", leader: C };
 
-/** Summarizes a step as a short string. */
 function describe(step: ForwardStep): string {
   switch (step.kind) {
     case "done":

@@ -12,12 +12,10 @@ const MARGIN_MS = 500;
 /** The polling interval while waiting for a new leader. */
 const POLL_MS = 20;
 
-/** The outcome of a forwarded request. */
 export type Forwarded =
   | ForwardDone & { readonly by: ForwardTarget }
   | { readonly kind: "refusal"; readonly refusal: Refusal };
 
-/** Dependencies of `Forwards`. */
 export interface ForwardsOptions {
   readonly links: ForwardLinks;
   readonly cluster: ClusterView;
@@ -110,7 +108,7 @@ function isRead(request: ForwardRequest): boolean {
     (request.operation === "get" || request.operation === "counter_get");
 }
 
-/** The newer of the leader in this broker's metadata and the one asked last. */
+/** Returns the newer of two leaders: the one in this broker's metadata, or the one last asked. */
 function newer(seen: ForwardTarget | null, asked: ForwardTarget): ForwardTarget | null {
   return seen === null || seen.generation >= asked.generation ? seen : asked;
 }

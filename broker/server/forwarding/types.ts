@@ -12,12 +12,10 @@ export interface ForwardTarget {
 /** The most records in one forwarded batch (spec/replication.md §2). */
 export const MAX_FORWARDED_RECORDS = 65_536;
 
-/** Records to append. */
 export interface PublishForward {
   readonly kind: "publish";
   /** Whether the client waits for an ack. */
   readonly isAcked: boolean;
-  /** Records in `bodies`. */
   readonly count: number;
   /** Length-prefixed records, as in a `RecordBatch`. */
   readonly bodies: readonly Uint8Array[];
@@ -101,7 +99,6 @@ export type ServeForward = (
   request: ForwardRequest,
 ) => Promise<ForwardDone | ForwardRefused>;
 
-/** Forwarding metrics (spec/replication.md §18). */
 export interface ForwardCounters {
   readonly forwards: Record<ForwardOutcome, number>;
   forwardRetries: number;

@@ -34,7 +34,6 @@ export class OrderedAnswers {
     this.#onAnswered = onAnswered;
   }
 
-  /** The number of pending responses. */
   get owed(): number {
     return this.#places.length;
   }

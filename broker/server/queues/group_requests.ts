@@ -57,7 +57,6 @@ interface Target {
   call: JournalCall | null;
 }
 
-/** Serves one client stream. */
 export class GroupRequests {
   readonly #context: BrokerContext;
   readonly #client: ClientInfo;

@@ -292,7 +292,7 @@ function previewOf(entry: wire.JobEntry, maxBytes: number): wire.JobEntry {
   return entry;
 }
 
-/** Converts the members that are present. */
+/** Applies `convert` to each of `members` that is defined, and omits the others. */
 function converted<Name extends string, From, To>(
   members: Record<Name, From | undefined>,
   convert: (value: From) => To,

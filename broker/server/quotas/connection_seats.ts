@@ -10,7 +10,6 @@ import type { ClientQuota } from "./client_quota.ts";
  */
 export const MAX_PRINCIPALS = 1024;
 
-/** The quotas that one connection counts towards. */
 export class ConnectionSeats {
   readonly #seats = {
     tenant: new Map<string, ClientQuota>(),

@@ -31,7 +31,6 @@ export interface QuotaHost {
   readonly log: Logger;
 }
 
-/** The quotas of one broker. */
 export class Quotas {
   /** The id and tenant of every Kafka group that this broker coordinates. */
   kafkaGroups: () => Iterable<readonly [string, string]> = () => [];

@@ -5,7 +5,6 @@ import type { AckDurability } from "@felix/wire";
 import type { StreamDefinition } from "../../core/mod.ts";
 import type { BrokerContext } from "../context.ts";
 
-/** The durability that the acks of a stream guarantee. */
 export function ackDurability(
   { settings, cluster }: Pick<BrokerContext, "settings" | "cluster">,
   { tenant, namespace, stream: name, shards, durable }: StreamDefinition,

@@ -37,11 +37,9 @@ export interface EventStreamContent extends FrameContent {
 }
 
 export interface EventStreamOptions extends EventStreamContent {
-  /** Id of the subscription. */
   readonly id: bigint;
   /** The offset at which the subscription starts. */
   readonly start: number;
-  /** The client that opened the subscription. */
   readonly client: ClientInfo;
   /** Present if the client asked for `log_id`. */
   readonly identity?: LogIdentity | undefined;

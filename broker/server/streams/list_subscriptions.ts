@@ -15,7 +15,6 @@ const MAX_LIMIT = 1000;
 const ORDER = ["tenant_id", "namespace", "stream", "shard", "subscriber_id"] as const;
 const FILTERED = ["tenant_id", "namespace", "stream", "shard", "principal"] as const;
 
-/** Answers `subscriptions_list` with one page. */
 export function listSubscriptions(
   context: BrokerContext,
   { filter, cursor, limit, request_id }: SubscriptionsListMessage,

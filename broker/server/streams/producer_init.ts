@@ -15,7 +15,6 @@ function newProducerId(): bigint {
   }
 }
 
-/** The answer to `producer_init`. */
 export function answerProducerInit({ request_id }: ProducerInitMessage): Message {
   return { type: "producer_init_ok", request_id, producer_id: newProducerId() };
 }

@@ -37,7 +37,6 @@ export interface PublishHead {
   readonly condition: ProducerStamp | null;
 }
 
-/** One acked or unacked publish. */
 export class PublishRequest implements PublishJob, Answer {
   refusal: Refusal | null = null;
   offset = -1;

@@ -46,7 +46,6 @@ export class PublishScopes {
     this.#client = client;
   }
 
-  /** The scope of a binary frame. */
   ofFrame(frame: PublishFrame): PublishScope {
     const bytes = frame.scope;
     if (this.#last !== null && equal(bytes, this.#lastBytes)) return this.#last;

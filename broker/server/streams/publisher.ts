@@ -55,7 +55,6 @@ export type PublishVerdict =
   | "end"
   | { readonly refusal: Refusal; readonly ends: boolean };
 
-/** Publishes of one authenticated stream. */
 export class Publisher {
   readonly client: ClientInfo;
   readonly #context: BrokerContext;

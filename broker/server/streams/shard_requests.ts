@@ -23,7 +23,6 @@ export type ShardRequest = ReadRequest | WriteRequest;
 /** Bytes charged for a pending response, in addition to payloads. */
 const ANSWER_BYTES = 256;
 
-/** Serves one client stream. */
 export class ShardRequests {
   readonly #context: BrokerContext;
   readonly #client: ClientInfo;

@@ -429,7 +429,6 @@ export class Group {
     return { offset, moved: true };
   }
 
-  /** The group's position and counts. */
   describe(): GroupView {
     const { journal, shard, environment } = this.#on;
     const { tracker } = this.#state ?? new GroupProgress(this.#name, this.#on);

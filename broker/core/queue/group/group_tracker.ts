@@ -464,7 +464,7 @@ export class GroupTracker {
     return { claims, exhausted, capped: claims.length < max && left };
   }
 
-  /** The next record to hand out. */
+  /** The offset of the next record to deliver, if any. */
   #next(tail: number): number | undefined {
     if (this.#lanes !== null) {
       const offset = this.#takesNew ? this.#lanes.take(this.#isWaiting) : undefined;

@@ -7,7 +7,6 @@
 /** Bits of the Bloom filter: 4 MiB, and 0.5 % false positives at two million keys. */
 const FILTER_BITS = 2 ** 25;
 
-/** A waiting job. */
 export interface LaneJob {
   readonly offset: number;
   /**

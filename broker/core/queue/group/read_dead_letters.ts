@@ -8,7 +8,6 @@ import type { ClaimedRecord } from "../shared/read_claims.ts";
 /** Maximum records per response; each may need its own disk read. */
 const MAX_RECORDS = 256;
 
-/** A dead letter with its record. */
 export type DeadLetter = ClaimedRecord & DeadLetterCause;
 
 /**

@@ -34,7 +34,6 @@ export class WaitingPolls {
     this.#awaited = awaited;
   }
 
-  /** Number of polls that are waiting. */
   get size(): number {
     return this.#wakes.size;
   }

@@ -6,7 +6,6 @@ import { GroupWorld, settled } from "../testing/group_fixture.ts";
 import type { GroupWorldOptions } from "../testing/group_fixture.ts";
 import type { PollRequest } from "../shared/group_types.ts";
 
-/** A poll in flight, and its result. */
 class Poll {
   result: string | null = null;
   readonly #gone = new AbortController();

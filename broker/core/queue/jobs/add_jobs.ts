@@ -32,14 +32,12 @@ export interface NewJob extends JobBody {
   readonly replace: boolean;
 }
 
-/** The jobs of one request. */
 export interface AddRequest {
   readonly producer: string;
   readonly sequence: number;
   readonly jobs: readonly NewJob[];
 }
 
-/** The outcome of adding one job. */
 export interface AddedJob {
   /** The job's offset; `null` if it is not in the stream, as for a delayed job. */
   readonly offset: number | null;

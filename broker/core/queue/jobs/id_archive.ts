@@ -23,7 +23,6 @@ const SMALL_BLOCK_IDS = 64;
  */
 const MAX_PENDING = 64 * BLOCK_IDS;
 
-/** The archive of one shard. */
 export class IdArchive {
   readonly #journal: GroupJournal;
   /** Ids that are not committed yet, oldest first. */
@@ -43,7 +42,6 @@ export class IdArchive {
     if (this.#journal.hasRecords && this.#pending.length < MAX_PENDING) this.#pending.push(id);
   }
 
-  /** Whether some ids are not committed yet. */
   get hasPending(): boolean {
     return this.#pending.length > 0;
   }

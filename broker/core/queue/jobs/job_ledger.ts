@@ -69,7 +69,6 @@ export class JobLedger {
     });
   }
 
-  /** Number of delayed jobs. */
   get timerCount(): number {
     return this.#timerCount;
   }
@@ -104,7 +103,6 @@ export class JobLedger {
     await journal.secure();
   }
 
-  /** Whether the id at `key` has a delayed job. */
   hasTimer(key: string): boolean {
     return this.#timerAt(key) !== undefined;
   }

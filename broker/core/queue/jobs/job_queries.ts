@@ -45,7 +45,6 @@ export type JobReference = number | { readonly id: string; readonly request?: nu
 /** A job's offset, or its state if it never entered the stream; `null` if the job is unknown. */
 export type JobPlace = number | "delayed" | "cancelled" | null;
 
-/** One page of a paginated list. */
 export interface ListPage<Item> {
   readonly items: readonly Item[];
   /** The cursor of the next page; `null` if this is the last. */
@@ -68,7 +67,6 @@ type Found = { readonly place: number } | {
   readonly request: number;
 };
 
-/** Reads the jobs of one shard. */
 export class JobQueries {
   readonly #on: GroupShard;
   readonly #ledger: JobLedger;

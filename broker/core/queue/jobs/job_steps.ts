@@ -33,7 +33,6 @@ interface StepJob {
   readonly offset: number;
 }
 
-/** Stores the steps of one shard's jobs. All methods may throw a `StorageError`. */
 export class JobSteps {
   readonly #on: GroupShard;
   readonly #ledger: JobLedger;

@@ -39,10 +39,8 @@ export interface JournalLeader {
   committer(name: JournalLogName | "stream"): LogCommitter;
 }
 
-/** Where a journal is stored. */
 export interface JournalStorage {
   readonly environment: CacheEnvironment;
-  /** Whether the legacy dead-letter log exists. */
   readonly hasDeadLetterLog: boolean;
   /** Opens or creates a log, which the caller closes. @throws {StorageError} */
   open(name: JournalLogName): Promise<{ log: SegmentLog; committer?: LogCommitter }>;

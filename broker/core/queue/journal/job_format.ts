@@ -18,7 +18,6 @@ export const PREFIX = {
   step: `${SEPARATOR}step${SEPARATOR}`,
   deliveries: `${SEPARATOR}deliveries${SEPARATOR}`,
 } as const;
-/** The journal key under which the `Checkpoint` is stored. */
 export const CHECKPOINT_KEY = `${SEPARATOR}checkpoint`;
 /** The largest timestamp that fits in a six-byte field. As a due time, it means never. */
 export const NEVER_MS = 2 ** 48 - 1;

@@ -35,7 +35,6 @@ export interface JobRecord {
   readonly failures: readonly JobEvent[];
 }
 
-/** The history of all groups of one shard. */
 export class JobHistory {
   readonly #journal: GroupJournal;
   readonly #cached = new Map<Part, readonly JobEvent[]>();

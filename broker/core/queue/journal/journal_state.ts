@@ -27,7 +27,6 @@ export class StoredGroup {
   readonly letters = new Map<number, Letter>();
   readonly claims = new Map<number, ClaimBatch>();
 
-  /** Whether the record at `offset` is finished. */
   isFinished(offset: number): boolean {
     if (this.letters.get(offset)?.state === "redriven") return false;
     if (offset < (this.position?.cursor ?? 0)) return true;
@@ -46,7 +45,6 @@ export class StoredGroup {
   }
 }
 
-/** All groups of one shard. */
 export class JournalState {
   version: number = Version.legacy;
   /** The highest group epoch (version number) seen in any entry, including obsolete entries. */

@@ -6,7 +6,6 @@ export class OffsetSet {
   /** Alternating starts and exclusive ends of the ranges, strictly ascending. */
   #bounds: number[] = [];
 
-  /** Whether there is no member. */
   get empty(): boolean {
     return this.#bounds.length === 0;
   }
@@ -21,7 +20,6 @@ export class OffsetSet {
     return this.#bounds[0];
   }
 
-  /** Whether `offset` is a member. */
   has(offset: number): boolean {
     return this.#boundsTo(offset) % 2 === 1;
   }
@@ -38,7 +36,6 @@ export class OffsetSet {
     return at < 2 ? 0 : this.#bounds[at % 2 === 0 ? at - 1 : at - 2]!;
   }
 
-  /** The number of members below `offset`. */
   sizeBelow(offset: number): number {
     let size = 0;
     for (let at = 0; at < this.#bounds.length && this.#bounds[at]! < offset; at += 2) {
@@ -57,7 +54,6 @@ export class OffsetSet {
     this.#assign(from, to, 1);
   }
 
-  /** Removes every offset below `offset`. */
   deleteBelow(offset: number): void {
     if ((this.first ?? offset) < offset) this.delete(0, offset);
   }

@@ -24,7 +24,6 @@ const BUCKETS = 32;
  */
 const SHORT_MS = 60_000;
 
-/** Limits the rate of one group's deliveries. */
 export class RateWindow {
   readonly #max: number;
   readonly #perMs: number;

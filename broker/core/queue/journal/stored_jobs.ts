@@ -14,7 +14,6 @@ import { CHILD_ID_PREFIX, StoredSteps } from "./stored_steps.ts";
 /** The journal key prefix of child jobs' ids. */
 const CHILD_KEY = PREFIX.id + CHILD_ID_PREFIX;
 
-/** The job entries of one journal. */
 export class StoredJobs {
   /** The latest committed checkpoint; `null` until the shard is first used for jobs. */
   checkpoint: Checkpoint | null = null;

@@ -31,7 +31,6 @@ export function stepKey(owner: string, offset: number, slot: number): string {
   return [owner, offset, slot].join(SEPARATOR);
 }
 
-/** The steps of all groups of one shard. */
 export class StoredSteps {
   /**
    * The byte sizes of each job's progress entry and steps, by group key prefix and then by offset.

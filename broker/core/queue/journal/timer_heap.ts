@@ -20,7 +20,6 @@ export function compareTimers(
   return one.dueMs - other.dueMs || one.version - other.version;
 }
 
-/** The timers of one shard. */
 export class TimerHeap {
   readonly #due: number[] = [];
   readonly #versions: number[] = [];
@@ -61,7 +60,6 @@ export class TimerHeap {
     return first;
   }
 
-  /** Removes the timers that are not current. */
   prune(isCurrent: (timer: TimerSlot) => boolean): void {
     let size = 0;
     for (let at = 0; at < this.size; at++) {

@@ -31,7 +31,6 @@ export interface ClaimRequest {
   readonly free?: number | undefined;
 }
 
-/** The result of a claim request. */
 export interface Claimed {
   /** The new claims, sorted by offset. */
   readonly claims: readonly Claim[];

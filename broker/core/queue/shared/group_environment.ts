@@ -25,7 +25,6 @@ export interface GroupCounters {
   claims: number;
   /** Deliveries of records that had been delivered before. */
   redeliveries: number;
-  /** Records that became dead letters. */
   deadLetters: number;
   /** Records that retention removed before a group was done with them. */
   trimmed: number;

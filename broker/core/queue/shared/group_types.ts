@@ -11,7 +11,6 @@ import type { RecordPages } from "./record_pages.ts";
 import type { Watchers } from "./watchers.ts";
 import type { JobChanges } from "./job_changes.ts";
 
-/** A consumer's poll. */
 export interface PollRequest {
   /** Maximum number of records to return. */
   readonly maxRecords: number;
@@ -98,7 +97,6 @@ export interface GroupView {
   readonly oldestClaimMs: number;
   /** The highest delivery count of an unfinished record. */
   readonly highestAttempts: number;
-  /** Number of polls that are waiting for records. */
   readonly waiting: number;
 }
 
@@ -114,7 +112,6 @@ export type JobState =
   | "cancelled"
   | "expired";
 
-/** A job's state in one group. */
 export interface JobStatus {
   readonly state: JobState;
   readonly attempts?: number;

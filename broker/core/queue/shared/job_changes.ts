@@ -52,7 +52,6 @@ interface Recording {
   readMs: number;
 }
 
-/** The changes of one shard. */
 export class JobChanges {
   readonly #shard: { readonly tail: number };
   readonly #watchers: Watchers;

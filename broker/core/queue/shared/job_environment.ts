@@ -2,7 +2,6 @@
 
 import type { TickRule } from "../journal/job_format.ts";
 
-/** Counters of all jobs. */
 export interface JobCounters {
   added: number;
   duplicates: number;

@@ -6,7 +6,6 @@ import { blockAt, type RecordPages } from "./record_pages.ts";
 /** A response takes no more records once it has this many bytes (spec/semantics.md §8.12). */
 const MAX_PAYLOAD_BYTES = 4 * 1024 * 1024;
 
-/** A claim with its record. */
 export interface ClaimedRecord extends Claim {
   /** The record's payload, which is shared and must not be modified. */
   readonly payload: Uint8Array;
@@ -14,7 +13,6 @@ export interface ClaimedRecord extends Claim {
   readonly block: Uint8Array;
 }
 
-/** The result of `readClaims`. */
 export interface ReadClaims {
   readonly records: readonly ClaimedRecord[];
   /**

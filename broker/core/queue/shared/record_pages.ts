@@ -33,7 +33,6 @@ export type RecordPage =
     readonly payloads: readonly (Uint8Array | null)[];
   };
 
-/** The key and headers of a page's record at `offset`. */
 export function blockAt(page: RecordPage, offset: number): Uint8Array {
   const at = offset - page.first;
   return "stored" in page ? blockOf(page.stored[at]!) : page.blocks?.[at] ?? NO_BLOCK;

@@ -1,7 +1,6 @@
 // A naive model of a consumer group, for tests to compare the real one with: one entry per record,
 // and a full scan for every query.
 
-/** The state of a record in the model. */
 interface Entry {
   state: "unseen" | "claimed" | "delayed" | "owed" | "finished";
   attempts: number;

@@ -4,10 +4,8 @@ import { REPOSITORY_ROOT } from "../../../../tests/support/repository.ts";
 import { ByteWriter } from "@felix/wire";
 import type { PayloadRun } from "../payloads.ts";
 
-/** A row of the table. */
 export interface Vector {
   readonly kind: number;
-  /** The row's description. */
   readonly what: string;
   readonly frame: Uint8Array<ArrayBuffer>;
 }

@@ -20,9 +20,7 @@ import { makeParts } from "../../assemble.ts";
 import { PeerLink } from "../peer_service.ts";
 
 const FIRST = { tenant: "t1", namespace: "ns", shard: 0 };
-/** The shard of the stream. */
 export const ORDERS = { ...FIRST, kind: "stream", name: "orders" } as const;
-/** The shard of the cache. */
 export const KV = { ...FIRST, kind: "cache", name: "kv" } as const;
 
 const CACHE = { tenant_id: "t1", namespace: "ns", cache: "kv", shards: 1, incarnation: 5 };

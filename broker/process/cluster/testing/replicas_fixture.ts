@@ -15,9 +15,7 @@ import { makeParts } from "../../assemble.ts";
 import { startReplication } from "../start_replication.ts";
 import type { Replication } from "../start_replication.ts";
 
-/** Ids of the brokers. */
 export const NODES = ["a", "b", "c"];
-/** The shard of the stream. */
 export const SHARD = {
   kind: "stream",
   tenant: "t1",
