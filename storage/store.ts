@@ -157,7 +157,6 @@ export class LogStore {
     return store;
   }
 
-  /** Activity counters for all logs of this store. */
   get counters(): StorageCounters {
     return this.#environment.counters;
   }
@@ -167,7 +166,6 @@ export class LogStore {
     return this.#environment.settings;
   }
 
-  /** Logs that are open. */
   get logs(): SegmentLog[] {
     return [...this.#slots.values()].flatMap(({ log }) => log === null ? [] : [log]);
   }
@@ -178,7 +176,6 @@ export class LogStore {
     return this.#damaged.size + unreadable.length;
   }
 
-  /** Whether a log does not open because it is damaged. */
   isDamaged(kind: LogKind, key: ShardKey): boolean {
     return this.#damaged.has(this.directoryOf(kind, key));
   }

@@ -37,7 +37,6 @@ export interface DiskFile {
 
 /** A file lock, held until it is released or the process exits. */
 export interface DiskLock {
-  /** Releases the lock. */
   release(): void;
 }
 

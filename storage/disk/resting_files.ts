@@ -88,7 +88,6 @@ export class RestingFiles implements Disk {
     }
   }
 
-  /** Unregisters a permanently closed file. */
   closed(file: RestingFile): void {
     this.#awake.delete(file);
   }

@@ -23,7 +23,6 @@ export type DiskOperation =
 export class SimulatedCrash extends Error {
   override readonly name = "SimulatedCrash";
 
-  /** `operation` is the disk operation that the crash prevented. */
   constructor(readonly operation: DiskOperation) {
     super(`power was lost before a ${operation}`);
   }

@@ -26,7 +26,6 @@ export interface Ballot {
 /** The ballot of a log without a ballot file. */
 export const NO_BALLOT: Ballot = { generation: 0, leader: null, holds: false };
 
-/** Encodes the `ballot` file. */
 export function encodeBallot({ generation, leader, holds }: Ballot): Uint8Array {
   const name = new TextEncoder().encode(leader ?? "");
   const bytes = new Uint8Array(HEADER_BYTES + name.length + SUM_BYTES);

@@ -34,7 +34,6 @@ export interface CacheDelete {
   readonly expiresAtMs?: number;
 }
 
-/** One change of a cache. */
 export type CacheRecord = CachePut | CacheDelete;
 
 /** Why a payload is not a cache record. */

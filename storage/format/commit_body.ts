@@ -60,7 +60,6 @@ export function encodeCommitBody({ event, operations }: CommitBody): Uint8Array 
   return bytes;
 }
 
-/** Decodes the payload of a commit record. */
 export function decodeCommitBody(bytes: Uint8Array): CommitBody | CommitBodyFault {
   const reader = new BlockReader(bytes);
   const version = reader.u8();

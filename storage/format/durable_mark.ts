@@ -8,7 +8,6 @@ import { SEGMENT_HEADER_BYTES } from "./segment_header.ts";
 /** ASCII `FLSM`. */
 const MAGIC = 0x464C_534D;
 const VERSION = 1;
-/** Size of the file. */
 export const DURABLE_MARK_BYTES = 32;
 
 /** All segments before `segment`, and its first `syncedBytes` bytes, are fsynced. */

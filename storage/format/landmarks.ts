@@ -9,7 +9,6 @@ const MAGIC = 0x464C_4C4D;
 const VERSION = 1;
 const SUM_AT = 32;
 
-/** The contents of the `landmarks` file. */
 export interface SavedLandmarks {
   /** The file covers every record below this offset. */
   readonly asOf: number;
@@ -19,7 +18,6 @@ export interface SavedLandmarks {
   readonly commit: number;
 }
 
-/** Encodes the `landmarks` file. */
 export function encodeLandmarks({ asOf, trim, commit }: SavedLandmarks): Uint8Array {
   const bytes = new Uint8Array(SUM_AT + 4);
   const view = new DataView(bytes.buffer);

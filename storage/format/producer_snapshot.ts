@@ -24,7 +24,7 @@ export const MAX_PRODUCER_BATCHES = 64;
 
 /** A producer batch whose records are all in the log. */
 export interface RememberedBatch {
-  /** Offset of its first record. */
+  /** Offset of the batch's first record. */
   readonly first: number;
   /** Number of records, 1 to 2^32 - 1. */
   readonly length: number;
@@ -38,7 +38,7 @@ export interface OpenBatch {
   readonly producerId: bigint;
   /** The batch's sequence number, an unsigned 64-bit integer. */
   readonly sequence: bigint;
-  /** Offset of its first record. */
+  /** Offset of the batch's first record. */
   readonly first: number;
   /** Number of records in the complete batch, 2 to 2^32 - 1. */
   readonly length: number;

@@ -5,7 +5,6 @@ import type { FormatKind } from "../storage_error.ts";
 import { crc32 } from "./crc32.ts";
 import { getU64, setU64 } from "./integers.ts";
 
-/** Size of a record's fixed header. */
 export const RECORD_HEADER_BYTES = 28;
 /** Size of the `BatchTag` in the first record of a producer batch. */
 export const TAG_BYTES = 20;

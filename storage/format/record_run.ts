@@ -34,7 +34,6 @@ export class RecordRun implements Iterable<NewRecord> {
   #body: Uint8Array | null;
 
   constructor(
-    /** Number of records. */
     readonly length: number,
     body: Uint8Array | readonly Uint8Array[],
     /** Append time of each record in Unix microseconds; `null` if not given. */

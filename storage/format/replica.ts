@@ -8,7 +8,6 @@ import { getU64, setU64 } from "./integers.ts";
 /** ASCII `FLRS`. */
 const MAGIC = 0x464C_5253;
 const VERSION = 1;
-/** Size of the file. */
 const REPLICA_BYTES = 28;
 
 /** A replica's durable state. Without the file it is `{ generation: 0, commit: 0 }`. */
@@ -19,7 +18,6 @@ export interface ReplicaState {
   readonly commit: number;
 }
 
-/** Encodes the `replica` file. */
 export function encodeReplica({ generation, commit }: ReplicaState): Uint8Array {
   const bytes = new Uint8Array(REPLICA_BYTES);
   const view = new DataView(bytes.buffer);

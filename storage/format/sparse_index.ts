@@ -30,7 +30,6 @@ export class SparseIndex {
    */
   constructor(readonly base: number, readonly spacingBytes: number) {}
 
-  /** Number of entries. */
   get length(): number {
     return this.#offsets.length;
   }

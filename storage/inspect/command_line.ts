@@ -4,7 +4,6 @@ import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import type { DumpRange } from "./dump_log.ts";
 
-/** The usage text. */
 export const USAGE = `usage: felix log dump DIR [--from N] [--until N] [--limit N] [--json]
        felix log verify DIR [--json]
        felix log repair DIR --dry-run | --yes [--last-copy] [--json]

@@ -19,14 +19,12 @@ import type { Damage } from "./segment_walk.ts";
  */
 export type SegmentState = "sound" | "torn" | "abandoned" | "damaged";
 
-/** The inspection result for one segment file. */
 export interface InspectedSegment {
   readonly segment: number;
   /** Offset of the first record; `null` when the header does not verify. */
   readonly base: number | null;
   /** Offset after the last good record. */
   readonly next: number | null;
-  /** Size of the file. */
   readonly bytes: number;
   readonly version: number | null;
   readonly state: SegmentState;
@@ -59,7 +57,6 @@ export interface MissingBytes {
   readonly bytes: number;
 }
 
-/** The result of inspecting a log directory. */
 export interface LogInspection {
   readonly directory: string;
   /** True if nothing is damaged or missing, and opening would truncate or remove nothing. */

@@ -8,7 +8,6 @@ import { runCommand } from "./run_command.ts";
 
 const OUTPUT_BUFFER_CHARACTERS = 64 * 1024;
 
-/** Buffered text output. */
 class Output {
   #pending = "";
 

@@ -43,7 +43,6 @@ export interface SavedSegment {
 /** The records that a repair will drop and the segments that it will rewrite. */
 export interface SalvagePlan {
   readonly lost: readonly LostRecords[];
-  /** The segments to rewrite. */
   readonly segments: readonly SavedSegment[];
 }
 

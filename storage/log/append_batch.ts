@@ -32,7 +32,6 @@ const MARKS_VERSION = versionFor(RecordKind.batchStart);
 /** The state that is derived from appended records. */
 type Observers = Pick<LogState, "producers" | "landmarks">;
 
-/** The records of one append. */
 export interface AppendBatch {
   /** Number of records; 1 or more. */
   readonly count: number;

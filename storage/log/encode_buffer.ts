@@ -4,7 +4,6 @@
 const FIRST_BYTES = 64 * 1024;
 const RETAINED_BYTES = 4 * 1024 * 1024;
 
-/** A buffer to encode records into. */
 export interface EncodeSpace {
   readonly bytes: Uint8Array;
   readonly view: DataView;

@@ -10,7 +10,6 @@ import type { ProducerTable } from "../producers/producer_table.ts";
 import type { ActiveSegment, Segment } from "./segment.ts";
 import type { LogEnvironment } from "./settings.ts";
 
-/** The segments and metadata of an open log. */
 export class LogState {
   /** The sealed (read-only) segments, oldest first. Each holds at least one record. */
   sealed: Segment[];

@@ -5,7 +5,6 @@
 import type { Disk, DiskFile } from "../disk/disk.ts";
 import type { SparseIndex } from "../format/sparse_index.ts";
 
-/** A cached segment file. */
 export interface OpenSegment {
   readonly file: DiskFile;
   /** The index of a sealed segment, loaded on first use. */
@@ -29,12 +28,10 @@ export class OpenSegments {
     this.#limit = limit;
   }
 
-  /** The current limit on open files. */
   get limit(): number {
     return typeof this.#limit === "number" ? this.#limit : this.#limit();
   }
 
-  /** Number of open files. */
   get size(): number {
     return this.#files.size;
   }

@@ -30,7 +30,6 @@ export interface ActiveSegment extends Segment {
   readonly index: SparseIndex;
 }
 
-/** Converts a segment found by recovery to a `Segment`. */
 export function segmentOf(found: FoundSegment, directory: string): Segment {
   const { id, version, base, next, bytes, newestTimestampMicros } = found;
   const path = `${directory}/${segmentFileName(id)}`;

@@ -78,8 +78,8 @@ export class SegmentLog {
   /** Approximate time of the active segment's first record; 0 if unknown. */
   #sinceMicros: number;
   /**
-   * What `checkSpace` asks: the disk reserve, or a stub that always refuses if most replicas are
-   * full.
+   * The check that `checkSpace` runs: the disk reserve, or a stub that always refuses if most
+   * replicas are full.
    */
   #reserve: LogEnvironment["reserve"] | typeof FULL_REPLICAS;
 
@@ -177,7 +177,6 @@ export class SegmentLog {
     return sum;
   }
 
-  /** Number of segment files. */
   get segments(): number {
     return this.#state.sealed.length + 1;
   }

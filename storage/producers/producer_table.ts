@@ -56,7 +56,6 @@ export interface ObservedRecord {
   readonly payload: Uint8Array;
 }
 
-/** Size limits of a `ProducerTable`. */
 export interface ProducerLimits {
   /** Maximum producers tracked; 1 or more. */
   readonly producers: number;
@@ -256,7 +255,8 @@ export class ProducerTable {
   /** Records a batch whose records are now all in the log. */
   #remember({ tag: { producerId, sequence }, first, held, digest }: Opened): void {
     let window = this.#producers.get(producerId);
-    // After a sequence gap, restart the producer's history: it was unknown when this was admitted.
+    // After a sequence gap, restart the producer's history: the producer was unknown when this
+    // batch was admitted.
     if (window === undefined || window.nextSequence !== sequence) {
       window = new BatchWindow(sequence, this.limits.batches);
     }

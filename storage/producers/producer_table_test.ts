@@ -32,7 +32,7 @@ function offer(producerId: bigint, sequence: number, ...payloads: string[]): Off
   return { producerId, sequence: BigInt(sequence), payloads: payloads.map(text) };
 }
 
-/** A log in memory with its table, as a broker keeps them. */
+/** An in-memory log with its producer table, as a broker maintains them. */
 class Shard {
   readonly log: NewRecord[] = [];
   table: ProducerTable;
@@ -225,7 +225,7 @@ interface Publish {
   /** How far the batch's sequence is ahead of the expected one. */
   readonly ahead: number;
   readonly payloads: readonly Uint8Array[];
-  /** Records after which the leader stops. */
+  /** Number of records after which the leader crashes. */
   readonly stopAfter: number;
   /** Retry immediately, like a client that received no response. */
   readonly again: boolean;

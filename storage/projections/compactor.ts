@@ -47,7 +47,6 @@ export interface CompactionEnvironment {
   readonly compactionFloorBytes?: number;
 }
 
-/** Schedules and runs the compaction of one log. */
 export class Compactor {
   /** Payload bytes of all records of the log. */
   logBytes = 0;

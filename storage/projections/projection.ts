@@ -35,7 +35,6 @@ export class Projection {
     this.writes = new OrderedWrites(log, this.#consider);
   }
 
-  /** Whether this is a projection of `log`. */
   isOn(log: SegmentLog): boolean {
     return this.#log === log;
   }

@@ -10,7 +10,6 @@ import { TrimmedError } from "../storage_error.ts";
 export interface Replayed {
   /** Applies the next record. */
   replay(record: LogRecord): void;
-  /** Empties the index. */
   clear(): void;
   /** Loads a snapshot that ends at or before `until`. Returns its end offset; `null` if none. */
   restore?(until: number): Promise<number | null>;

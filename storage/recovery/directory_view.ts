@@ -70,13 +70,11 @@ export class DirectoryView {
     return readWhole(this.disk, `${this.directory}/${indexFileName(segment)}`);
   }
 
-  /** Plans to remove a segment and its index. */
   remove(segment: number): void {
     this.removals.push(segment);
     this.#ids = this.#ids.filter((id) => id !== segment);
   }
 
-  /** Plans to truncate a segment. */
   cut(segment: number, length: number, cause: string): void {
     const discardedBytes = this.length(segment) - length;
     this.cuts.push({ segment, length, discardedBytes, cause });

@@ -38,7 +38,6 @@ export interface ScanRequest {
   readonly indexSpacingBytes: number;
 }
 
-/** Why a segment stops being valid. */
 export interface TornTail {
   readonly cause: FormatKind;
 }
@@ -108,7 +107,6 @@ export async function scanSegment(request: ScanRequest): Promise<SegmentScan> {
   };
 }
 
-/** Why a record is invalid. */
 export interface RecordFailure {
   readonly kind: FormatKind;
   /** The record's size according to its header; 0 if the header checksum is invalid. */

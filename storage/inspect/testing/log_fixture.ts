@@ -12,7 +12,6 @@ import type { LogKind } from "../../store.ts";
 /** Root of the test logs on a simulated disk. */
 export const ROOT = "/felix";
 
-/** Builds a record whose payload is `text`. */
 export function textRecord(text: string): NewRecord {
   return { payload: new TextEncoder().encode(text) };
 }

@@ -13,7 +13,6 @@ export function recordedBase(disk: Disk, directory: string): number | null {
   return name === undefined ? null : Number(NAME.exec(name)![1]);
 }
 
-/** Path of the file that records `base`. */
 export function baseMarkerPath(directory: string, base: number): string {
   return `${directory}/base.${base}`;
 }

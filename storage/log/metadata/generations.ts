@@ -23,12 +23,9 @@ import type { GroupCommit } from "../group_commit.ts";
 import { writeFileSynced } from "../segment.ts";
 import type { LogEnvironment } from "../settings.ts";
 
-/** Name of the generation history file. */
 export const EPOCHS_FILE = "epochs";
-/** Name of the file with the accepted generation and the commit offset. */
 export const REPLICA_FILE = "replica";
 
-/** Name of the file with the accepted leader. */
 export const BALLOT_FILE = "ballot";
 
 /** Minimum interval between writes of the commit offset. */

@@ -9,10 +9,8 @@ import { readLog } from "../log_read.ts";
 import type { LogState } from "../log_state.ts";
 import { writeFileSynced } from "../segment.ts";
 
-/** Name of the file in a log's directory. */
 export const SNAPSHOT_FILE = "keys.snapshot";
 
-/** The snapshot file of one open log. */
 export class SnapshotFile {
   readonly #state: LogState;
   readonly #path: string;

@@ -77,7 +77,6 @@ export class CacheEntries {
     return replacedBytes;
   }
 
-  /** Removes and returns the entry of a key. */
   take(key: string): CacheEntry | undefined {
     const row = this.#find(key);
     if (row === -1) return undefined;
@@ -104,7 +103,6 @@ export class CacheEntries {
     return entry.value ?? this.#table.valueAt(row);
   }
 
-  /** Frees every value. */
   dropValues(): void {
     this.#table.dropAll();
   }

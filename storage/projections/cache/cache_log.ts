@@ -142,7 +142,6 @@ export class CacheLog implements CacheIndex, Compactable {
     return this.#log.base;
   }
 
-  /** Number of open watches. */
   get watches(): number {
     return this.#watchers.size;
   }

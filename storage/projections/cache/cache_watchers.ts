@@ -259,7 +259,6 @@ export class CacheWatch {
     this.onReady?.();
   }
 
-  /** Whether a key is watched. */
   matches(key: string): boolean {
     const filter = this.#filter;
     return "key" in filter ? key === filter.key : key.startsWith(filter.prefix);
@@ -272,7 +271,6 @@ export class CacheWatch {
     this.onReady?.();
   }
 
-  /** Stops watching. */
   close(): void {
     this.onClose?.();
     this.onClose = null;

@@ -71,7 +71,6 @@ interface Live {
   readonly value: () => Uint8Array | Promise<Uint8Array>;
 }
 
-/** One write of a cache log. */
 export class CacheWrite implements Write {
   readonly key: string;
   readonly #index: CacheIndex;

@@ -3,7 +3,6 @@
 
 const MIN_CLEAN = 64;
 
-/** Anything with an expiry time. */
 export interface Expiring {
   readonly expiresAtMs: number;
   expired(nowMs: number): boolean;

@@ -17,7 +17,6 @@ const FLOOR_RECORDS = 65_536;
 const STALE_FRACTION = 1 / 8;
 const ROWS_PER_STEP = 8192;
 
-/** The snapshots of one cache log. */
 export class IndexSnapshots implements Snapshots {
   /** Number of keys restored from a snapshot at startup. */
   restoredKeys = 0;

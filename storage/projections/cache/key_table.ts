@@ -28,7 +28,6 @@ export type KeyRows = Pick<KeyTable, "size" | "keyAt" | "get">;
 
 /** A map from keys to rows. */
 export class KeyTable {
-  /** Number of rows. */
   size = 0;
   readonly #values: HeldValues;
   readonly #evict: Evict;
@@ -116,7 +115,6 @@ export class KeyTable {
     if (2 * (last + MIN_ROWS) * this.#columns < this.#doubles.length) this.#shrink();
   }
 
-  /** Removes every row. */
   clear(): void {
     this.dropAll();
     this.#words.fill(0);
@@ -125,7 +123,6 @@ export class KeyTable {
     this.#shrink();
   }
 
-  /** The key of a row. */
   keyAt(row: number): string {
     const at = this.#wordsAt(row);
     return readKey(this.#keys, this.#words[at + KEY_START]!, this.#words[at + KEY_END]!);
@@ -138,12 +135,10 @@ export class KeyTable {
     return isKeyIn(this.#keys, words[at + KEY_START]!, words[at + KEY_END]!, range);
   }
 
-  /** Reads a numeric column of a row. */
   get(row: number, column: number): number {
     return this.#doubles[row * this.#columns + FIRST_COLUMN + column]!;
   }
 
-  /** Writes a numeric column of a row. */
   set(row: number, column: number, number: number): void {
     this.#doubles[row * this.#columns + FIRST_COLUMN + column] = number;
   }
@@ -173,7 +168,6 @@ export class KeyTable {
     this.#values.remove(handle);
   }
 
-  /** Frees every value. */
   dropAll(): void {
     for (let row = 0; row < this.size; row++) this.drop(row);
   }

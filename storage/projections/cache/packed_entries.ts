@@ -82,7 +82,6 @@ export class PackedEntries {
     return slot;
   }
 
-  /** Removes and returns the entry of a key. */
   take(key: string): CacheEntry | undefined {
     let hole = this.#find(key, keyHash(key));
     if (!this.#isUsed(hole)) return undefined;
@@ -112,7 +111,6 @@ export class PackedEntries {
     }
   }
 
-  /** Removes all entries. */
   reset(): void {
     this.#words.fill(0);
     this.#expiries.clear();

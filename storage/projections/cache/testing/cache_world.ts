@@ -11,7 +11,6 @@ import { ValueMemory } from "../value_memory.ts";
 /** The initial time of the test clock, in Unix milliseconds. */
 export const T0 = 1_700_000_000_000;
 const KEY = { tenant: "t1", namespace: "default", name: "prices", shard: 0 };
-/** Encodes a string as UTF-8. */
 export const text = (value: string): Uint8Array => new TextEncoder().encode(value);
 /** Decodes a value as UTF-8; `null` stays `null`. */
 export const string = (value: Uint8Array | null): string | null =>
