@@ -28,7 +28,7 @@ export type RaftCode =
   /** The journal accepts no more writes; the process must restart. */
   | "journal_failed";
 
-/** A failure of the group or of one member; `code` is stable, the message is for people. */
+/** A failure of the group or of one member; `code` is stable, the message is human-readable. */
 export class RaftError extends Error {
   override readonly name = "RaftError";
 

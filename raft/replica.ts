@@ -110,12 +110,10 @@ export class Replica {
     return this.#state.repeated;
   }
 
-  /** Advances timers. */
   tick(nowMs: number): void {
     this.core.tick(nowMs);
   }
 
-  /** Handles an incoming message. */
   receive(message: Message, nowMs: number): void {
     this.core.receive(message, nowMs);
   }

@@ -88,7 +88,7 @@ Deno.test("raft bug 26: a retry after a timeout is applied once and answered the
   group.elect(1);
   const request = sealed(ADD);
   assertEquals(answerOf(group.propose(1, request)), { value: "1" });
-  // The answer was lost: the client asks again, here and then at the next leader.
+  // The response was lost: the client retries, first here and then at the next leader.
   assertEquals(answerOf(group.propose(1, request)), { value: "1" });
   group.stop(1);
   group.elect(2);

@@ -34,7 +34,6 @@ export interface GroupLimits {
 
 /** The limits and services that a group needs from its coordinator. */
 export interface GroupOptions {
-  /** The group's bounds. */
   readonly limits: GroupLimits;
   /** Returns an id that was never used, starting with `prefix`. */
   readonly newMemberId: (prefix: string) => string;
@@ -140,7 +139,6 @@ export class ConsumerGroup {
     if (this.#members.size > 0) this.#phase = { state: "Stable", deadlineMs: Infinity };
   }
 
-  /** The current state. */
   get state(): GroupState {
     return this.#phase.state;
   }

@@ -5,7 +5,6 @@ import { DATA_APIS } from "./data_apis.ts";
 import { type Decoded, type Encodable, type Field, parseFields } from "./fields.ts";
 import { GROUP_APIS } from "./group_apis.ts";
 
-/** The field tables of every request type. */
 export type Tables = typeof DATA_APIS & typeof GROUP_APIS & typeof ADMIN_APIS;
 
 /** The name of a request type. */

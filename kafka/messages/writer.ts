@@ -151,7 +151,6 @@ function encodeString(text: string): Uint8Array {
   throw new KafkaError(ErrorCode.INVALID_REQUEST, `a string of ${bytes.length} bytes is too long`);
 }
 
-/** Copies chunks into one array. */
 export function concatenate(chunks: readonly Uint8Array[]): Uint8Array {
   const bytes = new Uint8Array(chunks.reduce((sum, chunk) => sum + chunk.length, 0));
   let at = 0;

@@ -40,7 +40,6 @@ export class BatchWriter {
     return this.#at;
   }
 
-  /** The number of records added. */
   get count(): number {
     return this.#count;
   }

@@ -8,7 +8,6 @@ export interface DecodeBudget {
   remainingBytes: number;
 }
 
-/** The error for a request that exceeds its budget. */
 export function overBudget(): KafkaError {
   return new KafkaError(ErrorCode.MESSAGE_TOO_LARGE, "the request's records are too large");
 }

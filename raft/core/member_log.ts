@@ -15,7 +15,6 @@ interface Placed {
   readonly configuration: Configuration;
 }
 
-/** Size limits for one batch of entries. */
 export interface BatchLimits {
   readonly entries: number;
   /** Maximum total entry data; a batch always includes at least one entry. */
@@ -127,7 +126,6 @@ export class MemberLog {
     return last;
   }
 
-  /** Adds an entry at the end. */
   append(entry: Entry): void {
     if (entry.index !== this.last + 1) {
       throw new RaftError(

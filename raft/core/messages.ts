@@ -96,7 +96,6 @@ export interface ReadResponse {
   readonly index: number | null;
 }
 
-/** The body of a message. */
 export type Content =
   | VoteRequest
   | VoteResponse

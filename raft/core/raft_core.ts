@@ -143,7 +143,6 @@ export class RaftCore {
     askForTarget(state);
   }
 
-  /** Handles an incoming message. */
   receive(message: Message, nowMs: number): void {
     const state = this.#state;
     this.#advance(nowMs);

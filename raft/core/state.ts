@@ -12,7 +12,6 @@ import type { Timing } from "./timing.ts";
 /** A member's current role. */
 export type Role = "follower" | "pre_candidate" | "candidate" | "leader";
 
-/** Size limits for one message. */
 export interface MessageLimits extends BatchLimits {
   /** Maximum size of a snapshot chunk. */
   readonly pieceBytes: number;
@@ -38,7 +37,6 @@ export interface PendingRead {
   round: number;
 }
 
-/** A leadership transfer in progress. */
 export interface Transfer {
   readonly to: MemberId;
   /** Deadline after which the transfer is abandoned. */
@@ -100,7 +98,6 @@ export interface MemberState {
   leader: MemberId;
   /** Time of the last message from the leader. */
   leaderHeardMs: number;
-  /** The commit index. */
   commit: number;
   /**
    * The leader's commit index; this member's log may not reach as far. `null`: unknown, because a

@@ -25,7 +25,6 @@ import { referenceTo, SnapshotFiles } from "./snapshot_files.ts";
 /** Location and owner of a journal. */
 export interface JournalOptions {
   readonly disk: Disk;
-  /** The member's data directory. */
   readonly directory: string;
   readonly clusterId: string;
   readonly memberId: MemberId;

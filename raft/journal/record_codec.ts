@@ -9,7 +9,6 @@ import type { Entry, EntryKind, MemberId, Position } from "../core/entry.ts";
 import type { JournalRecord } from "../core/journal_record.ts";
 import { RaftError } from "../raft_error.ts";
 
-/** Identifies the journal and its owner. */
 export interface JournalMeta {
   readonly clusterId: string;
   readonly memberId: MemberId;
@@ -19,7 +18,6 @@ export interface JournalMeta {
   readonly journalId: string;
 }
 
-/** The journal's reference to a snapshot file. */
 export interface SnapshotReference extends Position {
   readonly configuration: Configuration;
   readonly fileBytes: number;
@@ -79,7 +77,6 @@ export class RecordBatch {
     return this.#bytes.subarray(0, this.#length);
   }
 
-  /** Empties the batch for the next append. */
   clear(): void {
     this.#length = this.#count = 0;
     if (this.#bytes.length > RETAINED_BYTES) this.#replace(new Uint8Array(FIRST_BYTES));

@@ -21,7 +21,6 @@ export interface Mark {
   readonly last: number;
 }
 
-/** The result of replaying a journal. */
 export interface Replay {
   readonly state: JournalState;
   /** The snapshot of `state`, with its bytes. */

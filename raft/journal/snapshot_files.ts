@@ -17,7 +17,6 @@ function fileName({ index, term }: Position): string {
   return `${`${index}`.padStart(20, "0")}-${`${term}`.padStart(20, "0")}.snap`;
 }
 
-/** Builds the journal's reference to a snapshot. */
 export function referenceTo({ index, term, configuration, bytes }: Snapshot): SnapshotReference {
   const checksum = crc32(bytes, 0, bytes.length);
   return { index, term, configuration, fileBytes: bytes.length, checksum };

@@ -28,7 +28,6 @@ export class MemberCounters {
   timeouts = 0;
   /** Leader changes, including re-elections of the same member. */
   leaderChanges = 0;
-  /** Elections that this member won. */
   electionsWon = 0;
   /** Write latency, from call to response. */
   readonly writes: Durations = { count: 0, seconds: 0 };

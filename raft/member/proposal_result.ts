@@ -23,7 +23,6 @@ export function encodeResult(result: ProposalResult): Uint8Array {
   return bytes;
 }
 
-/** Inverse of `encodeResult`. */
 export function decodeResult(bytes: Uint8Array): ProposalResult {
   const kind = KINDS[bytes[8] ?? -1];
   if (kind === undefined) throw new RaftError("corrupt", "a member's response is malformed");

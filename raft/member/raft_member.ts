@@ -117,7 +117,6 @@ export class RaftMember {
     }
   }
 
-  /** The port of the peer listener. */
   get port(): number {
     return this.#listener?.port ?? 0;
   }
@@ -137,7 +136,6 @@ export class RaftMember {
     return this.#loop;
   }
 
-  /** The member's current status. */
   get status(): MemberStatus {
     return statusOf(this.#options.settings, this.#journal.restored.journalId, this.#loop);
   }

@@ -71,7 +71,6 @@ export class ReplicaLoop {
     if (leader === id) counters.electionsWon++;
   }
 
-  /** Handles an incoming message. */
   receive(message: Message): void {
     this.#do(() => this.replica.receive(message, performance.now()));
   }

@@ -12,7 +12,7 @@ export interface FollowerStatus {
   readonly id: MemberId;
   readonly match: number;
   readonly state: "probe" | "replicate" | "snapshot";
-  /** Milliseconds since its last response. */
+  /** Milliseconds since the follower's last response. */
   readonly silentMs: number;
 }
 

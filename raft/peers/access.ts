@@ -15,7 +15,6 @@ export const PeerHeader = {
   genesis: "x-felix-raft-genesis",
 } as const;
 
-/** Version of the peer protocol. */
 const PEER_PROTOCOL = "1";
 
 /** A member's id and its group's credentials. */
@@ -31,7 +30,6 @@ export interface PeerIdentity {
 /** Why a request is refused. */
 export type AccessReason = "cluster_id" | "token" | "proto" | "from" | "target" | "genesis";
 
-/** A refusal with its HTTP status. */
 export interface AccessRefusal {
   readonly status: number;
   readonly reason: AccessReason;

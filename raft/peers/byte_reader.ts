@@ -4,7 +4,6 @@
 import { getU64 } from "@felix/storage";
 import { RaftError } from "../raft_error.ts";
 
-/** A cursor over a byte array. */
 export class ByteReader {
   readonly #bytes: Uint8Array;
   readonly #view: DataView;

@@ -7,7 +7,6 @@ import { RaftError } from "../raft_error.ts";
 /** Frame types; each value is the type byte on the wire. */
 export const FrameKind = { message: 0, request: 1, answer: 2 } as const;
 
-/** One of `FrameKind`. */
 export type FrameKind = typeof FrameKind[keyof typeof FrameKind];
 
 export interface Frame {

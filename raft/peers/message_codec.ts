@@ -23,7 +23,6 @@ const KINDS: readonly Content["kind"][] = [
 
 const flag = (value: boolean) => value ? 1 : 0;
 
-/** Appends a message to `writer`. */
 export function encodeMessage(writer: ByteWriter, message: Message): void {
   writer.u8(KINDS.indexOf(message.kind));
   writer.u32(message.from);

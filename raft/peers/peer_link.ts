@@ -21,7 +21,6 @@ export interface PeerTls {
   readonly ca: string;
 }
 
-/** The address and credentials of a link. */
 export interface PeerLinkOptions {
   /** `host:port`. */
   readonly address: string;

@@ -9,7 +9,6 @@ import { PeerLink } from "./peer_link.ts";
 import type { PeerTls } from "./peer_link.ts";
 import type { PeerAnswer } from "./requests.ts";
 
-/** Options shared by all links. */
 export interface PeersOptions {
   readonly identity: PeerIdentity;
   readonly tls: PeerTls | null;

@@ -14,7 +14,6 @@ export interface PeerRequest {
   readonly body: Uint8Array;
 }
 
-/** A member's response. */
 export interface PeerAnswer {
   /** An HTTP status; 200 on success. */
   readonly status: number;
@@ -28,12 +27,10 @@ export interface PeerHandler {
   request(route: string, body: Uint8Array, from: MemberId): Promise<PeerAnswer>;
 }
 
-/** Builds a response with a JSON body. */
 export function jsonAnswer(status: number, value: unknown): PeerAnswer {
   return { status, body: new TextEncoder().encode(JSON.stringify(value)) };
 }
 
-/** Writes a request as a frame. */
 export function encodeRequest(writer: ByteWriter, { id, route, body }: PeerRequest): void {
   writeFrame(writer, FrameKind.request, () => {
     writer.u32(id);
@@ -49,7 +46,6 @@ export function decodeRequest(payload: Uint8Array): PeerRequest {
   return { id, route, body: reader.raw(reader.left) };
 }
 
-/** Writes an answer as a frame. */
 export function encodeAnswer(writer: ByteWriter, id: number, { status, body }: PeerAnswer): void {
   writeFrame(writer, FrameKind.answer, () => {
     writer.u32(id);

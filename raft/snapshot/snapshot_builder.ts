@@ -31,7 +31,6 @@ export const DEFAULT_SNAPSHOT_POLICY: SnapshotPolicy = {
 /** Bytes of state serialized by one call of `proceed`. */
 const TURN_BYTES = 1024 * 1024;
 
-/** A snapshot that is being taken. */
 export class SnapshotBuilder {
   readonly #pieces: Iterator<Uint8Array>;
   readonly #taken: Uint8Array[] = [];

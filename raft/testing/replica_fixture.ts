@@ -30,7 +30,6 @@ export function sealed(command: KeyValueCommand, parts: Partial<Envelope> = {}):
   });
 }
 
-/** The saved state as one byte array. */
 export function saved(state: Pick<StateMachine, "save">): Uint8Array {
   return Uint8Array.from([...state.save()].flatMap((piece) => [...piece]));
 }

@@ -28,7 +28,6 @@ interface Player {
   seen: string;
 }
 
-/** A group driven by scenario commands. */
 export class Scenario {
   readonly #players = new Map<MemberId, Player>();
   #flight: Message[] = [];
@@ -108,7 +107,6 @@ export class Scenario {
     this.say(`${id} is down`);
   }
 
-  /** Runs `action` on a member's core. */
   act(id: MemberId, action: (core: RaftCore, nowMs: number) => unknown): void {
     const { core, nowMs } = this.#players.get(id)!;
     if (core === null) return this.say(`${id} is down`);
@@ -220,7 +218,6 @@ export class Scenario {
     }
   }
 
-  /** Adds a line to the output. */
   say(line: string): void {
     this.#lines.push(line);
   }
@@ -253,7 +250,6 @@ export class Scenario {
   }
 }
 
-/** A one-line summary of a member. */
 function summary(core: RaftCore): string {
   const { id, role, term, commit, log: { configuration } } = core.state;
   const ids = (members: readonly { id: MemberId }[]) =>

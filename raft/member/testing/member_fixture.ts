@@ -13,7 +13,7 @@ export interface TestMember {
   disk: SimulatedDisk;
   machine: KeyValueMachine;
   running: RaftMember | null;
-  /** The fatal error that stopped it, if any. */
+  /** The fatal error that stopped the member, if any. */
   failure: unknown;
 }
 
