@@ -40,7 +40,6 @@ export interface Caller extends Budget {
   readonly client: Promise<FelixClient>;
   /** The client, once it has connected. */
   connected: FelixClient | null;
-  /** Number of requests in progress. */
   requests: number;
   usedMs: number;
   /** The client's namespace views, cached per combination of namespace, resource name and group. */

@@ -29,7 +29,6 @@ const PREFLIGHT = {
   "access-control-max-age": "7200",
 };
 
-/** The result of routing a request. */
 interface Match {
   readonly method?: string;
   readonly url?: string;

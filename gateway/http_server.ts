@@ -161,7 +161,6 @@ export class Link extends Duplex {
   readonly #onEnd = (): void => void this.destroy();
 }
 
-/** The connections of a gateway. */
 export class HttpServer {
   readonly #options: GatewayOptions;
   readonly #links = new Set<Link>();

@@ -4,7 +4,6 @@ import type { Connection } from "@felix/transport";
 
 /** Counters that the gateway increments. */
 export interface GatewayCounters {
-  /** Open connections. */
   connections: number;
   /** Number of responses, by status code. */
   readonly responses: Map<number, number>;
@@ -25,7 +24,6 @@ export interface GatewayOptions {
   certificate(): { readonly cert: string; readonly key: string };
   /** Additional CAs to trust for other brokers' certificates, in PEM. */
   caCerts(): readonly string[];
-  /** Whether brokers require a client certificate. */
   readonly needsClientCertificate: boolean;
   /** Where credentials are exchanged for tokens; `null`: only tokens are accepted. */
   readonly controlPlane: { readonly urls: readonly string[]; readonly fetch: typeof fetch } | null;
@@ -33,7 +31,6 @@ export interface GatewayOptions {
   readonly maxBodyBytes: number;
   /** Maximum connections from one address that is not a trusted proxy; 0: unlimited. */
   readonly maxConnectionsPerIp: number;
-  /** Counters that the gateway increments in place. */
   readonly counters: GatewayCounters;
   /** Called with an error that is a bug of the gateway. */
   onFault(error: unknown): void;

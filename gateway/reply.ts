@@ -4,7 +4,6 @@
 export interface Reply {
   readonly status: number;
   readonly headers?: Readonly<Record<string, string>>;
-  /** Media type of the body. */
   readonly type?: string;
   /** The body. An iterable is streamed with backpressure from the reader. */
   readonly body?: string | Uint8Array | AsyncIterable<string>;
@@ -14,7 +13,6 @@ export class JsonText {
   constructor(readonly text: string) {}
 }
 
-/** A response without a body. */
 export const NO_CONTENT: Reply = { status: 204 };
 
 export function json(status: number, value: unknown): Reply {

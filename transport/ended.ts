@@ -2,12 +2,10 @@
 
 import { type CloseInfo, TransportError } from "./transport.ts";
 
-/** The message of a thrown value. */
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** The error for a call on a connection that has ended. */
 export function endedError(info: CloseInfo): TransportError {
   if (info.by === "lost") {
     return new TransportError("connection_lost", `connection lost: ${info.reason || "no answer"}`);

@@ -47,7 +47,9 @@ export interface ByteStream extends ReceiveStream, SendStream {}
 
 /** Why and how a connection ended. */
 export interface CloseInfo {
-  /** `local`: we closed it. `peer`: the peer closed it. `lost`: it timed out or broke. */
+  /**
+   * `local`: this side closed the connection. `peer`: the peer did. `lost`: it timed out or broke.
+   */
   readonly by: "local" | "peer" | "lost";
   /** Application close code; 0 where there is none. */
   readonly applicationCode: number;

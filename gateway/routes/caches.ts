@@ -91,5 +91,4 @@ const remove = route({
   },
 });
 
-/** The routes of cache entries. */
 export const CACHE_ROUTES: readonly Route[] = [get, put, remove];

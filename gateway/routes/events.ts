@@ -13,7 +13,6 @@ const POSITION = /^(?:earliest|latest|\d{1,15}(?:\.\d{1,15})*)$/;
 /** Limit on events buffered for a slow reader; the rest stay in the log. */
 const BUFFER = { maxBytes: 256 * 1024 };
 
-/** The route of server-sent events. */
 export const EVENTS_ROUTE: Route = route({
   id: "followRecords",
   method: "GET",

@@ -23,7 +23,6 @@ const PAGE_BYTES = 1024 * 1024;
 
 export const SHARD: z.ZodInt = WHOLE.max(0xffff);
 
-/** Schema of a record in a response. */
 export const RECORD = z.object({
   shard: z.int(),
   offset: z.int().nullable().describe("`null` on a stream in memory."),
@@ -41,7 +40,6 @@ const NEW_RECORD = z.strictObject({
 
 const PUBLISHED = z.object({ shard: z.int().nullable(), offset: z.int().nullable() });
 
-/** Converts a record for a response. */
 export function recordOf(
   shard: number,
   record: StoredRecord | FelixEvent,

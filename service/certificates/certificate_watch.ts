@@ -96,7 +96,6 @@ export class CertificateWatch {
     }
   }
 
-  /** Stops the periodic checks. */
   close(): void {
     clearInterval(this.#timer);
   }

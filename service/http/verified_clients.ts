@@ -6,7 +6,6 @@ import type { TLSSocket } from "node:tls";
 
 const MAX_CERTIFICATES = 10_000;
 
-/** The client certificates that one listener has verified. */
 export class VerifiedClients {
   readonly #fingerprints = new Set<string>();
 

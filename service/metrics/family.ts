@@ -26,7 +26,6 @@ export type Aggregator = "sum" | "first";
 /** A metric family. */
 export interface Family {
   readonly name: string;
-  /** Returns the current values. */
   get(): FamilySnapshot;
 }
 

@@ -49,7 +49,6 @@ export class Histogram {
     this.sum += value;
   }
 
-  /** Total number of observations. */
   get count(): number {
     let total = 0;
     for (const count of this.counts) total += count;

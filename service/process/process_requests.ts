@@ -49,7 +49,6 @@ export function onSignals(handlers: Partial<Record<Deno.Signal, () => void>>): (
 /** Captures stop and reload requests from startup on; an early stop is deferred to `handle`. */
 export class ProcessRequests {
   readonly #stopRequested = new AbortController();
-  /** Stops listening. */
   readonly close: () => void;
   #cause: string | null = null;
   #actions: RequestActions | null = null;

@@ -51,7 +51,6 @@ FELIX_CLOCK_FAULT_FILE FELIX_INTERNAL_DIAL_BIND FELIX_PEER_PARTITION_FILE FELIX_
 FELIX_TEST_TIMEOUT_SCALE
 `.trim().split(/\s+/);
 
-/** All known variable names. */
 export const KNOWN_NAMES: ReadonlySet<string> = new Set([
   ...brokerNames,
   ...OTHER_NAMES,

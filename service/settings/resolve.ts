@@ -39,7 +39,6 @@ export class ResolvedSettings implements KnownSettings {
     this.all = all;
   }
 
-  /** The setting called `name`. */
   get(name: string): ResolvedSetting {
     const found = this.all.get(name);
     if (found === undefined) throw new ConfigError("unknown_key", `no setting is called ${name}`);
@@ -51,12 +50,10 @@ export class ResolvedSettings implements KnownSettings {
     return this.get(name).source !== "default";
   }
 
-  /** The value of a numeric setting. */
   number(name: string): number {
     return this.get(name).value as number;
   }
 
-  /** The value of a boolean setting. */
   boolean(name: string): boolean {
     return this.get(name).value as boolean;
   }
@@ -66,7 +63,6 @@ export class ResolvedSettings implements KnownSettings {
     return this.get(name).value as string | null;
   }
 
-  /** The value of an address setting. */
   address(name: string): BindAddress {
     return this.get(name).value as BindAddress;
   }

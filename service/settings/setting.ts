@@ -5,9 +5,7 @@ import type { Kind } from "./kinds.ts";
 
 /** Settings whose value is known, by name. */
 export interface KnownSettings {
-  /** Whether the setting was set explicitly. */
   isSet(name: string): boolean;
-  /** The value of a numeric setting. */
   number(name: string): number;
 }
 

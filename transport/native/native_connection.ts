@@ -16,7 +16,6 @@ import { NativeStream } from "./native_stream.ts";
 
 const WAIT = { waitUntilAvailable: true } as const;
 
-/** A client or server connection of Deno's built-in QUIC engine. */
 export class NativeConnection implements Connection {
   readonly remoteAddress: string;
   readonly peerCertificate = null;

@@ -18,7 +18,6 @@ const CLOSE_GRACE_MS = 20;
 /** Starts listening with a certificate, which the endpoint presents to new connections. */
 type Listen = (cert: string, key: string) => Deno.QuicListener;
 
-/** A listening socket of the built-in engine. */
 export class NativeListener implements RenewableListener {
   readonly address: string;
   readonly port: number;

@@ -26,7 +26,6 @@ export interface StreamOwner {
   forget(stream: NativeStream): void;
 }
 
-/** A stream of the built-in engine. */
 export class NativeStream implements ByteStream {
   readonly #connection: StreamOwner;
   readonly #readable: Readable | null;

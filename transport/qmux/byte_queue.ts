@@ -5,7 +5,6 @@ const MIN_PAGE_BYTES = 256;
 const PAGE_BYTES = 16_384;
 const MAX_SPARE_PAGES = 64;
 
-/** A first-in, first-out queue of bytes. */
 export class ByteQueue {
   readonly #spare: Uint8Array[];
   #pages: Uint8Array[] = [];

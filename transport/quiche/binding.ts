@@ -64,7 +64,6 @@ export interface QuicheNative {
   retiredScidNext(): Uint8Array | null;
 }
 
-/** The native module. */
 export interface Quiche {
   readonly Config: {
     withBoringSslCtx(

@@ -18,7 +18,7 @@ const TYPE_BITS = 0x30;
 
 export interface LongHeader {
   readonly version: number;
-  /** Whether it is of the type `Initial` (in QUIC version 1). */
+  /** Whether the packet's type is `Initial` (in QUIC version 1). */
   readonly initial: boolean;
   readonly destination: Uint8Array;
   readonly source: Uint8Array;
@@ -37,7 +37,6 @@ export function destinationKey(datagram: Buffer): string | null {
   return datagram.toString("latin1", 6, 6 + length);
 }
 
-/** The map key of a connection id. */
 export function idKey(id: Uint8Array): string {
   return String.fromCharCode(...id);
 }

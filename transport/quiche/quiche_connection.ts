@@ -43,7 +43,6 @@ export interface ConnectionParts {
   onReleased(): void;
 }
 
-/** A client or server connection of the quiche engine. */
 export class QuicheConnection implements Connection, StreamOwner {
   readonly quic: QuicheNative;
   readonly remoteAddress: string;

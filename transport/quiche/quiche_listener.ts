@@ -42,7 +42,6 @@ interface Waiting {
   readonly sinceMs: number;
 }
 
-/** A listening socket of the quiche engine. */
 export class QuicheListener implements RenewableListener {
   readonly #quiche: Quiche;
   #config: QuicheConfig;

@@ -7,7 +7,6 @@ import {
   type KeyedCertificate,
 } from "../certificates.ts";
 
-/** The certificates that this package's tests use. */
 export interface TestCertificates {
   readonly authority: KeyedCertificate;
   /** Server certificate for `localhost`, `127.0.0.1` and `::1`. */

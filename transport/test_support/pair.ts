@@ -137,7 +137,6 @@ export async function withPair(
   }
 }
 
-/** Reads to the end. */
 export async function readAll(stream: ReceiveStream, bufferBytes = 16_384): Promise<Uint8Array> {
   const chunks: Uint8Array[] = [];
   let buffer = new Uint8Array(bufferBytes);
@@ -193,12 +192,10 @@ export async function until(
   }
 }
 
-/** Resolves after `ms`. */
 export function pause(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));
 }
 
-/** The error that `promise` rejects with. */
 export async function failureOf(promise: Promise<unknown>): Promise<TransportError> {
   try {
     await promise;

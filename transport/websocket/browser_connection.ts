@@ -19,7 +19,6 @@ const MAX_BUFFERED_BYTES = 1024 * 1024;
 /** Interval for polling `bufferedAmount`, since there is no event for a drained buffer. */
 const DRAIN_POLL_MS = 4;
 
-/** A client connection on a standard `WebSocket`. */
 export class BrowserConnection implements Connection {
   readonly isTcp = true;
   readonly peerCertificate = null;

@@ -42,7 +42,6 @@ export class WebSocketFraming {
     this.#isClient = role === "client";
   }
 
-  /** Whether a pong is waiting for `encode`. */
   get owesPong(): boolean {
     return this.#pong !== null;
   }

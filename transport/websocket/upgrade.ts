@@ -61,7 +61,6 @@ function parseHead(text: string): HttpHead {
 
 /** A server's decision about a request. */
 export interface UpgradeAnswer {
-  /** The HTTP response to send. */
   readonly response: string;
   /** Why the request is refused; absent if the connection is now a WebSocket. */
   readonly refusal?: string;
