@@ -1,3 +1,5 @@
+// What a release records, given the records of earlier releases.
+
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { declarationsIn, recordOf } from "./release_record.ts";
 
