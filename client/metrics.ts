@@ -98,7 +98,6 @@ export class Counters {
     this.retries.set(code, (this.retries.get(code) ?? 0) + 1);
   }
 
-  /** The public snapshot. */
   snapshot(): ClientMetrics {
     const { connections, publish, subscribe, cache, groups } = this;
     return {

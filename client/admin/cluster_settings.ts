@@ -39,7 +39,6 @@ export interface Bridges {
   remove(bridge: Bridge): Promise<void>;
 }
 
-/** Implements `ClusterSettings` with the REST client `rest`. */
 export function settingsOver(rest: Rest): ClusterSettings {
   return {
     list: async () => (await rest.get<{ items: ClusterSetting[] }>("/v1/settings")).items,
@@ -48,7 +47,6 @@ export function settingsOver(rest: Rest): ClusterSettings {
   };
 }
 
-/** Implements `Bridges` with the REST client `rest`. */
 export function bridgesOver(rest: Rest): Bridges {
   return {
     list: async () => (await rest.get<{ items: Bridge[] }>("/v1/bridges")).items,

@@ -50,7 +50,6 @@ export interface CredentialAdmin {
 
 const ALL = "/v1/tenants/{tenant}/credentials";
 
-/** Implements `CredentialAdmin` with the REST client `rest`. */
 export function credentialsOver(rest: Rest): CredentialAdmin {
   return {
     list: () => rest.pages(ALL),

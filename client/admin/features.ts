@@ -39,7 +39,6 @@ export interface Features {
 
 const FEATURES = "/v1/fleet/features";
 
-/** Implements `Features` with the REST client `rest`. */
 export function featuresOver(rest: Rest): Features {
   return {
     async list() {

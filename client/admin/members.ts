@@ -39,7 +39,6 @@ export interface Members {
 
 const MEMBERS = "/v1/system/members";
 
-/** Implements `Members` with the REST client `rest`. */
 export function membersOver(rest: Rest): Members {
   return {
     group: () => rest.get(MEMBERS),

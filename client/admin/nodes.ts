@@ -94,7 +94,6 @@ export interface Nodes {
 
 const NODES = "/v1/nodes";
 
-/** Implements `Nodes` with the REST client `rest`. */
 export function nodesOver(rest: Rest): Nodes {
   return {
     list: () => rest.pages(NODES),

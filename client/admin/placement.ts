@@ -96,7 +96,6 @@ export interface Placement {
   resume(): Promise<void>;
 }
 
-/** Implements `Placement` with the REST client `rest`. */
 export function placementOver(rest: Rest): Placement {
   return {
     plan: async () => (await rest.get<{ items: PlanEntry[] }>("/v1/placement/plan")).items,

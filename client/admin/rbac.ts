@@ -44,7 +44,6 @@ export interface Rights {
 const POLICIES = "/v1/tenants/{tenant}/rbac/policies";
 const GROUPINGS = "/v1/tenants/{tenant}/rbac/groupings";
 
-/** Implements the policy and role binding calls with the REST client `rest`. */
 export function rbacOver(rest: Rest): Rights {
   return {
     policies: (filter = {}) => matching(rest.pages<Policy>(POLICIES), filter),

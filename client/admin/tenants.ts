@@ -64,7 +64,6 @@ export interface Namespaces {
 const TENANTS = "/v1/tenants";
 const NAMESPACES = "/v1/tenants/{tenant}/namespaces";
 
-/** Implements `Tenants` with the REST client `rest`. */
 export function tenantsOver(rest: Rest): Tenants {
   return {
     list: () => rest.pages(TENANTS),
@@ -75,7 +74,6 @@ export function tenantsOver(rest: Rest): Tenants {
   };
 }
 
-/** Implements `Namespaces` with the REST client `rest`. */
 export function namespacesOver(rest: Rest): Namespaces {
   return {
     list: () => rest.pages(NAMESPACES),

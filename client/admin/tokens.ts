@@ -63,7 +63,6 @@ export interface Tokens {
 
 const TENANT = "/v1/tenants/{tenant}";
 
-/** Implements `Tokens` with the REST client `rest`. */
 export function tokensOver(rest: Rest): Tokens {
   return {
     exchange: (idToken, { permissions, ...narrowing } = {}) =>

@@ -56,7 +56,6 @@ export interface Keys {
 const ISSUERS = "/v1/tenants/{tenant}/idp-issuers";
 const KEYS = "/v1/tenants/{tenant}/signing-keys";
 
-/** Implements `Issuers` with the REST client `rest`. */
 export function issuersOver(rest: Rest): Issuers {
   return {
     list: async () => (await rest.get<{ items: IdpIssuer[] }>(ISSUERS)).items,
@@ -74,7 +73,6 @@ function keysOf({ current, verifying }: KeyNames): SigningKey[] {
   return [current, ...verifying].map((kid) => ({ kid, signs: kid === current }));
 }
 
-/** Implements `Keys` with the REST client `rest`. */
 export function keysOver(rest: Rest): Keys {
   return {
     list: async () => keysOf(await rest.get(KEYS)),

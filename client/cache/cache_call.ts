@@ -6,7 +6,6 @@ import type { CallWork, PendingCall } from "../connection/pending_call.ts";
 import type { Route } from "../routing/route.ts";
 import type { CachePieces } from "./cache_frames.ts";
 
-/** The operation of a request. */
 export type CacheKind = "get" | "put" | "delete" | "counterAdd" | "counterGet" | "counterDelete";
 
 /** A request's result: a value, a counter or `null`. */

@@ -36,7 +36,6 @@ export class CachePieces {
   /** Number of bytes before the key in a `cache_value` for this cache. */
   readonly valuePrefixBytes: number;
 
-  /** Encodes the constant parts. */
   constructor(tenant: string, namespace: string, cache: string) {
     const scope = `"tenant_id":${JSON.stringify(tenant)},"namespace":${JSON.stringify(namespace)}` +
       `,"cache":${JSON.stringify(cache)},"key":`;

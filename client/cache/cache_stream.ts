@@ -29,7 +29,6 @@ export interface CacheStreamHost {
   failed(call: CacheCall, error: FelixError): void;
   /** The broker ended the stream because of an earlier request and never read this one. */
   unread(call: CacheCall): void;
-  /** The stream has ended. */
   ended(stream: CacheStream): void;
   /** Milliseconds after which an unanswered request means that the stream is stuck. */
   readonly stallMs: number;
@@ -59,7 +58,6 @@ export class CacheStream implements ChannelUser {
     return this.#pending.usable;
   }
 
-  /** Number of requests awaiting a response. */
   get outstanding(): number {
     return this.#pending.size;
   }

@@ -23,7 +23,6 @@ export class ChangeReader implements AsyncIterableIterator<CacheChange, undefine
     this.#onEnded = onEnded;
   }
 
-  /** Number of unread changes. */
   get pending(): number {
     return this.#pending.size;
   }

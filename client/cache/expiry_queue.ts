@@ -1,7 +1,6 @@
 // A binary heap of keys ordered by expiry. Pure. Changing a key's expiry leaves a stale entry,
 // which the owner identifies; the heap is rebuilt once most entries are stale.
 
-/** A key and when it expires. */
 export interface Expiry {
   readonly key: string;
   /** Expiry time in milliseconds, on the clock of the queue's owner. */

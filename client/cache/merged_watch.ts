@@ -37,7 +37,6 @@ export class MergedWatch<I extends FeedItem> implements AsyncIterable<I>, AsyncD
   #turn = 0;
   #closed = false;
 
-  /** Merges shard watches that are already open. */
   constructor(setup: MergeSetup<I>) {
     const { shards, retained } = setup;
     this.#setup = setup;

@@ -25,7 +25,6 @@ import type { FeedItem } from "./watch_types.ts";
 /** Bytes charged per item in addition to key and value. */
 const ITEM_BYTES = 128;
 
-/** How one shard is watched. */
 export interface ShardWatchSetup extends WatchTarget {
   readonly start: WatchStart;
   /** Bytes in the buffer at which reading stops. */

@@ -31,7 +31,6 @@ export class Watches {
   readonly #queries: Queries;
   readonly #open = new Set<{ close(): Promise<void> }>();
 
-  /** Creates an empty set. */
   constructor(context: LeaderContext, queries: Queries) {
     this.#context = context;
     this.#queries = queries;

@@ -14,7 +14,6 @@ export interface ClaimReference extends RecordReference {
 
 /** The flag that restricts a command to one shard. */
 export const SHARD: FlagTable = { shard: { takes: "N", summary: "only this shard" } };
-/** The flag for the start position. */
 export const FROM: FlagTable = {
   from: { takes: "POSITION", summary: "latest, earliest or an offset" },
 };

@@ -24,14 +24,12 @@ export class Call {
   readonly args: readonly string[];
   readonly flags: FlagValues;
 
-  /** Creates a call with parsed arguments. */
   constructor(host: CommandHost, args: readonly string[], flags: FlagValues) {
     this.host = host;
     this.args = args;
     this.flags = flags;
   }
 
-  /** Whether the output is JSON. */
   get json(): boolean {
     return this.flags.has("json") || this.flags.text("format") === "json";
   }

@@ -8,7 +8,6 @@ import { FlagValues, GENERAL_FLAGS, usageError } from "./flags.ts";
 import type { FlagTable } from "./flags.ts";
 import { didYouMean } from "../internal/nearest.ts";
 
-/** A parsed command line. */
 export type Parsed =
   | { readonly command: Command; readonly args: readonly string[]; readonly flags: FlagValues }
   /** A request for help on the commands that begin with these words. */

@@ -45,7 +45,6 @@ async function serve(call: Call): Promise<void> {
   await served.finished;
 }
 
-/** The command that serves the console. */
 export const CONSOLE_COMMAND: Command = {
   name: "console",
   takes: "",

@@ -76,7 +76,6 @@ async function remove(call: Call): Promise<void> {
   call.printLine({ context: name, done: "removed" }, `removed ${name}`);
 }
 
-/** Commands that manage contexts. */
 export const CONTEXT_COMMANDS: readonly Command[] = [
   {
     name: "context create",

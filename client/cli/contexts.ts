@@ -23,7 +23,6 @@ export const CONTEXT_FLAGS = [
 /** A directory that contains this file can be passed as `--context`. */
 export const CONTEXT_CREDENTIALS = "credentials.json";
 
-/** The contents of the contexts file. */
 export interface Contexts {
   /** Name of the default context. */
   readonly current: string | null;
@@ -88,7 +87,6 @@ function unquoted(written: string): string | null {
   }
 }
 
-/** Serializes the contexts file. */
 export function contextsText({ current, named }: Contexts): string {
   const tables = [...named].map(([name, flags]) => {
     const members = [...flags].map(([key, value]) =>

@@ -62,7 +62,6 @@ const ELSEWHERE = `## Without a broker
 (\`raft/README.md\`). Both have their own \`--help\` and exit codes.
 `;
 
-/** Generates the text of docs/commands.md. */
 export function commandsPage(): string {
   const words = new Set(COMMANDS.map(({ name }) => name.split(" ")[0]!));
   const topics = [...words].map((word) => {

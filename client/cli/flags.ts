@@ -48,7 +48,6 @@ export class FlagValues {
     this.#values = new Map(this.#given);
   }
 
-  /** Whether a flag was given. */
   has(name: string): boolean {
     return this.#values.has(name);
   }

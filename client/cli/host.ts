@@ -5,11 +5,8 @@ import type { ServerRepairs } from "./cluster/server_repairs.ts";
 
 /** The environment, terminal and files available to a command. */
 export interface CommandHost {
-  /** Environment variables. */
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** Whether standard output is a terminal. */
   readonly isOutputTerminal: boolean;
-  /** Whether standard input is a terminal. */
   readonly isInputTerminal: boolean;
   /** Writes to standard output. @throws {OutputClosedError} the pipe is closed */
   out(text: string | Uint8Array): void;

@@ -78,7 +78,6 @@ function tableOf(rows: readonly object[]): string[] {
   return rows.length === 0 ? [] : [table(Object.keys(rows[0]!), cells)];
 }
 
-/** `felix shard show`. */
 export const INSPECT_COMMAND: Command = {
   name: "shard show",
   aliases: ["shard inspect"],

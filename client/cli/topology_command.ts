@@ -53,7 +53,6 @@ async function topology(call: Call): Promise<void> {
   );
 }
 
-/** `felix topology`. */
 export const TOPOLOGY_COMMANDS: readonly Command[] = [{
   name: "topology",
   takes: "NAME",

@@ -117,7 +117,7 @@ const BITS: Readonly<Record<FeatureName, readonly [Place, number]>> = {
   unsupported: ["features", wire.FEATURE_UNSUPPORTED],
 };
 
-/** Whether the negotiated features `with_` include `feature`. */
+/** Whether `feature` is among the negotiated features. */
 export function serves(with_: Negotiated, feature: FeatureName): boolean {
   const [place, bit] = BITS[feature];
   return ((with_[place] ?? 0) & bit) !== 0;

@@ -32,7 +32,6 @@ export interface PoolSettings {
   readonly eager: boolean;
 }
 
-/** Everything a client needs to know about its configuration. */
 export interface Settings {
   readonly addresses: readonly BrokerAddress[];
   readonly tenant: string;

@@ -79,12 +79,10 @@ export class Broker {
       ]);
   }
 
-  /** The connections for a workload. */
   pool(workload: Workload): LinkPool {
     return this.#pools.get("shared") ?? this.#pools.get(workload)!;
   }
 
-  /** All connections. */
   get links(): Link[] {
     return [...this.#pools.values()].flatMap((pool) => [...pool.links]);
   }

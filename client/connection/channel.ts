@@ -35,7 +35,6 @@ const NO_USER: ChannelUser = {
   onEnd: () => undefined,
 };
 
-/** An open stream in both directions. */
 export class Channel {
   /** The features from `auth_ok`; set once authenticated. */
   negotiated: Negotiated | null = null;

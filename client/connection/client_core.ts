@@ -8,7 +8,6 @@ import type { TokenProvider } from "../token/token_provider.ts";
 import type { TokenRequests } from "../token/token_requests.ts";
 import type { TurnClock } from "../call/turn_clock.ts";
 
-/** The shared parts of one client. */
 export interface ClientCore {
   readonly settings: Settings;
   readonly counters: Counters;

@@ -40,11 +40,9 @@ export interface LinkObserver {
   onDistrusted(): void;
 }
 
-/** An open connection. */
 export class Link {
   /** Address of the broker, canonical. */
   readonly broker: string;
-  /** The connection's purpose. */
   readonly role: ConnectionRole;
   /** Matches subscriptions and event streams. */
   readonly router: EventRouter;
@@ -99,7 +97,6 @@ export class Link {
     return this.#channels.size + this.subscriptions + this.#opening;
   }
 
-  /** The connection's public description. */
   info(): ConnectionInfo {
     return {
       broker: this.broker,

@@ -6,11 +6,9 @@ import { OverloadedError } from "../errors/classes.ts";
 import type { Link } from "./connection.ts";
 
 export interface LinkPoolOptions {
-  /** Maximum number of connections. */
   readonly maximum: number;
   /** Number of streams and subscriptions at which a connection counts as busy. */
   readonly busyLoad: number;
-  /** Opens a connection. */
   readonly dial: () => Promise<Link>;
 }
 

@@ -9,7 +9,6 @@ import type { RetryState } from "./retrier.ts";
 import { startTimeout } from "../internal/timeout.ts";
 import type { CallOptions } from "../types.ts";
 
-/** Describes a call's request. */
 export interface CallWork {
   /** Operation name in errors and hooks. */
   readonly operation: string;

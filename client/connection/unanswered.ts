@@ -48,12 +48,10 @@ export class Unanswered<C extends PipelinedCall> {
     return this.#channel.usable && this.#link.open && !this.#wasForbidden;
   }
 
-  /** Number of pending requests. */
   get size(): number {
     return this.#calls.size;
   }
 
-  /** Adds a request that was sent. */
   push(call: C): void {
     this.#calls.push(call);
   }

@@ -49,7 +49,6 @@ export function wasDoneBefore(error: unknown, code: string | null): boolean {
   return error instanceof FelixError && error.code === code && error.attempts > 1;
 }
 
-/** Implementation of `Claim`. */
 export class FelixClaim implements HeldClaim {
   readonly shard: number;
   readonly offset: Offset;

@@ -61,7 +61,6 @@ const DESCRIBE: GroupRequest<"group_info"> = {
   }),
 };
 
-/** Implementation of `GroupHandle`. */
 export class FelixGroup implements GroupHandle {
   readonly stream: string;
   readonly name: string;

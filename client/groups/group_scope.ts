@@ -23,7 +23,6 @@ export interface GroupScope {
   readonly creation?: Creation;
 }
 
-/** The common fields of a message about one shard. */
 export function groupFields({ tenant, group, route }: GroupScope, shard: number): GroupFields {
   return { tenant_id: tenant, namespace: route.namespace, stream: route.name, shard, group };
 }

@@ -89,7 +89,6 @@ class GroupCall implements PipelinedCall {
 /** A stream without requests for this long is closed. */
 const IDLE_MS = 60_000;
 
-/** A pipelined stream of group requests. */
 export class GroupStream implements ChannelUser {
   readonly #channel: Channel;
   readonly #pending: Unanswered<GroupCall>;
@@ -106,7 +105,6 @@ export class GroupStream implements ChannelUser {
     channel.user = this;
   }
 
-  /** Whether the broker supports a feature. */
   serves(feature: FeatureName): boolean {
     return serves(this.#channel.negotiated!, feature);
   }
@@ -121,7 +119,6 @@ export class GroupStream implements ChannelUser {
     return this.#link.open;
   }
 
-  /** Whether the stream accepts new requests. */
   get usable(): boolean {
     return this.#pending.usable;
   }

@@ -26,7 +26,6 @@ export class Groups {
   readonly #streams: GroupStreams;
   readonly #workers = new Set<ClaimWorker>();
 
-  /** Creates the shared state; opens no stream. */
   constructor(context: LeaderContext, queries: Queries) {
     this.context = context;
     this.queries = queries;

@@ -15,7 +15,6 @@ export interface PollStream {
   readonly channel: Channel;
 }
 
-/** Streams for polls, by broker. */
 export class PollStreams {
   readonly #idle = new Map<Broker, PollStream[]>();
 

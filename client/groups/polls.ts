@@ -165,7 +165,8 @@ export class Polls {
         shard,
         feature: "consumerGroup",
         answer: "group_records",
-        // Counts the whole wait as elapsed, so that the broker answers at once.
+        // Passing `waitMs` as the elapsed time leaves no time to wait, so the broker responds at
+        // once.
         message: (requestId) => pollMessage(request, requestId, waitMs),
       }, this.#shared.sentAs(1)).finally(watch.stop);
       watch.answered();

@@ -27,7 +27,6 @@ export class Settles {
   #unanswered = 0;
   #idle: (() => void)[] = [];
 
-  /** Sends over the shared `streams`. */
   constructor(context: LeaderContext, streams: GroupStreams) {
     this.#context = context;
     this.#streams = streams;

@@ -33,7 +33,6 @@ type Guarded = <Result>(
 
 const operation = "inspect";
 
-/** Creates a client's `Inspector`. */
 export function inspectorOf(
   { core, fleet }: { readonly core: ClientCore; readonly fleet: BrokerSet },
   queries: Queries,

@@ -9,7 +9,6 @@ export interface BudgetWaiter {
   admitted(): void;
 }
 
-/** A byte budget with a queue. */
 export class ByteBudget {
   readonly #limit: number;
   #used = 0;
@@ -17,12 +16,10 @@ export class ByteBudget {
   #head = 0;
   #draining = false;
 
-  /** A budget of `limitBytes`. */
   constructor(limitBytes: number) {
     this.#limit = limitBytes;
   }
 
-  /** Bytes currently in use. */
   get usedBytes(): number {
     return this.#used;
   }

@@ -23,7 +23,6 @@ export function toBytes(value: BytesLike, operation: string): Uint8Array {
   });
 }
 
-/** Text of UTF-8 bytes. */
 export function fromUtf8(bytes: Uint8Array): string {
   return decoder.decode(bytes);
 }

@@ -18,7 +18,6 @@ export class Deque<T> {
     return this.#items[this.#head];
   }
 
-  /** Takes the first item. */
   shift(): T | undefined {
     if (this.#head === this.#items.length) return undefined;
     const item = this.#items[this.#head];

@@ -16,7 +16,6 @@ export class OptionNames {
   readonly #warn: (message: string) => void;
   readonly #warned = new Set<string>();
 
-  /** Warnings go to `warn`. */
   constructor(warn: (message: string) => void) {
     this.#warn = warn;
   }

@@ -22,7 +22,6 @@ export class ValueSlab {
     return view;
   }
 
-  /** A copy of `bytes`. */
   copy(bytes: Uint8Array): Uint8Array<ArrayBuffer> {
     if (bytes.length >= OWN_BYTES) return new Uint8Array(bytes);
     const view = this.take(bytes.length);

@@ -135,7 +135,6 @@ function summaryOf(text: string): string {
   return text.split(/\n(?:\s+at |Caused by: )/, 1)[0]!;
 }
 
-/** The implementation of `AddedJob`. */
 export class FelixJob<Data, Result> implements AddedJob<Data, Result> {
   readonly id: string;
   readonly duplicate: boolean;

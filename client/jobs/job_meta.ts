@@ -5,7 +5,6 @@ import { JOB_LIMITS, nameProblem } from "@felix/wire";
 import { refuse, whole } from "./job_content.ts";
 import type { JobBackoff, JobFields, JobName } from "./queue_types.ts";
 
-/** Name of the header. */
 export const META_HEADER = "felix-job";
 
 /** The location of a child job's parent. */
@@ -17,7 +16,6 @@ export interface ParentPlace {
   readonly offset: number;
 }
 
-/** The contents of the header. */
 export interface JobMeta {
   readonly name?: string | undefined;
   readonly timeoutMs?: number | undefined;

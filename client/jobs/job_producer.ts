@@ -32,7 +32,7 @@ interface Queued {
   readonly index: number;
 }
 
-/** Bytes that a job counts towards limits. */
+/** The job's size for the request and pending-bytes limits, including a fixed overhead. */
 export function sizeOf({ payload, block }: JobContent): number {
   return 128 + payload.length + (block?.length ?? 0);
 }

@@ -50,7 +50,6 @@ const RETRY_BATCH = 64;
 
 type NewJob<Data> = types.JobOptions<types.JobName> & { readonly data: Data };
 
-/** The implementation of `QueueHandle`. */
 export class FelixQueue<Data, Result, Input = Data>
   implements types.QueueHandle<Data, Result, Input>, ChildQueue<Input> {
   readonly name: string;

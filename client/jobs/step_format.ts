@@ -67,7 +67,6 @@ export function childId({ nonce }: ChildSet, index: number): string {
   return `${CHILD_ID_PREFIX}${nonce}.${index}`;
 }
 
-/** Encodes a step entry as the broker stores it. */
 export function encodeStep({ data = new Uint8Array(0), ...head }: StepEntry): Uint8Array {
   const line = encoder.encode(`${JSON.stringify(head)}\n`);
   const bytes = new Uint8Array(line.length + data.length);
@@ -124,7 +123,6 @@ export function decodeProgress(bytes: Uint8Array | undefined): ProgressEntry {
   return { ...rest, logs: Array.isArray(logs) ? logs.filter(Array.isArray) : [] };
 }
 
-/** Log lines as the application sees them. */
 export function logLinesOf({ logs }: ProgressEntry): JobLogLine[] {
   return logs.map(([at, attempt, text]) => ({ at: new Date(at), attempt, text: String(text) }));
 }

@@ -19,7 +19,6 @@ function hashText(text: string, seed: number): number {
   return Math.imul(hash, 0x2c1b_3c6d) >>> 8;
 }
 
-/** The publish streams to one broker. */
 export class BrokerWriters {
   readonly #broker: Broker;
   readonly #pools: PoolSettings;

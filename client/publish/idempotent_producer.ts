@@ -51,7 +51,6 @@ export class Producers {
   readonly #parts: ProducerParts;
   readonly #open = new Set<Producer>();
 
-  /** Creates an empty set. */
   constructor(parts: ProducerParts) {
     this.#parts = parts;
   }

@@ -42,7 +42,6 @@ export interface WriterHost {
   readonly stallMs: number;
 }
 
-/** One stream that carries publishes. */
 export class PublishWriter implements ChannelUser {
   /** Address of the stream's broker. */
   readonly broker: string;
@@ -73,7 +72,6 @@ export class PublishWriter implements ChannelUser {
     channel.user = this;
   }
 
-  /** Whether the writer accepts new calls. */
   get usable(): boolean {
     return this.#channel.usable && this.#link.open;
   }

@@ -63,7 +63,6 @@ export class Publisher implements LaneHost, WriterHost {
     this.stallMs = Math.max(STALL_MS, core.settings.requestTimeoutMs);
   }
 
-  /** Bytes of publish frames in flight. */
   get inflightBytes(): number {
     return this.budget.usedBytes;
   }

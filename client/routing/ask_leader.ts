@@ -25,9 +25,7 @@ export interface LeaderContext {
 
 /** A response that names another broker as the shard's leader. */
 export class Redirect {
-  /** The broker's response. */
   readonly message: NotLeaderMessage;
-  /** Creates the redirect from a `not_leader` response. */
   constructor(message: NotLeaderMessage) {
     this.message = message;
   }

@@ -29,7 +29,6 @@ export interface ShardFields {
   readonly request_id: bigint;
 }
 
-/** A request for one shard. */
 export interface ShardRequest<T extends Message["type"]> {
   /** Operation name in errors and hooks. */
   readonly operation: string;
@@ -51,7 +50,6 @@ export interface ShardRequest<T extends Message["type"]> {
 /** A response of one of these types; each has a request id. */
 export type ShardAnswer<T extends Message["type"]> = Extract<Message, { type: T }>;
 
-/** A response and the broker that sent it. */
 export interface Answered<T extends Message["type"]> {
   readonly answer: ShardAnswer<T>;
   readonly broker: string;

@@ -38,7 +38,6 @@ type Numbered = Extract<
   }
 >;
 
-/** Sends metadata queries. */
 export class Queries {
   readonly #core: ClientCore;
   readonly #fleet: BrokerSet;

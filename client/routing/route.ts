@@ -20,9 +20,7 @@ export interface KnownOwner {
   readonly reportedMs: number;
 }
 
-/** Cached routing of one stream or cache. */
 export class Route {
-  /** `stream` or `cache`. */
   readonly kind: "stream" | "cache";
   readonly namespace: string;
   readonly name: string;
@@ -87,7 +85,6 @@ export class Route {
     return this.#owners.get(shard);
   }
 
-  /** Whether any owner is remembered. */
   get hasOwners(): boolean {
     return this.#owners.size > 0;
   }

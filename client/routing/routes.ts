@@ -30,7 +30,6 @@ export class Routes {
   readonly #routes = new Map<string, Route>();
   readonly #searches = new Map<Route, LeaderSearch>();
 
-  /** Creates an empty cache that looks up routes with `queries`. */
   constructor(core: ClientCore, fleet: BrokerSet, queries: Queries) {
     this.#core = core;
     this.#fleet = fleet;

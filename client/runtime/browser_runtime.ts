@@ -8,7 +8,6 @@ import { startTimeout } from "../internal/timeout.ts";
 import type { Dialer } from "./fallback.ts";
 import type { AsyncContext, TransportName } from "./runtime.ts";
 
-/** Whether the client runs in a browser. */
 export const IS_BROWSER: boolean = true;
 
 function unsupported(feature: string, advice: string): UnsupportedError {

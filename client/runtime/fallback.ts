@@ -13,11 +13,9 @@ const QUIC_ALONE_MS = 1000;
 const TCP_ALONE_MS = 250;
 /** Timeout for a second QUIC attempt once TCP has shown that the broker is up. */
 const QUIC_RECHECK_MS = 500;
-/**
- * How long an address is dialled over TCP only, after a successful TCP fallback and after a TLS
- * failure respectively.
- */
+/** How long an address is dialled over TCP only, after a successful TCP fallback. */
 const TCP_ONLY_MS = 60_000;
+/** How long an address is dialled over TCP only, after a fallback whose TLS handshake failed. */
 const TCP_ONLY_AFTER_FAILURE_MS = 2000;
 
 /** Tries TCP first, then QUIC for ports without a TCP listener: older brokers and the ALPN port. */

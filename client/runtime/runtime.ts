@@ -33,7 +33,10 @@ export const IS_BROWSER: boolean = false;
  */
 const isDeno: boolean = "Deno" in globalThis;
 
-/** quiche has no platform trust store, so it is given the runtime's root certificates. */
+/**
+ * The QUIC transport outside Deno. quiche has no platform trust store, so it is given the runtime's
+ * root certificates.
+ */
 const everywhereElse: Transport = {
   ...quicheTransport,
   connect: (options) =>

@@ -307,7 +307,7 @@ export class FelixStream implements StreamHandle {
     return this.#parts.publisher.publish(this.#scope, payloads, request, options);
   }
 
-  /** A random routing key, which the broker maps to a shard without this client's help. */
+  /** With `spread`: a random routing key, so that the broker picks the shard; otherwise `null`. */
   #spreadKey(
     { spread, shard, expectedOffset }: PublishOptions,
     operation: string,

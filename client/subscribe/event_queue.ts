@@ -14,7 +14,6 @@ export class EventQueue {
   #events = 0;
   #bytes = 0;
 
-  /** An empty queue that is full at `maxEvents` or `maxBytes`. */
   constructor(origin: EventOrigin, maxEvents: number, maxBytes: number) {
     this.#origin = origin;
     this.#maxEvents = maxEvents;
@@ -75,7 +74,6 @@ export class EventQueue {
     return batch.base + BigInt(batch.next);
   }
 
-  /** Discards all buffered events. */
   clear(): void {
     this.#batches.takeAll();
     this.#current = null;

@@ -23,7 +23,6 @@ export interface IncomingBatch {
   readonly publisher: string | undefined;
 }
 
-/** Receives batches. */
 export interface EventSink {
   /** Identifies the log being read; empty if unknown. The reader keeps it up to date. */
   logId: string;
@@ -33,7 +32,6 @@ export interface EventSink {
   capacity(): Promise<void> | null;
 }
 
-/** Reads one event stream. */
 export class EventReader {
   readonly #source: EventStream;
   readonly #id: bigint;

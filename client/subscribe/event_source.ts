@@ -36,7 +36,6 @@ export class EventSource {
     return this.#feeds.every((feed) => feed.ended);
   }
 
-  /** Counters of all feeds together. */
   get stats(): FeedStats {
     const sum: FeedStats = { dropped: 0n, duplicatesDiscarded: 0n, resumes: 0, moves: 0 };
     for (const { stats } of this.#feeds) {

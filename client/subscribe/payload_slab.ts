@@ -3,7 +3,6 @@
 
 const SLAB_BYTES = 256 * 1024;
 
-/** Copies byte ranges into slabs. */
 export class PayloadSlab {
   #slab = new Uint8Array(0);
   #used = 0;

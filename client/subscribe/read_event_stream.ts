@@ -100,7 +100,6 @@ export function logIdIn(message: Message): string | null {
   return message.type === "extension" && message.name === "log_id" ? String(message.body) : null;
 }
 
-/** Builds a `ProtocolError`. */
 export function violation(context: StreamContext, message: string, cause?: unknown): ProtocolError {
   return new ProtocolError({ message, ...context, cause });
 }

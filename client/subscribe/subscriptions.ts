@@ -19,13 +19,11 @@ export class Subscriptions {
   readonly #queries: Queries;
   readonly #feeds = new Set<EventFeed>();
 
-  /** Creates an empty set. */
   constructor(context: LeaderContext, queries: Queries) {
     this.#context = context;
     this.#queries = queries;
   }
 
-  /** Events in the buffers of all subscriptions. */
   get buffered(): number {
     let events = 0;
     for (const feed of this.#feeds) events += feed.queue.size;

@@ -183,11 +183,9 @@ export class BrokerStream {
 export class BrokerConnection {
   /** The client's streams, in the order they were opened. */
   readonly streams: BrokerStream[] = [];
-  /** Set once the connection has ended. */
   ended = false;
   readonly connection: Connection;
 
-  /** Wraps an accepted connection. */
   constructor(connection: Connection) {
     this.connection = connection;
     void connection.closed.then(() => this.ended = true);

@@ -13,7 +13,6 @@ export interface MemoryShard {
   readonly subscribers: Set<EventSender>;
 }
 
-/** Streams and caches in memory. */
 export class MemoryBroker {
   /** Shards by stream name. */
   readonly streams: Map<string, MemoryShard[]> = new Map();

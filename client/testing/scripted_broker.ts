@@ -64,13 +64,11 @@ export const DEFAULT_FEATURES: number = (FEATURE_CACHE_DELETE | FEATURE_STREAM_S
   0;
 
 export class ScriptedBroker implements AsyncDisposable {
-  /** The broker's listen address. */
   readonly address: string;
   /** The CA certificate that verifies the broker. */
   readonly ca: string;
   /** The test's overrides. */
   readonly script: Script;
-  /** The features that the broker advertises. */
   readonly advertised: Advertised;
   /** Serves the requests that the script does not handle. */
   readonly memory: MemoryBroker;
@@ -202,7 +200,6 @@ export class ScriptedBroker implements AsyncDisposable {
     await this.memory.message(stream, message);
   }
 
-  /** Accepts an `auth`. */
   accept(stream: BrokerStream): void {
     const { flags, features, featuresHigh, publishWindow, listenerPorts } = this.advertised;
     stream.send({

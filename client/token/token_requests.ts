@@ -28,7 +28,6 @@ export class TokenRequests {
     this.#provider = provider;
   }
 
-  /** Whether a request is in flight. */
   get isPending(): boolean {
     return this.#cancels.size > 0;
   }

@@ -51,7 +51,6 @@ function printPrincipal(call: Call): Promise<void> {
   return Promise.resolve();
 }
 
-/** Commands that bootstrap a tenant. */
 export const BOOTSTRAP_COMMANDS: readonly Command[] = [
   {
     name: "principal",

@@ -4,7 +4,6 @@ import type { Command } from "../command.ts";
 import { usageError } from "../flags.ts";
 import { doing, listing, showing } from "./command_forms.ts";
 
-/** Commands about cluster-wide settings and bridges. */
 export const SETTING_COMMANDS: readonly Command[] = [
   listing({
     name: "setting list",

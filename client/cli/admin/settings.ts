@@ -23,7 +23,6 @@ export const REPLICATION_FLAGS: FlagTable = {
   },
 };
 
-/** The flag for write consistency. */
 export const CONSISTENCY: FlagTable = {
   consistency: {
     takes: "WORD",
@@ -84,7 +83,6 @@ function consistencyOf(flags: FlagValues) {
   return choice(flags, "consistency", ["leader", "quorum"]);
 }
 
-/** A stream update from the flags. */
 export function streamPatch(flags: FlagValues): StreamPatch {
   const [age, size] = [flags.count("max-age-seconds"), flags.count("max-size-bytes")];
   const durable = choice(flags, "durable", ["yes", "no"]);
@@ -101,7 +99,6 @@ export function streamPatch(flags: FlagValues): StreamPatch {
   });
 }
 
-/** A new stream's settings from the flags. */
 export function streamSettings(flags: FlagValues): Omit<StreamSpec, "name"> {
   return {
     ...spreadOf(flags),

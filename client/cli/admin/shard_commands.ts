@@ -28,7 +28,6 @@ export function readShard({ args, flags }: Pick<Call, "args" | "flags">): ShardR
   };
 }
 
-/** Columns that name a shard. */
 const SHARD_COLUMNS = {
   SHARD: ({ tenant, namespace, name, shard }: ShardKey) =>
     `${tenant}/${namespace}/${name}/${shard}`,

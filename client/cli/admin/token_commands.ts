@@ -49,7 +49,6 @@ async function saveTokens({ flags, host }: Call, tokens: TokenPair): Promise<obj
   };
 }
 
-/** Commands that get tokens. */
 export const TOKEN_COMMANDS: readonly Command[] = [
   showing({
     name: "token exchange",

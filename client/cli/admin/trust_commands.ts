@@ -6,7 +6,6 @@ import { usageError } from "../flags.ts";
 import type { FlagTable, FlagValues } from "../flags.ts";
 import { doing, listing, showing } from "./command_forms.ts";
 
-/** Flags that configure an identity provider. */
 export const ISSUER_FLAGS: FlagTable = {
   audiences: { takes: "NAMES", summary: "accepted token audiences, comma-separated" },
   "discovery-url": { takes: "URL", summary: "OIDC discovery URL, if not the standard one" },

@@ -193,7 +193,6 @@ async function restore(call: Call): Promise<void> {
   );
 }
 
-/** Commands that take, check and restore backups. */
 export const BACKUP_COMMANDS: readonly Command[] = [
   {
     name: "backup create",

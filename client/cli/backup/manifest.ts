@@ -72,7 +72,6 @@ export interface Manifest {
   readonly outdated: readonly string[];
 }
 
-/** Whether a resource is a stream or a cache. */
 export function kindOf({ stream }: Resource): "stream" | "cache" {
   return stream === undefined ? "cache" : "stream";
 }

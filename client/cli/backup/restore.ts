@@ -69,7 +69,8 @@ export class Restore {
         .filter((held) => !held.restoring && !isOurs(held) && !holdsKafkaGroups(held)).map(labelOf),
       "exists already: delete it first, or restore single ones under other names with --as",
     );
-    // If this restore has finished before, what the cluster lacks was probably deleted on purpose.
+    // If this backup was restored here before, an operator probably deleted the missing resources
+    // on purpose, so ask before restoring them.
     const earlier = selected.flatMap(({ target }) => existing.get(labelOf(target)) ?? [])
       .filter((held) => isOurs(held) && storedShards(held).length > 0);
     const known = new Set([...existing.keys(), ...present.map(entryLabel)]);

@@ -58,7 +58,6 @@ const LOOPBACK_NAMES = ["localhost", "127.0.0.1", "::1"];
 const CERTIFICATE_DAYS = 730;
 const MAX_CERTIFICATE_DAYS = 36_500;
 
-/** The flag that sets how long certificates last. */
 export const DAYS: FlagTable = {
   days: { takes: "N", summary: `validity of the certificates; default ${CERTIFICATE_DAYS}` },
 };

@@ -102,7 +102,6 @@ function dayOf(ms: number): string {
   return new Date(ms).toISOString().slice(0, 10);
 }
 
-/** Runs `felix cluster renew`. */
 export async function renewCertificates(call: Call): Promise<void> {
   const { flags, host, args: clientFiles } = call;
   const stepName = flags.text("ca");

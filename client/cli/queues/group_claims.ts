@@ -102,7 +102,6 @@ async function eachDeadLetter(
   }
 }
 
-/** Commands that claim records and settle them. */
 export const GROUP_CLAIM_COMMANDS: readonly Command[] = [
   {
     name: "group poll",

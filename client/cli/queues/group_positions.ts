@@ -87,7 +87,6 @@ async function remove(call: Call): Promise<void> {
   call.printLine({ group: name, done: "removed" }, `removed ${name}`);
 }
 
-/** Commands that create, reposition and delete groups. */
 export const GROUP_POSITION_COMMANDS: readonly Command[] = [
   {
     name: "group create",

@@ -101,7 +101,6 @@ async function describe(call: Call): Promise<void> {
   call.print({ group: name, shards: states.map(objectOf) }, table(HEAD, states.map(rowOf)));
 }
 
-/** Commands that inspect consumer groups. */
 export const GROUP_STATE_COMMANDS: readonly Command[] = [
   {
     name: "group list",

@@ -59,7 +59,6 @@ async function show(call: Call): Promise<void> {
   call.print(kafkaGroupObject(group), kafkaPartitionTable([group]));
 }
 
-/** Commands that inspect Kafka consumer groups. */
 export const KAFKA_GROUP_COMMANDS: readonly Command[] = [
   {
     name: "kafka group list",

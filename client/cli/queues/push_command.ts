@@ -26,7 +26,6 @@ class PushFailed extends Error {
   }
 }
 
-/** The `felix push` command. */
 export const PUSH_COMMAND: Command = {
   name: "push",
   takes: "QUEUE URL",

@@ -116,7 +116,6 @@ async function removeCounter(call: Call): Promise<void> {
   call.printLine({ key, done: "deleted" }, `deleted ${key}`);
 }
 
-/** Commands about keys of caches, counters included. */
 export const CACHE_COMMANDS: readonly Command[] = [
   {
     name: "cache get",

@@ -37,7 +37,6 @@ async function state(call: Call): Promise<void> {
   call.printRecord({ name, version, as_of: asOf }, "value", value, null);
 }
 
-/** The commands `stream commit` and `stream state`. */
 export const COMMIT_COMMANDS: readonly Command[] = [
   {
     name: "stream commit",

@@ -60,7 +60,6 @@ async function read(call: Call): Promise<void> {
   }
 }
 
-/** `felix stream read`. */
 export const READ_COMMAND: Command = {
   name: "stream read",
   takes: "STREAM",

@@ -37,7 +37,6 @@ async function trim(call: Call): Promise<void> {
   }
 }
 
-/** `felix stream trim`. */
 export const TRIM_COMMAND: Command = {
   name: "stream trim",
   takes: "STREAM BEFORE",

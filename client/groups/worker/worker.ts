@@ -53,7 +53,6 @@ export interface WorkerSource {
   ended(worker: GroupWorker): void;
 }
 
-/** Implementation of `GroupWorker`. */
 export class ClaimWorker implements GroupWorker {
   readonly done: Promise<void>;
   readonly #source: WorkerSource;
@@ -66,7 +65,8 @@ export class ClaimWorker implements GroupWorker {
   readonly #jobs = new Map<string | number, WorkerJob>();
   readonly #counts = { handled: 0n, failed: 0n, nacked: 0n, deadLettered: 0n, staleClaims: 0n };
   /**
-   * Paces the lookup of the group's shards and its retries, by planning it like a poll of shard 0.
+   * Schedules the lookup of the group's shards and its retries. It reuses `WorkerPlan` for the
+   * backoff, treating the lookup as a poll of shard 0.
    */
   readonly #search = new WorkerPlan(1, 0, [0]);
   readonly #tick: ReturnType<typeof setInterval>;

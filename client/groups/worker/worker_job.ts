@@ -28,7 +28,6 @@ const FIRST_EXTEND_MS = 500;
  */
 export type JobState = "waiting" | "running" | "acking" | "returning" | "over";
 
-/** One record held by a worker. */
 export class WorkerJob {
   /** The newest claim on the record. */
   claim: HeldClaim;

@@ -30,7 +30,6 @@ const BACKOFF: ResolvedPolicy = {
   deadlineMs: Infinity,
 };
 
-/** A poll to send. */
 export interface PollOrder {
   readonly shard: number;
   readonly maxRecords: number;
@@ -57,7 +56,6 @@ interface ShardPlan {
 
 /** Divides the capacity of one worker among its shards. */
 export class WorkerPlan {
-  /** Running handlers. */
   running = 0;
   /** Acks, nacks and releases in flight. */
   settling = 0;
@@ -196,7 +194,7 @@ export class WorkerPlan {
     return nowMs - plan.missingSinceMs < NOT_FOUND_RETRY_MS;
   }
 
-  /** A record is no longer held. */
+  /** Records that the worker no longer holds one of this shard's records. */
   released(shard: number): void {
     this.#shards.get(shard)!.held--;
   }
