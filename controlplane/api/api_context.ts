@@ -39,15 +39,11 @@ export interface ApiContext {
   readonly nowMs: () => number;
   /** Maximum changes in one feed response. */
   readonly changesPerPage: number;
-  /** Handles broker heartbeats. */
   readonly heartbeats: Heartbeats;
   /** Handles operator requests about shards. */
   readonly operators: OperatorRequests;
-  /** Reports cluster problems. */
   readonly status: ClusterStatus;
-  /** Removes a member of the Raft group. */
   readonly removeMember: RemoveMember;
-  /** Writes an event to the audit log. */
   readonly audit: (event: AuditEvent) => void;
 }
 

@@ -33,7 +33,6 @@ export interface AppOptions extends ApiContext, BaseOptions {
   readonly version: string;
 }
 
-/** The API as a web application. */
 export function createApp(options: AppOptions): OpenAPIHono<ApiVariables> {
   const app = createBaseApp(options);
   addSystemRoutes(app, options);

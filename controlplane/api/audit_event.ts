@@ -22,7 +22,6 @@ export type AuditEventName =
   | "refresh.revoke"
   | "resources.create";
 
-/** A line of the audit log. */
 export interface AuditEvent {
   /** RFC 3339. */
   readonly ts: string;

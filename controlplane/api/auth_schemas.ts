@@ -55,7 +55,6 @@ export const TokensBody = z.object({
   refresh_expires_in: z.number().int(),
 }).openapi("Tokens");
 
-/** Request to redeem a refresh token. */
 export const RefreshBody = z.object({
   refresh_token: z.string(),
   audience: z.string().optional(),
@@ -98,7 +97,6 @@ export const PolicyBody = z.object({
   action: z.enum(ACTIONS, `invalid action; use one of ${ACTIONS.join(", ")}`),
 }).openapi("Policy");
 
-/** A role assignment. */
 export const GroupingBody = z.object({
   user: Text.openapi({ example: "p:dev" }),
   role: Text.openapi({ example: "role:app" }),

@@ -73,7 +73,6 @@ const Initialized = z.object({
   status: z.literal("initialized"),
 });
 
-/** The bootstrap listener's web application. */
 export function createBootstrapApp(options: BootstrapOptions): OpenAPIHono<ApiVariables> {
   const app = createBaseApp(options);
   const route = routesOf(app, options, "Bootstrap");

@@ -10,10 +10,8 @@ import { CommandRefused } from "../state/command_refused.ts";
 import type { RefusalCode } from "../state/command_refused.ts";
 import { StoreUnavailable } from "../store/metadata_store.ts";
 
-/** HTTP status of an error response. */
 export type ErrorStatus = 400 | 401 | 403 | 404 | 409 | 413 | 500 | 503;
 
-/** The body of every error response. */
 export const ErrorBody = z.object({
   code: z.string().openapi({ example: "not_found" }),
   message: z.string(),

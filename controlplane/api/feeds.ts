@@ -25,7 +25,6 @@ export interface ChangesRequest {
   readonly gone: AbortSignal;
 }
 
-/** Serves feeds of one store. */
 export class Feeds {
   readonly #store: MetadataStore;
   readonly #waiters: StateWaiters;

@@ -28,7 +28,6 @@ export const SEEN_WITH = {
   cache: ["cache.manage", "cache.read"],
 } as const satisfies Record<string, readonly Action[]>;
 
-/** The request's `authorization` header. */
 export function authorization(request: Context): string | null {
   return request.req.header("authorization") ?? null;
 }

@@ -4,7 +4,6 @@ import type { NodeHealth } from "../model/node_schemas.ts";
 import type { Node } from "../model/records.ts";
 import { isServing } from "../state/commands/node_commands.ts";
 
-/** A broker's placement and routing status. */
 export interface NodeCondition {
   /** Whether new shards may be placed on it. */
   readonly eligible: boolean;

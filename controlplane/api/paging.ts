@@ -15,7 +15,6 @@ export const PageQuery = z.object({
   cursor: z.string().max(4096).optional(),
 });
 
-/** Pagination parameters of a request. */
 export type PageRequest = z.infer<typeof PageQuery>;
 
 /** A page; `next_cursor` is absent on the last. */

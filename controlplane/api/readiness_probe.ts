@@ -10,7 +10,6 @@ import { whyNotReady } from "./readiness.ts";
 /** Resolves to why this instance is not ready; `null` when it is. */
 export type ReadinessProbe = () => Promise<ApiError | null>;
 
-/** How the store is checked. */
 export interface ReadinessTimings {
   /** Maximum duration of a check; `null`: the store is not checked. */
   readonly readinessTimeoutMs: number | null;

@@ -77,7 +77,6 @@ export interface ParsedRequest<
   readonly request: Context<ApiVariables>;
 }
 
-/** Describes a response with a JSON body. */
 export function json<Schema extends z.ZodType>(
   schema: Schema,
   description: string,

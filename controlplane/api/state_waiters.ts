@@ -6,7 +6,6 @@ import type { MetadataStore } from "../store/metadata_store.ts";
 /** Maximum concurrently waiting requests. */
 const MAX_WAITING = 1024;
 
-/** The requests waiting on one store. */
 export class StateWaiters {
   readonly #store: Pick<MetadataStore, "watch">;
   readonly #closing: AbortSignal;

@@ -40,7 +40,6 @@ export interface CallerOptions {
 
 const LEEWAY_SECONDS = 5;
 
-/** Authenticates callers by their bearer tokens. */
 export class Callers {
   readonly #options: CallerOptions;
   readonly #audiences: readonly Audience[];

@@ -8,13 +8,11 @@ import type { Action, Permission } from "./permissions.ts";
 import { parseObjectOf } from "./rbac_object.ts";
 import type { RbacObject } from "./rbac_object.ts";
 
-/** A tenant's policies and groupings. */
 export interface RbacRules {
   readonly policies: readonly Policy[];
   readonly groupings: readonly Grouping[];
 }
 
-/** The principal whose permissions are computed. */
 export interface Principal {
   readonly id: string;
   /** The principal's groups, as policy subjects (see `groupSubject`). */

@@ -17,7 +17,6 @@ const ISSUER = "felix-auth";
 /** A token's audience: brokers or the control plane API, never both. */
 export type Audience = "felix-broker" | "felix-controlplane";
 
-/** The claims of a token to be signed. */
 export interface TokenContent {
   readonly audience: Audience;
   readonly tenant: string;
@@ -49,7 +48,6 @@ export interface TokenClaims {
   readonly credentialIds?: readonly string[];
 }
 
-/** Parameters for verifying a token. */
 export interface TokenRules {
   readonly tenant: string;
   /** The tenant's published keys. */
@@ -60,7 +58,6 @@ export interface TokenRules {
   readonly leewaySeconds: number;
 }
 
-/** Whether `text` names an audience. */
 export function isAudience(text: unknown): text is Audience {
   return text === "felix-broker" || text === "felix-controlplane";
 }

@@ -12,7 +12,6 @@ export const ACTIONS = [
   "token.delegate",
 ] as const satisfies readonly string[];
 
-/** An action that a permission can allow. */
 export type Action = typeof ACTIONS[number];
 
 /** Allows an action on an object and everything it contains. */
@@ -24,7 +23,6 @@ export interface Permission {
 const KNOWN: ReadonlySet<string> = new Set(ACTIONS);
 const KNOWN_TO_BROKERS: ReadonlySet<string> = new Set(ALL_BROKER_ACTIONS);
 
-/** Whether `text` names an action. */
 export function isAction(text: string): text is Action {
   return KNOWN.has(text);
 }

@@ -16,7 +16,6 @@ export type RefusalReason =
   /** The tenant's state is inconsistent. */
   | "internal";
 
-/** HTTP status and error code of a refusal. */
 export interface RefusalAnswer {
   readonly status: 400 | 401 | 403 | 500 | 503;
   readonly code: "validation_error" | "unauthorized" | "forbidden" | "internal" | "cannot_verify";

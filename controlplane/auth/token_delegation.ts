@@ -24,7 +24,6 @@ export interface DelegationRequest {
   readonly permissions?: readonly string[];
 }
 
-/** Response body of a delegation. */
 export interface DelegatedToken {
   readonly access_token: string;
   readonly issued_token_type: typeof JWT;

@@ -33,7 +33,6 @@ export interface TokenExchangeOptions {
   readonly unscopedGroups: boolean;
 }
 
-/** Response body of an exchange or refresh. */
 export interface IssuedTokens {
   readonly felix_token: string;
   /** Lifetime of `felix_token`, in seconds. */

@@ -36,7 +36,6 @@ export interface RotationRequest {
   >;
 }
 
-/** The outcome of a refresh token rotation. */
 export type Rotation =
   | { readonly outcome: "rotated"; readonly replacement: RefreshToken }
   /** No such login exists. */

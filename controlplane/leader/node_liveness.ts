@@ -36,7 +36,6 @@ export class NodeLiveness {
   readonly #settings: LivenessSettings;
   readonly #heard = new Map<string, Heard>();
 
-  /** Starts with no heartbeats recorded. */
   constructor(settings: LivenessSettings) {
     this.#settings = settings;
     this.health = new FleetHealth(settings.expiryTimeoutMs);

@@ -2,7 +2,6 @@
 
 import { ConfigError, readArguments } from "@felix/service";
 
-/** The command's usage text. */
 export const USAGE = `usage: deno task controlplane [--state DIR] [--memory]
        deno task controlplane --peers [--state DIR]
        deno task controlplane --peers 1=HOST:PORT,2=... --node-id 1 --data-dir DIR ...

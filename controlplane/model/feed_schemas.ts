@@ -8,7 +8,6 @@ const Created = z.enum(["created", "deleted"]);
 const Updated = z.enum(["created", "updated", "deleted"]);
 const Deleted = z.object({ incarnation: z.number().int(), shards: z.number().int() }).optional();
 
-/** Identifies a shard. */
 export const ShardKeyBody = z.object({
   tenant_id: z.string(),
   namespace: z.string(),

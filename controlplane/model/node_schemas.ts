@@ -5,7 +5,6 @@ import { z } from "@hono/zod-openapi";
 
 const Millis = z.number().int();
 
-/** A broker's lifecycle state. */
 export const LifecycleName = z.enum(["live", "draining", "down", "left"]);
 
 const Capacity = z.object({
@@ -28,7 +27,6 @@ export const NodeSpecBody = z.object({
   capacity: Capacity.default({ max_shards: null, weight: 1 }),
 });
 
-/** A broker. */
 export const NodeBody = z.object({
   node_id: z.string(),
   spec: NodeSpecBody,
@@ -65,7 +63,6 @@ export const HealthReportBody = Machine.extend({
   clock: z.object({ wall_millis: Millis, is_wrong: z.boolean() }).optional(),
 }).openapi("NodeHealthReport");
 
-/** The parsed `HealthReportBody`. */
 export type HealthReport = z.infer<typeof HealthReportBody>;
 
 const NodeHealthBody = Machine.extend({
@@ -73,7 +70,6 @@ const NodeHealthBody = Machine.extend({
   clock: z.object({ offset_ms: Millis.nullable(), is_wrong: z.boolean() }).optional(),
 }).openapi("NodeHealth");
 
-/** A broker's health as shown in listings. */
 export type NodeHealth = z.infer<typeof NodeHealthBody>;
 
 /** A broker with its placement status and health. */

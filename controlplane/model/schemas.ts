@@ -49,7 +49,6 @@ export const TenantBody = z.object({
   display_name: z.string().max(1024),
 }).openapi("Tenant");
 
-/** Request to create a namespace. */
 export const NewNamespace = z.object({ namespace: Name, display_name: z.string().max(1024) });
 
 export const NamespaceBody = NewNamespace.extend({ tenant_id: Name }).openapi("Namespace");
@@ -86,7 +85,6 @@ const GIVEN = {
   restoring: true,
 } as const;
 
-/** Request to create a stream. */
 export const NewStream = StreamBody.omit({ ...GIVEN, original_incarnation: true }).extend({
   replication_factor: NewFactor,
   retention: Retention.default({ max_age_seconds: null, max_size_bytes: null }),
@@ -113,7 +111,6 @@ export const CacheBody = z.object({
   ...RESTORED,
 }).openapi("Cache");
 
-/** Request to create a cache. */
 export const NewCache = CacheBody.omit(GIVEN).extend({
   display_name: z.string().max(1024).default(""),
   shards: Shards.default(1),

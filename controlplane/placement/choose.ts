@@ -5,7 +5,6 @@ import { lastOffset } from "./evidence.ts";
 import type { Broker, Fleet } from "./fleet.ts";
 import type { Shard } from "./shard.ts";
 
-/** Whether a broker has capacity for one more shard. */
 export function hasCapacity(broker: Broker): boolean {
   return broker.roles < broker.maxRoles;
 }

@@ -46,12 +46,10 @@ export interface MoveFields {
   readonly move_reason?: MoveReason | undefined;
 }
 
-/** A decision that the shard must wait. */
 export function waiting(reason: string): Decision {
   return { action: "waiting", reason };
 }
 
-/** A decision that the shard cannot be placed. */
 export function unplaceable(reason: string): Decision {
   return { action: "unplaceable", reason };
 }

@@ -202,7 +202,6 @@ export class Fleet {
     return { worker: counts?.get(id) ?? 0, machine };
   }
 
-  /** A broker's failure domain. */
   domain(id: string): string {
     return this.#byId.get(id)?.domain ?? `node ${machineOf(id)}`;
   }

@@ -56,7 +56,6 @@ export function moveRefusal(
   return input.movesLeaders === false ? WAITING.disabled : slots.refusal(leader, destination);
 }
 
-/** Builds the state of a pass from the input. */
 export function openPass(input: PlacementInput): Pass {
   return atOnce(openingPass(input));
 }

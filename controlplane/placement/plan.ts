@@ -34,7 +34,6 @@ export function decide(pass: Pass, shard: Shard): Decision | null {
   return rules[0]!(pass, shard, current) ?? rules[1]!(pass, shard, current);
 }
 
-/** Converts a decision to a step. */
 export function toStep(shard: Shard, decision: Decision): PlannedStep {
   const { action, assignment, reason } = decision;
   const isAbandoned = action === "discard" || action === "keep";

@@ -52,8 +52,9 @@ class Shard {
   acknowledged: Entry[] = [];
   #open: ShardAssignment | undefined;
   #ids = 0;
-  /** The larger `#calm`, the rarer faults are; a follower is skipped `lazy` times in five. */
+  /** Upper bound of the random number that selects a fault; larger values make faults rarer. */
   readonly #calm: number;
+  /** In how many of five replication steps a follower is skipped, on average. */
   lazy: number;
   /** How often a leader opened the shard; a run in which none did proves nothing. */
   opened = 0;

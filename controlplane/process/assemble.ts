@@ -49,12 +49,10 @@ export interface GoingSignals {
   readonly closing: AbortSignal;
 }
 
-/** The parts of one instance. */
 export interface Assembly {
   readonly api: OpenAPIHono<ApiVariables>;
   /** The bootstrap API; `null` if it is disabled. */
   readonly bootstrap: OpenAPIHono<ApiVariables> | null;
-  /** Metrics and probes. */
   readonly probes: ProbeRoutes<Promise<Response>>;
   readonly counts: InstanceMetrics;
   readonly loops: LeaderLoopOptions;

@@ -50,7 +50,6 @@ export class InstanceMetrics {
   /** Counts requests cancelled by a shutdown. */
   readonly cut = this.#counter("felix_drain_forced_total", "Requests cancelled by a shutdown");
   readonly tokens: TokenEvents = this.#tokenCounts();
-  /** Metadata change counters. */
   readonly changes: ChangeCounts = this.#changeCounts();
 
   constructor(readings: InstanceReadings) {
@@ -63,23 +62,19 @@ export class InstanceMetrics {
     ));
   }
 
-  /** Counts an API response. */
   answered(status: number): void {
     this.#requests.add({ status });
   }
 
-  /** Counts an audit event. */
   audited({ event, outcome, reason = "other" }: AuditEvent): void {
     this.#events.add({ event, outcome });
     if (event === "auth.refused") this.#refusals.add({ reason });
   }
 
-  /** Counts an attempt to initialize a tenant. */
   attempted(...[outcome, reason]: BootstrapAttempt): void {
     this.#attempts.add({ outcome, reason });
   }
 
-  /** Counts a failed run of a background task. */
   failed(task: string): void {
     this.#failures.add({ task });
   }

@@ -14,7 +14,6 @@ import { removedMembers } from "../state/removed_members.ts";
 import { knownBrokers, recoverMetadata } from "./recover_metadata.ts";
 import type { MetadataOutcome } from "./recover_metadata.ts";
 
-/** The machine to recover. */
 export interface RecoveryRequest {
   /** Holds `metadata/` and `broker/`. */
   readonly dataDirectory: string;
@@ -31,7 +30,6 @@ export interface RecoveryRequest {
   readonly commit?: (clusterId: string) => Promise<void>;
 }
 
-/** The result of a recovery. */
 export interface Recovery extends MetadataOutcome {
   /** Time of the newest change in the metadata, in Unix milliseconds. */
   readonly lastWriteMs: number;

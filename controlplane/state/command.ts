@@ -39,7 +39,6 @@ export type NodePatch = Partial<Pick<NodeSpec, "region" | "labels" | "capacity">
 /** A stream to create; its default routing is chosen when the command is applied. */
 export type NewStream = Stream;
 
-/** Commands for tenants, namespaces, streams and caches. */
 export type CatalogCommand =
   | { readonly op: "create_tenant"; readonly tenant: Tenant; readonly signing_key: SigningKey }
   | { readonly op: "delete_tenant"; readonly tenant_id: string }
@@ -66,7 +65,6 @@ export type CatalogCommand =
   }
   | { readonly op: "delete_cache"; readonly key: ResourceKey & { readonly cache: string } };
 
-/** Commands for brokers. */
 export type NodeCommand =
   | {
     readonly op: "register_node";
@@ -116,7 +114,6 @@ export interface AssignmentWrite {
   readonly is_anew?: boolean;
 }
 
-/** Commands for shard assignments and replica reports. */
 export type ShardCommand =
   | { readonly op: "take_placement_lease"; readonly holder: string }
   | { readonly op: "set_moves_paused"; readonly paused: boolean }
@@ -147,7 +144,6 @@ export interface BootstrapCommand {
   readonly groupings: readonly Grouping[];
 }
 
-/** Commands for signing keys, identity providers and permissions. */
 export type AuthCommand =
   | { readonly op: "stage_signing_key"; readonly tenant_id: string; readonly key: SigningKey }
   | { readonly op: "activate_signing_key"; readonly tenant_id: string; readonly kid: string }
@@ -175,7 +171,6 @@ export type AuthCommand =
     readonly scopes: readonly string[];
   };
 
-/** Commands for refresh tokens. */
 export type RefreshCommand =
   | { readonly op: "insert_refresh_token"; readonly token: RefreshToken }
   /** Atomically redeems a token and stores its replacement. */
@@ -234,7 +229,6 @@ export interface Bridge {
   readonly destination: string;
 }
 
-/** Commands for cluster-wide settings. */
 export type SettingCommand =
   /** `null` removes the stored value. */
   | { readonly op: "set_cluster_setting"; readonly name: string; readonly value: number | null }
@@ -286,7 +280,6 @@ export interface KafkaCommand {
   readonly incarnation: number;
 }
 
-/** Any command of the state machine. */
 export type Command =
   | CatalogCommand
   | NodeCommand

@@ -1,7 +1,6 @@
 // The error for a rejected command, identical on every member. The codes are those of the API
 // (spec/controlplane.md §2.1).
 
-/** Stable codes of refused commands. */
 export type RefusalCode =
   | "already_exists"
   | "already_initialized"

@@ -6,7 +6,6 @@ export interface FeedItem {
   readonly seq: number;
 }
 
-/** A page of changes. */
 export interface FeedPage<Item> {
   /** The changes, in sequence order and without gaps. */
   readonly items: readonly Item[];

@@ -60,7 +60,6 @@ export interface NodeChange extends FeedItem {
   readonly node_id: string;
 }
 
-/** A change of a shard assignment. */
 export interface AssignmentChange extends FeedItem {
   readonly op: "assigned" | "updated" | "unassigned";
   readonly key: ShardKey;

@@ -19,7 +19,6 @@ import { applySetting } from "./commands/setting_commands.ts";
 import { applyShard } from "./commands/shard_commands.ts";
 import { restoreMetadata, saveMetadata } from "./snapshot.ts";
 
-/** The result of a command. */
 export type CommandAnswer =
   | { readonly ok: unknown }
   | { readonly err: { readonly code: RefusalCode; readonly message: string } };
@@ -74,7 +73,6 @@ const APPLIERS = {
   provision_kafka: applyKafka,
 } as const satisfies Record<Command["op"], unknown>;
 
-/** Encodes a command for the Raft log. */
 export function encodeCommand(command: Command): Uint8Array {
   return new TextEncoder().encode(JSON.stringify(command));
 }
@@ -84,7 +82,6 @@ export function decodeAnswer(bytes: Uint8Array): CommandAnswer {
   return JSON.parse(new TextDecoder().decode(bytes)) as CommandAnswer;
 }
 
-/** The metadata of a cluster. */
 export class MetadataMachine implements StateMachine {
   /**
    * The highest compatibility level that this build supports. 2: streams and caches have
@@ -98,7 +95,6 @@ export class MetadataMachine implements StateMachine {
   state: Metadata = new Metadata();
   readonly #listeners = new Set<() => void>();
 
-  /** Applies a command. */
   apply(command: Uint8Array, context: CommandContext): Uint8Array {
     const answer = new TextEncoder().encode(JSON.stringify(this.#answer(command, context)));
     this.#notify();

@@ -11,27 +11,22 @@ export function keyOf(...parts: readonly string[]): string {
   return parts.join(SEPARATOR);
 }
 
-/** A sorted table. */
 export class Table<Row> {
   readonly #rows = new Map<string, Row>();
   #keys: string[] = [];
 
-  /** Number of rows. */
   get size(): number {
     return this.#keys.length;
   }
 
-  /** The row of a key. */
   get(key: string): Row | undefined {
     return this.#rows.get(key);
   }
 
-  /** Whether there is a row of this key. */
   has(key: string): boolean {
     return this.#rows.has(key);
   }
 
-  /** Inserts or replaces a row. */
   set(key: string, row: Row): void {
     if (!this.#rows.has(key)) {
       const last = this.#keys.at(-1);

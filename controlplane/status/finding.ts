@@ -36,7 +36,6 @@ export const SEVERITIES = {
   feature_not_finalized: "notice",
 } as const satisfies Record<string, Severity>;
 
-/** The stable name of a kind of finding. */
 export type FindingCode = keyof typeof SEVERITIES;
 
 /** A finding before its severity is added. */
@@ -46,11 +45,8 @@ export interface Observation {
   readonly problem: string;
   /** What to do about it, as a sentence without a full stop. */
   readonly advice: string;
-  /** A suggested command. */
   readonly command?: string;
-  /** The affected broker. */
   readonly node_id?: string;
-  /** The affected machine. */
   readonly host?: string;
 }
 

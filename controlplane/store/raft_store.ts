@@ -31,7 +31,6 @@ export interface RaftStoreOptions {
   readonly readTls: (() => PeerTls) | null;
   /** Initial contents of blank metadata; the store is not ready until they are written. */
   readonly seed?: Seed | null;
-  /** Logs an event. */
   readonly tell: (event: string, details: Readonly<Record<string, unknown>>) => void;
   /** Called on a fatal error; the process must exit. */
   readonly failed: (error: unknown) => void;

@@ -5,7 +5,6 @@ import type { TenantKeys } from "../auth/signing_keys.ts";
 import type { Grouping, IdpIssuer, Policy, RefreshToken } from "../model/records.ts";
 import type { MetadataStore } from "./metadata_store.ts";
 
-/** A `TokenState` backed by a metadata store. */
 export class StoreTokenState implements TokenState {
   readonly #store: MetadataStore;
 

@@ -424,7 +424,6 @@ export const ROWS: readonly ContractRow[] = [
   ...BACKUP,
 ];
 
-/** The Raft status route. */
 export const CONSENSUS: ContractRow = {
   route: "GET /v1/system/raft",
   rights: VIEWER,

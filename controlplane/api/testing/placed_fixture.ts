@@ -3,7 +3,6 @@
 import { streamOf } from "../../state/testing/machine_fixture.ts";
 import { TestApi } from "./api_fixture.ts";
 
-/** The initial state of a test. */
 export interface PlacedApi {
   readonly api: TestApi;
   /** Tokens with `node.manage` and `node.view`. */

@@ -25,7 +25,6 @@ const KEY_TYPES = {
   PS512: { kty: "RSA", crv: undefined },
 } as const;
 
-/** An algorithm that a provider may sign with. */
 export type ProviderAlgorithm = keyof typeof KEY_TYPES;
 
 /** Restrictions on identity providers. */

@@ -8,10 +8,8 @@ import type { ProviderPolicy } from "../providers/identity_provider.ts";
 import type { ProviderNetwork } from "../providers/provider_documents.ts";
 import { NOW } from "./token_lab.ts";
 
-/** The provider's name. */
 export const ISSUER = "https://idp.example";
 const DISCOVERY = `${ISSUER}/.well-known/openid-configuration`;
-/** The provider's JWKS URL. */
 export const KEYS = `${ISSUER}/keys`;
 
 /** The provider as a tenant configures it. */

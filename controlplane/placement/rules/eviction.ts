@@ -63,8 +63,8 @@ function dropFollower(
   );
   if (availability === "draining" && hasReplacement) return null;
   const report = currentReport(input, shard);
-  // The survivor of two replicas cannot be elected and so cannot report, but it has all committed
-  // records.
+  // If one of two replicas is gone, the survivor lacks a majority, so it cannot be elected and
+  // sends no report. It still has every committed record, so no report is needed.
   const isHalfPair = rest.length === 1 && availability === "gone" &&
     !isHalted(shard, current.leader);
   if (report === undefined && !isHalfPair) return waiting(WAITING.noReport);

@@ -47,7 +47,7 @@ function hasRestarted({ report }: Shard, { leader, generation }: ShardAssignment
 /** Replicas eligible to succeed the leader, unranked. */
 function successors(pass: Pass, shard: Shard, current: ShardAssignment): string[] {
   const report = currentReport(pass.input, shard);
-  // A leader that has resigned reports no replica as caught up, so no report can be required.
+  // A leader that has resigned reports no replica as caught up, so do not require a report then.
   const needsReport = (isLeaderPair(shard, current) || pass.input.policy.promoteRequireReport) &&
     !isHaltedNow(shard, current.leader);
   const serving = voters(current).filter((id) =>

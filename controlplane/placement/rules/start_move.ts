@@ -103,7 +103,8 @@ export function planLeaderMove(
 ): Decision | null {
   const { fleet, slots, input } = pass;
   const { leader } = current;
-  // Timers need a correct clock: move the shard off a leader with a wrong one and no follower.
+  // Timers need a correct clock. If the leader's clock is wrong and it has no follower to take
+  // over, move the shard as for a drain.
   const isStuck = fleet.broker(leader)?.impairment === "clock" && current.replicas.length === 0;
   const reason = fleet.standing(shard, leader) === "live" && !isStuck ? "balance" : "drain";
   const isBalance = reason === "balance";

@@ -26,7 +26,6 @@ export class TestMachine {
     return "ok" in answer ? answer.ok : answer.err.code satisfies RefusalCode;
   }
 
-  /** The whole state as text. */
   text(): string {
     const decoder = new TextDecoder();
     return [...this.machine.save()].map((piece) => decoder.decode(piece)).join("");
