@@ -1,7 +1,6 @@
 // The current view, encoded in the URL fragment `#/NAMESPACE/PAGE/...`, so that every view has a
 // shareable URL.
 
-/** A location in the console. */
 export interface Route {
   readonly namespace: string;
   readonly page: string;

@@ -14,7 +14,6 @@ export const FILE_TYPES = {
   "icon.svg": "image/svg+xml",
 } as const;
 
-/** The name of a static file. */
 export type FileName = keyof typeof FILE_TYPES;
 
 /** Reads a static file. @throws {ConsoleUnavailable} */

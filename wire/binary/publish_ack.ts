@@ -150,7 +150,6 @@ export function decodePublishAck(flags: number, payload: Uint8Array): PublishAck
   };
 }
 
-/** Reads fields off a payload in order. */
 class Fields {
   #at = 0;
   readonly #view: DataView;

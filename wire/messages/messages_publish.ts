@@ -17,7 +17,7 @@ export interface PublishMessage extends AboutStream {
   readonly shard?: number;
   /** Request id, chosen by the client and echoed. */
   readonly request_id?: bigint;
-  /** Ack mode; if absent, the publish is acknowledged. */
+  /** Ack mode; default `per_message`. */
   readonly ack?: "none" | "per_message" | "per_batch";
 }
 
@@ -35,7 +35,7 @@ export interface PublishBatchMessage extends AboutStream {
   readonly shard?: number;
   /** Request id, chosen by the client and echoed. */
   readonly request_id?: bigint;
-  /** Ack mode; if absent, the publish is acknowledged. */
+  /** Ack mode; default `per_batch`. */
   readonly ack?: "none" | "per_message" | "per_batch";
 }
 

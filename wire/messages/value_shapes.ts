@@ -21,9 +21,7 @@ import type { JsonShape } from "../schemas/json_schema.ts";
 
 /** How a key picks its shard. */
 export const ROUTING: JsonShape = word("modulo", "jump_hash");
-/** Whether a name refers to a stream or a cache. */
 export const KIND: JsonShape = word("stream", "cache");
-/** Ack mode. */
 export const ACK: JsonShape = word("none", "per_message", "per_batch");
 /** Why a start offset cannot be read. */
 export const CURSOR_REASON: JsonShape = word("too_old", "in_future");
@@ -278,10 +276,8 @@ export const GROUP_LIMITS: JsonShape = object(
   optional("max_backoff_ms", U32),
 );
 
-/** The name of a queue. */
 export const QUEUE_ENTRY: JsonShape = object(required("stream", TEXT), required("group", TEXT));
 
-/** A shard in a backup or restore. */
 export const BACKUP_SHARD: JsonShape = object(
   required("kind", word("stream", "cache")),
   required("tenant_id", TEXT),
@@ -344,13 +340,11 @@ export const KAFKA_GROUP_ENTRY: JsonShape = object(
   required("offsets", list(KAFKA_OFFSET)),
 );
 
-/** A topic and one of its Kafka groups. */
 export const KAFKA_TOPIC_GROUP: JsonShape = object(
   required("topic", TEXT),
   required("group", TEXT),
 );
 
-/** The end offsets of a topic. */
 export const KAFKA_TOPIC_ENDS: JsonShape = object(
   required("topic", TEXT),
   required("offsets", list(KAFKA_OFFSET)),

@@ -39,7 +39,6 @@ export interface JsonMember {
   readonly always?: boolean | undefined;
 }
 
-/** A message: its type and members. */
 export interface MessageSchema {
   readonly type: string;
   /** The bytes `{"type":"…"` that start the message in canonical encoding. */
@@ -52,9 +51,7 @@ export const NONE: readonly never[] = Object.freeze([]);
 export const TEXT: JsonShape = { kind: "text" };
 /** Bytes, as base64. */
 export const BYTES: JsonShape = { kind: "bytes" };
-/** A boolean. */
 export const BOOL: JsonShape = { kind: "bool" };
-/** Any JSON value. */
 export const JSON_VALUE: JsonShape = { kind: "json" };
 /** An integer of 16 bits. */
 export const U16: JsonShape = { kind: "uint", max: 0xffff };

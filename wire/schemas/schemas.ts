@@ -14,7 +14,6 @@ import { KAFKA_MESSAGES } from "./schema_kafka.ts";
 import { STATS_MESSAGES } from "./schema_stats.ts";
 import { SUBSCRIBE_MESSAGES } from "./schema_subscribe.ts";
 
-/** Every message's table. */
 export const SCHEMAS: ReadonlyMap<string, MessageSchema> = new Map(
   [
     ...SESSION_MESSAGES,

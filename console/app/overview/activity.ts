@@ -22,7 +22,6 @@ export interface Totals {
 export class Activity {
   readonly #samples = new Map<string, readonly Sample[]>();
 
-  /** Number of streams that have a sample. */
   get size(): number {
     return this.#samples.size;
   }
