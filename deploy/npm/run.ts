@@ -1,6 +1,5 @@
 // Runs external commands for packaging. A failure includes the command's output.
 
-/** An external packaging command failed. */
 export class PackagingFailed extends Error {
   override readonly name = "PackagingFailed";
   readonly code = "packaging_failed";

@@ -163,7 +163,7 @@ class Project {
 
 const RUNNERS = ["jest@30", "jest-environment-jsdom@30", "vitest@4"];
 const WITH_TEST_BROKER = `
-test("a broker of its own", async () => {
+test("startFelix starts a broker for the test", async () => {
   const felix = await startFelix();
   try {
     const mail = felix.client.queue("mail", { create: true });

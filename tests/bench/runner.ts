@@ -21,7 +21,6 @@ export interface RunOptions<Row> {
   readonly transport: "quic" | "tcp";
 }
 
-/** The command line of one benchmark. */
 export interface Syntax<Row> {
   readonly usage: string;
   readonly rows: (smoke: boolean) => readonly Row[];

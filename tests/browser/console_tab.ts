@@ -90,7 +90,6 @@ export class ConsoleTab implements AsyncDisposable {
     );
   }
 
-  /** Presses a button. */
   async click(name: string, within: Page | Locator = this.page): Promise<void> {
     await within.getByRole("button", { name, exact: true }).click();
   }

@@ -216,7 +216,7 @@ async function readOnlyToken({ browser, broker, client, address }: Setting): Pro
   await tab.sees("your permissions");
   await tab.go("overview");
   await tab.sees("they need the permission node.view:cluster:*");
-  // Rename the request, so that the broker rejects it as an older release would.
+  // Give the statistics request an unknown type, so that the broker rejects it like an old release.
   const script = await (await fetch(`${address}app.js`)).text();
   const body = script.replaceAll('"deno.broker_stats"', '"deno.unknown_request"');
   await tab.page.route(

@@ -26,7 +26,6 @@ Deno.test("an idle broker stops at once and closes connections with code 0", asy
   assertEquals(broker.stderr, "");
 });
 
-/** The counts and responses that a publisher under load observed. */
 interface Load {
   sent: number;
   readonly acked: number[];

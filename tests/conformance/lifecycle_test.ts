@@ -106,8 +106,10 @@ Deno.test("streams begin and end as specified", async (test) => {
   await test.step("a frame sent in pieces is reassembled", () => frameInPieces(connection));
   await test.step("pending responses are sent before the stream ends", () =>
     answersBeforeTheEnd(connection));
-  await test.step("an id-less cache call ends a stream", () => cacheRequestWithoutId(connection));
-  await test.step("nothing is read after subscribe", () => nothingAfterSubscribe(connection));
+  await test.step("a cache request without a request id ends its stream", () =>
+    cacheRequestWithoutId(connection));
+  await test.step("requests after a subscribe on the same stream are ignored", () =>
+    nothingAfterSubscribe(connection));
   await test.step("forty concurrent streams are served", () => fortyStreams(connection));
   await test.step("the connection is still usable afterwards", () => connection.assertServes());
   await test.step(

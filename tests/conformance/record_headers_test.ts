@@ -78,7 +78,7 @@ Deno.test("a broker with headers disabled reports that", async () => {
   assertEquals([code, reason, (await client.publish(["a", ""])).ok], [18, "record_headers", true]);
 });
 
-Deno.test("publisher ids are stored on request, and shown in events, pages, claims", async () => {
+Deno.test("publisher ids, if enabled, are shown in events, pages and claims", async () => {
   const env = { FELIX_RECORD_PUBLISHERS: "true" };
   await using broker = await DevBroker.start({ durable: true, env });
   await using client = await BaselineClient.connect(broker);

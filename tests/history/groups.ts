@@ -47,7 +47,6 @@ export interface Group {
   readonly writers: ReadonlyMap<string, Append>;
 }
 
-/** Any consumer group operation. */
 type GroupOperation = Extract<Operation, GroupCall>;
 
 const isOfGroup = (entry: History[number]): entry is GroupOperation | GroupSettings =>

@@ -115,7 +115,6 @@ function seenTwice(stream: Stream, before: Found | FinalRecord, here: Found): Vi
 interface Suspect {
   readonly value: string;
   readonly writer: Append | undefined;
-  /** Describes where the value was found. */
   readonly place: string;
   readonly piece: readonly Entry[];
 }

@@ -88,7 +88,6 @@ function sortOut(history: History): Sorted {
   return sorted;
 }
 
-/** Indexes the streams of `history`. */
 export function streamsOf(history: History): Streams {
   const sorted = sortOut(history);
   const nameOf = ({ object }: { readonly object: string }) => object;

@@ -39,7 +39,6 @@ export interface Violation {
 
 export type Observation = Read | Delivered;
 
-/** Formats a record's shard and offset. */
 export const placeOf = ({ shard, offset }: Pick<FinalRecord, "shard" | "offset">): string =>
   `${shard}/${offset}`;
 

@@ -65,7 +65,6 @@ Deno.test("the published client reaches all shards through one forwarding broker
   }
 });
 
-/** Arguments for the driver's `connect`. */
 interface Connection {
   readonly address: string;
   readonly tenant: string;

@@ -22,7 +22,6 @@ export class PublishedClientError extends Error {
   }
 }
 
-/** An event as the driver reports it. */
 export interface DriverEvent {
   readonly payload: string;
   readonly offset: number | null;

@@ -51,7 +51,6 @@ export class World implements AsyncDisposable {
     return client;
   }
 
-  /** Arguments for the driver's `connect`. */
   connectArguments(): Record<string, unknown> {
     const { broker, tenant, token, caFile } = this.broker;
     return { address: broker, tenant, token, ca_file: caFile };

@@ -33,7 +33,6 @@ export function batchOf(values: readonly string[], more: Partial<BatchContent> =
 }
 
 export class KafkaClient implements AsyncDisposable {
-  /** Resolves when the connection has ended. */
   readonly closed: Promise<void>;
   isClosed = false;
   readonly #pipe: Pipe;

@@ -3,7 +3,6 @@
 import type { Task, TaskResult } from "./worker.ts";
 import type { Report } from "./report.ts";
 
-/** A range of seeds and their settings. */
 export interface Batch extends Omit<Task, "seed"> {
   readonly first: number;
   readonly count: number;

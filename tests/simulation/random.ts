@@ -27,7 +27,6 @@ export class Random {
     return Math.floor(this.next() * limit);
   }
 
-  /** Returns true with the given probability. */
   chance(probability: number): boolean {
     return this.next() < probability;
   }

@@ -6,7 +6,6 @@ export interface Report {
   readonly events: number;
   /** Operations acknowledged to clients. */
   readonly acknowledged: number;
-  /** Number of leader elections. */
   readonly elections: number;
   /** Hash of the whole event sequence. */
   readonly hash: string;

@@ -23,7 +23,6 @@ const GO = {
   peerTitle: "JetStream with fsync, Go client",
 };
 
-/** The rows of the table. */
 export const PAIRINGS: readonly Pairing[] = [
   { title: "Publish in memory, 256 B", row: "ingest-256x64", ...NATS },
   { title: "Publish in memory, 4 KiB", row: "ingest-4096x64", ...NATS },

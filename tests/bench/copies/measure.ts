@@ -19,7 +19,6 @@ export interface Round {
   readonly p999Ms: number | null;
 }
 
-/** A contender and its load generator process. */
 export interface Loaded {
   readonly contender: Contender;
   readonly load: Child;

@@ -31,7 +31,6 @@ export class Arrivals {
   #expected = -1;
   #arrived: (() => void) | null = null;
 
-  /** Records that the consumer has received this job. */
   arrived(number: number): void {
     if (number === this.#expected) this.#arrived?.();
   }

@@ -13,7 +13,6 @@ export interface QueueUse {
   readonly overlaps?: boolean;
 }
 
-/** The kind and size of a measurement. */
 export type QueueMeasure =
   | { readonly kind: "add" | "delay" | "fire" | "timers" | "handlers"; readonly jobs: number }
   | { readonly kind: "work"; readonly jobs: number; readonly consumers: number }

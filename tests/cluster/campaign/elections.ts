@@ -78,7 +78,8 @@ export class Elections {
       if (this.#seen !== null) this.#changes.push({ ...change, seenMs: performance.now() });
       this.#seen = seen;
     }
-    // A broker that is too busy to answer may have opened the shard again meanwhile.
+    // Advance the time of the last poll only if the broker responded or has exited: one that is too
+    // busy to respond may have reopened the shard meanwhile.
     if (reported !== null || !isRunning) this.#lastLookMs = lookMs;
   }
 }

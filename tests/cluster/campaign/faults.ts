@@ -97,7 +97,7 @@ async function dropControlPlaneReplies({ target }: Scene): Promise<void> {
   await poll(hasEffect, { deadlineMs: EFFECT_MS, what: `a lost answer to ${target.id}` });
 }
 
-/** Picks a stream that the target leads, runs `strike` and waits for a failover. */
+/** Runs the fault `strike` on a stream that the target leads, and waits for a failover. */
 async function loseList(
   { cluster, target }: Scene,
   strike: (list: string) => Promise<void>,

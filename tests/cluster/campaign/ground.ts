@@ -11,11 +11,8 @@ import { sleep } from "../../support/poll.ts";
 
 /** Streams used as append-only lists. */
 export const LISTS = ["history-0", "history-1", "history-2"] as const;
-/** The stream that is consumed as a queue. */
 export const QUEUE = "history-q";
-/** The queue's consumer group. */
 export const GROUP = "g";
-/** The cache with all keys and counters. */
 export const CACHE = "history-cache";
 /** All streams and the cache. */
 export const OBJECTS: readonly string[] = [...LISTS, QUEUE, CACHE];

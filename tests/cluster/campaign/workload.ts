@@ -17,7 +17,7 @@ const WRITERS = 3;
 const CONSUMERS = 2;
 /** Interval between `describe` calls on the group. Every fifth call lists dead letters instead. */
 const DESCRIBE_MS = 400;
-/** The specified time for a healed cluster to serve everything again. */
+/** Deadline for a healed cluster to serve everything again. */
 const LIVENESS_MS = 60_000;
 
 export class Workload implements AsyncDisposable {

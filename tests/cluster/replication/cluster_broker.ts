@@ -29,7 +29,6 @@ export interface BrokerPlan {
   readonly dialsFrom: string;
 }
 
-/** Overrides for a single start of a broker. */
 export interface StartOptions {
   readonly isCertified?: boolean;
   /** Checkout of the release to run; defaults to the current checkout. */

@@ -32,7 +32,6 @@ const WORKED = {
 /** A real or simulated cluster. */
 export type Connector = Pick<ReplicatedCluster, "connect">;
 
-/** A position in the stream. */
 export interface Place {
   readonly shard: number;
   readonly offset: number;

@@ -4,7 +4,6 @@
 
 const MAX_BYTES = 65_507;
 
-/** The UDP proxy in front of one broker. */
 export class SlowLink implements Disposable {
   /** Delay of inbound datagrams in milliseconds. */
   delayMs = 0;

@@ -8,7 +8,6 @@ const VISIBILITY_MS = 200;
 const MAX_ATTEMPTS = 3;
 const BATCH = 4;
 
-/** The group's state for one record. */
 interface Progress {
   attempt: number;
   /** When the record's claim expires. */

@@ -6,7 +6,6 @@ import type { Entry, FinalRecord, Operation, Poll, Settle } from "../entry.ts";
 import { Epochs, whenInEffect } from "../real_time.ts";
 import type { Rule } from "../violation.ts";
 
-/** Corrupts a history. */
 export interface Mutation {
   readonly rule: Rule;
   readonly plant: (history: readonly Entry[], random: Random) => Entry[] | null;
@@ -104,7 +103,6 @@ const after = <Call extends Operation>(history: readonly Entry[], call: Call): C
   completedMs: lastMs(history) + 2,
 });
 
-/** All mutations, by description. */
 export const MUTATIONS: Readonly<Record<string, Mutation>> = {
   "a lost acknowledged record": change("R1", "record", (record, history) => {
     const { outcome, offset } = appendOf(history, record);

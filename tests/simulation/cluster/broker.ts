@@ -24,7 +24,10 @@ import { DATA_DIRECTORY, Volume } from "./volume.ts";
 const CERTIFICATE = await createCertificateAuthority("Simulation");
 const RESTART_MS = 2000;
 const SHUTDOWN_MS = 60_000;
-/** Does not exist, so the retirement finds surplus workers by their registration. */
+/**
+ * A data directory that does not exist, so that `retireWorkers` finds the surplus workers through
+ * the control plane instead of on disk.
+ */
 const NO_DIRECTORY = fileURLToPath(new URL("./no-directory", import.meta.url));
 const REQUEST_MS = 5000;
 
@@ -59,7 +62,6 @@ export class SimulatedBroker {
     this.#env = env;
   }
 
-  /** The address on which the broker serves clients. */
   get address(): string {
     return `${this.process.address}:${portOf(5000, this.worker)}`;
   }

@@ -149,6 +149,6 @@ export class SimulatedControlPlane {
 function sharesMachine(assignment: ShardAssignment): boolean {
   const { leader, replicas, successor, successor_is_learner } = assignment;
   const set = [leader, ...replicas.filter((id) => !successor_is_learner || id !== successor)];
-  // Not `machineOf`, so that the check shares no code with placement.
+  // Do not use `machineOf` here, so that this check shares no code with placement.
   return new Set(set.map((id) => id.split(".")[0])).size < set.length;
 }

@@ -29,7 +29,7 @@ Deno.test("a cluster meets its guarantees under faults, and a seed replays exact
   assertEquals(await simulator.run(task(8)), first);
 });
 
-Deno.test("a process that spins fails its seed, with the stack of the loop", async () => {
+Deno.test("an endless loop fails the seed, and its stack trace is reported", async () => {
   using simulator = new Simulator();
   const module = import.meta.resolve("./spin_fixture.ts");
   const { violations } = await simulator.run({ module, name: "spin", seed: 1, output: "none" });

@@ -9,7 +9,6 @@ import type { SpinWatch } from "./spin_watch.ts";
 /** An event that runs this long is replayed, to distinguish an endless loop from a busy machine. */
 const SUSPECT_MS = 2000;
 
-/** Runs tasks in one worker thread. */
 export class Simulator implements Disposable {
   #worker: Worker | null = null;
 

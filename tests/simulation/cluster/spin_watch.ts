@@ -7,7 +7,6 @@ import v8 from "node:v8";
 /** No event of a healthy run creates this many promises. */
 const MAX_PROMISES = 200_000;
 
-/** Settings for detecting a spinning worker during one task. */
 export interface SpinWatch {
   /** Shared with the caller; its only element is the number of the current event. */
   readonly progress: Int32Array;

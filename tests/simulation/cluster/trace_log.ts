@@ -8,7 +8,7 @@ export function traceLog(process: SimulatedProcess): Logger {
   const at = (level: LogLevel) => (message: string, fields: LogFields = {}) => {
     // Simulated brokers have no certificate files to reload.
     if (process.isDead || fields.code === "bad_certificate") return;
-    // Skip these lines, because every probe would log several.
+    // Skip lines about closed connections: every probe would log several.
     if (fields.reason === "client closed") return;
     const details = Object.entries(fields).map(([name, value]) => ` ${name}=${textOf(value)}`);
     process.scheduler.trace(process.name, `${level} ${message}${details.join("")}`);

@@ -150,7 +150,7 @@ export class Witness {
     const { configuration } = replica!.core.state.log;
     const holders = configuration.voters.filter((voter) => {
       const volume = this.members.get(voter.id)!.volume;
-      // Count a member that has lost its volume since: it may have stored the entry before.
+      // Also count a member that has since lost its volume: it may have stored the entry earlier.
       return volume.voteWithheld || index <= volume.before.index || volume.termAt(index) === term;
     });
     if (holders.length * 2 <= configuration.voters.length) {

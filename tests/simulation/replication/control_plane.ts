@@ -27,7 +27,6 @@ export const SHARD: ShardKey = {
 const EXPIRY_MS = 400;
 const MARGIN_MS = 100;
 
-/** The cluster's metadata. */
 export class ControlPlane {
   readonly #machine = new MetadataMachine();
   readonly #heardMs = new Map<string, number>();

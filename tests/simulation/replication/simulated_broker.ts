@@ -85,7 +85,6 @@ export class SimulatedBroker {
     return this.leader?.isServing ? this.leader.set.generation : null;
   }
 
-  /** The log of the broker's replica. */
   get log(): SegmentLog | null {
     return this.#process?.driver?.logOf(KEY) ?? null;
   }

@@ -3,7 +3,6 @@
 import type { Leadership, LogAnswer, LogRequest, ShardLogName } from "@felix/broker/replication";
 import type { Random } from "../random.ts";
 
-/** Time, randomness and the network. */
 export interface Surroundings {
   readonly random: Random;
   readonly nowMs: number;
@@ -19,5 +18,4 @@ export interface Surroundings {
   ): void;
 }
 
-/** A request about one log of the shard. */
 export type ShardRequest = LogRequest & { readonly log: ShardLogName };

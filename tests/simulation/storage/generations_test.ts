@@ -226,7 +226,7 @@ Deno.test("a damaged generation history is ignored, and does not affect reads", 
   }
 });
 
-Deno.test("a damaged promises file fails every open, and is left unchanged", async () => {
+Deno.test("a damaged `replica` file fails every open, and is left unchanged", async () => {
   const { disk, path } = await closedLog();
   const good = disk.bytes(path("replica"));
   const damaged = Array.from(good, (byte, at) => good.with(at, byte ^ 0x15));

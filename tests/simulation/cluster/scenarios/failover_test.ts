@@ -94,8 +94,8 @@ async function addWithoutRounds(cluster: SimulatedCluster): Promise<void> {
     return await fences() - before;
   };
   const sequences = Array.from({ length: 50 }, (_, at) => at + 1);
-  // Only a repeated add needs a leadership check (fence) at the followers. Allow a few otherwise,
-  // because the leader's probes of followers also count.
+  // Only a repeated add makes the leader confirm its leadership with a fence request to the
+  // followers. A few are allowed here, because the leader's probes count as fences too.
   assert(await fencesOf(sequences) < 10);
   assert(await fencesOf(sequences.fill(50)) > 40);
 }

@@ -172,7 +172,7 @@ async function keepLastReplica(cluster: SimulatedCluster): Promise<void> {
   assertEquals((await cluster.assignment("ledger")).replicas.length, 2, "followers");
 }
 
-/** Checks the readiness that a rolling restart relies on before it stops the next broker. */
+/** Checks that a restarted follower is not ready until its replica has caught up. */
 async function restartBehind(cluster: SimulatedCluster): Promise<void> {
   const [leader, follower] = await create(cluster, "stream", "ledger");
   await follower.stop();

@@ -26,4 +26,7 @@ export const SCENARIOS: Scenarios = underLoad({
   },
 }, { profile: { workers: 2 } });
 
-Deno.test("machines with several workers", asSteps(import.meta.url, SCENARIOS));
+Deno.test(
+  "a cluster survives the failure or resizing of a multi-worker machine",
+  asSteps(import.meta.url, SCENARIOS),
+);

@@ -110,7 +110,6 @@ export class JobWorkers {
     );
   }
 
-  /** Ends all processes. */
   close(): void {
     for (const { process } of this.hosts) process.kill();
   }

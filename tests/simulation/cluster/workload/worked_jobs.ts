@@ -1,5 +1,6 @@
 // Tests job lifecycles under broker and worker faults. A producer adds, cancels, promotes, pauses
-// and inspects jobs, on a queue whose retention period ends for dead and stuck jobs within a run.
+// and inspects jobs. The queue's retention is so short that dead and stuck jobs outlive it in a
+// run.
 
 import type { FelixClient, JobHandle, JobOptions, QueueHandle } from "@felix/client";
 import { JobError } from "@felix/client/errors";
