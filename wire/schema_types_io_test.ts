@@ -1,5 +1,5 @@
-// Checks that the schema tables match the interfaces: the same members in the same order, with the
-// same types and optionality. The codec casts between the two, so the compiler cannot check this.
+// Checks that the schema tables match the interfaces: the same members with the same types and
+// optionality. The codec casts between the two, so the compiler cannot check this.
 
 import { assert, assertEquals } from "@std/assert";
 import type { JsonMember, JsonShape } from "./schemas/json_schema.ts";
@@ -7,6 +7,7 @@ import { SCHEMAS } from "./schemas/schemas.ts";
 import * as shapes from "./messages/value_shapes.ts";
 
 const FILES = [
+  "message_fields.ts",
   "message_values.ts",
   "messages_session.ts",
   "messages_publish.ts",
@@ -22,17 +23,26 @@ const FILES = [
 ];
 
 /** Members of an interface as `name?: type`, in order. */
-type Members = string[];
+type Members = { readonly own: string[]; readonly inherited: string[] };
 
 const source = FILES.map((file) =>
   Deno.readTextFileSync(new URL(`messages/${file}`, import.meta.url))
 ).join("");
 const interfaces = new Map<string, Members>();
-for (const [, name, body] of source.matchAll(/^export interface (\w+) \{\n([\s\S]*?)^\}/gm)) {
-  const members = [...body!.matchAll(/^ {2}readonly (\w+\??: [^;]+);$/gm)].map((match) =>
-    match[1]!
-  );
-  interfaces.set(name!, members);
+const INTERFACE = /^export interface (\w+)(?:\s+extends ([\w, ]+))? \{([\s\S]*?)(?<=[{\n])\}/gm;
+for (const [, name, parents, body] of source.matchAll(INTERFACE)) {
+  const own = [...body!.matchAll(/^ {2}readonly (\w+\??: [^;]+);$/gm)].map((match) => match[1]!);
+  const inherited = (parents?.split(", ") ?? []).map((parent) => interfaces.get(parent)!)
+    .flatMap(({ own, inherited }) => [...inherited, ...own]);
+  interfaces.set(name!, { own, inherited });
+}
+
+/** Asserts that an interface has exactly these members, and declares its own in this order. */
+function assertMembers(name: string, expected: readonly string[]): void {
+  assert(interfaces.has(name), `no interface ${name}`);
+  const { own, inherited } = interfaces.get(name)!;
+  assertEquals([...own, ...inherited].sort(), expected.toSorted(), name);
+  assertEquals(own, expected.filter((member) => !inherited.includes(member)), name);
 }
 
 /** An exported shape corresponds to the interface or union with the same name. */
@@ -91,9 +101,7 @@ function pascal(type: string): string {
 
 Deno.test("every message schema has an interface with the same members", () => {
   for (const { type, members } of SCHEMAS.values()) {
-    const declared = interfaces.get(pascal(type));
-    assert(declared !== undefined, `no interface ${pascal(type)}`);
-    assertEquals(declared, [`type: "${type}"`, ...members.map(memberText)], pascal(type));
+    assertMembers(pascal(type), [`type: "${type}"`, ...members.map(memberText)]);
   }
 });
 
@@ -102,9 +110,7 @@ Deno.test("every shared object shape has an interface with the same members", ()
   for (const [shape, name] of NAMED) {
     if (shape.kind !== "object") continue;
     objects++;
-    const declared = interfaces.get(name);
-    assert(declared !== undefined, `no interface ${name}`);
-    assertEquals(declared, shape.members.map(memberText), name);
+    assertMembers(name, shape.members.map(memberText));
   }
   assertEquals(objects, 35);
 });
