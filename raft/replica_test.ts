@@ -25,7 +25,7 @@ function machines(count: number): KeyValueMachine[] {
   return Array.from({ length: count }, () => new KeyValueMachine());
 }
 
-/** A proposal's response; otherwise the kind of its result or outcome, or its refusal. */
+/** The state machine's answer to a proposal; without one, a word for what happened instead. */
 function answerOf(outcome: Outcome | string | undefined): KeyValueAnswer | string | undefined {
   if (typeof outcome !== "object") return outcome;
   if (outcome.kind !== "applied") return outcome.kind;

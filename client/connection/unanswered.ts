@@ -81,7 +81,7 @@ export class Unanswered<C extends PipelinedCall> {
     this.#refusedLast = true;
     const refusal = refusalOf(message);
     this.#wasForbidden ||= refusal.code === "forbidden";
-    // An error without a code does not show that the broker is healthy (spec/client.md §12.5).
+    // Retire the connection if the broker is draining or gives no code (spec/client.md §12.5).
     if (refusal.code === undefined || refusal.code === "draining") this.#channel.distrust();
     const { operation, resource, attempts } = call;
     const context = { operation, resource, attempts, broker: this.#channel.broker };

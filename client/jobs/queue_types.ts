@@ -229,7 +229,7 @@ export interface JobInfo<Data = unknown, Result = unknown> {
   readonly priority: number;
   /** Attempts so far, the running one included. */
   readonly attempts: number;
-  /** When a delayed or retrying job is due, or the latest time at which a parked job runs again. */
+  /** When a delayed or retrying job is due; for a `parked` job, when it resumes at the latest. */
   readonly dueAt?: Date;
   /** What the handler of a completed job returned. */
   readonly result?: Result;

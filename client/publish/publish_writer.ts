@@ -193,7 +193,7 @@ export class PublishWriter implements ChannelUser {
     for (const pump of this.#window.pumps) pump();
   }
 
-  /** An error without a code does not show that the broker is healthy (spec/client.md §12.5). */
+  /** Retires the connection if the broker is draining or gives no code (spec/client.md §12.5). */
   #classifyRefusal(code: string | undefined): void {
     if (code === undefined || code === "draining") this.#channel.distrust();
   }

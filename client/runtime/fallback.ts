@@ -24,7 +24,7 @@ export function tcpFirst(tcp: Dialer, quic: Dialer): Dialer {
   return { connect: (options) => race(options, tcp, quic, TCP_ALONE_MS, () => false) };
 }
 
-/** Tries QUIC first, then TCP if UDP is blocked. */
+/** Tries QUIC, then TCP if QUIC gets no answer. That address then uses only TCP for a while. */
 export function quicFirst(
   quic: Dialer,
   tcp: Dialer,

@@ -82,7 +82,7 @@ Deno.test("a resume at a trimmed offset follows onCursorError", async () => {
   }
 });
 
-Deno.test("closing ends reads, resumes and `caughtUp`", async () => {
+Deno.test("closing a subscription resolves reads with null and rejects `caughtUp`", async () => {
   const { broker } = await scripted(() => undefined);
   await using _broker = broker;
   await using client = await connectTo(broker);

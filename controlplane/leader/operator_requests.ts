@@ -37,7 +37,7 @@ export interface AbandonRequest {
   readonly kept: string | null;
 }
 
-/** Result of an adoption: how many shards were reassigned, and which were skipped. */
+/** Result of reassigning a broker's shards to the broker that took over its data directory. */
 export interface Adoption {
   readonly adopted: number;
   readonly skipped: readonly ShardKey[];

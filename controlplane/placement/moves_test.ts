@@ -189,7 +189,7 @@ Deno.test("failover: followers depose a leader at every step of a move", () => {
   }
 });
 
-Deno.test("moves: a shard is not fenced for a destination that peers cannot reach", () => {
+Deno.test("moves: no handover begins to a broker that its peers cannot reach", () => {
   const [cluster, leader] = draining(2, { replication_factor: 2 });
   const suspects = { [leader]: [...cluster.at("s").replicas] };
   cluster.suspects = suspects;

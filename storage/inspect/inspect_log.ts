@@ -34,7 +34,9 @@ export interface InspectedSegment {
 export interface Repair {
   readonly action: "remove" | "index" | "cut";
   readonly segment: number;
-  /** First byte discarded; 0 for `index`, which discards nothing. */
+  /**
+   * Position in the segment file from which bytes are discarded; 0 if only the index is rebuilt.
+   */
   readonly position: number;
   readonly discardedBytes: number;
   /**

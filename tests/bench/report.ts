@@ -6,7 +6,7 @@ import type { Figures, RowResult } from "./measure.ts";
 import { type Contender, isPeer } from "./rows.ts";
 import { table } from "./runner.ts";
 
-/** A rate with thousands separated by commas; memory in KiB. */
+/** Formats `bytes` as KiB, `bytes/s` as MiB/s, and anything else as an integer with commas. */
 export function formatRate(rate: number | null, unit: string): string {
   if (rate === null) return "-";
   if (unit === "bytes") return `${(rate / 1024).toFixed(rate < 10_240 ? 1 : 0)} KiB`;

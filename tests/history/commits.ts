@@ -31,7 +31,7 @@ export function* partialCommits(streams: Streams): Generator<Violation> {
   }
 }
 
-/** Checks that the offset in a state's version holds the commit that wrote the state. */
+/** Checks that the record at a state's version, which is an offset, is the commit that wrote it. */
 function* withoutEvent(
   { logs, object, isQuorum }: Stream,
   state: StateRead,

@@ -47,7 +47,7 @@ export function improvesBalance(pass: Pass, shard: Shard, from: string, to: stri
   return capacity.machine > 0 && (isEvener || source.worker < 0 || source.machine < 0);
 }
 
-/** Counts a move that the concurrency limit delays toward both brokers' planned load. */
+/** Counts a move that cannot start yet: one planned leader fewer on `from`, one more on `to`. */
 export function queueMove({ fleet }: Pass, from: string, to: string): void {
   const [source, destination] = [fleet.broker(from), fleet.broker(to)];
   if (source !== undefined) source.queued--;

@@ -86,7 +86,9 @@ export class HeldValues {
     this.#link(handle);
   }
 
-  /** Records that the owner has moved a value to another row. */
+  /**
+   * Updates the row that the value's `Evict` callback receives. Call it when its key changes rows.
+   */
   move(handle: number, row: number): void {
     this.#words[handle * WORDS + ROW] = row;
   }
