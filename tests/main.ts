@@ -51,8 +51,11 @@ async function runTier(tier: TestRun["tier"], files: readonly string[]): Promise
         run.tier === tier && run.permissions === permissions
       )
     );
+  // In-process brokers have no real transport, so a run for another one leaves them out.
+  const isMeant = (file: string) =>
+    !file.startsWith(CONFORMANCE) || !Deno.env.has("TEST_TRANSPORT");
   const parts = [
-    { name: "without permissions", options: ["--parallel"], files: having("none") },
+    { name: "without permissions", options: ["--parallel"], files: having("none").filter(isMeant) },
     {
       name: "with permissions",
       options: ["--parallel", ...PERMISSIONS],

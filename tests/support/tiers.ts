@@ -13,6 +13,8 @@ export const SLOW_FOLDERS: readonly string[] = [
   "tests/browser/",
   "tests/simulation/",
   "tests/interop/",
+  "tests/kafka/",
+  "tests/http/",
   "tests/formats/",
   "tests/support/",
 ];
