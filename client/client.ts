@@ -193,7 +193,8 @@ export class Client implements FelixClient {
     } finally {
       guard.dispose();
     }
-    // A blocked event loop sends no keep-alives: brokers may have dropped the connections.
+    // Watch for a blocked event loop: it sends no keep-alives, so brokers may have dropped the
+    // connections.
     const stallMs = Math.max(settings.idleTimeoutMs - settings.keepAliveMs, 4 * SWEEP_MS);
     this.#core.clock.watchStalls(stallMs, (blockedMs) => {
       for (const { links } of this.#fleet.brokers) {

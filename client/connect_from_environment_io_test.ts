@@ -88,7 +88,7 @@ Deno.test("the environment overrides the file", () => {
   });
 });
 
-Deno.test("an unknown key is an error that names it", () => {
+Deno.test("an unknown key in the configuration file is an error that names the key", () => {
   withFile("event_conn_pool: 1\nevent_con_pool: 1\n", (path) => {
     const error = assertThrows(
       () => configFromEnv({ FELIX_CLIENT_CONFIG: path }),
@@ -98,7 +98,7 @@ Deno.test("an unknown key is an error that names it", () => {
   });
 });
 
-Deno.test("an invalid value is an error, not a default", () => {
+Deno.test("an invalid setting is an error, and does not fall back to the default", () => {
   const wrong: Record<string, string>[] = [
     { FELIX_EVENT_CONN_POOL: "many" },
     { FELIX_EVENT_CONN_POOL: "0" },

@@ -96,7 +96,7 @@ Deno.test("white space around a token is trimmed", async () => {
   assertEquals(broker.auths.map(({ token }) => token), ["kept", "kept", "kept"]);
 });
 
-Deno.test("a refused token is replaced once, on the same connection", async () => {
+Deno.test("a token refused at connect is refreshed and resent on that connection", async () => {
   await using broker = await ScriptedBroker.start({
     auth(stream, { token }) {
       if (token !== "old") return false;
@@ -112,7 +112,7 @@ Deno.test("a refused token is replaced once, on the same connection", async () =
   assert(!client.closed);
 });
 
-Deno.test("a token rejected after connecting is replaced once, for a new stream", async () => {
+Deno.test("a token refused after connecting is refreshed once, and the call succeeds", async () => {
   let valid = "one";
   await using broker = await ScriptedBroker.start({
     auth(stream, { token }) {
@@ -201,7 +201,7 @@ Deno.test("an unknown certificate authority is refused", async () => {
   assertEquals(error.phase, "handshake");
 });
 
-Deno.test("several client ports are used in turn", async () => {
+Deno.test("connections are spread over the ports that a broker advertises", async () => {
   const other = await ScriptedBroker.start();
   await using _other = other;
   await using broker = await ScriptedBroker.start({}, { listenerPorts: [other.port] });
@@ -213,14 +213,14 @@ Deno.test("several client ports are used in turn", async () => {
   assert(other.connections.length > 0);
 });
 
-Deno.test("eager pools are opened during connect", async () => {
+Deno.test("with `pools.eager`, connect opens cache, event and publish connections", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker, { pools: { eager: true } });
   const roles = client.connections().map(({ role }) => role).sort();
   assertEquals(roles, ["cache", "event", "publish"]);
 });
 
-Deno.test("a shared topology has one connection for everything", async () => {
+Deno.test("with pool topology `shared`, all kinds of calls use one connection", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker, { pools: { topology: "shared" } });
   await client.stream("orders").publish("x");

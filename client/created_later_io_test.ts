@@ -44,7 +44,7 @@ Deno.test("a stream or cache that is created a moment later is found", async () 
   }
 });
 
-Deno.test("a missing resource gives not_found if no retry fits in the timeout", async () => {
+Deno.test("a missing resource gives not_found if a retry would exceed the timeout", async () => {
   await using broker = await ScriptedBroker.start({}, { memory: new MemoryBroker() });
   const reconnect = { backoffMs: 1e12, maxBackoffMs: 1e12 };
   await using client = await connectTo(broker, { reconnect, requestTimeoutMs: 5000 });

@@ -54,7 +54,7 @@ Deno.test("close waits for in-flight calls", async () => {
   await closing;
 });
 
-Deno.test("after the drain timeout, reads fail as closed and writes as unknown", async () => {
+Deno.test("when close stops draining, reads fail and writes have an unknown outcome", async () => {
   let seen = 0;
   await using broker = await ScriptedBroker.start({
     publish: () => ++seen > 0,
@@ -80,7 +80,7 @@ Deno.test("unacked publishes are sent before close resolves", async () => {
   await until(() => broker.memory.shard("orders").records.length === 200);
 });
 
-Deno.test("an abort before sending sends nothing and frees its budget", async () => {
+Deno.test("a publish aborted before sending sends nothing and frees its byte budget", async () => {
   const streams: BrokerStream[] = [];
   await using broker = await ScriptedBroker.start({
     publish(stream) {
@@ -117,7 +117,7 @@ Deno.test("an abort after sending leaves a publish's outcome unknown", async () 
   await client.close({ drainMs: 10 });
 });
 
-Deno.test("closing in the middle of a reconnect ends it", async () => {
+Deno.test("closing the client during a reconnect rejects the calls that wait for it", async () => {
   const broker = await ScriptedBroker.start();
   const client = await connectTo(broker, { dialTimeoutMs: 2000 });
   await client.cache("sessions").put("k", "v");

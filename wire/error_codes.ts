@@ -28,7 +28,7 @@ export type ErrorCode =
   | "stream_has_commits"
   | "below_baseline";
 
-/** Ordered by wire number, starting at 1. */
+/** The error codes, ordered by wire number, starting at 1. */
 const CODES: readonly ErrorCode[] = [
   "unauthenticated",
   "forbidden",
@@ -52,7 +52,7 @@ const CODES: readonly ErrorCode[] = [
   "below_baseline",
 ];
 
-/** Ordered by wire byte, starting at 1. */
+/** The retry classes, ordered by wire byte, starting at 1. */
 const CLASSES: readonly RetryClass[] = [
   "retry",
   "retry_after",

@@ -46,7 +46,8 @@ Deno.test("an unknown error number round-trips through its name", () => {
     assertEquals(codeName(number), `code_${number}`);
     if (number !== 0) assertEquals(codeNumber(`code_${number}`), number);
   }
-  // A known number has only its real name, and a number outside 16 bits has none.
+  // `code_<n>` is not accepted if n has a real name or is outside 1 to 65,535, nor is any other
+  // text.
   for (const code of ["code_0", "code_5", "code_65536", "code_", "code_1x", "", "toString"]) {
     assertEquals(codeNumber(code), undefined, code);
   }

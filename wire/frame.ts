@@ -52,7 +52,7 @@ export function endFrame(out: ByteWriter, start: number): void {
  * @throws {WireError} `unknown_flags`
  */
 export function assertKnownFlags(flags: number): void {
-  // Only the three original base flags, which carry records, allow `FLAG_EXTENDED`.
+  // `FLAG_EXTENDED` is allowed only on publishes and event batches, the frames that carry records.
   const hasRecords = (flags & ORIGINAL_FLAGS) !== 0 && (flags & FLAG_BINARY_PUBLISH_ACK) === 0;
   const known = hasRecords ? KNOWN_FLAGS | FLAG_EXTENDED : KNOWN_FLAGS;
   if ((flags & ~known) !== 0) {

@@ -62,7 +62,10 @@ export class FrameReader {
     return this.#end - this.#start;
   }
 
-  /** Whether less than a header is pending, so that an end of stream here is clean (§2.3). */
+  /**
+   * Whether fewer bytes than a header are pending, so that an end of stream here is clean
+   * (spec/wire.md §2.3).
+   */
   get inHeader(): boolean {
     return this.pendingBytes < HEADER_BYTES;
   }
@@ -153,7 +156,8 @@ export class FrameReader {
     // while the large buffer is still allocated.
     const ahead = this.#largeBytes > 0 ? this.#maxBytes : 0;
     const bytes = Math.min(frame + ahead, Math.max(pending * 2, FREE_BYTES, this.#largeBytes));
-    // Fill a buffer before growing it, or every read from a slow sender would cause a copy.
+    // Keep the current buffer until it is full; otherwise every read from a slow sender would cause
+    // a copy.
     const held = this.#capacity;
     return held > pending && held >= FREE_BYTES && held <= bytes * 4 ? held : bytes;
   }

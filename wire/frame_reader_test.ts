@@ -68,7 +68,7 @@ Deno.test("frames are reassembled intact from any chunking", () => {
       const reader = new FrameReader(bounds);
       const bytes = encode(frames);
       const seen: Frame[] = [];
-      // Tiny chunks would need too many reads.
+      // Set a minimum chunk size: tiny chunks of a large input would need too many reads.
       const least = bytes.length >> 11;
       for (let at = 0, turn = 0; at < bytes.length; turn++) {
         const max = Math.max(least, lengths[turn % lengths.length]!);
@@ -170,7 +170,7 @@ Deno.test("a bad header is rejected only once all its bytes have arrived", () =>
   }
 });
 
-Deno.test("the payload limit is exact and can be raised later", () => {
+Deno.test("`maxPayloadBytes` is exact to the byte, and can be raised later", () => {
   const reader = new FrameReader({ maxPayloadBytes: 1000 });
   const frame = { flags: 0, payload: payloadOf(1000, 1) };
   reader.push(encode([frame]));
@@ -249,7 +249,7 @@ Deno.test("consecutive large frames reuse the buffer", () => {
   assertEquals(reader.bufferBytes, 64 * KIB);
 });
 
-Deno.test("frames that arrive in small reads share one buffer", () => {
+Deno.test("large frames that arrive in small reads keep the buffer at a constant size", () => {
   const reader = new FrameReader({ maxBufferBytes: 512 * KIB });
   const frame = encode([{ flags: 0, payload: payloadOf(300 * KIB, 1) }]);
   const sizes = new Set<number>();
@@ -278,7 +278,7 @@ Deno.test("a large partial frame is copied only if the rest does not fit in the 
   assertEquals(starts, [0, 250 * KIB, 100 * KIB - 2 * HEADER_BYTES]);
 });
 
-Deno.test("a paused reader with complete frames pending can still read", () => {
+Deno.test("a reader accepts more bytes while its complete frames are not consumed", () => {
   const reader = new FrameReader({ initialBufferBytes: 64 });
   const frames = Array.from({ length: 50 }, (_, at) => ({ flags: 0, payload: payloadOf(30, at) }));
   // No frames are consumed between the pushes.

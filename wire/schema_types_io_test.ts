@@ -52,7 +52,7 @@ const NAMED = new Map<JsonShape, string>(
     constant.toLowerCase().replace(/(?:^|_)(\w)/g, (_, letter) => letter.toUpperCase()),
   ]),
 );
-/** Shapes whose types have other names. */
+/** The type names of the shapes whose types are not named after them. */
 const RENAMED: Readonly<Record<string, string>> = {
   Routing: "RoutingMapping",
   Start: "SubscribeStart",

@@ -60,7 +60,8 @@ export function rateLimitStore(
     get: async (key) => await counters.get(prefix + key) === null ? undefined : await add(key, 0),
     increment: (key) => add(key, 1),
     async decrement(key) {
-      // If the request's window has ended, the next one must not start below zero.
+      // Undo a decrement that made the count negative, which happens if the request's window had
+      // already ended.
       if ((await add(key, -1)).totalHits < 0) await add(key, 1);
     },
     resetKey: async (key) => void await counters.delete(prefix + key),

@@ -12,7 +12,7 @@ import type { CacheHandle } from "../cache/cache_handle.ts";
 
 /** The store interface that Keyv 5 requires. */
 export interface KeyvStore {
-  /** Required by Keyv; empty. */
+  /** Required by Keyv's store interface; always empty. */
   readonly opts: object;
   /** Set by Keyv. Entries are stored as `NAMESPACE::KEY`. */
   namespace?: string | undefined;

@@ -132,7 +132,7 @@ export class AdminClient implements Disposable {
   readonly caches: Caches;
   /** Brokers. */
   readonly nodes: Nodes;
-  /** Removing machines from the cluster. */
+  /** Calls that remove machines from the cluster. */
   readonly members: Members;
   /** Shard assignments and moves. */
   readonly shards: Shards;
@@ -218,7 +218,10 @@ export class AdminClient implements Disposable {
   }
 }
 
-/** Creates the REST client for `options`. The caller closes `trusting`. */
+/**
+ * Creates the REST client for `options`. `trusting` is a `fetch` that trusts `caCerts`; the caller
+ * closes it.
+ */
 export function restOf(options: AdminOptions, trusting: TrustingFetch | null): Rest {
   const { url, token, tenant } = options;
   return new Rest({

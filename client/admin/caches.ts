@@ -15,7 +15,7 @@ export interface CacheSpec {
   readonly namespace?: string;
   /** Human-readable name; defaults to `name`. */
   readonly displayName?: string;
-  /** 1 to 1024; default 1. */
+  /** Number of shards, 1 to 1024; default 1. */
   readonly shards?: number;
   /** Replicas per shard, leader included, 1 to 9; default 1, or 3 with `felix server`. */
   readonly replicationFactor?: number;

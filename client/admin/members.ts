@@ -24,7 +24,7 @@ export interface Eviction {
   readonly shards: readonly (ShardKey & { readonly reason: string; readonly remedy?: string })[];
 }
 
-/** Removing machines from a cluster. */
+/** Calls that remove machines from a cluster. */
 export interface Members {
   /** The group's id and its removed members. Needs no permission. */
   group(): Promise<MemberGroup>;

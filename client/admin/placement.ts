@@ -36,7 +36,7 @@ export interface Move extends ShardKey {
   readonly lagRecords?: bigint;
   /** Whether the destination has all records. */
   readonly caughtUp: boolean;
-  /** Whether the old leader has stopped. */
+  /** Whether the old leader has stopped serving the shard. */
   readonly drained: boolean;
 }
 

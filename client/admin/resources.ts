@@ -3,8 +3,8 @@
 import type { Query } from "./http/rest.ts";
 
 /**
- * Lets the control plane choose the consistency if none is given and the replication factor is at
- * least 3 or left to the cluster's default.
+ * Builds the query of a create request. It lets the control plane choose the consistency if none is
+ * given and the replication factor is at least 3 or left to the cluster's default.
  */
 export function createQuery(
   { consistency, replicationFactor = Infinity }: {

@@ -44,7 +44,7 @@ export interface ShardAssignment extends ShardKey {
   readonly moveStartedAtMillis?: number;
   /** The reason for the move. */
   readonly moveReason?: "drain" | "balance" | "operator" | "replace" | "restore";
-  /** Set for a stream whose mapping is not `modulo`. */
+  /** How the stream's keys are spread over shards; absent for `modulo`. */
   readonly keyMapping?: KeyMapping;
   /** The leader restarted with a data directory that lacks the shard, and refuses to serve it. */
   readonly copyMissing?: true;
@@ -98,7 +98,9 @@ export interface MoveStep {
   readonly zonesBefore?: number;
   /** Number of zones with a replica after the step. */
   readonly zonesAfter?: number;
-  /** After `keep`: one past the last record that the surviving replica was known to hold. */
+  /**
+   * Set by `Shards.keep`: one past the last record that the surviving replica was known to hold.
+   */
   readonly keptBelow?: number;
 }
 

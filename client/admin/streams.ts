@@ -22,9 +22,9 @@ export type KeyMapping = "modulo" | "jumpHash";
  * `Number.MAX_SAFE_INTEGER` that there is none.
  */
 export interface StreamRetention {
-  /** Seconds; at least 1. */
+  /** Maximum age of a record in seconds; at least 1. */
   readonly maxAgeSeconds: number | null;
-  /** Bytes per shard; at least 1. */
+  /** Maximum size of each shard in bytes; at least 1. */
   readonly maxSizeBytes: number | null;
 }
 
@@ -36,7 +36,7 @@ export interface StreamSpec {
   readonly namespace?: string;
   /** The intended use; default `stream`. */
   readonly kind?: "stream" | "queue";
-  /** 1 to 1024; default 1. */
+  /** Number of shards, 1 to 1024; default 1. */
   readonly shards?: number;
   /** Replicas per shard, leader included, 1 to 9; default 1, or 3 with `felix server`. */
   readonly replicationFactor?: number;

@@ -31,7 +31,10 @@ export interface ExchangeOptions {
   readonly permissions?: readonly string[];
   /** Default `felix-broker`. */
   readonly audience?: Audience;
-  /** A gateway's control plane token. That gateway may then pass the new token to `delegate`. */
+  /**
+   * Control plane token of a gateway, which may then exchange the new token with `delegate` to act
+   * for its owner.
+   */
   readonly actorToken?: string;
 }
 

@@ -51,7 +51,7 @@ export class CacheRequest implements CallWork {
   readonly retrySafe = true;
   /** Byte offset at which the key is expected to end in this request's `cache_value` response. */
   keyEnd = 0;
-  /** Whether the request was sent to the shard's owner according to the routing cache. */
+  /** Whether the request was sent straight to the broker that is cached as the shard's leader. */
   viaOwner = false;
   /** The key's shard; 0 if the request is not routed by shard. */
   shard = 0;

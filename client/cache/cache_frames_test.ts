@@ -115,7 +115,7 @@ Deno.test("the fast path parses cache_ok and leaves other responses to the gener
   for (const json of others) assertEquals(look(json).kind, "other", json);
 });
 
-Deno.test("a response with an unexpected layout is not misread", () => {
+Deno.test("the fast path declines a cache response with an unexpected layout", () => {
   const json =
     '{"type":"cache_value","key":"k","tenant_id":"t","namespace":"n","cache":"c","x":1,' +
     '"value":"dg==","request_id":5}';

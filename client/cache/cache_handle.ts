@@ -44,7 +44,7 @@ export interface CachePutOptions extends CacheWriteOptions {
 export interface CacheLoadOptions extends CallOptions {
   /** Time to live of the loaded value in milliseconds; by default it never expires. */
   readonly ttlMs?: number;
-  /** How long other callers wait for a crashed loader, in milliseconds; default 10,000. */
+  /** Milliseconds that other callers wait if the process running `load` crashes; default 10,000. */
   readonly lockMs?: number;
 }
 

@@ -116,7 +116,7 @@ Deno.test("concurrent requests share streams; responses arrive in any order", as
   assert(new Set(waiting.map(({ stream }) => stream)).size <= 4);
 });
 
-Deno.test("in-flight requests do not exceed the limit", async () => {
+Deno.test("cache requests in flight never exceed `limits.cacheInflight`", async () => {
   const waiting: { stream: BrokerStream; id: bigint }[] = [];
   const script = first(6, (stream, { request_id }) => waiting.push({ stream, id: request_id! }));
   await using broker = await ScriptedBroker.start(script);
@@ -131,7 +131,7 @@ Deno.test("in-flight requests do not exceed the limit", async () => {
   }
 });
 
-Deno.test("a coded error from the broker fails one request, not the stream", async () => {
+Deno.test("a refused get fails with the broker's code, and the next get succeeds", async () => {
   await using broker = await ScriptedBroker.start(
     first(1, (stream) => stream.refuse("forbidden", "fatal")),
   );
@@ -161,7 +161,7 @@ Deno.test("an error response is matched to the oldest pending request", async ()
   await puts[1];
 });
 
-Deno.test("requests queued after a stream-ending error count as not applied", async () => {
+Deno.test("a put queued after a request that ends the stream is resent and succeeds", async () => {
   await using broker = await ScriptedBroker.start({
     message(stream, message) {
       if (message.type !== "cache_put" || message.key !== "bad") return false;
@@ -180,7 +180,7 @@ Deno.test("requests queued after a stream-ending error count as not applied", as
   assertEquals(await sessions.getText("good"), "2");
 });
 
-Deno.test("a lost read is retried, a lost write is not", async () => {
+Deno.test("on a lost connection a get is retried, a put only with `idempotentRetry`", async () => {
   const script = first(2, (stream) => stream.connection.close());
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -213,7 +213,7 @@ Deno.test("an unknown outcome is reported for a write and retried for a read", a
   assertEquals(script.seen, 2);
 });
 
-Deno.test("an unknown request id breaks the stream", async () => {
+Deno.test("a cache response with an unknown request id is a protocol error", async () => {
   const script = first(2, (stream) => stream.send({ type: "cache_ok", request_id: 9999n }));
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -241,7 +241,7 @@ Deno.test("an unknown cache fails with a typed error", async () => {
   await assertRejects(() => client.cache("none").shards(), NotFoundError);
 });
 
-Deno.test("without a code, `forbidden` is terminal and other errors are retried", async () => {
+Deno.test("of errors without a code, only `Forbidden` stops a get from retrying", async () => {
   const script = first(1, (stream) => stream.refuse(undefined, undefined, "Forbidden"));
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -294,7 +294,8 @@ Deno.test("after a timeout, a read fails and a write has an unknown outcome", as
   assertEquals(swept.timeoutMs, 100);
   const write = await assertRejects(() => sessions.put("k", "v"), OutcomeUnknownError);
   assertInstanceOf(write.cause, TimeoutError);
-  // A read may have been cancelled before it was sent; serve all requests from here on.
+  // Count the timed-out get as seen even if it was never sent, so that the broker serves all
+  // further requests.
   await until(() => broker.of("cache_put").length === 1);
   script.seen = 3;
   assertEquals(await sessions.get("k", { timeoutMs: 20_000 }), null);

@@ -115,7 +115,7 @@ function contents(mirror: CacheMirror): string[] {
   return [...mirror.entries()].map(([key, value]) => `${key}=${text.decode(value)}`).sort();
 }
 
-Deno.test("values are added, updated and removed", async () => {
+Deno.test("a mirror adds, updates and removes values as its watch reports them", async () => {
   const { source, mirror, reported } = make();
   await source.bring(put("a", "1", 1), put("b", "", 2));
   let ready = false;
@@ -173,7 +173,7 @@ Deno.test("an expired entry is not returned, even if the timer is late", async (
   await mirror.close();
 });
 
-Deno.test("a wall clock change does not affect an expiry", async () => {
+Deno.test("a wall clock change does not affect when a mirror's entry expires", async () => {
   const { source, clock, mirror } = make();
   clock.wallMs = 50_000;
   await source.bring(put("a", "1", 1, 52_000), put("never", "1", 2, Infinity));
@@ -184,7 +184,7 @@ Deno.test("a wall clock change does not affect an expiry", async () => {
   await mirror.close();
 });
 
-Deno.test("a new snapshot removes the keys that it omits", async () => {
+Deno.test("a mirror removes the keys that a new snapshot omits", async () => {
   const { source, mirror, reported } = make();
   await source.bring(put("a", "1", 1), put("b", "1", 2), put("c", "1", 3));
   await source.bring({ ...put("far", "1", 4), shard: 1 } as FeedItem);

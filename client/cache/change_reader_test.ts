@@ -16,7 +16,7 @@ function change(
   return { key, value, previous };
 }
 
-Deno.test("a waiting reader gets changes in order", async () => {
+Deno.test("a waiting reader of a mirror's changes gets them in order", async () => {
   const reader = new ChangeReader(() => undefined);
   const waiting = [reader.next(), reader.next()];
   reader.push(change("k", a, undefined));
@@ -27,7 +27,7 @@ Deno.test("a waiting reader gets changes in order", async () => {
   ]);
 });
 
-Deno.test("a slow reader gets the latest value per key, and no transient keys", async () => {
+Deno.test("a slow reader gets each key's latest value, but no key set and removed", async () => {
   const reader = new ChangeReader(() => undefined);
   reader.push(change("k", a, undefined));
   reader.push(change("gone", a, undefined));
@@ -41,7 +41,7 @@ Deno.test("a slow reader gets the latest value per key, and no transient keys", 
   assertEquals(await reader.next(), { done: true, value: undefined });
 });
 
-Deno.test("a failure is thrown once, after the queued changes", async () => {
+Deno.test("a reader throws the mirror's failure once, after the queued changes", async () => {
   const reader = new ChangeReader(() => undefined);
   const failure = new Error("lost");
   reader.push(change("k", a, undefined));

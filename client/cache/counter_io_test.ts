@@ -64,7 +64,7 @@ Deno.test("signed 64-bit deltas are sent, others are rejected locally", async ()
   assertEquals(await counters.add("zero", -0), 0n);
 });
 
-Deno.test("a lost add is not retried, a lost get is", async () => {
+Deno.test("after a lost connection a counter get is retried, but an add is not", async () => {
   const lost = (stream: BrokerStream): void => stream.connection.close();
   await using broker = await ScriptedBroker.start(first(lost));
   await using client = await connectTo(broker);
@@ -77,7 +77,7 @@ Deno.test("a lost add is not retried, a lost get is", async () => {
   assertEquals(broker.of("counter_get").length, 2);
 });
 
-Deno.test("an add with an unknown outcome fails, and a rejected add is retried", async () => {
+Deno.test("a counter add is retried if rejected, but not if its outcome is unknown", async () => {
   await using broker = await ScriptedBroker.start(
     first((stream) => stream.refuse("quorum_timeout", "outcome_unknown")),
   );
@@ -116,7 +116,7 @@ Deno.test("a response of the wrong type, or without a sum, fails the stream", as
   await assertRejects(() => client.cache("sessions").get("k"), ProtocolError);
 });
 
-Deno.test("no counter request is sent to a broker without counters", async () => {
+Deno.test("no counter request is sent to a broker that does not support counters", async () => {
   await using broker = await ScriptedBroker.start({}, { features: 0x800 });
   const client = await connectTo(broker);
   const counters = client.counters("sessions");
@@ -129,7 +129,7 @@ Deno.test("no counter request is sent to a broker without counters", async () =>
   await assertRejects(() => counters.get("k"), ClosedError);
 });
 
-Deno.test("a TTL or a delete is unsupported on an older broker or cluster", async () => {
+Deno.test("a counter's TTL or delete is unsupported on an older broker or cluster", async () => {
   for (const isFleet of [false, true]) {
     await using broker = await ScriptedBroker.start({
       message(stream, message) {

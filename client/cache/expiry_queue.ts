@@ -1,9 +1,9 @@
 // A binary heap of keys ordered by expiry. Pure. Changing a key's expiry leaves a stale entry,
-// which the owner identifies; the heap is rebuilt once most entries are stale.
+// which a callback identifies; the heap is rebuilt once most entries are stale.
 
 export interface Expiry {
   readonly key: string;
-  /** Expiry time in milliseconds, on the clock of the queue's owner. */
+  /** Expiry time in milliseconds, on the clock that the caller of `ExpiryQueue` uses. */
   readonly atMs: number;
 }
 

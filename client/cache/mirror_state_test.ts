@@ -66,7 +66,7 @@ Deno.test("replaying a mirror's change events reproduces its entries, including 
   }));
 });
 
-Deno.test("after two snapshots of a shard, only the second one's keys remain", () => {
+Deno.test("if a shard's snapshot restarts, a mirror keeps only the new snapshot's keys", () => {
   const state = new MirrorState(() => undefined);
   const at = (key: string, offset: number): void =>
     state.apply(item({ key, put: true, lifeMs: null, passMs: 0 }, offset, 0), null, 0);

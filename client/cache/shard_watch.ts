@@ -62,7 +62,7 @@ export class ShardWatch implements FrameReceiver {
   #resumeReading: (() => void) | null = null;
   /** Number of consecutive times that the watch was reopened without delivering a change. */
   #failedResumes = 0;
-  /** Whether a change was ever put into the buffer. */
+  /** Whether this watch has ever buffered a change of a key. */
   #changed = false;
 
   /** A watch that is not open yet. */
@@ -182,7 +182,7 @@ export class ShardWatch implements FrameReceiver {
     }
   }
 
-  /** Handles the end of an event stream; returns the reopened stream, or `null`. */
+  /** Reopens the watch after its event stream has ended; returns `null` if the watch is over. */
   async #after(end: StreamEnd, broker: string): Promise<OpenWatch | null> {
     switch (end.kind) {
       case "moved": {

@@ -71,7 +71,7 @@ Deno.test("a prefix watch sees deletes [watch.deletes_arrive_as_changes, CA17]",
   assertEquals(await items(watched, 2), ["u:1=a@0", "u:1-@2"]);
 });
 
-Deno.test("current values first [watch.retained_delivers_state_before_changes]", async () => {
+Deno.test("a snapshot comes first [watch.retained_delivers_state_before_changes]", async () => {
   const { broker, asked } = await watchBroker(inTurn({
     at: 10,
     retained: 2,
@@ -120,7 +120,7 @@ Deno.test("a watch starts at an offset [watch.resumes_from_an_offset, CA18]", as
   assertEquals(watched.resumeOffset, 7n);
 });
 
-Deno.test("compacted history yields a resnapshot, then current values [CA19]", async () => {
+Deno.test("a watch from a compacted offset yields `resnapshot`, then values [CA19]", async () => {
   const { broker } = await watchBroker(inTurn({
     at: 9,
     resnapshot: true,
@@ -201,7 +201,7 @@ Deno.test("options are validated before any request is sent [CA21, CA22]", async
   assertEquals(broker.of("cache_watch").length, 0);
 });
 
-Deno.test("no watch is sent to a broker without watches [CA26]", async () => {
+Deno.test("no watch request is sent to a broker that does not support watches [CA26]", async () => {
   for (const [features, missing] of [[0xc00, "cacheWatch"], [0xc40, "cacheWatchRetained"]]) {
     const { broker } = await watchBroker(inTurn(), { features: features as number });
     await using _broker = broker;
@@ -257,7 +257,7 @@ Deno.test("if one shard cannot be opened, the watch fails and closes the others"
   );
 });
 
-Deno.test("cancelling a read loses nothing, and reads are served in order", async () => {
+Deno.test("cancelling a watch's read loses nothing, and reads are served in order", async () => {
   const { broker, events } = await watchBroker(inTurn({}));
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -274,7 +274,7 @@ Deno.test("cancelling a read loses nothing, and reads are served in order", asyn
   assertEquals([brief(await first), brief(await second)], ["a=1@0", "a=2@1"]);
 });
 
-Deno.test("opening can be cancelled, and closing ends pending reads", async () => {
+Deno.test("opening a watch can be cancelled, and closing it ends pending reads", async () => {
   // This broker neither responds nor ends the stream.
   const silent = await ScriptedBroker.start({
     message: (_stream, { type }) => type === "cache_watch" && new Promise<boolean>(() => undefined),

@@ -79,7 +79,7 @@ export class WatchPosition {
     this.#next = resumeFrom;
   }
 
-  /** The shard moved; its old owner delivered everything below `resumeFrom`, if given. */
+  /** Records that the shard moved; its old leader sent all changes below `resumeFrom`, if given. */
   moved(resumeFrom: bigint | undefined): void {
     if (this.resume !== this.#next || resumeFrom === undefined) return;
     if (this.#next === null || resumeFrom > this.#next) this.#next = resumeFrom;

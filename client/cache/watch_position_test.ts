@@ -23,7 +23,7 @@ Deno.test("a live watch resumes after its last change, or else at its start", ()
   assertEquals([position.start, position.resume], [from(8n), 8n]);
 });
 
-Deno.test("an incomplete snapshot is requested again", () => {
+Deno.test("a watch interrupted during its snapshot requests the snapshot again", () => {
   const position = new WatchPosition(RETAINED);
   position.accepted(RETAINED, started(9n, 3n));
   assertEquals([position.see(8n), position.see(2n)], ["current", "current"]);
@@ -36,7 +36,7 @@ Deno.test("an incomplete snapshot is requested again", () => {
   assertEquals([position.see(11n), position.see(12n)], ["known", "news"]);
 });
 
-Deno.test("an empty snapshot is complete at once", () => {
+Deno.test("a watch's empty snapshot is complete at once", () => {
   const position = new WatchPosition(RETAINED);
   position.accepted(RETAINED, started(9n));
   assertEquals(position.start, from(9n));
@@ -53,7 +53,7 @@ Deno.test("a watch interrupted during a resnapshot restarts from its original of
   assertEquals(position.start, from(10n));
 });
 
-Deno.test("a watch resumes where a lag notice says; a shard move never rewinds it", () => {
+Deno.test("a watch resumes at a lag notice's offset, and a shard move never rewinds it", () => {
   const position = new WatchPosition(from(3n));
   position.accepted(from(3n), started(9n));
   position.see(5n);
@@ -81,7 +81,7 @@ Deno.test("each change is delivered once and in order across any interruption", 
       const asked = position.start;
       position.accepted(asked, started(61n));
       const start = asked.kind === "from" ? asked.offset : 0n;
-      // Duplicates from the broker are harmless.
+      // The broker may resend changes that were already delivered; they must be skipped.
       const sent = all.filter((offset) => offset >= start - 3n).slice(0, length);
       for (const offset of sent) if (position.see(offset) === "news") news.push(offset);
     }

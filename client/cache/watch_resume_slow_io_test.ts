@@ -26,7 +26,7 @@ function moved(events: EventSender, addr: string, resumeFrom?: bigint): void {
   events.finish();
 }
 
-Deno.test("a lost connection resumes at the next offset, without duplicates", async () => {
+Deno.test("a disconnected watch resumes at the next offset, without duplicates", async () => {
   const { broker, asked } = await watchBroker(inTurn(
     { at: 5, play: (events) => events.change("a", "1", 6) },
     {
@@ -63,7 +63,7 @@ Deno.test("a live watch without events resumes at its start offset", async () =>
   assertEquals(starts(asked), ["live", 5n]);
 });
 
-Deno.test("an interrupted snapshot restarts with a resnapshot item", async () => {
+Deno.test("a watch disconnected mid-snapshot yields `resnapshot` and restarts", async () => {
   const { broker, asked, events } = await watchBroker(inTurn(
     { at: 5, retained: 2, play: (sender) => sender.change("a", "1", 1) },
     {
@@ -90,7 +90,7 @@ Deno.test("an interrupted snapshot restarts with a resnapshot item", async () =>
   assertEquals(starts(asked), ["retained", "retained", 7n]);
 });
 
-Deno.test("a retained watch whose history is gone requests a new snapshot", async () => {
+Deno.test("a retained watch whose resume offset was compacted gets a new snapshot", async () => {
   const { broker, asked } = await watchBroker(inTurn(
     { at: 5, retained: 1, play: (events) => events.change("a", "1", 1) },
     { at: 50, resnapshot: true, play: (events) => events.change("b", "1", 40) },
@@ -105,7 +105,7 @@ Deno.test("a retained watch whose history is gone requests a new snapshot", asyn
   assertEquals([starts(asked), watched.resumeOffset], [["retained", 5n, "retained"], 51n]);
 });
 
-Deno.test("after log truncation a retained watch restarts, and others fail", async () => {
+Deno.test("if the resume offset is past the tail, only a retained watch restarts", async () => {
   const { broker, asked } = await watchBroker((message) =>
     message.from_offset === undefined ? { at: 5, retained: 1, play: one } : undefined
   );
@@ -167,7 +167,7 @@ Deno.test("with onLag set to `end`, a watch that falls behind ends", async () =>
   assertEquals([asked.length, watched.resumeOffsets()], [1, new Map([[0, 9n]])]);
 });
 
-Deno.test("a moved shard is followed to its new address", async () => {
+Deno.test("a watch follows a moved shard to its new address", async () => {
   const other = await watchBroker(inTurn({
     at: 12,
     play: (events) => events.change("a", "2", 12),
@@ -192,7 +192,7 @@ Deno.test("a moved shard is followed to its new address", async () => {
   assertEquals(reported, [{ resource: "default/sessions/0", shard: 0, addr, generation: 2n }]);
 });
 
-Deno.test("a move without an offset resumes after the last change", async () => {
+Deno.test("after a shard move with no offset, a watch resumes after its last change", async () => {
   const { broker, asked } = await watchBroker((_message, index) => ({
     at: 5,
     play: (events) => {
@@ -208,7 +208,7 @@ Deno.test("a move without an offset resumes after the last change", async () => 
   assertEquals(starts(asked), ["live", 7n]);
 });
 
-Deno.test("the start position is preserved across redirects [RO9]", async () => {
+Deno.test("a redirected watch asks the new broker for the same start offset [RO9]", async () => {
   const owner = await watchBroker(inTurn({ at: 8, play: (events) => events.change("a", "1", 3) }));
   await using _owner = owner.broker;
   const { broker, asked } = await watchBroker(inTurn());
@@ -269,7 +269,7 @@ Deno.test("an invalid frame counts as a lost stream, and the watch reopens", asy
   assertEquals(starts(asked), ["live", 1n, 1n, 1n]);
 });
 
-Deno.test("a resume that times out reports the loss and the resume offset", async () => {
+Deno.test("a watch whose resume times out yields `shardClosed` with a resume offset", async () => {
   const { broker, asked } = await watchBroker(inTurn({
     at: 5,
     play: (events) => events.change("a", "1", 6),
@@ -286,7 +286,7 @@ Deno.test("a resume that times out reports the loss and the resume offset", asyn
   assertEquals([await watched.next(), starts(asked.slice(0, 2))], [null, ["live", 7n]]);
 });
 
-Deno.test("closing during a resume leaks nothing", async () => {
+Deno.test("closing a reconnecting watch resolves its pending read with null", async () => {
   const { broker, asked } = await watchBroker(inTurn({}));
   await using _broker = broker;
   await using client = await connectTo(broker);

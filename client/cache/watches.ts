@@ -101,7 +101,7 @@ export class Watches {
 
   async #shards(route: Route, options: ResolvedWatch, guard: CallGuard): Promise<number[]> {
     const { key } = options.filter;
-    // Knowing the owners saves a redirect, but is optional.
+    // Look up the shards' leaders first to save a redirect; the watch also works without them.
     await guard.wait(this.#context.routes.prepare(route, false) ?? Promise.resolve());
     if (options.shard !== null) return [options.shard];
     if (key === null) {

@@ -53,7 +53,9 @@ export function resolvePolicy(policy: ReconnectPolicy = {}): ResolvedPolicy {
  * (spec/client.md §23, trap 6).
  */
 export const NOT_FOUND_RETRY_MS = 5000;
-/** Minimum time that must remain before the timeout for a retry after `not_found` to be sent. */
+/**
+ * A call is retried after `not_found` only if at least this much time remains before its timeout.
+ */
 const ANSWER_MARGIN_MS = 250;
 
 /**
@@ -75,7 +77,10 @@ export interface FailedAttempt {
   readonly idempotent: boolean;
   /** Whether a write may be retried when the response shows that nothing was applied. */
   readonly retrySafe: boolean;
-  /** The request was sent to a cached shard owner, not to the entry (bootstrap) broker. */
+  /**
+   * The request went to the broker cached as the shard's leader, not to the entry (bootstrap)
+   * broker.
+   */
   readonly viaOwner: boolean;
   /** Attempts so far, this one included. */
   readonly attempts: number;
@@ -95,7 +100,7 @@ export type RetryDecision =
   | {
     readonly kind: "again";
     readonly delayMs: number;
-    /** The connection is suspect: use another broker if there is one. */
+    /** The connection may be broken, so the retry uses another broker if there is one. */
     readonly elsewhere: boolean;
   };
 
@@ -106,7 +111,10 @@ function retryAfterMs(error: FelixError): number {
   return typeof retryAfterMs === "number" && retryAfterMs > 0 ? retryAfterMs : 0;
 }
 
-/** Whether the connection is suspect. Any broker error code but `draining` shows it is healthy. */
+/**
+ * Whether the error suggests a broken connection. An error code from the broker, other than
+ * `draining`, shows that the connection works.
+ */
 function isConnectionFailure(error: FelixError): boolean {
   return error.brokerCode === undefined || error.brokerCode === "draining";
 }

@@ -62,7 +62,7 @@ Deno.test("after a retryable error from a cached shard owner, the entry broker i
   assertEquals(decide(coded("stale_claim", "retry"), { viaOwner: true }).kind, "again");
 });
 
-Deno.test("retry_after waits at least the requested time", () => {
+Deno.test("a retry after a `retry_after` error waits at least the time that it names", () => {
   const decision = decide(coded("overloaded", "retry_after", 500));
   assertEquals(decision, { kind: "again", delayMs: 500, elsewhere: false });
   const short = decide(coded("overloaded", "retry_after", 1));

@@ -60,7 +60,8 @@ export class Call {
   async connectOptions(): Promise<ConnectOptions> {
     const { isNamed, flags: context } = await this.context();
     return connectionOptions(this.flags, this.host.environment, {
-      // A named context overrides the development broker; the current context is only a fallback.
+      // Ignore the development broker if a context was named explicitly. The current (default)
+      // context is only a fallback.
       development: isNamed ? null : await this.developmentText(),
       context,
     });

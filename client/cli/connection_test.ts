@@ -49,7 +49,7 @@ Deno.test("a context is used when there is no development broker", () => {
   assertEquals(options({ brokers: "elsewhere" }, {}, DEVELOPMENT, context).tenant, "t3");
 });
 
-Deno.test("the error names a missing setting", () => {
+Deno.test("the error for a missing connection setting names that setting", () => {
   assertThrows(() => options({}, {}, null), InvalidArgumentError, "--brokers");
   assertThrows(() => options({}, {}, "{}"), InvalidArgumentError, "felix dev");
 });

@@ -17,7 +17,7 @@ Deno.test("contexts survive a write and read round trip", () => {
   assertThrows(() => chosenContext(contexts, "shp"), InvalidArgumentError, "did you mean shop?");
 });
 
-Deno.test("the error names an invalid line", () => {
+Deno.test("the error for an invalid line of the contexts file names that line", () => {
   for (const line of ["brokers = 7", "colour = 'red'", 'colour = "red"', "[other]", "alpn"]) {
     const text = `[contexts.a]\n${line}\n`;
     assertThrows(() => readContexts(text), InvalidArgumentError, "line 2");
@@ -37,7 +37,7 @@ Deno.test("the contexts file is located by flag, variable, XDG_CONFIG_HOME, then
   assertEquals(contextsPath(NOTHING, {}), null);
 });
 
-Deno.test("a line may end with a comment", () => {
+Deno.test("a line of the contexts file may end with a comment", () => {
   const { named } = readContexts('[contexts.a] # ours\r\ntoken = "x # y"  # "new"\r\n');
   assertEquals(named, new Map([["a", new Map([["token", "x # y"]])]]));
 });

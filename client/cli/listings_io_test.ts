@@ -162,7 +162,7 @@ Deno.test("no listing lets a name forge a line or emit terminal controls", async
   }
 });
 
-Deno.test("an error that echoes a name stays on one line, and is exact in JSON", async () => {
+Deno.test("an error escapes a name's control characters; its JSON has the exact name", async () => {
   let err = "";
   const host: Partial<CommandHost> = { err: (text) => void (err += text) };
   assertEquals(await runCommand(host as CommandHost, [HOSTILE]), 2);
@@ -172,7 +172,7 @@ Deno.test("an error that echoes a name stays on one line, and is exact in JSON",
   assertEquals(JSON.parse(err).error, `no such command: ${HOSTILE}`);
 });
 
-Deno.test("piped values are verbatim, but on one line when preceded by a key", async () => {
+Deno.test("piped `cache watch` output escapes keys but prints values verbatim", async () => {
   const watch = COMMANDS.find(({ name }) => name === "cache watch")!;
   const changes = `${SHOWN}\t(deleted)\n${SHOWN}\t${HOSTILE}\n`;
   assertEquals(await printed(watch, "", [], false), changes);

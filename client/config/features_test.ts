@@ -13,7 +13,7 @@ import { offerOf, servedFeatures, serves } from "./features.ts";
 
 const plain = offerOf({ ackOnCommit: false, publishers: false, times: false });
 
-Deno.test("features that affect every request are offered only when enabled", () => {
+Deno.test("`ackOnCommit` and `publishers` are offered to brokers only when enabled", () => {
   assertEquals(plain.client_features & FEATURE_ACK_ON_COMMIT, 0);
   assertEquals(plain.client_flags & FLAG_EVENT_BATCH_PUBLISHER, 0);
   const all = offerOf({ ackOnCommit: true, publishers: true, times: true });
@@ -29,7 +29,7 @@ Deno.test("features that this client does not implement are not offered", () => 
   assert(plain.client_features > 0x7fff_ffff, "the marker of the second word");
 });
 
-Deno.test("features are looked up by name", () => {
+Deno.test("a broker's negotiated feature bits can be queried by feature name", () => {
   const negotiated = {
     flags: 0x1000,
     features: 0x0000_0004,

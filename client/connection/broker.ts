@@ -177,7 +177,8 @@ export class Broker {
     const { dialTimeoutMs } = this.#core.settings;
     this.lastError ??= `${this.address.text} has not answered yet`;
     try {
-      // A lost broker is probably down, not slow, and its shards may have moved.
+      // Use a short timeout for the first dial after losing the broker: it is probably down, not
+      // slow, and its shards may have moved.
       const timeoutMs = this.#isLost ? Math.min(REDIAL_MS, dialTimeoutMs) : dialTimeoutMs;
       this.#isLost = false;
       const failingMs = Math.max(0, monotonicMs() - (this.#failingSinceMs ?? Infinity));

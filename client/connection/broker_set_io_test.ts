@@ -127,7 +127,7 @@ Deno.test("requests go to the shard owner that the entry broker reports", async 
   ]);
 });
 
-Deno.test("a deposed owner is forgotten, and the entry broker is used at once", async () => {
+Deno.test("after `not_leader` from a cached leader, a publish uses the entry broker", async () => {
   const memory = new MemoryBroker();
   await using owner = await ScriptedBroker.start({
     publish(stream, frame) {
@@ -148,7 +148,7 @@ Deno.test("a deposed owner is forgotten, and the entry broker is used at once", 
   assertEquals([result.broker, result.attempts], [entry.address, 2]);
 });
 
-Deno.test("an ack that names the owner redirects later publishes to it", async () => {
+Deno.test("an ack that names the shard's leader sends later publishes straight to it", async () => {
   const memory = new MemoryBroker();
   await using owner = await ScriptedBroker.start({}, { memory });
   await using entry = await ScriptedBroker.start({

@@ -24,7 +24,10 @@ import { hedgedDial, isUnreachable, staggerAfter } from "./hedged_dial.ts";
  * Deno's default of 100 is too low (spec/client.md §23, trap 1).
  */
 const MAX_EVENT_STREAMS = 4096;
-/** Half of a broker's default idle timeout for TCP clients. */
+/**
+ * If the event loop is blocked for longer, TCP connections are retired. It is half of a broker's
+ * default idle timeout for TCP clients.
+ */
 const TCP_STALL_MS = 30_000;
 /**
  * Matches the QUIC and TLS errors for a connection refused before the handshake, when the broker
@@ -36,7 +39,7 @@ const REJECTED_HINT = "the broker may be at FELIX_MAX_CLIENT_CONNECTIONS, or shu
 /** Receives a connection's events. */
 export interface LinkObserver {
   onClosed(link: Link, info: CloseInfo): void;
-  /** A response was missing or invalid, so other brokers should be preferred. */
+  /** Called after a missing or invalid response; the client should then prefer other brokers. */
   onDistrusted(): void;
 }
 
@@ -286,7 +289,8 @@ async function connectTransport(
     keepAliveMs: settings.keepAliveMs,
     idleTimeoutMs: settings.idleTimeoutMs,
     maxUnidirectionalStreams: MAX_EVENT_STREAMS,
-    // `dial` limits the whole attempt; this only keeps the value within a timer's range.
+    // `dial` enforces the timeout of the whole attempt; `Math.min` only keeps this one within a
+    // timer's range.
     handshakeTimeoutMs: Math.min(settings.dialTimeoutMs, LONGEST_TIMER_MS),
     caCerts: settings.caCerts(),
     ...(settings.clientCert === undefined ? {} : { clientCertificate: settings.clientCert }),
@@ -321,7 +325,8 @@ export async function dial(
   let connection: Connection | null = null;
   let dialling: Promise<Connection> | null = null;
   try {
-    // A slow WebSocket handshake means a busy proxy or slow network; parallel dials worsen it.
+    // Do not dial a WebSocket in parallel: a slow handshake means a busy proxy or a slow network,
+    // and more dials would worsen it.
     const isWebSocket = endpointFor(core.settings, address, port).webSocket !== undefined;
     dialling = hedgedDial(
       (signal) => connectTransport(core, address, port, signal),

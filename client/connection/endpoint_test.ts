@@ -7,7 +7,7 @@ import { resolveSettings } from "../config/settings.ts";
 import { endpointFor, seedWithSameUrl } from "./endpoint.ts";
 import { isUnreachable } from "./hedged_dial.ts";
 
-Deno.test("WebSocket URLs are addresses; paths distinguish proxied brokers", () => {
+Deno.test("WebSocket URLs parse as addresses; different paths are different brokers", () => {
   assertEquals(parseAddresses("ws://[::1]:5000, wss://proxy/a, wss://proxy/b").map((a) => a.text), [
     "[::1]:5000",
     "wss://proxy/a",
@@ -24,7 +24,7 @@ Deno.test("a URL that could leak a token is rejected and not quoted in the error
   }
 });
 
-Deno.test("an advertised address inherits the seed's path, and ws:// only on loopback", () => {
+Deno.test("an advertised address gets the seed URL's path, but its ws:// only on loopback", () => {
   const settings = { addresses: parseAddresses("ws://localhost/felix"), webSocketUrl: undefined };
   for (const [host, plaintext] of [["127.0.0.1", true], ["broker-2", false]] as const) {
     assertEquals(endpointFor(settings, parseAddress(host), 5001), {
@@ -44,7 +44,7 @@ Deno.test("an advertised address is an alias of the seed with the same URL", () 
   assertEquals(seedOf("d:5000", byHost), undefined);
   assertEquals(seedOf("wss://proxy/b", byHost), undefined);
   assertEquals(seedOf("b:5000", () => "no URL"), undefined);
-  // Without a mapping, the path is the first seed's.
+  // Without `webSocketUrl`, an advertised address is dialled with the first seed's path.
   assertEquals(seedOf("proxy:443"), "wss://proxy/a");
   assertEquals(seedOf("c:5000"), undefined);
 });

@@ -9,7 +9,7 @@ import { monotonicMs } from "../runtime/runtime.ts";
 /** An event stream whose `event_stream_hello` frame has been read. */
 export interface EventStream {
   readonly stream: ReceiveStream;
-  /** Holds the bytes read after the hello. */
+  /** The stream's frame reader, which holds the bytes that were read after the hello frame. */
   readonly reader: FrameReader;
 }
 

@@ -83,7 +83,7 @@ Deno.test("the number of event streams waiting for a subscriber is bounded", asy
   assertEquals([events.pending, dropped.length], [3, 1]);
 });
 
-Deno.test("unpaired and silent streams time out", async () => {
+Deno.test("event streams with no subscriber or no hello are cancelled after 30 s", async () => {
   const { router: events, dropped } = router();
   const matched = hello(1n);
   const silent = new HandMadeStream(null);

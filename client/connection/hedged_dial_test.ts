@@ -9,7 +9,7 @@ function connection(closed: string[], name: string): Connection {
   return { close: () => closed.push(name) } as unknown as Connection;
 }
 
-Deno.test("a silent dial is hedged with more attempts; the first success wins", async () => {
+Deno.test("while a dial hangs, more start in parallel, and the first success wins", async () => {
   const signals: AbortSignal[] = [];
   const closed: string[] = [];
   const late: (() => void)[] = [];
@@ -30,7 +30,7 @@ Deno.test("a silent dial is hedged with more attempts; the first success wins", 
   assertEquals(closed, ["late", "late"]);
 });
 
-Deno.test("a rejection is final when no other attempt is in flight", async () => {
+Deno.test("a rejected dial is not retried if no other attempt is in flight", async () => {
   let attempts = 0;
   const refused = new Error("refused");
   const dial = (): Promise<Connection> => {
@@ -41,7 +41,7 @@ Deno.test("a rejection is final when no other attempt is in flight", async () =>
   assertEquals(attempts, 1);
 });
 
-Deno.test("aborting cancels every attempt", async () => {
+Deno.test("aborting a dial cancels all its parallel attempts", async () => {
   const abort = new AbortController();
   const dial = (signal: AbortSignal): Promise<Connection> =>
     new Promise((_, reject) => {
@@ -53,6 +53,6 @@ Deno.test("aborting cancels every attempt", async () => {
   assertEquals(attempts, 3);
 });
 
-Deno.test("dials become rarer in a long outage, but stay within two seconds", () => {
+Deno.test("the delay between dials grows in a long outage, up to two seconds", () => {
   assertEquals([0, 5000, 10_000, 3_600_000].map(staggerAfter), [500, 500, 1000, 2000]);
 });

@@ -139,7 +139,8 @@ export async function withRetries<T>(
       guard.check();
       const error = asFelixError(thrown, operation);
       const decision = classify(core, state, error, attempt.forgetOwner !== null, call.policy);
-      // Forget a cached owner that did not serve this call, so that the next call does not try it.
+      // Forget a cached shard leader that did not serve this call, so that the next call does not
+      // try it.
       if (decision.kind !== "reject" || error.retryable) attempt.forgetOwner?.();
       if (decision.kind === "reject") throw afterRetries(error, state);
       if (decision.kind === "again") await guard.delay(decision.delayMs);

@@ -4,7 +4,7 @@ import { assertMatch, assertRejects } from "@std/assert";
 import { connect } from "../client.ts";
 import { ConnectionError } from "../errors/classes.ts";
 
-Deno.test("a silent broker is reported with the attempts and the total time", async () => {
+Deno.test("the error for a silent broker gives the attempt count and the total time", async () => {
   const silent = Deno.listenDatagram({ transport: "udp", hostname: "127.0.0.1", port: 0 });
   const addresses = `127.0.0.1:${(silent.addr as Deno.NetAddr).port}`;
   const reconnect = { attempts: 3, backoffMs: 1 };

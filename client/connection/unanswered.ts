@@ -31,8 +31,8 @@ export class Unanswered<C extends PipelinedCall> {
   readonly #calls = new Deque<C>();
   #refusedLast = false;
   /**
-   * The broker closes the stream after `forbidden` (spec/wire.md §4.2), but the close may arrive
-   * later.
+   * Whether a `forbidden` error arrived. The broker then closes the stream (spec/wire.md §4.2), but
+   * the close may arrive later.
    */
   #wasForbidden = false;
 

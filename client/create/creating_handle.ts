@@ -14,7 +14,10 @@ const IMMEDIATE = new Set(["batcher", "writable", "work", "workBatch", "consume"
 /** Methods that return an async generator. */
 const GENERATORS = new Set(["jobs", "follow", "readDeadLetters"]);
 
-/** Wraps a handle of `route`. Every method that is not listed above must return a promise. */
+/**
+ * Wraps `handle` so that its calls wait until its stream or cache exists. Every method that is not
+ * in `HANDLES`, `IMMEDIATE` or `GENERATORS` must return a promise.
+ */
 export function creatingHandle<Handle extends object>(handle: Handle, route: Creation): Handle {
   if (route.isEnsured) return handle;
   let waiting = 0;

@@ -129,7 +129,7 @@ export class Creator {
     const { rest, close } = controlPlaneLink(this.#core, this.#access, (ms) => guard.delay(ms));
     try {
       const resources = (kind === "stream" ? streamsOver : cachesOver)(rest, namespace);
-      // A conflict means that another process created it first, with other settings.
+      // Ignore a conflict: another process created the resource first, with other settings.
       const create = () => resources.create({ name }).catch(ignoring("conflict"));
       if (await create().catch(ignoring("not_found")) !== "not_found") return;
       await namespacesOver(rest).create({ namespace }).catch(ignoring("already_exists"));

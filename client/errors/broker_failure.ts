@@ -18,7 +18,7 @@ import type { ErrorDetail, FelixErrorInit, RetryClass } from "./felix_error.ts";
 /** A broker's error response as received. */
 export interface BrokerRefusal {
   readonly message: string;
-  /** Absent from a broker that predates codes. */
+  /** The error code; absent if the broker is too old to send codes. */
   readonly code?: string | undefined;
   readonly retry?: string | undefined;
   readonly reason?: string | undefined;

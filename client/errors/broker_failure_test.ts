@@ -85,7 +85,7 @@ Deno.test("the broker's error details are copied to the error", () => {
   assertEquals(error.detail, { reason: "publish_queue_full", retry_after_ms: 10 });
 });
 
-Deno.test("of errors without a code, only `forbidden` is terminal", () => {
+Deno.test("of the errors without a code, only `forbidden` is never retried", () => {
   const make = (message: string): FelixError => errorFromRefusal({ message }, context);
   for (const text of ["Forbidden", "publish FORBIDDEN here"]) {
     assertInstanceOf(make(text), classes.AuthError);

@@ -44,7 +44,9 @@ interface Polled {
   readonly token?: number | undefined;
 }
 
-/** Whether a retry was rejected with `code` because an earlier attempt had been applied. */
+/**
+ * Whether a retried request was rejected with `code` because its earlier attempt had been applied.
+ */
 export function wasDoneBefore(error: unknown, code: string | null): boolean {
   return error instanceof FelixError && error.code === code && error.attempts > 1;
 }
@@ -234,7 +236,8 @@ export class FelixClaim implements HeldClaim {
   }
 
   async #deadLetter(why: Why | undefined, options: CallOptions): Promise<void> {
-    // Without a fencing token, a late request would take the record from its new holder.
+    // Reject an expired claim here if it has no fencing token: the broker would dead-letter the
+    // record even if another consumer now holds it.
     if (this.token === undefined && !this.#settled && monotonicMs() >= this.#lapsesMs) {
       this.#parts.counters.groups.staleClaims++;
       throw new StaleClaimError({

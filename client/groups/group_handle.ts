@@ -38,9 +38,9 @@ import type { ClaimHandler, GroupWorker, GroupWorkerOptions } from "./worker/wor
 
 /** Assumed duration of a claim, unless the options or the broker give one. */
 const VISIBILITY_MS = 30_000;
-/** A waiting poll visits every shard within this time. */
+/** A long poll over several shards visits each of them within this time. */
 const ROUND_MS = 500;
-/** No retries: a worker schedules its own. */
+/** Retry policy that never retries, for workers, which schedule their own retries. */
 const ONCE: ResolvedPolicy = { attempts: 1, backoffMs: 0, maxBackoffMs: 0, deadlineMs: Infinity };
 
 /**
@@ -135,7 +135,7 @@ export class FelixGroup implements GroupHandle {
       wanted.shard = shards[0]!;
       return await this.#poll(wanted, options);
     }
-    // A poll waits on one shard only, so the wait is divided among the shards.
+    // One poll request can wait on only one shard, so visit the shards in turn with short waits.
     const endMs = monotonicMs() + waitMs;
     const turnMs = Math.max(20, ROUND_MS / shards.length);
     for (let turn = 1;; turn++) {
@@ -162,7 +162,7 @@ export class FelixGroup implements GroupHandle {
 
   /** Builds a claim object from a delivery's identifiers; another client may have claimed it. */
   claimOf({ shard, offset, attempts, logId, token }: Delivery): FelixClaim {
-    // Only the broker knows whether the claim is still valid.
+    // Never expire the claim locally: only the broker knows whether it is still valid.
     const lapsesMs = Infinity;
     const named = { offset, attempts, payload: new Uint8Array(), skipped_before: 0n };
     return new FelixClaim(this.#claims, shard, named, lapsesMs, { logId, token });

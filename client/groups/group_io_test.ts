@@ -89,7 +89,7 @@ Deno.test("nacked and expired records are redelivered [queue.unacknowledged]", a
   assertEquals(client.metrics().groups.staleClaims, 2n);
 });
 
-Deno.test("a claim is extended", async () => {
+Deno.test("extending a claim moves its deadline; an extension of 0 ms is rejected", async () => {
   await using broker = await brokerWith(["a"]);
   await using client = await connectTo(broker);
   const [claim] = await client.group("orders", "g").poll({ visibilityMs: 5000 });
@@ -169,7 +169,7 @@ Deno.test(
   },
 );
 
-Deno.test("redirects lead to the shard's leader and are remembered", async () => {
+Deno.test("group requests follow a redirect; later ones go straight to the leader", async () => {
   const memory = new MemoryBroker();
   memory.fill("orders", ["a", "b", "c"]);
   await using leader = await ScriptedBroker.start({}, { memory });
@@ -211,7 +211,7 @@ Deno.test("an ack or nack follows a redirect", async () => {
   assertEquals(leader.of("group_ack").length, 1);
 });
 
-Deno.test("acks survive a cut connection, whether they arrived or not", async () => {
+Deno.test("an ack survives a cut connection, whether or not its first try arrived", async () => {
   let cuts = 0;
   await using broker = await brokerWith(["a", "b"], {}, {
     async message(stream, message): Promise<boolean> {
@@ -249,7 +249,7 @@ Deno.test("a retried nack or dead letter succeeds if the first was applied", asy
   assertEquals([...broker.memory.groups.group("orders", "g").dead], [1]);
 });
 
-Deno.test("an ack rejected as stale is retried, and then the error is thrown", async () => {
+Deno.test("an ack rejected as stale is retried, and throws after its last attempt", async () => {
   let refusals = 1;
   await using broker = await brokerWith(["a", "b"], {}, {
     message(stream, message): boolean {
@@ -354,7 +354,7 @@ Deno.test("arguments are checked before anything is sent", async () => {
   assertThrows(() => group.consume(() => undefined), ClosedError);
 });
 
-Deno.test("failures are reported with typed errors", async () => {
+Deno.test("group calls throw NotFoundError, or OutcomeUnknownError if unanswered", async () => {
   await using broker = await brokerWith(["a"], {}, {
     message: (stream, message) => {
       if (message.type === "group_ack") return true;
@@ -367,7 +367,7 @@ Deno.test("failures are reported with typed errors", async () => {
   await assertRejects(() => client.group("none", "g").poll(), NotFoundError);
   const group = client.group("orders", "g");
   const [claim] = await group.poll();
-  // Long enough to open a stream: a request that was never sent has a known outcome.
+  // The timeout is long enough for the ack to be sent; an unsent ack would not be outcome unknown.
   const ack = () => claim!.ack({ timeoutMs: 2000 });
   const unanswered = await assertRejects(ack, OutcomeUnknownError);
   assertEquals(unanswered.operation, "group.ack");
@@ -375,7 +375,7 @@ Deno.test("failures are reported with typed errors", async () => {
   assertInstanceOf(lost.cause, ConnectionError);
 });
 
-Deno.test("requests for different shards use different streams", async () => {
+Deno.test("acks for different shards are sent on different transport streams", async () => {
   const streams: BrokerStream[] = [];
   await using broker = await ScriptedBroker.start({
     message(stream, message) {

@@ -11,8 +11,8 @@ import { GroupStream } from "./group_stream.ts";
 import type { SentAs, StreamRequest } from "./group_stream.ts";
 
 /**
- * Milliseconds without a response after which a stream is stalled. Short on a suspect connection,
- * because unanswered requests hold back the group's cursor.
+ * Milliseconds without a response after which a stream counts as stalled. Shorter on a connection
+ * that may be broken, because unanswered requests keep the group's position from advancing.
  */
 const STALL_MS = { trusted: 10_000, suspect: 500 };
 

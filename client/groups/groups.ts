@@ -11,7 +11,7 @@ import { Settles } from "./settles.ts";
 import type { ClaimWorker } from "./worker/worker.ts";
 import type { GroupWorker } from "./worker/worker_types.ts";
 
-/** Fraction of the client's drain time that handlers may use. */
+/** Fraction of a closing client's drain time for which running handlers may continue. */
 const TIMEOUT_SHARE = 0.8;
 
 /** State shared by all groups of a client. */
@@ -21,7 +21,8 @@ export class Groups {
   readonly settles: Settles;
   readonly polls: Polls;
   /**
-   * Shared by acks, nacks and non-waiting polls, so an ack and the next poll go out in one write.
+   * The streams that acks, nacks and non-waiting polls share, so that an ack and the next poll go
+   * out in one write.
    */
   readonly #streams: GroupStreams;
   readonly #workers = new Set<ClaimWorker>();

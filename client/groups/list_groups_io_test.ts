@@ -69,7 +69,7 @@ Deno.test("listing groups fails as unsupported on an older broker", async () => 
   assertEquals(error.feature, GROUP_LIST);
 });
 
-Deno.test("another process's claim is settled by shard and offset", async () => {
+Deno.test("another process's claim can be settled by its shard and offset", async () => {
   const memory = new MemoryBroker();
   memory.fill("orders", ["a", "b"]);
   await using broker = await ScriptedBroker.start({}, { memory });

@@ -36,7 +36,7 @@ export interface PollRequest {
   readonly shard: number;
   readonly maxRecords: number;
   readonly waitMs: number;
-  /** 0 = the broker's default. */
+  /** Duration of the claims in milliseconds; 0 means the broker's default. */
   readonly visibilityMs: number;
   readonly consumer: string | undefined;
   readonly reclaim: boolean;
@@ -46,7 +46,7 @@ export interface PollRequest {
   readonly worker?:
     | { readonly id: number; readonly free: number; readonly isQueue: boolean }
     | undefined;
-  /** Default: the client's policy. */
+  /** Retry policy; defaults to the client's. */
   readonly policy?: ResolvedPolicy;
   /**
    * Called when the poll is overdue; it may still be answered. A new poll would use another
@@ -63,7 +63,9 @@ export interface PollAnswer {
   readonly lapsesMs: number | undefined;
   /** Id of the log that the records were claimed from, if the broker reported it. */
   readonly logId: string | undefined;
-  /** The group has limits or priorities; `undefined` if the broker does not support jobs. */
+  /**
+   * Whether the group has limits or priorities; `undefined` if the broker does not support jobs.
+   */
   readonly isLimited: boolean | undefined;
   /** Fencing token of the claims; `undefined` if the broker does not support workers. */
   readonly token: number | undefined;
@@ -74,7 +76,7 @@ export class Polls {
   readonly #settles: Settles;
   readonly #streams = new PollStreams();
   readonly #shared: GroupStreams;
-  /** Whether the last poll of a shard returned records; absent before its first response. */
+  /** Whether the last poll of each shard returned records; no entry until the first response. */
   readonly #hadRecords = new WeakMap<GroupScope, Map<number, boolean>>();
   /**
    * Polls that are not overdue yet. `sweep` checks them periodically, because a timer per poll
@@ -165,8 +167,8 @@ export class Polls {
         shard,
         feature: "consumerGroup",
         answer: "group_records",
-        // Passing `waitMs` as the elapsed time leaves no time to wait, so the broker responds at
-        // once.
+        // Make the poll return at once: with `waitMs` passed as the elapsed time, no time is left
+        // to wait.
         message: (requestId) => pollMessage(request, requestId, waitMs),
       }, this.#shared.sentAs(1)).finally(watch.stop);
       watch.answered();
@@ -187,8 +189,8 @@ export class Polls {
   }
 
   /**
-   * Builds a poll's result. The claim time assumes that no response is in flight for longer than
-   * the connection's idle timeout.
+   * Builds a poll's result. `claimedAtMs` assumes that no response is in flight for longer than the
+   * connection's idle timeout.
    */
   #answerOf(answer: GroupRecordsMessage, sentAtMs: number): PollAnswer {
     const { records, visible_ms, log_id: logId, limited: isLimited, token } = answer;

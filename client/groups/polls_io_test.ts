@@ -7,7 +7,7 @@ import { connectTo } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
 
-Deno.test("polls of busy shards share a stream; long polls use their own", async () => {
+Deno.test("polls of a shard with a backlog share a stream; long polls use their own", async () => {
   const streams = new Map<BrokerStream, bigint[]>();
   const memory = new MemoryBroker();
   memory.fill("orders", Array.from({ length: 20 }, (_, n) => `${n}`));
@@ -27,7 +27,8 @@ Deno.test("polls of busy shards share a stream; long polls use their own", async
   seen.push(...(await Promise.all(Array.from({ length: 19 }, take))).flat());
   assertEquals(new Set(seen).size, 20);
   assertEquals([...streams.values()].map((waits) => waits.length), [1, 19]);
-  // The first poll finds nothing and then long-polls; the next long-polls at once.
+  // The first poll finds nothing on the shared stream and then long-polls; the second long-polls at
+  // once.
   assertEquals([await take(), await take()], [[], []]);
   const [waiting, shared] = [...streams.values()];
   assertEquals([waiting!.length, shared!.length], [3, 20]);

@@ -21,7 +21,7 @@ class Waiter {
   }
 }
 
-Deno.test("an oversized frame waits until nothing is in flight", () => {
+Deno.test("a frame larger than the byte budget waits until nothing is in flight", () => {
   const budget = new ByteBudget(100);
   const order: number[] = [];
   const small = new Waiter(10, order, 0);
@@ -39,7 +39,7 @@ Deno.test("an oversized frame waits until nothing is in flight", () => {
   assertEquals(budget.usedBytes, 0);
 });
 
-Deno.test("a cancelled waiter unblocks the next one", () => {
+Deno.test("cancelling a waiter for the byte budget unblocks the next one", () => {
   const budget = new ByteBudget(100);
   const order: number[] = [];
   assert(budget.acquire(new Waiter(60, order, 0)));
@@ -51,7 +51,7 @@ Deno.test("a cancelled waiter unblocks the next one", () => {
   assertEquals(order, [2]);
 });
 
-Deno.test("waiters are served in order; only a lone frame may exceed the limit", () => {
+Deno.test("waiters get the byte budget in order; only a lone frame may exceed it", () => {
   const sizes = fc.array(fc.integer({ min: 1, max: 300 }), { minLength: 1, maxLength: 60 });
   fc.assert(fc.property(sizes, fc.infiniteStream(fc.nat(100)), (bytes, picks) => {
     const budget = new ByteBudget(200);

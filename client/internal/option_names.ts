@@ -8,7 +8,9 @@ export type Known<Options> = {
   readonly [Name in keyof Options]-?: true | Known<NonNullable<Options[Name]>>;
 };
 
-/** Bounds the memory and output of a program that passes data as options. */
+/**
+ * Maximum warnings per client; bounds memory and output if a program passes its data as options.
+ */
 const MAX_WARNINGS = 100;
 
 /** Checks the options passed to one client. */

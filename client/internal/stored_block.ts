@@ -7,8 +7,8 @@ import type { RecordBlock } from "@felix/wire";
 
 const KAFKA_STAMP_HEADER = "felix.kafka";
 /**
- * Size of a Kafka stamp: flags, then the timestamp. A bitmap of null header values may follow; such
- * values are read as empty.
+ * Size of the broker's header (stamp) on a Kafka record: flags, then the timestamp. A bitmap of
+ * null header values may follow; such values are read as empty.
  */
 const KAFKA_STAMP_BYTES = 9;
 const NULL_VALUE = 1;

@@ -18,7 +18,7 @@ const IN_FLIGHT = 16;
  */
 const RELEASED_MS = 300_000;
 
-/** A wake-up count large enough to end any parent's wait for its children. */
+/** A count of finished children (wake-ups) large enough to end any parent job's wait. */
 export const ALL_WAKES = 2 ** 30;
 
 /** Splits the children into per-shard batches of up to `size` indexes and calls `ask` for each. */
@@ -100,8 +100,8 @@ export class ParentWakes {
   }
 
   /**
-   * Resolves once the wake-ups were sent or have failed. After a failure, the parent's own timer
-   * wakes it.
+   * Notifies a parent job that `count` children have finished. Resolves once that was sent or has
+   * failed; after a failure, the parent's own timer wakes it.
    */
   wake(parent: ParentPlace, count: number): Promise<void> {
     const key = JSON.stringify(parent);

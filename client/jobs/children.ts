@@ -23,7 +23,10 @@ const DAY_MS = 86_400_000;
  * renews that period.
  */
 const HOLD = { forMs: 30 * DAY_MS, renewAfterMs: 7 * DAY_MS };
-/** A parent checks for lost wake-ups after a quarter of its wait so far, within these bounds. */
+/**
+ * Bounds of the delay after which a waiting parent job rechecks its children, in case a wake-up was
+ * lost. The delay is a quarter of its wait so far.
+ */
 const RECHECK_MS = { min: 15_000, max: 3_600_000 };
 /** Maximum bytes of child jobs added in one batch. */
 const ADD_BYTES = 8 * 1024 * 1024;
@@ -82,7 +85,8 @@ export async function runChildren(call: ChildrenCall): Promise<ChildrenState> {
 
   if (last("results") === undefined) {
     const { kind, failure } = last("failed", "uncaught", "retried") ?? {};
-    // The handler may have acted on the failure, so every later run must see the same failure.
+    // Return the stored child failure: the handler may have acted on it, so every later run must
+    // see the same failure.
     if (failure !== undefined) return { failure, set };
     const results = await store.retrying(() => readResults(call, set, kind === "uncaught"));
     if (!(results instanceof Map)) {
@@ -108,8 +112,8 @@ export async function runChildren(call: ChildrenCall): Promise<ChildrenState> {
 }
 
 /**
- * Adds the children. Returns `all` if no earlier run of the parent added any, so that every child
- * is yet to wake the parent; otherwise `some`.
+ * Adds the child jobs. Returns `all` if no earlier run of the parent added any, so that each child
+ * will still wake the parent when it finishes; otherwise `some`.
  */
 async function add(call: ChildrenCall, planned: ChildSet | undefined): Promise<"all" | "some"> {
   const { name, store, link, link: { scope }, parent } = call;
@@ -127,15 +131,16 @@ async function add(call: ChildrenCall, planned: ChildSet | undefined): Promise<"
         bytes += 256 + job.payload.length;
       }
       await store.retrying(async () => {
-        // Confirm the claim first: a stalled worker must not add children after their ids were
-        // released.
+        // Confirm the parent's claim first: a stalled worker must not add children after their ids
+        // were released.
         await store.load();
         await link.jobs.add(scope, batch, OPERATION, {});
       });
     }
     await store.save({ kind: "added", name });
   } catch (error) {
-    // If the parent was cancelled meanwhile, the cancel missed the children added after it.
+    // If the parent was cancelled meanwhile, cancel its children here: that cancellation missed the
+    // ones added after it.
     if (error instanceof StaleClaimError && await isCancelled(parent)) {
       await cancelChildren(link.jobs, set, {});
     }

@@ -45,7 +45,7 @@ export async function claimJobs<Data, Result>(
     await Promise.allSettled(claims.map((claim) => claim.release()));
     throw options.signal.reason;
   }
-  // A job whose start could not be reported is delivered again when its claim expires.
+  // Omit jobs whose start could not be reported; they are redelivered when their claims expire.
   return started.flatMap((each) => each.status === "fulfilled" ? [each.value] : []);
 }
 
@@ -115,7 +115,7 @@ export class FelixJobClaim<Result> implements types.JobClaim<Result> {
     }
     const waitMs = retry ? delayMs ?? await this.#backoffMs(call) : null;
     await this.#claim.fail(waitMs, describeError(error), call).catch((refusal) => {
-      // Failing a job that has already finished is a no-op, as with the other outcomes.
+      // Ignore the error for a job that has already finished, as the other ways to settle it do.
       if (retry || refusal.code !== "invalid_request") throw refusal;
     });
     const { shard, offset, meta } = this.#held;

@@ -41,7 +41,8 @@ export function textOf(
 ): string | undefined {
   if (value === undefined) return undefined;
   if (typeof value === "bigint" || Number.isSafeInteger(value)) return String(value);
-  // An unsafe number may have been rounded, and could then identify another job.
+  // Reject numbers that are not safe integers: they may have been rounded, and could then identify
+  // another job.
   if (typeof value === "number") {
     refuse(`${name} must be text or a safe integer, not ${value}`, operation);
   }
@@ -59,7 +60,8 @@ export function encode(codec: JobCodec, value: unknown, operation: string): Uint
   try {
     const encoded = codec.encode(value);
     if (typeof encoded === "string") {
-      // One byte per character is enough for ASCII, and most JSON is ASCII.
+      // Try a buffer of one byte per character first: it is enough for ASCII, and most JSON is
+      // ASCII.
       const bytes = slab.take(encoded.length);
       if (encoder.encodeInto(encoded, bytes).read === encoded.length) return bytes;
     }
@@ -132,7 +134,7 @@ export function contentOf(
   if (attempts !== undefined) job.attempts = whole(attempts, "attempts", 1, 0xffff, operation);
   if (dedupeMs !== undefined) job.dedupe_ms = milliseconds(dedupeMs, "dedupeMs", operation);
   if (at !== undefined) job.at_ms = milliseconds(at?.valueOf(), "at", operation);
-  // A delay that was computed from a deadline may be negative.
+  // Treat a negative delay as 0: one that was computed from a deadline may be negative.
   if (Number.isFinite(delayMs)) delayMs = Math.max(delayMs!, 0);
   if (delayMs !== undefined && (delayMs !== 0 || replace)) {
     job.delay_ms = milliseconds(delayMs, "delayMs", operation);

@@ -19,7 +19,7 @@ import { cancelChildrenIn } from "./child_requests.ts";
 import { META_HEADER, parseMeta } from "./job_meta.ts";
 import { childId, decodeProgress, decodeSteps, logLinesOf, type StepEntry } from "./step_format.ts";
 
-/** The pause after a failed wait. */
+/** Pause before a failed request for a job's state is retried. */
 const RETRY_MS = 250;
 /**
  * `follow` sees progress and the job's end immediately, and other state changes within this time.

@@ -53,7 +53,10 @@ export class JobProducer {
   #sequence = 0;
   #isRunning = false;
 
-  /** With an empty `scope.group`, retention does not wait for any group to consume the jobs. */
+  /**
+   * Creates a producer for one shard. With an empty `scope.group`, retention does not wait for any
+   * group to consume the jobs.
+   */
   constructor(groups: Groups, scope: GroupScope, shard: number, routing: StreamRouting) {
     this.#routing = routing;
     this.#groups = groups;
@@ -135,8 +138,9 @@ export class JobProducer {
         answer: "deno.job_added",
         notApplied: () => sent.count--,
         refusedAsFull: () => {
-          // The broker writes delayed jobs separately, so on a full disk a batch that has some may
-          // have been partly added. Any other batch was not applied.
+          // Count the attempt as not applied only for a single job or a batch without delayed jobs:
+          // the broker writes delayed jobs separately, so on a full disk it may have added part of
+          // the batch.
           const isPlain = jobs.every((job) =>
             job.delay_ms === undefined && job.at_ms === undefined
           );

@@ -42,7 +42,10 @@ class JobRunner<Data> {
   readonly #options: WorkOptions<Data>;
   readonly #wakes: ParentWakes;
   readonly #failures = new WeakMap<Claim, { job: RunningJob<Data>; isPermanent: boolean }>();
-  /** The abort reason for parked jobs; shared, because creating a stack trace is expensive. */
+  /**
+   * The abort reason for jobs that are parked (suspended until a wait ends); shared, because
+   * creating a stack trace is expensive.
+   */
   readonly #parked = new ClosedError({ message: "the job will run again", operation: OPERATION });
   #queueBackoff = { askedMs: -Infinity, value: Promise.resolve<JobBackoff | undefined>(undefined) };
 
@@ -153,7 +156,7 @@ class JobRunner<Data> {
   /** Wakes the parent of a child that has completed or was dead-lettered. */
   async #wake(parent: ParentPlace, { shard, offset }: Claim, done: string): Promise<void> {
     if (done === "ack") return await this.#wakes.wake(parent, 1);
-    // Only the broker knows whether a nack used up the job's last attempt.
+    // After a nack, fetch the job: only the broker knows whether that was its last attempt.
     const page = done !== "nack" ? null : await this.#link
       .ask(shard, "deno.job_get", { offset, wait_ms: 0 }, {}).catch(() => null);
     if (done === "deadLetter" || page?.jobs[0]?.state === "dead") {

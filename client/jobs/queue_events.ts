@@ -10,7 +10,7 @@ import type { QueueLink } from "./queue_link.ts";
 import type { QueueEvent, QueueEvents } from "./queue_types.ts";
 
 const WAIT_MS = 5000;
-/** Time allowed for a response beyond its wait, and the pause after a failure. */
+/** Time allowed for a response beyond the requested wait; also the pause after a failure. */
 const ANSWER_MS = 10_000;
 const RETRY_MS = 250;
 

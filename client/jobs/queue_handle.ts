@@ -342,7 +342,7 @@ export class FelixQueue<Data, Result, Input = Data>
       const { jobs, next } = page;
       if (order && !page.descending) throw tooOld("newestFirst", "job.list");
       for (const job of jobs) {
-        // Asked for parked jobs, an older broker lists the retrying ones, so filter them.
+        // Filter here: an older broker that is asked for parked jobs lists the retrying ones.
         if (state !== "parked" || job.parked) yield infoOf(this.#link.codec, shard, job);
       }
       from = next === undefined ? null : { after: next };

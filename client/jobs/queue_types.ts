@@ -31,7 +31,7 @@ export type SchemaResult<Data> =
 
 /** A schema of Zod, Valibot, ArkType or any other library that implements Standard Schema. */
 export interface JobSchema<Data> {
-  /** The standard's entry point. */
+  /** The Standard Schema property that validates a value. */
   readonly "~standard": {
     readonly validate: (value: unknown) => SchemaResult<Data> | Promise<SchemaResult<Data>>;
   };
@@ -39,7 +39,7 @@ export interface JobSchema<Data> {
 
 /** The part of a Standard Schema that declares the type it accepts. */
 export interface SchemaInput<Input> {
-  /** The standard's entry point. */
+  /** The Standard Schema property that declares the input type. */
   readonly "~standard": { readonly types?: { readonly input: Input } | undefined };
 }
 
@@ -50,9 +50,9 @@ export type JobName = string | number | bigint;
 
 /** Converts job data and results to bytes and back. */
 export interface JobCodec {
-  /** A string is stored as UTF-8. */
+  /** Encodes a value; a returned string is stored as UTF-8. */
   encode(value: unknown): BytesLike;
-  /** May throw; the job then becomes a dead letter. */
+  /** Decodes stored bytes. If it throws, the job becomes a dead letter. */
   decode(bytes: Uint8Array): unknown;
 }
 
@@ -423,7 +423,7 @@ export interface ScheduleRule {
   readonly cron?: string | undefined;
   /** IANA zone of `cron`; default UTC. */
   readonly timeZone?: string | undefined;
-  /** At each multiple of this interval since the Unix epoch; at least 100. */
+  /** Fires at each multiple of this many milliseconds since the Unix epoch; at least 100. */
   readonly everyMs?: number | undefined;
   /** How many missed ticks to run after an outage; default `one`. `all` runs at most 1,000. */
   readonly missed?: "one" | "none" | "all" | undefined;

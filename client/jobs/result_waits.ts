@@ -16,7 +16,7 @@ const SHARED_FROM = 32;
 /** Maximum requests in flight, because each occupies a stream; further requests are queued. */
 const MAX_REQUESTS = 256;
 const WAIT_MS = { alone: 5000, crowded: 200 };
-/** Time allowed for a response beyond its wait. */
+/** Time allowed for a response beyond the wait that the request asked for. */
 const ANSWER_MS = 10_000;
 /**
  * How long each job is waited for with its own request after a broker has rejected a batched wait
@@ -111,7 +111,7 @@ export class ResultWaits {
   }
 
   #send(waits: ShardWaits): void {
-    // A cancelled call has already been rejected by its guard.
+    // Drop cancelled waiters; their calls have already been rejected.
     const unsent = waits.unsent = waits.unsent.filter(({ signal }) => !signal.aborted);
     while (unsent.length >= JOB_LIMITS.waitBatch) {
       void this.#waitTogether(waits, unsent.splice(0, JOB_LIMITS.waitBatch), null);
@@ -156,7 +156,8 @@ export class ResultWaits {
       }
       for (const { job, signal, resolve, reject } of sent) {
         if (isPassing(error)) reject(error);
-        // The rejection may apply to only one job, so request each job separately.
+        // The batched request may have been rejected because of one job, so wait for each job
+        // separately.
         else resolve(this.#waitAlone(link, shard, job, signal));
       }
     }

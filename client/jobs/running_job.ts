@@ -1,5 +1,6 @@
-// A job as its handler sees it (spec/jobs.md §8). Rule: a call that has to wait never settles, so
-// no `catch` or `finally` of the handler runs; once no step is running, the job is parked.
+// A job as its handler sees it (spec/jobs.md §8). Rule: a call that has to wait, such as `sleep`,
+// never settles, so no `catch` or `finally` of the handler runs. Once no step is running, the job
+// is parked: returned to the broker until the wait ends.
 
 import { JOB_LIMITS, nameProblem } from "@felix/wire";
 import { InvalidArgumentError, JobError } from "../errors/classes.ts";
@@ -31,7 +32,7 @@ const MAX_LINE_LENGTH = 1000;
 
 interface Wait {
   readonly untilMs: number;
-  /** Number of wake-ups from finished children that end the wait; absent for a `retryAfter`. */
+  /** Number of finished children (wake-ups) that ends the wait; absent for a `retryAfter`. */
   readonly wakes?: number;
   readonly wholeKey?: boolean;
 }
@@ -44,7 +45,7 @@ interface Steps {
   /** The failed `children` calls, by the error that each has thrown. */
   readonly childFailures: Map<unknown, { readonly name: string; release(): Promise<void> }>;
   readonly reports: Set<Promise<void>>;
-  /** Calls in progress, excluding those blocked on a nested call that parks the job. */
+  /** Calls in progress, except steps that are blocked on a nested call that has to wait. */
   readonly busy: Set<Call>;
   /** Called when `busy` becomes empty. */
   onIdle?: () => void;
@@ -202,7 +203,10 @@ export class RunningJob<Data> implements types.Job<Data> {
     );
   }
 
-  /** Whether another attempt would fail with `error` too, or repeat a step's side effect. */
+  /**
+   * Whether `error` must dead-letter the job at once, because another attempt would fail too or
+   * repeat a step's side effect.
+   */
   isFinal(error: unknown): boolean {
     const reason = error instanceof FelixError ? error.detail?.reason : undefined;
     return reason === "step_limit" || reason === "step_result" ||
@@ -280,7 +284,8 @@ export class RunningJob<Data> implements types.Job<Data> {
     const call = { outer: currentStep?.getStore() };
     steps.busy.add(call);
     try {
-      // After the run has ended, only a step that is still running may make further calls.
+      // Once this run of the handler has ended, only a step that is still running may make further
+      // calls.
       const mayStart = (): boolean => this.#end === undefined || steps.busy.has(call.outer!);
       if (mayStart()) await steps.store.load();
       if (mayStart()) {
@@ -290,7 +295,8 @@ export class RunningJob<Data> implements types.Job<Data> {
         const state = await run(steps, stored, call);
         if (!("value" in state)) {
           steps.waits.push(state);
-          // This call has to wait, so the steps that enclose it cannot finish in this run.
+          // This call has to wait, so stop counting the steps that enclose it as running: they
+          // cannot finish in this run of the handler.
           for (let { outer } = call; outer !== undefined; { outer } = outer) {
             steps.busy.delete(outer);
           }
@@ -298,12 +304,14 @@ export class RunningJob<Data> implements types.Job<Data> {
       }
     } catch (error) {
       if (name !== null && kind === "step") steps.names.delete(name);
-      // After the run has ended, only a step that is still running receives the error.
+      // Once this run of the handler has ended, throw the error only into a step that is still
+      // running.
       if (this.#end === undefined || call.outer !== undefined) throw error;
     } finally {
       steps.busy.delete(call);
       if (steps.busy.size === 0) steps.onIdle?.();
-      // Defer parking, because the handler may start another step with this step's result.
+      // Do not suspend (park) the job at once: the handler may start another step with this step's
+      // result.
       if (steps.busy.size === 0 && steps.waits.length > 0) {
         afterWrites(() => this.#parkIfIdle(steps));
       }

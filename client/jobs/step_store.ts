@@ -36,7 +36,7 @@ export function stepLimit(message: string): FelixError {
   return new FelixError("limit_exceeded", { message, operation: OPERATION, detail });
 }
 
-/** The stored entries of one job, as of its claim. */
+/** The stored steps and progress of one job, loaded under its current claim. */
 export class StepStore {
   readonly #link: QueueLink;
   readonly #job: WorkerJob;
@@ -81,7 +81,7 @@ export class StepStore {
    */
   async load(): Promise<void> {
     await this.retrying(() => this.#job.renewIfLapsed());
-    // Between two claims of this worker, another worker may have stored steps.
+    // Reload if the job's claim has changed: another worker may have stored steps in between.
     if (this.#loadedBy !== this.#job.claim) await this.#flush();
   }
 

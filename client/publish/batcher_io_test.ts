@@ -21,7 +21,7 @@ async function counting(memory = new MemoryBroker()) {
   return { broker, frames };
 }
 
-Deno.test("records share frames; each gets its own offset", async () => {
+Deno.test("batched records share frames, and each gets its own offset", async () => {
   const { broker, frames } = await counting();
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -40,7 +40,7 @@ Deno.test("records share frames; each gets its own offset", async () => {
   assertEquals(broker.memory.texts("orders"), Array.from({ length: 10 }, (_, n) => `r${n}`));
 });
 
-Deno.test("a frame is also sent when it reaches the byte or delay limit", async () => {
+Deno.test("a batcher also sends a frame when it reaches the byte or delay limit", async () => {
   const { broker, frames } = await counting();
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -114,7 +114,7 @@ Deno.test("a web stream publishes every record and fails on the first error", as
   await assertRejects(() => writer.close(), FelixError);
 });
 
-Deno.test("options are checked", async () => {
+Deno.test("a batcher rejects invalid options", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   const orders = client.stream("orders");

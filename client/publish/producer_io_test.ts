@@ -116,7 +116,7 @@ Deno.test("batches are numbered per shard and answered with offsets", async () =
   assertEquals(client.metrics().publish.inflightBytes, 0);
 });
 
-Deno.test("batches are pipelined within the window", async () => {
+Deno.test("a producer pipelines its batches, up to its window of unacknowledged ones", async () => {
   const world = new World();
   await using broker = await world.start();
   await using client = await connectTo(broker);
@@ -131,7 +131,7 @@ Deno.test("batches are pipelined within the window", async () => {
   assertEquals(broker.memory.texts("orders"), Array.from({ length: 10 }, (_, at) => `${at}`));
 });
 
-Deno.test("without a granted window one batch is in flight", async () => {
+Deno.test("a producer has one batch in flight if the broker grants no publish window", async () => {
   const world = new World();
   const features = FEATURES & ~FEATURE_PUBLISH_PIPELINE;
   await using broker = await world.start({ features: features >>> 0 });
@@ -171,7 +171,7 @@ Deno.test("a batch is retried when the broker confirms that nothing was applied"
   assertEquals(broker.memory.texts("orders"), ["a", "b"]);
 });
 
-Deno.test("a batch reported as refused is never written", async () => {
+Deno.test("a producer's batch that was reported as refused is never written later", async () => {
   const world = new World();
   await using broker = await world.start();
   await using client = await connectTo(broker);
@@ -192,7 +192,7 @@ Deno.test("a batch reported as refused is never written", async () => {
   assertEquals([broker.memory.texts("orders"), producer.state], [["a", "c"], "ready"]);
 });
 
-Deno.test("a batch reported as in doubt is retained and resent first", async () => {
+Deno.test("a producer's batch with an unknown outcome is resent before later batches", async () => {
   const world = new World();
   await using broker = await world.start();
   await using client = await connectTo(broker, { reconnect: { attempts: 2, backoffMs: 5 } });
@@ -253,7 +253,7 @@ for (
   });
 }
 
-Deno.test("a producer unknown to the shard reinitialises if configured to", async () => {
+Deno.test("a producer that the shard no longer knows gets a new id, if configured to", async () => {
   const world = new World();
   await using broker = await world.start();
   await using client = await connectTo(broker);
@@ -283,7 +283,7 @@ Deno.test("a producer follows a redirect to the leader", async () => {
   assertEquals(world.memory.texts("orders"), ["a", "b"]);
 });
 
-Deno.test("a broker without binary batch support receives JSON", async () => {
+Deno.test("a producer sends JSON to a broker without binary idempotent publishes", async () => {
   const world = new World();
   const got: string[] = [];
   world.message = (stream, message) => {

@@ -58,11 +58,14 @@ export class ProducerShard implements RetryState {
   #producerId: bigint;
   #nextSequence = 0n;
   /**
-   * Whether a new producer id is needed, because sequence numbers after a dropped batch were
-   * already used.
+   * Whether a new producer id is needed, because a batch was dropped after later sequence numbers
+   * had already been used.
    */
   #isSpent = false;
-  /** Batches with sequence numbers, oldest first; the stream's `unanswered` is a prefix. */
+  /**
+   * Batches that have sequence numbers, oldest first; the first ones are those in flight on the
+   * stream.
+   */
   readonly #numbered: ProducerBatch[] = [];
   readonly #waiting: Deque<ProducerBatch> = new Deque();
   #stream: ProducerStream | null = null;
@@ -193,8 +196,8 @@ export class ProducerShard implements RetryState {
     }
     const once = this.#numbered.every((batch) => batch.attempts <= 1);
     if (reason === "unknown_producer" && this.#host.reinitialises && once) {
-      // A new producer id is safe: the broker wrote none of these batches. The old id is unusable,
-      // because the broker now accepts only sequence 0 for it.
+      // Continue under a new producer id, which is safe because the broker wrote none of these
+      // batches. The old id is unusable: the broker now accepts only sequence 0 for it.
       return void this.#reinitialise();
     }
     this.#host.stop(new ProducerError(reason, init));
@@ -263,7 +266,8 @@ export class ProducerShard implements RetryState {
   }
 
   /**
-   * The oldest batch may have been written, so retain all sequenced batches and resend them first.
+   * Fails the callers but retains all batches that have a sequence number, to resend them first:
+   * the oldest one may have been written.
    */
   #keep(error: FelixError): void {
     const { counters } = this.#host.core;
@@ -284,8 +288,8 @@ export class ProducerShard implements RetryState {
   }
 
   /**
-   * The oldest batch was not written, so neither was any later one: a shard accepts sequence
-   * numbers only in order. Retains only the batches already reported as possibly written.
+   * Drops the pending batches, except those already reported as possibly written. The oldest was
+   * not written, so neither was any later one: a shard accepts sequence numbers only in order.
    */
   #drop(error: FelixError): void {
     const batches = this.#numbered.splice(0);
@@ -328,7 +332,8 @@ export class ProducerShard implements RetryState {
       }
       const batch = this.#numbered[at]!;
       const error = stream.unserved(batch);
-      // Reject the batch in order, as a broker would: after all earlier batches are answered.
+      // Fail a batch that the broker does not support only after all earlier batches are answered,
+      // as a broker would.
       if (error !== null) return at === 0 ? this.#giveUp(error) : undefined;
       stream.send(batch, this.#producerId);
     }

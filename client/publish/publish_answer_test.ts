@@ -72,7 +72,7 @@ Deno.test("a frame that is not a publish response fails the stream", () => {
   assertThrows(() => readAnswer(0x0004, new Uint8Array(8), "h:1"), ProtocolError);
 });
 
-Deno.test("a publish refused by a former leader is a redirect", () => {
+Deno.test("a `publish_refused` with reason `not_leader` is parsed as a redirect", () => {
   const reason = { not_leader: { node_id: "b" } };
   const { refusal } = ofMessage({ type: "publish_refused", request_id: 1n, reason, message: "m" });
   assertEquals(refusal, { message: "m", code: "not_leader", retry: "redirect" });

@@ -21,11 +21,11 @@ export interface CallLane {
   readonly viaOwner: boolean;
   /** Publishes that wait for a stream (writer) to send them on. */
   readonly waiting: Iterable<PublishCall>;
-  /** Sends a call, or queues it until there is a writer. */
+  /** Sends a call, or queues it until there is a publish stream to send it on. */
   enqueue(call: PublishCall): void;
-  /** Puts publishes that a writer never sent back at the front of the queue, in order. */
+  /** Puts publishes that their stream never sent back at the front of the queue, in order. */
   requeue(calls: readonly PublishCall[]): void;
-  /** Called when a writer has settled or returned a call. */
+  /** Called when a publish stream (writer) has settled or returned one of this queue's calls. */
   released(): void;
   writerEnded(writer: object): void;
   /** Fails the waiting calls. */

@@ -56,13 +56,17 @@ export function unserved(content: FrameContent, channel: Channel): UnsupportedEr
   return new UnsupportedError({ message: `${broker} does not serve ${feature}`, ...about });
 }
 
-/** The key and header blocks to send on `channel`; a trace context alone may be omitted. */
+/**
+ * The encoded keys and headers to send on `channel`. They are omitted if they hold only the trace
+ * context and might make the publish fail.
+ */
 export function blocksFor(
   { blocks, scope, ack }: FrameContent,
   channel: Channel,
 ): readonly Uint8Array[] | undefined {
   if (blocks === null || !blocks.isTraceOnly) return blocks?.each;
-  // A broker that cannot store headers silently drops an unacked publish that has headers.
+  // Omit the trace headers from an unacked publish: a broker that cannot store headers would
+  // silently drop it.
   const isSafe = ack !== 0 && !scope.refusedHeaders && serves(channel.negotiated!, "recordHeaders");
   return isSafe ? blocks.each : undefined;
 }

@@ -109,7 +109,7 @@ Deno.test("publishes are sent in order, and acks may arrive in any order", async
   assertEquals(new Set(held.frames.map(({ stream }) => stream)).size, 1);
 });
 
-Deno.test("unacknowledged publishes never exceed the window", async () => {
+Deno.test("unacknowledged publishes never exceed the window that the broker grants", async () => {
   const held = new Held();
   await using broker = await ScriptedBroker.start(held, { publishWindow: 3 });
   await using client = await connectTo(broker);
@@ -121,7 +121,7 @@ Deno.test("unacknowledged publishes never exceed the window", async () => {
   }
 });
 
-Deno.test("without a window, the queue depth limits unacknowledged publishes", async () => {
+Deno.test("with no window from the broker, `publishQueueDepth` limits publishes", async () => {
   const held = new Held();
   await using broker = await ScriptedBroker.start(held, { publishWindow: 0, features: 0x800 });
   await using client = await connectTo(broker, { limits: { publishQueueDepth: 4 } });
@@ -179,14 +179,14 @@ Deno.test("keys select shards, and each shard has its own stream", async () => {
   assertEquals(await wide.routing(), { shards: 8, mapping: "jumpHash" });
 });
 
-Deno.test("without a shard count, a keyed publish uses the entry broker", async () => {
+Deno.test("a keyed publish reports shard null if the broker gives no shard counts", async () => {
   await using broker = await ScriptedBroker.start({}, { features: 0x800 });
   await using client = await connectTo(broker);
   assertEquals((await client.stream("orders").publish("x", { key: "" })).shard, null);
   assertEquals(broker.of("stream_shards").length, 0);
 });
 
-Deno.test("an unknown stream is typed [error.unknown_stream_is_typed]", async () => {
+Deno.test("an unknown stream gives NotFoundError [error.unknown_stream_is_typed]", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker, { reconnect: { attempts: 2, backoffMs: 1 } });
   const error = await assertRejects(() => client.stream("nothing").publish("x"), NotFoundError);
@@ -290,7 +290,7 @@ Deno.test(
   },
 );
 
-Deno.test("a response to an unknown publish breaks the stream", async () => {
+Deno.test("an ack with an unknown request id gives the publish an unknown outcome", async () => {
   let frames = 0;
   await using broker = await ScriptedBroker.start({
     publish(stream) {
@@ -306,7 +306,7 @@ Deno.test("a response to an unknown publish breaks the stream", async () => {
   assertEquals((await orders.publish("b")).offset, 0n);
 });
 
-Deno.test("an error without a code is final and retires the connection", async () => {
+Deno.test("a publish error without a code is not retried and retires the connection", async () => {
   let frames = 0;
   await using broker = await ScriptedBroker.start({
     publish(stream, frame) {
@@ -342,7 +342,7 @@ Deno.test("a timeout gives an unknown outcome, and a late ack is harmless", asyn
   assertEquals(broker.connections.length, 1);
 });
 
-Deno.test("the default timeout needs no timer per call", async () => {
+Deno.test("a publish without its own timeout ends at the client's `requestTimeoutMs`", async () => {
   const held = new Held();
   await using broker = await ScriptedBroker.start(held);
   await using client = await connectTo(broker, { requestTimeoutMs: 100 });

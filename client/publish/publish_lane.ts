@@ -10,11 +10,13 @@ import type { CallLane, PublishCall, PublishScope } from "./publish_call.ts";
 import type { PublishWriter } from "./publish_writer.ts";
 
 export interface LaneHost {
-  /** A writer for the lane, to the shard's owner or to the entry broker. */
+  /**
+   * Gets a stream (writer) for a shard's publish queue, to the shard's leader or the entry broker.
+   */
   bind(lane: PublishLane): Promise<{ writer: PublishWriter; viaOwner: boolean }>;
   /** Address of the shard's cached owner, if any. */
   ownerAddress(lane: PublishLane): string | undefined;
-  /** Handles a failure to get a writer; returns the calls to retry, and the delay. */
+  /** Handles a failure to open a publish stream; returns the calls to retry, and the delay. */
   bindFailed(
     lane: PublishLane,
     calls: readonly PublishCall[],
@@ -26,11 +28,11 @@ export class PublishLane implements CallLane {
   readonly scope: PublishScope;
   /** `null` if the stream's shard count is unknown. */
   readonly shard: number | null;
-  /** Which of several writers to use when publishes go round robin. */
+  /** Index of the publish stream to use when publishes go round robin. */
   readonly turn: number;
   /** Whether these publishes go to the shard's cached owner rather than to the entry broker. */
   viaOwner = false;
-  /** Number of calls handed to the writer that it has not settled yet. */
+  /** Number of calls handed to the publish stream that it has not settled yet. */
   outstanding = 0;
   overQuota: CallLane["overQuota"] = null;
   readonly #host: LaneHost;
@@ -41,7 +43,7 @@ export class PublishLane implements CallLane {
   #stopRetry: (() => void) | undefined;
   #closedWith: FelixError | null = null;
 
-  /** A lane without a writer. */
+  /** Creates a shard's publish queue (lane), which has no stream to send on yet. */
   constructor(host: LaneHost, scope: PublishScope, shard: number | null, turn: number) {
     this.#host = host;
     this.scope = scope;
@@ -49,7 +51,7 @@ export class PublishLane implements CallLane {
     this.turn = turn;
   }
 
-  /** Sends a call, or queues it until there is a writer to send it on. */
+  /** Sends a call, or queues it until there is a publish stream to send it on. */
   enqueue(call: PublishCall): void {
     const writer = this.#writer;
     if (writer !== null && this.#queue.size === 0 && this.#fits(writer)) {
@@ -61,33 +63,34 @@ export class PublishLane implements CallLane {
     this.#advance();
   }
 
-  /** Puts calls that the writer never sent back at the front of the queue, in order. */
+  /** Puts calls that their stream never sent back at the front of the queue, in order. */
   requeue(calls: readonly PublishCall[]): void {
     const later = this.#queue.takeAll();
     for (const call of [...calls, ...later]) this.#queue.push(call);
     this.outstanding -= calls.length;
-    // When the client closes, its writers return their unsent calls.
+    // If this queue is closed, fail the returned calls: publish streams return their unsent calls
+    // when the client closes.
     if (this.#closedWith !== null) this.#failQueued(this.#closedWith);
     else this.#advance();
   }
 
-  /** Called when the writer has settled or returned a call. */
+  /** Called when the publish stream (writer) has settled or returned one of this queue's calls. */
   released(): void {
     this.outstanding--;
     if (this.#queue.size > 0 && this.outstanding === 0 && !this.#draining) this.#advance();
   }
 
-  /** Called when the lane's writer has ended. */
+  /** Called when the stream (writer) that sends this queue's publishes has ended. */
   writerEnded(writer: PublishWriter): void {
     if (this.#writer === writer) this.#writer = null;
   }
 
-  /** Calls that wait for a writer. */
+  /** Calls that wait for a publish stream. */
   get waiting(): Iterable<PublishCall> {
     return this.#queue;
   }
 
-  /** Fails the waiting calls and stops requesting writers. */
+  /** Fails the waiting calls and stops requesting publish streams. */
   close(error: FelixError): void {
     this.#closedWith = error;
     this.#stopRetry?.();

@@ -22,12 +22,15 @@ const HIGH_WATER_BYTES = 128 * 1024;
 export interface Window {
   used: number;
   readonly limit: number;
-  /** Wakes the streams that share the window when it has space. */
+  /** Callbacks that wake the streams that share the window when it has space. */
   readonly pumps: Set<() => void>;
 }
 
 export interface WriterHost {
-  /** An acked frame was answered, or an unacked one accepted (`answer` is `null`). */
+  /**
+   * Called when a publish got its response, or when one with ack `none` was sent (`answer` is
+   * `null`).
+   */
   answered(call: PublishCall, answer: PublishAnswer | null, writer: PublishWriter): void;
   /** A frame was not sent because the broker lacks a feature that it needs. */
   unsent(call: PublishCall, error: FelixError): void;

@@ -288,8 +288,8 @@ export class Publisher implements LaneHost, WriterHost {
       lane.overQuota = null;
       return lane.enqueue(call);
     }
-    // Fail locally: the broker would reject this publish too, wasting capacity that its other
-    // clients need.
+    // The shard is over quota, so fail without sending: the broker would reject this publish too,
+    // wasting capacity that its other clients need.
     call.attempts++;
     microtask(() => call.state !== "done" && this.#failed(call, overQuota.error));
   }
@@ -310,7 +310,7 @@ export class Publisher implements LaneHost, WriterHost {
 
   #again(call: PublishCall): void {
     call.state = "waiting";
-    // Defer the retry: the writer is still settling this call.
+    // Defer the retry: the publish stream is still settling this call.
     microtask(() => call.state === "waiting" && this.#start(call));
   }
 

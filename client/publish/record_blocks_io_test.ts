@@ -117,7 +117,7 @@ Deno.test("the active span is published, unless overridden or disabled", async (
   assertEquals(seen, ["traceparent=span", "traceparent=own", "", ""]);
 });
 
-Deno.test("a trace context never makes a publish fail", async () => {
+Deno.test("an automatic trace context header never makes a publish fail", async () => {
   using _telemetry = telemetry("span");
   for (const headers of ["unknown", "refused"] as const) {
     for (const isIdempotent of [false, true]) {
@@ -148,7 +148,7 @@ Deno.test("an event carries its key, its headers and its publisher's span", asyn
   assertEquals(broker.auths[0]!.client_flags_ext, 1);
 });
 
-Deno.test("headers count against a subscription's buffer", () => {
+Deno.test("headers count toward the byte limit of a subscription's buffer", () => {
   const queue = new EventQueue({ tenant: "t", namespace: "n", stream: "s", shard: 0 }, 9, 100);
   const run = { records: new Uint8Array(4), prefixBytes: 4, count: 1 };
   const head = { base: null, skippedBefore: 0n, droppedBefore: 0n, publisher: undefined };
@@ -158,7 +158,7 @@ Deno.test("headers count against a subscription's buffer", () => {
   assertEquals(queue.bytes, 0);
 });
 
-Deno.test("queued writes of a writable keep their own span", async () => {
+Deno.test("each queued write to `writable()` carries its caller's trace span", async () => {
   const seen: string[] = [];
   await using broker = await noting(seen);
   await using client = await connectTo(broker);

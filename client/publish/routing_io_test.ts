@@ -58,7 +58,7 @@ Deno.test("a keyed publish after an unkeyed one still fetches the shard count", 
   assertEquals(broker.of("stream_shards").length, 1);
 });
 
-Deno.test("owners are looked up again when the entry broker refuses a shard", async () => {
+Deno.test("shard leaders are looked up again when the entry broker refuses a shard", async () => {
   const memory = new MemoryBroker({ wide: 4 });
   let asked = 0;
   await using broker = await ScriptedBroker.start({
@@ -107,12 +107,12 @@ Deno.test("other brokers are asked for the leader before a lost one is redialled
   while (lost.connections.length === 0) await orders.publish("x");
   owner = entry.address;
   await lost.stop();
-  // A publish that is written before the client learns of the close has an unknown outcome.
+  // Wait until the client has seen the close: a publish sent before that has an unknown outcome.
   await until(() => client.metrics().connections.closed >= lost.connections.length);
   assertEquals((await orders.publish("y", { timeoutMs: 20_000 })).attempts <= 2, true);
 });
 
-Deno.test("after a quota rejection, the retry goes to the same owner", async () => {
+Deno.test("after a quota rejection, a publish is retried on the same shard leader", async () => {
   const memory = new MemoryBroker();
   const features = (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS | FEATURE_TOPOLOGY) >>> 0;
   let refusals = 0;
@@ -163,7 +163,7 @@ Deno.test("shards beyond the `shardStreams` limit share pooled transport streams
   assertEquals(used.size, 3, "two of their own and one for all others");
 });
 
-Deno.test("round robin spreads over all pooled streams", async () => {
+Deno.test("with `roundRobin`, publishes are spread over all pooled streams", async () => {
   const streams = new Set<BrokerStream>();
   await using broker = await ScriptedBroker.start({
     publish(stream) {
@@ -205,7 +205,7 @@ Deno.test("a per-connection publish window is shared by all its streams", async 
   await Promise.all(sent);
 });
 
-Deno.test("a shard's publishes change streams only when no ack is pending", async () => {
+Deno.test("a shard's publishes switch to the leader only once earlier ones are acked", async () => {
   const memory = new MemoryBroker();
   const order: string[] = [];
   await using owner = await ScriptedBroker.start({
@@ -238,7 +238,7 @@ Deno.test("a shard's publishes change streams only when no ack is pending", asyn
   assertEquals(order, ["entry a", "entry b", "owner c"]);
 });
 
-Deno.test("unacked frames that the transport did not take count as lost", async () => {
+Deno.test("publishes with ack none still unsent at a disconnect count as lost", async () => {
   await using broker = await ScriptedBroker.start({
     // The broker stops reading, so flow control blocks the client.
     publish: () => new Promise<boolean>(() => undefined),
@@ -264,7 +264,7 @@ Deno.test("unacked frames that the transport did not take count as lost", async 
   assertEquals((await settled).length, 30);
 });
 
-Deno.test("a multi-key batch is not resent to the shard of its first key", async () => {
+Deno.test("a multi-key batch fails, and is not rerouted, if the shard count changed", async () => {
   const memory = new MemoryBroker({ wide: 2 });
   await using broker = await ScriptedBroker.start({
     publish(stream, frame) {

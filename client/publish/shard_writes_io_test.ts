@@ -35,7 +35,7 @@ const MISMATCH = {
   reason: { offset_mismatch: { tail: 9n } },
 };
 
-Deno.test("a named shard needs no owner lookup on a standalone broker", async () => {
+Deno.test("publishing to a shard number on a standalone broker needs no lookup", async () => {
   await using broker = await answering([PRODUCER, WRITTEN, WRITTEN, WRITTEN]);
   await using client = await connectTo(broker);
   const orders = client.stream("orders");
@@ -54,7 +54,7 @@ Deno.test("a named shard needs no owner lookup on a standalone broker", async ()
   assertEquals(broker.of("shard_owners"), []);
 });
 
-Deno.test("a field that the broker would ignore is not sent", async () => {
+Deno.test("a call with an option that the broker would ignore fails as unsupported", async () => {
   await using broker = await answering([], 0);
   await using client = await connectTo(broker);
   const orders = client.stream("orders");
@@ -88,7 +88,7 @@ Deno.test("records with mixed keys reach their shards and fail independently", a
   );
 });
 
-Deno.test("the shard count is sent again when publishes switch between streams", async () => {
+Deno.test("a shard count is declared again when publishes go to a different stream", async () => {
   await using broker = await answering([]);
   const pools = { publish: { connections: 1, streamsPerConnection: 1, shardStreams: 0 } };
   await using client = await connectTo(broker, { pools });
@@ -98,7 +98,7 @@ Deno.test("the shard count is sent again when publishes switch between streams",
   assertEquals(broker.of("publish_width").map(({ shards }) => shards), [4, 2, 4]);
 });
 
-Deno.test("a producer declares its shard count, and stops when it is stale", async () => {
+Deno.test("a producer stops if the broker rejects its declared shard count as stale", async () => {
   await using broker = await answering([PRODUCER], wire.FEATURE_HI_PUBLISH_WIDTH, {
     publish(stream, { requestId }) {
       stream.refusePublish(requestId, "stale_width", "retry");

@@ -17,7 +17,7 @@ export class StreamScope<Call, Lane> {
   readonly route: Route;
   /** Calls that wait for the route. */
   readonly starting: Deque<Call> = new Deque();
-  /** A broker could not store headers, so the trace context is no longer added. */
+  /** Whether a broker could not store headers; the trace context is then no longer added. */
   refusedHeaders = false;
   readonly #lanes = new Map<number, Lane>();
 

@@ -109,8 +109,8 @@ class Search<T> {
       addr: message.addr ?? null,
       generation: message.generation,
     };
-    // Believe a broker that denies being the owner, whatever its generation: the stream may have
-    // been recreated.
+    // Forget this broker as the shard's leader even if its redirect has an older generation: the
+    // stream may have been recreated.
     route.forget(shard, from.address.text);
     const known = route.owner(shard);
     const address = known !== undefined && known.generation > message.generation

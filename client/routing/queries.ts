@@ -217,7 +217,10 @@ function unexpected(context: { operation: string }, answer: Message): ProtocolEr
   return new ProtocolError({ message: `unexpected answer ${answer.type}`, ...context });
 }
 
-/** Retryable, because the broker's metadata may be lagging (spec/client.md §12.5). */
+/**
+ * Builds a `NotFoundError` that is retryable, because the broker's metadata may be lagging
+ * (spec/client.md §12.5).
+ */
 function notFound(
   kind: "stream" | "cache",
   context: { readonly operation: string; readonly resource: string },

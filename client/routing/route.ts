@@ -109,8 +109,8 @@ export class Route {
   }
 
   /**
-   * Forces a new lookup after a broker reported a shard as unavailable. The cached owners count as
-   * freshly reported, so that one whose connection was lost is tried again.
+   * Forces a new lookup of the shard leaders after a broker reported a shard as unavailable. The
+   * cached leaders count as freshly reported, so that one whose connection was lost is tried again.
    */
   askAgain(): void {
     const reportedMs = monotonicMs();

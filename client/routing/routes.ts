@@ -167,7 +167,10 @@ export class Routes {
     search.start();
   }
 
-  /** A standalone broker has no topology, and its owner responses never name an owner. */
+  /**
+   * Whether the entry broker can name shard leaders. A standalone broker cannot: it has no
+   * topology, and its `shard_owners` responses name no broker.
+   */
   get #hasKnownOwners(): boolean {
     return this.#queries.canAsk("shardOwners") && this.#queries.canAsk("topology");
   }

@@ -20,7 +20,7 @@ const TCP_ONLY_AFTER_FAILURE_MS = 2000;
 
 /** Tries TCP first, then QUIC for ports without a TCP listener: older brokers and the ALPN port. */
 export function tcpFirst(tcp: Dialer, quic: Dialer): Dialer {
-  // No failure is final, because the TCP port may belong to another program.
+  // Fall back to QUIC after any TCP failure, because the TCP port may belong to another program.
   return { connect: (options) => race(options, tcp, quic, TCP_ALONE_MS, () => false) };
 }
 

@@ -33,13 +33,13 @@ Deno.test("without UDP, TCP is used, and QUIC is tried again a minute later", as
   assertEquals(await winner(auto), "quic");
 });
 
-Deno.test("a broker that starts during the dial is reached over QUIC", async () => {
+Deno.test("QUIC wins over TCP if a second QUIC attempt is answered", async () => {
   const tcp = scripted("tcp", "ok");
   assertEquals(await winner(quicFirst(scripted("quic", "silent", "ok"), tcp, () => 0, 1)), "quic");
   assertEquals(tcp.closes, 1);
 });
 
-Deno.test("a failed QUIC handshake is final", async () => {
+Deno.test("a failed QUIC handshake does not fall back to TCP", async () => {
   const auto = quicFirst(scripted("quic", "handshake_failed"), scripted("tcp", "ok"), () => 0);
   await assertRejects(() => winner(auto), TransportError, "quic");
 });

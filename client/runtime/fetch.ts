@@ -38,8 +38,8 @@ export function fetchTrusting(caCerts: readonly string[]): TrustingFetch {
   if (!("Deno" in globalThis)) return fetchOverHttps(caCerts);
   const client = Deno.createHttpClient({ caCerts: [...caCerts] });
   return {
-    // Avoid an object literal: the console type-checks this file with DOM types, which lack
-    // `client`.
+    // Use `Object.assign`, not an object literal: the console type-checks this file with DOM types,
+    // whose `RequestInit` lacks `client`.
     fetch: (input, init) => fetch(input, Object.assign({}, init, { client })),
     close: () => client.close(),
   };
@@ -59,7 +59,7 @@ function fetchOverHttps(caCerts: readonly string[]): TrustingFetch {
   const ca = [...caCerts, ...tls.rootCertificates];
   const pem = caCerts.join();
   if (latest?.pem !== pem) latest = { pem, context: tls.createSecureContext({ ca }) };
-  // Node uses the context, Bun the certificates.
+  // Pass both: Node uses `secureContext`, and Bun uses `ca`.
   const agent = new https.Agent({ ca, secureContext: latest.context });
   const send = (url: URL, { method = "GET", headers, body, signal }: RequestInit) =>
     new Promise<Response>((resolve, reject) => {

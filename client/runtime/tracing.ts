@@ -2,7 +2,10 @@
 // uses the API's global registry, so it needs no import and does nothing without OpenTelemetry.
 
 const REGISTRY = Symbol.for("opentelemetry.js.api.1");
-/** Baggage is excluded: the log would store it and expose it to every reader. */
+/**
+ * The trace headers to propagate. `baggage` is excluded: the log would store it and expose it to
+ * every reader.
+ */
 const NAMES = ["traceparent", "tracestate"];
 
 type Pairs = [name: string, value: string][];

@@ -49,7 +49,7 @@ Deno.test("a resume that times out throws with the resume offset", async () => {
   await client.close();
 });
 
-Deno.test("without follow, a lost connection is thrown at once", async () => {
+Deno.test("with `follow: false`, a subscription throws when its connection is lost", async () => {
   const { broker, starts } = await scripted((events) => events.texts(["a"], 0));
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -60,7 +60,7 @@ Deno.test("without follow, a lost connection is thrown at once", async () => {
   assertEquals(starts.length, 1);
 });
 
-Deno.test("a resume at a trimmed offset follows onCursorError", async () => {
+Deno.test("`onCursorError` decides if resuming at a trimmed offset throws or skips", async () => {
   const turn: Turn = (events) => events.texts(["a"], 0);
   for (const onCursorError of ["throw", "nearest"] as const) {
     const { broker } = await scripted(turn);
@@ -107,7 +107,7 @@ Deno.test("closing a subscription resolves reads with null and rejects `caughtUp
   assertInstanceOf(await caughtUp, ClosedError);
 });
 
-Deno.test("a bounded subscription resumes until the broker confirms its end", async () => {
+Deno.test("a subscription with `end` resumes until the broker confirms that end", async () => {
   const { broker, starts } = await scripted((events) => {
     events.texts(["a"], 0);
     events.finish();

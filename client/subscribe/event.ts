@@ -19,9 +19,9 @@ export interface FelixEvent {
   readonly payload: Uint8Array;
   /** Position in the shard; `null` on a stream without a log. */
   readonly offset: Offset | null;
-  /** Offsets just before this one that carry no event. */
+  /** Number of offsets just before this one that carry no event. */
   readonly skippedBefore: bigint;
-  /** Records lost before this one; normally 0. */
+  /** Number of records lost just before this one; normally 0. */
   readonly droppedBefore: bigint;
   /** The publisher's identity; needs the connect option `publishers`. */
   readonly publisher?: string;

@@ -265,7 +265,10 @@ export class EventFeed implements EventSink {
     open.link.subscriptionEnded();
   }
 
-  /** Handles the end of an event stream; returns the next one, or `null`. */
+  /**
+   * Resubscribes after an event stream has ended; returns the new one, or `null` if the feed is
+   * over.
+   */
   async #after(end: StreamEnd, was: OpenSubscription): Promise<OpenSubscription | null> {
     if (this.#ended) return null;
     switch (end.kind) {
@@ -342,7 +345,7 @@ export class EventFeed implements EventSink {
     try {
       const policy = { ...core.settings.policy, attempts: Infinity, deadlineMs: Infinity };
       const open = await this.#openAt(start, hint, guard, policy);
-      // `onCursorError` may have moved the start back.
+      // Check whether `onCursorError` has moved the start back to an earlier offset.
       const isRewound = typeof start === "bigint" && (open.startOffset ?? start) < start;
       this.#resumed(isRewound ? open.startOffset! : start, next);
       return open;

@@ -1,5 +1,5 @@
 // The buffer between the network and the application: batches as they came, counted in events and
-// bytes. Its owner decides what happens when it is full.
+// bytes. Its user decides what happens when it is full.
 
 import { Deque } from "../internal/deque.ts";
 import { eventBytes, ReceivedEvent } from "./event.ts";

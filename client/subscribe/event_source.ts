@@ -8,7 +8,7 @@ import type { EventFeed, FeedStats } from "./event_feed.ts";
 export class EventSource {
   /** Called when events arrive or a feed ends. */
   onChange: () => void = () => undefined;
-  /** The only feed; `null` where there are several. */
+  /** The feed of the only shard; `null` if several shards are read. */
   readonly only: EventFeed | null;
   readonly #feeds: readonly EventFeed[];
   #turn = 0;

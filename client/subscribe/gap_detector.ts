@@ -36,7 +36,10 @@ export class GapDetector {
     return gap > 0n ? { duplicates: 0, dropped: gap } : FINE;
   }
 
-  /** Resumes at `next`: the first batch is not checked for a gap; lower offsets are duplicates. */
+  /**
+   * Restarts at offset `next`: the first batch is not checked for a gap, and lower offsets are
+   * duplicates.
+   */
   resume(next: bigint): void {
     const was = this.next;
     if (was !== null && next > was) this.#passed += next - was;

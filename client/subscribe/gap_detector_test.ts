@@ -12,7 +12,7 @@ Deno.test("the first batch is accepted at any offset", () => {
   assertEquals(gaps.next, 42n);
 });
 
-Deno.test("a jump is a gap, unless the broker reports the offsets as skipped", () => {
+Deno.test("a jump in offsets is a gap, unless the broker reports them as skipped", () => {
   const gaps = new GapDetector();
   gaps.see(0n, 1, 0n);
   assertEquals(gaps.see(3n, 1, 0n).dropped, 2n);

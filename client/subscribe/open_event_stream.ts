@@ -47,7 +47,7 @@ export interface EventStreamRequest<T extends StartedType> {
   /** The shard's reported new address; tried first. */
   readonly hint: BrokerAddress | null;
   readonly guard: CallGuard;
-  /** Default: the client's policy. */
+  /** Retry policy; defaults to the client's. */
   readonly policy?: ResolvedPolicy;
   /** Throws if the broker on `link` cannot serve this request. */
   check(link: Link): void;

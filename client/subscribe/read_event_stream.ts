@@ -86,7 +86,8 @@ export function endOf(message: Message, context: StreamContext): StreamEnd {
       return { kind: "deleted" };
     case "error": {
       const error = errorFromRefusal(refusalOf(message), context);
-      // After `revoked`, resume with a new token; if there is no new token, the resume is rejected.
+      // After a `revoked` error, resume with a new token; if there is none, the broker rejects the
+      // resume.
       const mayResume = error.code === "revoked" || error.retryable;
       return mayResume ? { kind: "lost", cause: error } : { kind: "refused", error };
     }

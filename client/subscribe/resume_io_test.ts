@@ -25,7 +25,7 @@ Deno.test("a lost connection resumes at the next offset [reconnect.subscription]
   assertEquals(client.metrics().subscribe.resumes, 1n);
 });
 
-Deno.test("buffered events are not requested again", async () => {
+Deno.test("a resumed subscription does not request the events already in its buffer", async () => {
   const { broker, starts } = await scripted(
     (events) => events.texts(["a", "b", "c"], 0),
     (events) => events.texts(["d"], 3),
@@ -59,7 +59,7 @@ Deno.test("a subscription with no events yet resumes where it first started", as
   assertEquals(starts, ["latest", { offset: 0n }]);
 });
 
-Deno.test("duplicates after a resume are thrown away", async () => {
+Deno.test("a resumed subscription discards events that it has already received", async () => {
   const { broker } = await scripted(
     (events) => events.texts(["a", "b"], 0),
     (events) => events.texts(["b", "c"], 1),
@@ -127,7 +127,7 @@ Deno.test("a subscription follows a moved shard to its new broker and offset", a
 });
 
 Deno.test(
-  "after a move, refusals are retried until the new owner serves",
+  "after a shard moves, a subscription retries until the new leader serves it",
   async () => {
     let refusals = 0;
     const other = await ScriptedBroker.start({
@@ -189,7 +189,7 @@ Deno.test("missing records are read again before any later event is delivered", 
   assertEquals(client.metrics().subscribe.gaps, 1n);
 });
 
-Deno.test("a permanent gap does not cause an endless loop", async () => {
+Deno.test("if records are still missing when read again, a subscription skips them", async () => {
   const { broker, starts } = await scripted(
     (events) => {
       events.texts(["a"], 0);

@@ -54,7 +54,7 @@ Deno.test("a sharded subscription can read a subset of the shards", async () => 
   await assertRejects(none, InvalidArgumentError, "must not be empty");
 });
 
-Deno.test("an unknown stream is not treated as having one shard", async () => {
+Deno.test("a sharded subscription does not treat an unknown stream as one shard", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker, { reconnect: { attempts: 1 } });
   await assertRejects(() => client.stream("none").subscribeSharded(), NotFoundError);
@@ -106,7 +106,7 @@ Deno.test("a lost shard is reported, recovers [sharded.a_lost_shard_is_surfaced]
   assertEquals(texts(await take(all, 1)), ["to shard 0"]);
 });
 
-Deno.test("moves and ends are reported; iteration ends with the last shard", async () => {
+Deno.test("shard moves and ends are yielded; iteration ends with the last shard", async () => {
   const script = accepting((events, { shard }, subscription_id) => {
     if (shard === 1 && subscription_id <= 2n) {
       events.send({ type: "shard_moved", subscription_id, generation: 9n });

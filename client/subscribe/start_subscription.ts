@@ -45,7 +45,8 @@ export async function startSubscription(
       guard,
       ...(request.policy === undefined ? {} : { policy: request.policy }),
     });
-  // The request's form depends on the entry broker's features; `open` reports any failure.
+  // Connect first, because the request's form depends on the entry broker's features. Ignore a
+  // failure here: `open` reports it.
   await guard.wait(context.fleet.reach().then(() => undefined, () => undefined));
   try {
     return await open(request.start);

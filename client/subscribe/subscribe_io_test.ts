@@ -140,7 +140,7 @@ Deno.test("delivered payloads are never overwritten", async () => {
   for (const [n, { payload }] of got.entries()) assert(payload.every((byte) => byte === n % 251));
 });
 
-Deno.test("cancelling a read loses nothing", async () => {
+Deno.test("cancelling a subscription's read loses no event", async () => {
   const { script, opened } = manual();
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -156,7 +156,7 @@ Deno.test("cancelling a read loses nothing", async () => {
   assertEquals((await subscription.next({ timeoutMs: 1000 }))?.text(), "b");
 });
 
-Deno.test("concurrent reads are served in their order", async () => {
+Deno.test("concurrent reads of a subscription are served in call order", async () => {
   const { script, opened } = manual();
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -182,7 +182,7 @@ Deno.test("a subscription can be read as a web stream", async () => {
   await until(() => subscription.closed);
 });
 
-Deno.test("a full buffer stops reading and loses nothing (block)", async () => {
+Deno.test("with overflow `block`, a full buffer stops reading and loses nothing", async () => {
   const { script, opened } = manual();
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -236,7 +236,7 @@ Deno.test("dropNew and dropOld drop live events and report how many", async () =
   }
 });
 
-Deno.test("history is never dropped, whatever the policy", async () => {
+Deno.test("replayed history is never dropped, whatever the buffer's overflow policy", async () => {
   for (const overflow of ["dropNew", "dropOld"] as const) {
     const { script, opened } = manual({ start_offset: 0n, live_offset: 20n });
     await using broker = await ScriptedBroker.start(script);
@@ -298,7 +298,7 @@ Deno.test("an event stream that never opens fails at the call's timeout", async 
   assertEquals(client.metrics().subscribe.active, 0);
 });
 
-Deno.test("an unreadable start offset is typed [error.bad_offset_is_typed]", async () => {
+Deno.test("a bad start offset gives CursorError [error.bad_offset_is_typed]", async () => {
   const memory = filled(["a", "b", "c", "d"]);
   memory.shard("orders").oldest = 2;
   await using broker = await ScriptedBroker.start({}, { memory });
@@ -336,7 +336,7 @@ Deno.test("subscribe retries retryable refusals and throws typed errors otherwis
   );
 });
 
-Deno.test("no start position is sent to a broker without offsets", async () => {
+Deno.test("no start position is sent to a broker that does not support offsets", async () => {
   await using broker = await ScriptedBroker.start({}, { flags: 0x0007, features: 0x800 });
   await using client = await connectTo(broker);
   const orders = client.stream("orders");
@@ -346,7 +346,7 @@ Deno.test("no start position is sent to a broker without offsets", async () => {
   assertEquals(broker.of("subscribe").map(({ start }) => start), [undefined]);
 });
 
-Deno.test("options are checked", async () => {
+Deno.test("subscribe rejects invalid options", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   const orders = client.stream("orders");

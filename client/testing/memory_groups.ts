@@ -16,7 +16,7 @@ export function isGroupMessage(message: Message): message is GroupMessage {
 
 interface RecordState {
   untilMs: number;
-  /** False for a delayed nack. */
+  /** True for a claim; false for a record that waits out the delay of a nack. */
   readonly claimed: boolean;
   readonly consumer: string | undefined;
   readonly stream: BrokerStream | null;

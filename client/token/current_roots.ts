@@ -24,7 +24,8 @@ export function currentRoots(
 /** A `fetch` that trusts what `roots` returns at the time of each request. */
 export function fetchFollowing(roots: CurrentRoots): TrustingFetch {
   let trusted = roots();
-  // Earlier fetch clients may have requests in flight, so they stay open until `close`.
+  // Every `fetch` client created so far. Earlier ones may have requests in flight, so they stay
+  // open until `close`.
   const opened = [fetchTrusting(trusted)];
   return {
     fetch: (input, init) => {

@@ -21,7 +21,7 @@ export interface RefreshingTokenOptions {
 
 /** How long a caller waits for a fetch while the current token is valid. */
 const SLOW_FETCH_MS = 1000;
-/** After this a fetch has failed, even if it ignores its signal. */
+/** Timeout of a token fetch; it applies even if the fetch ignores its signal. */
 const FETCH_TIMEOUT_MS = 30_000;
 
 interface Fetching {
@@ -70,7 +70,8 @@ class RefreshingToken implements TokenProvider {
     try {
       return await new Promise((resolve, reject) => {
         this.#fetch(options.signal).then(resolve, reject);
-        // Stop waiting and use the current token; the fetch continues and caches its result.
+        // If the fetch is slow, stop waiting and use the current token; the fetch continues and
+        // caches its result.
         const giveUp = (): unknown => isValid() && reject();
         if (isValid()) stopTimer = backgroundTimeout(giveUp, SLOW_FETCH_MS);
       });

@@ -42,7 +42,7 @@ Deno.test("a token is cached, and refreshed after two thirds of its lifetime", a
   assertEquals(state.fetches, 2);
 });
 
-Deno.test("concurrent callers share one fetch", async () => {
+Deno.test("concurrent callers share one token fetch", async () => {
   const { state, provider } = controlled(300);
   const tokens = await Promise.all([provider.token(), provider.token(), provider.token()]);
   assertEquals(state.fetches, 1);
@@ -83,7 +83,7 @@ Deno.test("a token without a readable expiry is used until it is rejected", asyn
   assert(await provider.token() !== "opaque");
 });
 
-Deno.test("a fetch is cancelled when no caller waits for it", async () => {
+Deno.test("a token fetch is cancelled when no caller waits for it", async () => {
   let aborted = false;
   const provider = refreshingToken({
     fetch: ({ signal }) =>
@@ -126,7 +126,7 @@ Deno.test("an hour of clock skew causes neither constant nor late refreshes", as
   }
 });
 
-Deno.test("a fetch that never ends does not hold up the next caller", async () => {
+Deno.test("a token fetch that never ends does not hold up the next caller", async () => {
   const results = [new Promise<string>(() => {}), Promise.resolve("second")];
   const provider = refreshingToken({ fetch: () => results.shift()! });
   await assertRejects(async () => await provider.token({ signal: AbortSignal.timeout(1) }));

@@ -8,7 +8,7 @@ import { until } from "../testing/fixture.ts";
 import { tokenFile } from "./token_file.ts";
 import { staticToken } from "./token_provider.ts";
 
-Deno.test("the file is reread periodically and after a rejection", async () => {
+Deno.test("a token file is reread periodically and after its token is rejected", async () => {
   await using folder = await temporaryFolder();
   const path = join(folder.path, "token");
   let now = 0;

@@ -2,9 +2,9 @@
 
 /** A token's validity period, in milliseconds since the Unix epoch. */
 export interface TokenLife {
-  /** `iat`, if the token has it. */
+  /** Issue time, from the `iat` claim, if the token has one. */
   readonly issuedMs: number | undefined;
-  /** `exp`. */
+  /** Expiry time, from the `exp` claim. */
   readonly expiresMs: number;
 }
 

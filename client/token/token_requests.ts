@@ -52,8 +52,8 @@ export class TokenRequests {
       if (pauseMs > 0) {
         await Promise.race([new Promise((end) => pause = setTimeout(end, pauseMs)), cancelled]);
       }
-      // Another request waited out the same backoff and has just failed. Share its error instead of
-      // asking the provider again.
+      // If another request failed during this backoff, share its error instead of asking the
+      // provider again.
       if (this.#failure !== failure && this.#failure !== null) throw this.#failure.cause;
       const token = await Promise.race([this.#provider.token({ signal: abort.signal }), cancelled]);
       if (typeof token !== "string") throw new TypeError("a token is a string");

@@ -33,7 +33,7 @@ Deno.test("closing the client ends a request that waits for the back-off", async
   assertEquals([(cause as Error).message, requests.isPending], ["the client is closed", false]);
 });
 
-Deno.test("a result that is not a token is retried and never appears in errors", async () => {
+Deno.test("a provider's non-token result is retried and never appears in errors", async () => {
   for (const wrong of [undefined, null, "", "<html>secret</html>", '{"token":"secret"}', "a b"]) {
     const { source, requests } = failingSource();
     source.next = () => wrong;
@@ -44,7 +44,7 @@ Deno.test("a result that is not a token is retried and never appears in errors",
   }
 });
 
-Deno.test("an AuthError with only a message is not retried", async () => {
+Deno.test("`new AuthError(message)` from a token function is not retryable", async () => {
   const { source, requests } = failingSource();
   source.next = () => Promise.reject(new AuthError("signed out"));
   const { code, retryable } = await assertRejects(() => requests.get(), AuthError, "signed out");

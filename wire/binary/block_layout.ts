@@ -63,7 +63,7 @@ export function walkBlock(
   if (start === end) return;
   const flags = bytes[start]!;
   if (flags > 1) throw badBlock("has unknown flags");
-  // A length read past `end` also moves `at` past it, so one check per step is enough.
+  // One bounds check per step is enough: reading a length past `end` also moves `at` past `end`.
   let at = start + 1;
   if (flags === 1) at += 4 + read32(bytes, at);
   if (at + 4 > end) throw badBlock("is truncated");

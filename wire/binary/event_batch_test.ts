@@ -28,7 +28,7 @@ const batches: fc.Arbitrary<EventBatchInput> = fc.tuple(
   }, { requiredKeys: [], noNullPrototype: true }),
   fc.option(fc.array(u64, { minLength: 6, maxLength: 6 }), { nil: undefined }),
 ).map(([events, parts, times]) => {
-  // Skipped offsets need a base offset.
+  // Generate `skippedBefore` only together with a base offset, which it requires.
   const { skippedBefore, ...others } = parts;
   const skipped = others.baseOffset === undefined ? undefined : skippedBefore;
   return {

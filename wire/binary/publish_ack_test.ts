@@ -103,7 +103,8 @@ Deno.test("a long message is cut on a character boundary", () => {
 });
 
 Deno.test("fields that are invalid on a failed ack are not sent", () => {
-  // An offset needs a success and detail needs a code; an unknown code is sent as `internal`.
+  // An offset is sent only on success, and a reason or retry delay only with a code. An unknown
+  // code is sent as `internal`.
   const error = { message: "m", reason: "r", retryAfterMs: 5n };
   assertEquals(frameOf({ requestId: 1n, offset: 7n, error }).flags, 0x0010);
   const { flags, payload } = frameOf({

@@ -14,7 +14,7 @@ const bytes: fc.Arbitrary<Uint8Array> = fc.oneof(
 const LONG = "QUJD".repeat(300);
 
 const decodeText = (text: string): Uint8Array | null => {
-  // The text lies inside a larger buffer, as a value lies inside a message.
+  // Put the base64 text inside a larger buffer, as a value is inside a message.
   const around = new TextEncoder().encode(`??${text}??`);
   return decodeBase64(around, 2, around.length - 2);
 };

@@ -52,8 +52,8 @@ function hashOfType(payload: Uint8Array): number {
 function readMessage(reader: JsonReader, schema: MessageSchema, inside: boolean): Message {
   const { type, members } = schema;
   const message: Fields = { type };
-  // Job bytes share one buffer: the broker copies those that it retains, and allocating a buffer
-  // per job would cost more than decoding.
+  // Decode the bytes of all added jobs into one shared buffer: the broker copies those that it
+  // retains, and allocating a buffer per job would cost more than decoding.
   reader.sharesBytes = type === "deno.job_add";
   let sawType = inside;
   let seen = inside ? readInOrder(reader, members, message, 0) : 0;

@@ -144,7 +144,7 @@ Deno.test("127 levels of nesting are accepted, 128 are not", () => {
     `{"type":"extension","name":"n","body":${"[".repeat(levels - 1)}${"]".repeat(levels - 1)}}`;
   assertEquals(decode(body(127)).type, "extension");
   assertMalformed(body(128));
-  // Closed levels do not count toward the depth.
+  // Arrays that are already closed do not count toward the nesting depth.
   assertEquals(decode(topology(`"x":[${"[],".repeat(500)}{}]`)).type, "topology");
 });
 
@@ -237,7 +237,7 @@ Deno.test("a required nullable member may be null, but not missing", () => {
   assertEquals([put.ttl_ms, put.value.length], [null, 0]);
 });
 
-Deno.test("a choice object must have exactly one member", () => {
+Deno.test("an object that selects one of several variants must have exactly one member", () => {
   const subscribe = (start: string): string =>
     `{"type":"subscribe","tenant_id":"t","namespace":"n","stream":"s","start":${start}}`;
   const message = decode(subscribe('{ "offset" : 7 }'));
@@ -256,7 +256,7 @@ Deno.test("a choice object must have exactly one member", () => {
   ) assertMalformed(subscribe(start));
 });
 
-Deno.test("commit changes are discriminated by op, in any member position", () => {
+Deno.test("a commit's changes are told apart by `op`, wherever that member appears", () => {
   const commit = (change: string): string =>
     `{"type":"commit","tenant_id":"t","namespace":"n","stream":"s","entity_key":"","event":"",` +
     `"changes":[${change}],"request_id":1}`;
@@ -332,7 +332,7 @@ Deno.test("a number that overflows a double is rejected in an extension body", (
   assertEquals(decode(topology('"x":1e999')).type, "topology");
 });
 
-Deno.test("a missing filter defaults to matching everything", () => {
+Deno.test("a `subscriptions_list` without a filter matches all subscriptions", () => {
   const message = decode('{"type":"subscriptions_list","request_id":1}');
   assert(message.type === "subscriptions_list");
   assertEquals(message.filter, { dropping: false });

@@ -49,7 +49,7 @@ export class JsonReader {
   take(expected: Uint8Array): boolean {
     const { bytes, at } = this;
     const { length } = expected;
-    // Quick reject: most member names differ in their first letter.
+    // Reject quickly by comparing the member name's first letter, in which most names differ.
     if (bytes[at + 2] !== expected[2]) return false;
     for (let index = 0; index < length; index++) {
       if (bytes[at + index] !== expected[index]) return false;

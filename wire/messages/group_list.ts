@@ -3,7 +3,10 @@
 
 import { WireError } from "../wire_error.ts";
 
-/** Name of the extension; the answer is an `extension` with the same name and `request_id`. */
+/**
+ * Name of the extension that lists groups; the response is an `extension` with the same name and
+ * `request_id`.
+ */
 export const GROUP_LIST: string = "groups";
 
 /** Asks for the groups of a stream, in the order of their names. */
@@ -16,7 +19,7 @@ export interface GroupListRequest {
   readonly stream: string;
   /** List only the groups whose names sort after this one. */
   readonly after?: string;
-  /** Asks for `shards` in the answer. */
+  /** Asks the broker to list the shards that it serves (`shards`) in the response. */
   readonly with_shards?: boolean;
 }
 

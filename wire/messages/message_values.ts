@@ -65,9 +65,9 @@ export interface BrokerAddress {
 export interface ShardOwner {
   /** Shard index. */
   readonly shard: number;
-  /** Broker's id. */
+  /** Node id of the broker that leads the shard. */
   readonly node_id?: string;
-  /** Client address, `host:port`. */
+  /** That broker's client address, `host:port`. */
   readonly addr?: string;
   /** The generation of the shard's assignment, which rises with each change. */
   readonly generation: bigint;
@@ -163,9 +163,11 @@ export interface ShardReplica {
   readonly role: string;
   /** Offset of the next record that the replica needs. */
   readonly next_offset?: bigint;
-  /** Number of records by which it trails the leader. */
+  /** Number of records by which the replica trails the leader. */
   readonly lag?: bigint;
-  /** Whether the replica has accepted the leader's fence. */
+  /**
+   * Whether the replica has accepted the leader's fence, after which it rejects earlier leaders.
+   */
   readonly fence: boolean;
   /** Replication state, such as `shipping`, `stalled` or `halted`. */
   readonly state: string;
@@ -213,15 +215,15 @@ export interface ShardView {
 
 /** Which subscriptions to list. */
 export interface SubscriptionFilter {
-  /** Tenant. */
+  /** Only subscriptions of this tenant. */
   readonly tenant_id?: string;
-  /** Namespace. */
+  /** Only subscriptions in this namespace. */
   readonly namespace?: string;
-  /** Stream. */
+  /** Only subscriptions to this stream. */
   readonly stream?: string;
-  /** Shard index. */
+  /** Only subscriptions to this shard. */
   readonly shard?: number;
-  /** Principal. */
+  /** Only subscriptions of this principal. */
   readonly principal?: string;
   /** Only subscriptions that have dropped events. */
   readonly dropping: boolean;
@@ -241,9 +243,9 @@ export interface SubscriptionInfo extends AboutShard {
   readonly subscription_id?: bigint;
   /** The number that the broker gave the subscriber's connection. */
   readonly connection?: bigint;
-  /** Client address. */
+  /** The subscriber's remote address. */
   readonly peer?: string;
-  /** Principal. */
+  /** The subscriber's principal. */
   readonly principal?: string;
   /** Overflow policy of its queue: `block`, `drop_new` or `drop_old`. */
   readonly policy: string;

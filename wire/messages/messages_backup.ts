@@ -52,7 +52,7 @@ export interface HeldLog {
   readonly log: "streams" | "groups" | "dead-letters" | "caches" | "counters";
   /** Offset after the backup's last record. */
   readonly next: bigint;
-  /** Fingerprint of that record, as the broker reported it. */
+  /** Fingerprint of the backup's last record, as the broker reported it. */
   readonly fingerprint: number;
 }
 

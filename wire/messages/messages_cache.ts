@@ -86,17 +86,17 @@ export interface CacheConditionResultMessage extends WithRequestId {
 export interface CacheWatchMessage extends AboutCache {
   /** Message type. */
   readonly type: "cache_watch";
-  /** Key. */
+  /** The one key to watch. */
   readonly key?: string;
   /** Prefix of the keys to watch. */
   readonly prefix?: string;
-  /** Shard index. */
+  /** The shard in which to watch `prefix`; ignored with `key`. */
   readonly shard?: number;
   /** Offset of the first change to deliver. */
   readonly from_offset?: bigint;
   /** Whether the watch delivers the current values before live changes. */
   readonly retained: boolean;
-  /** Subscription id. */
+  /** Id that the client chooses for the watch; if absent, the broker assigns one. */
   readonly subscription_id?: bigint;
   /** This implementation only: report `expires_at_millis` instead of 0 on removals by expiry. */
   readonly tell_expiry?: boolean;
@@ -127,11 +127,11 @@ export interface CacheWatchStartedMessage {
 export interface CacheEventMessage {
   /** Message type. */
   readonly type: "cache_event";
-  /** Key. */
+  /** The key that changed. */
   readonly key: string;
-  /** The value. */
+  /** The key's new value; absent if it was removed. */
   readonly value?: Uint8Array;
-  /** Log offset. */
+  /** Offset of the change in the shard's log. */
   readonly offset: bigint;
   /** Expiry, milliseconds since the Unix epoch; 0 = never. */
   readonly expires_at_millis: bigint;
@@ -179,7 +179,7 @@ export interface CounterDeleteMessage extends AboutKey, WithRequestId {
 export interface CounterValueMessage extends WithRequestId {
   /** Message type. */
   readonly type: "counter_value";
-  /** The value. */
+  /** The counter's value. */
   readonly value?: bigint;
   /**
    * Milliseconds until the counter expires; only in the response to `deno.counter_add_expiring`.

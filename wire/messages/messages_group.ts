@@ -49,17 +49,20 @@ export interface GroupPollMessage extends AboutGroup, WithRequestId {
 export interface GroupAckMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "group_ack";
-  /** Log offset. */
+  /** Log offset of the record. */
   readonly offset: bigint;
   /** This implementation only: the `log_id` from the poll's response, to detect a replaced log. */
   readonly log_id?: string;
-  /** Attempt number of the delivery; with durable claims, a superseded one is rejected. */
+  /**
+   * Attempt number of the delivery. If claims are durable, the request is rejected once the record
+   * has been redelivered.
+   */
   readonly attempts?: number;
   /** Stored as the job's result; at most 64 KiB. */
   readonly result?: Uint8Array;
   /** This implementation only: why the job's result could not be sent. */
   readonly result_error?: string;
-  /** This implementation only: the `token` from the poll's response (spec/jobs.md §4). */
+  /** This implementation only: the claim's fencing `token`, from the poll (spec/jobs.md §4). */
   readonly token?: number;
 }
 
@@ -67,7 +70,7 @@ export interface GroupAckMessage extends AboutGroup, WithRequestId {
 export interface GroupNackMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "group_nack";
-  /** Log offset. */
+  /** Log offset of the record. */
   readonly offset: bigint;
   /** Milliseconds until the record may be redelivered. */
   readonly delay_ms: bigint;
@@ -79,7 +82,7 @@ export interface GroupNackMessage extends AboutGroup, WithRequestId {
   readonly log_id?: string;
   /** This implementation only: the delivery does not count as an attempt. */
   readonly unstarted?: boolean;
-  /** This implementation only: the `token` from the poll's response (spec/jobs.md §4). */
+  /** This implementation only: the claim's fencing `token`, from the poll (spec/jobs.md §4). */
   readonly token?: number;
   /** This implementation only: the error with its stack and causes, for the job's history. */
   readonly detail?: string;
@@ -91,7 +94,7 @@ export interface GroupNackMessage extends AboutGroup, WithRequestId {
 export interface GroupExtendMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "group_extend";
-  /** Log offset. */
+  /** Log offset of the record. */
   readonly offset: bigint;
   /** Deliveries of the record so far. */
   readonly attempts: number;
@@ -99,7 +102,7 @@ export interface GroupExtendMessage extends AboutGroup, WithRequestId {
   readonly extend_ms: bigint;
   /** This implementation only: the `log_id` from the poll's response, to detect a replaced log. */
   readonly log_id?: string;
-  /** This implementation only: the `token` from the poll's response (spec/jobs.md §4). */
+  /** This implementation only: the claim's fencing `token`, from the poll (spec/jobs.md §4). */
   readonly token?: number;
   /** This implementation only: the worker has prefetched the record but not started it. */
   readonly unstarted?: boolean;
@@ -109,15 +112,18 @@ export interface GroupExtendMessage extends AboutGroup, WithRequestId {
 export interface GroupDeadLetterMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "group_dead_letter";
-  /** Log offset. */
+  /** Log offset of the record. */
   readonly offset: bigint;
   /** This implementation only: the reason, stored with the dead letter. */
   readonly reason?: string;
   /** This implementation only: the `log_id` from the poll's response, to detect a replaced log. */
   readonly log_id?: string;
-  /** Attempt number of the delivery; with durable claims, a superseded one is rejected. */
+  /**
+   * Attempt number of the delivery. If claims are durable, the request is rejected once the record
+   * has been redelivered.
+   */
   readonly attempts?: number;
-  /** This implementation only: the `token` from the poll's response (spec/jobs.md §4). */
+  /** This implementation only: the claim's fencing `token`, from the poll (spec/jobs.md §4). */
   readonly token?: number;
   /** This implementation only: the error with its stack and causes, for the job's history. */
   readonly detail?: string;
@@ -135,7 +141,7 @@ export interface GroupDeadLettersMessage extends AboutGroup, WithRequestId {
 export interface GroupDiscardMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "group_discard";
-  /** Log offset. */
+  /** Log offset of the dead letter. */
   readonly offset: bigint;
 }
 
@@ -143,7 +149,7 @@ export interface GroupDiscardMessage extends AboutGroup, WithRequestId {
 export interface GroupRedriveMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "group_redrive";
-  /** Log offset. */
+  /** Log offset of the dead letter. */
   readonly offset: bigint;
 }
 

@@ -33,7 +33,10 @@ export interface JobContent {
   readonly attempts?: number;
   /** The job's id, used for de-duplication. Required if the job has a due time. */
   readonly id?: string;
-  /** How long the id de-duplicates other jobs after this one entered the stream. */
+  /**
+   * Milliseconds for which adding another job with this id does nothing, counted from when this job
+   * entered the stream.
+   */
   readonly dedupe_ms?: bigint;
   /** The job is due this many milliseconds after the leader receives it. */
   readonly delay_ms?: bigint;
@@ -172,7 +175,7 @@ export interface GroupLimits {
   readonly key_concurrency?: number;
   /** Maximum deliveries within `rate_per_ms`. */
   readonly rate_max?: number;
-  /** The window of `rate_max`. */
+  /** Length in milliseconds of the window that `rate_max` applies to. */
   readonly rate_per_ms?: number;
   /** How long results are stored. */
   readonly result_ttl_ms?: number;
@@ -182,7 +185,7 @@ export interface GroupLimits {
   readonly dead_retention_ms?: bigint;
   /** Maximum deliveries per key within `key_rate_per_ms`. */
   readonly key_rate_max?: number;
-  /** The window of `key_rate_max`. */
+  /** Length in milliseconds of the window that `key_rate_max` applies to. */
   readonly key_rate_per_ms?: number;
   /** Upper bound of the first retry delay. The broker only stores it; workers apply it. */
   readonly backoff_ms?: number;
@@ -234,7 +237,7 @@ export interface JobAck {
   readonly result?: Uint8Array;
   /** Why the job's result could not be sent. */
   readonly result_error?: string;
-  /** The `token` from the poll's response. */
+  /** The fencing `token` from the poll's response, which identifies the claim. */
   readonly token?: number;
 }
 
@@ -256,7 +259,9 @@ export interface JobCancelMessage extends AboutGroup, WithRequestId {
   readonly id?: string;
   /** Offset of the job's record. */
   readonly offset?: bigint;
-  /** With `id`: the job that had this `nonce`; absent: the newest job with the id. */
+  /**
+   * With `id`: selects the job whose receipt had this `nonce`; absent: the newest job with the id.
+   */
   readonly nonce?: number;
   /** With `offset`: id of the log that the job was added to. A mismatch is `stale_claim`. */
   readonly log_id?: string;
@@ -272,7 +277,9 @@ export interface JobPromoteMessage extends AboutGroup, WithRequestId {
   readonly id?: string;
   /** Offset of the job's record. */
   readonly offset?: bigint;
-  /** With `id`: the job that had this `nonce`; absent: the newest job with the id. */
+  /**
+   * With `id`: selects the job whose receipt had this `nonce`; absent: the newest job with the id.
+   */
   readonly nonce?: number;
   /** With `offset`: id of the log that the job was added to. A mismatch is `stale_claim`. */
   readonly log_id?: string;
@@ -288,11 +295,11 @@ export interface QueueDrainMessage extends AboutGroup, WithRequestId {
   readonly before?: bigint;
 }
 
-/** Confirms one committed step of a queue drain. */
+/** Confirms that one batch of a queue's jobs was cancelled, in response to `deno.queue_drain`. */
 export interface QueueDrainedMessage extends WithRequestId {
   /** Message type. */
   readonly type: "deno.queue_drained";
-  /** Number of jobs that this step cancelled. */
+  /** Number of jobs that this request cancelled. */
   readonly count: number;
   /**
    * The stream's end offset when the drain began, to pass as `before` in the next request; absent:
@@ -323,7 +330,9 @@ export interface JobGetMessage extends AboutGroup, WithRequestId {
   readonly offset?: bigint;
   /** Waits this long for the job to finish, and leaves out its payload. */
   readonly wait_ms?: number;
-  /** With `id`: the job that had this `nonce`; absent: the newest job with the id. */
+  /**
+   * With `id`: selects the job whose receipt had this `nonce`; absent: the newest job with the id.
+   */
   readonly nonce?: number;
   /** With `offset`: id of the log that the job was added to. A mismatch is `stale_claim`. */
   readonly log_id?: string;

@@ -23,7 +23,7 @@ export interface JobSaveMessage extends AboutGroup, WithRequestId {
   readonly offset: bigint;
   /** Delivery number of the claim. */
   readonly attempts: number;
-  /** `token` of the poll's response. */
+  /** The fencing `token` from the poll's response, which identifies the claim. */
   readonly token: number;
   /** Id of the log that the job was claimed from. */
   readonly log_id?: string;
@@ -55,15 +55,15 @@ export interface JobParkMessage extends AboutGroup, WithRequestId {
   readonly offset: bigint;
   /** Delivery number of the claim. */
   readonly attempts: number;
-  /** `token` of the poll's response. */
+  /** The fencing `token` from the poll's response, which identifies the claim. */
   readonly token: number;
   /** Id of the log that the job was claimed from. */
   readonly log_id?: string;
   /** The job is delivered again after this time. */
   readonly delay_ms: bigint;
   /**
-   * If set, the job is parked until `delay_ms` has passed or this many wake-ups have arrived; 0
-   * ignores wake-ups. If absent, the job counts as retrying.
+   * If set, the job is suspended until `delay_ms` has passed or this many wake-ups
+   * (`deno.job_wake`) have arrived; 0 ignores wake-ups. If absent, the job counts as retrying.
    */
   readonly wakes?: number;
   /** Whether other jobs with the same key are also held back during the delay. */
@@ -76,7 +76,7 @@ export interface JobWakeMessage extends AboutGroup, WithRequestId {
   readonly type: "deno.job_wake";
   /** Offset of the job's record. */
   readonly offset: bigint;
-  /** Number of wake-ups. */
+  /** Number of wake-ups to send; they count toward the `wakes` of the job's `deno.job_park`. */
   readonly count: number;
 }
 

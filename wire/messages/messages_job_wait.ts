@@ -11,7 +11,10 @@ export interface JobWaitMessage extends AboutGroup, WithRequestId {
   readonly offsets: readonly bigint[];
   /** Jobs by their ids. */
   readonly ids: readonly string[];
-  /** For each of `ids`, its `nonce`; 0 or absent: the newest job with the id. */
+  /**
+   * For each of `ids`, the `nonce` from its receipt, which tells jobs with the same id apart; 0 or
+   * absent: the newest job with the id.
+   */
   readonly nonces?: readonly number[];
   /**
    * Maximum wait in milliseconds. The wait also ends when the client finishes its side of the
@@ -26,7 +29,7 @@ export interface JobWaitMessage extends AboutGroup, WithRequestId {
 export interface JobWaitedMessage extends WithRequestId {
   /** Message type. */
   readonly type: "deno.job_waited";
-  /** The index of each entry of `jobs` in the request. */
+  /** For each entry of `jobs`, the index of that job in the request. */
   readonly ended: readonly number[];
   /** The final states of the jobs that have ended, without payloads. */
   readonly jobs: readonly JobEntry[];

@@ -198,11 +198,11 @@ Deno.test("a message schema has at most 30 members, all with distinct names", ()
     assertEquals(names.length <= 30 && !names.includes("type"), true, type);
     assertEquals(new Set(names).size, names.length, type);
   }
-  // Every message of spec/wire.md §4 and spec/jobs.md §6.
+  // The count covers every message of spec/wire.md §4 and spec/jobs.md §6.
   assertEquals(SCHEMAS.size, 131);
 });
 
-Deno.test("an assignment always encodes replicas, even if empty", () => {
+Deno.test("a shard assignment always encodes `replicas`, even if the list is empty", () => {
   const text = '{"type":"shard_inspect_info","view":{"node_id":"a","shards":1,"role":"leader",' +
     '"phase":"active","serving":true,"assignment":{"generation":1,"leader":"a","replicas":[]}},' +
     '"request_id":1}';

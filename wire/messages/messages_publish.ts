@@ -13,7 +13,7 @@ export interface PublishMessage extends AboutStream {
   readonly payload: Uint8Array;
   /** Routing key, which picks the shard. */
   readonly key?: Uint8Array;
-  /** Shard index. */
+  /** The shard to write to, instead of the one that `key` picks. */
   readonly shard?: number;
   /** Request id, chosen by the client and echoed. */
   readonly request_id?: bigint;
@@ -31,7 +31,7 @@ export interface PublishBatchMessage extends AboutStream {
   readonly blocks?: readonly Uint8Array[];
   /** Routing key, which picks the shard. */
   readonly key?: Uint8Array;
-  /** Shard index. */
+  /** The shard to write to, instead of the one that `key` picks. */
   readonly shard?: number;
   /** Request id, chosen by the client and echoed. */
   readonly request_id?: bigint;
@@ -95,7 +95,7 @@ export interface PublishIdempotentMessage extends AboutStream, WithRequestId {
   readonly blocks?: readonly Uint8Array[];
   /** Routing key, which picks the shard. */
   readonly key?: Uint8Array;
-  /** Shard index. */
+  /** The shard to write to, instead of the one that `key` picks. */
   readonly shard?: number;
   /** Producer id, 64 random bits. */
   readonly producer_id: bigint;
@@ -123,7 +123,7 @@ export interface PublishIfMessage extends AboutStream, WithRequestId {
   readonly blocks?: readonly Uint8Array[];
   /** Routing key, which picks the shard. */
   readonly key?: Uint8Array;
-  /** Shard index. */
+  /** The shard to write to, instead of the one that `key` picks. */
   readonly shard?: number;
   /** Write only if this is the shard's next offset. */
   readonly expected_offset: bigint;

@@ -21,7 +21,7 @@ export interface AuthMessage {
   readonly client_features_hi?: number;
   /** Frame extensions that the client can read; ignored unless `FLAG_EXTENDED` is set. */
   readonly client_flags_ext?: number;
-  /** This implementation only: the private features that the client knows. */
+  /** Bits of the features specific to this (Deno) implementation that the client knows. */
   readonly deno_features?: number;
 }
 
@@ -41,7 +41,10 @@ export interface AuthOkMessage {
   readonly listener_ports?: readonly number[];
   /** Maximum acked publishes that may be in flight. */
   readonly publish_window?: number;
-  /** This implementation only: the client's private features that the broker also supports. */
+  /**
+   * The bits of the client's `deno_features` that the broker also supports; this implementation
+   * only.
+   */
   readonly deno_features?: number;
 }
 
@@ -157,9 +160,9 @@ export interface ShardOwnersViewMessage extends WithRequestId {
 export interface NotLeaderMessage {
   /** Message type. */
   readonly type: "not_leader";
-  /** Broker's id. */
+  /** Node id of the shard's leader. */
   readonly node_id: string;
-  /** Client address, `host:port`. */
+  /** The leader's client address, `host:port`. */
   readonly addr?: string;
   /** The generation of the shard's assignment, which rises with each change. */
   readonly generation: bigint;

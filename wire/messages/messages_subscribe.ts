@@ -8,11 +8,11 @@ import type { StateChange, StreamRecord, SubscribeStart } from "./message_values
 export interface SubscribeMessage extends AboutStream {
   /** Message type. */
   readonly type: "subscribe";
-  /** Subscription id. */
+  /** Id that the client chooses for the subscription; if absent, the broker assigns one. */
   readonly subscription_id?: bigint;
   /** The position to start from. */
   readonly start?: SubscribeStart;
-  /** Shard index. */
+  /** The shard to write to, instead of the one that `entity_key` picks. */
   readonly shard?: number;
   /** Capacity of the subscription's queue on the broker, in published batches. */
   readonly queue_capacity?: number;
@@ -96,9 +96,9 @@ export interface ShardMovedMessage {
   readonly subscription_id: bigint;
   /** Offset at which to resume. */
   readonly resume_from?: bigint;
-  /** Broker's id. */
+  /** Node id of the broker that the shard moved to. */
   readonly node_id?: string;
-  /** Client address, `host:port`. */
+  /** Client address of the broker that the shard moved to, `host:port`. */
   readonly addr?: string;
   /** The generation of the shard's assignment, which rises with each change. */
   readonly generation: bigint;
@@ -144,7 +144,7 @@ export interface CommitMessage extends AboutStream, WithRequestId {
   readonly changes: readonly StateChange[];
   /** Write only if this is the shard's next offset. */
   readonly expected_offset?: bigint;
-  /** Shard index. */
+  /** The shard to read, instead of the one that `entity_key` picks. */
   readonly shard?: number;
 }
 
@@ -222,7 +222,7 @@ export interface OffsetValueMessage extends WithRequestId {
   readonly offset?: bigint;
 }
 
-/** Hides the records below an offset. */
+/** Trims a shard: makes the records below an offset unreadable. */
 export interface TrimBeforeMessage extends AboutShard, WithRequestId {
   /** Message type. */
   readonly type: "trim_before";

@@ -19,7 +19,7 @@ export interface RestOptions {
   /** One or more members, as `https://10.0.0.4:8443`. */
   readonly urls: readonly string[];
   readonly token: TokenProvider;
-  /** The tenant that `{tenant}` in a path stands for; default: the token's own. */
+  /** The tenant that replaces `{tenant}` in request paths; defaults to the token's tenant. */
   readonly tenant?: string | undefined;
   /** How long one request may take. */
   readonly timeoutMs: number;
@@ -123,7 +123,10 @@ export class Rest {
     } while (cursor !== undefined);
   }
 
-  /** Points `#at` at a ready member. A non-retryable error response also shows that it is up. */
+  /**
+   * Finds a ready member to send the next request to (`#at`). A member that responds with a
+   * non-retryable error is up, and is accepted too.
+   */
   async #findMember(): Promise<void> {
     try {
       await this.get("/v1/system/ready");

@@ -89,7 +89,7 @@ Deno.test("a read is retried on the next member", async () => {
   assertEquals(lines(), ["a", "b", "a"].map((host) => `GET ${host}/v1/placement/plan`));
 });
 
-Deno.test("a repeatable POST is retried on the next member after a 503", async () => {
+Deno.test("a POST that is safe to repeat is retried on the next member after a 503", async () => {
   const rest = new Rest({
     urls: ["http://a", "http://b"],
     token: { token: () => Promise.resolve(TOKEN) },
@@ -138,7 +138,7 @@ Deno.test("a write is sent once, to a member that has just responded", async () 
   assertEquals([error.outcomeUnknown, error.retryable], [true, false]);
 });
 
-Deno.test("ensure accepts an existing stream unless a fixed setting differs", async () => {
+Deno.test("`ensure` accepts an existing stream unless an immutable setting differs", async () => {
   const conflict: Answer = [409, { code: "conflict", message: "other settings" }];
   const found: Answer = [200, { stream: "orders", shards: 4, consistency: "Quorum" }];
   const same = clientWith([READY, conflict, found]);

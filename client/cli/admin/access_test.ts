@@ -56,7 +56,7 @@ Deno.test("a control plane file with a remote host is used only if passed by fla
   await assertRejects(() => bad, InvalidArgumentError, "start it again");
 });
 
-Deno.test("a named context is used, with its certificates", async () => {
+Deno.test("admin commands use the address, token and CA of the context that is named", async () => {
   const files = {
     [CONTROL_PLANE_FILE]: LOCAL,
     contexts:

@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { replicasText } from "./shard_commands.ts";
 
-Deno.test("replicas are shown relative to the leader", () => {
+Deno.test("followers are printed as in sync, behind the leader, not reached or stopped", () => {
   const leader = { nodeId: "a", durableOffset: 1200n };
   const replicas = [leader, { nodeId: "b", durableOffset: 1200n }, { nodeId: "c" }];
   assertEquals(replicasText(replicas), "a at 1200, b in sync, c not reached");

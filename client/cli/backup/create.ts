@@ -120,7 +120,9 @@ class Copier {
   readonly #folder: BackupFolder;
   readonly #progress: Progress;
   readonly #writer: PieceWriter;
-  /** The logs already in the folder, by shard. They may come from different snapshots. */
+  /**
+   * The logs already backed up, by shard. One shard's logs may have been copied at different times.
+   */
   readonly #held: Shards;
   #checkpointMs = performance.now();
 

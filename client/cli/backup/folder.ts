@@ -15,7 +15,9 @@ const DATA = "data";
 const LOCK = "lock";
 /** The checkpoint of an interrupted backup. */
 const PARTIAL = "partial.json";
-/** Read size, small enough that the channel that sends a chunk can reuse its buffer. */
+/**
+ * Bytes read from a data file at a time; small enough for the sending channel to reuse its buffer.
+ */
 const CHUNK_BYTES = 384 * 1024;
 
 export class BackupFolder {

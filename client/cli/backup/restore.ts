@@ -182,7 +182,8 @@ export class Restore {
   /** Whether `target` has been deleted, or another restore has begun under its name. */
   async #isReplaced(target: Resource): Promise<boolean> {
     const asking = this.#site.controlPlane?.get<Metadata>("/v1/backup", { isVerbatim: true });
-    // Without a response, the caller reports the error that it already has.
+    // If the control plane does not respond, return false, so that the caller reports its original
+    // error.
     const metadata = await asking?.catch(() => undefined);
     if (metadata === undefined) return false;
     const held = [...metadata.streams, ...metadata.caches]
@@ -190,7 +191,10 @@ export class Restore {
     return held?.incarnation !== target.incarnation;
   }
 
-  /** Sends each shard to its replicas, and has the control plane assign it to them. */
+  /**
+   * Uploads each shard to the brokers planned as its replicas, then has the control plane assign
+   * the shard to those brokers.
+   */
   async #fill({ source, target }: Selected): Promise<void> {
     if (storedShards(source).length === 0) return;
     const { tenant_id, namespace, incarnation } = target;
@@ -241,7 +245,7 @@ export class Restore {
             for await (const chunk of this.#folder.read(piece)) {
               await stream.sendRecords(chunk);
               sentBytes += chunk.length;
-              // Only bytes beyond the furthest earlier attempt count as progress and restart the
+              // Only bytes that no earlier attempt reached count as progress, which restarts the
               // timeout.
               if (sentBytes > furthestBytes) progressed();
               furthestBytes = Math.max(furthestBytes, sentBytes);
@@ -274,8 +278,8 @@ export class Restore {
 }
 
 /**
- * Committed Kafka offsets refer to a stream's incarnation, so a stream that is restored together
- * with its tenant's Kafka groups records its original incarnation.
+ * Sets `original_incarnation` on each durable stream that is restored together with its tenant's
+ * Kafka groups, because their committed offsets refer to that incarnation.
  */
 function withKafkaOffsets(selected: readonly Selected[]): Selected[] {
   const tenants = new Set(

@@ -21,7 +21,10 @@ import { TransferStream } from "./transfer_stream.ts";
 /** How long a transfer is retried without progress, unless `--timeout-ms` says otherwise. */
 const DEFAULT_TIMEOUT_MS = 120_000;
 const RETRY_MS = 250;
-/** Fits a page of one record of the maximum size, 64 MiB; a page never splits a record. */
+/**
+ * Frame size limit that fits a backup page with one record of the maximum size, 64 MiB; a page
+ * never splits a record.
+ */
 const MAX_FRAME_BYTES = 66 * 1024 * 1024;
 
 export interface TransferPlan<Opened, Result> {
@@ -140,7 +143,7 @@ export class Site implements AsyncDisposable {
       } catch (error) {
         if (!isTransient(error) || performance.now() - progressMs > timeoutMs) throw error;
         if (await plan.isWorthRetrying?.(error) === false) throw error;
-        // Switch brokers: a partitioned one would keep giving the same answer.
+        // Use another entry broker next: a partitioned one would keep giving the same answer.
         if (leader === null && plan.address === undefined) fleet.entry.suspect = true;
         leader = null;
         await pause();

@@ -16,7 +16,7 @@ export class TransferStream implements Disposable {
   readonly #channel: Channel;
   readonly #context: { readonly operation: string; readonly broker: string };
   readonly #received: (Message | Uint8Array)[] = [];
-  /** Buffers of consumed pages, for reuse. */
+  /** Buffers of backup pages that have been consumed; reused for later pages. */
   readonly #spare: ArrayBufferLike[] = [];
   #lastPage: Uint8Array | null = null;
   #failure: Error | null = null;

@@ -39,7 +39,7 @@ const DEFAULT_PORTS: Ports = {
   controlPlaneMetrics: 8081,
 };
 const KAFKA_PORT = 9092;
-/** Every machine is a Raft voter, and more voters only slow a group down. */
+/** Maximum machines in a cluster: each is a Raft voter, and more voters only slow Raft down. */
 const MAX_MACHINES = 7;
 const HOSTS = { takes: "HOSTS", summary: "IP addresses or DNS names, comma-separated" };
 const ZONES = { takes: "ZONES", summary: "the zone of each host, comma-separated" };
@@ -76,8 +76,8 @@ function workersOf({ flags }: Call): Pick<Machine, "workers"> {
 }
 
 /**
- * Machines on loopback addresses share one computer, so each gets one worker instead of a number
- * based on the cores.
+ * Default worker count: 1 for a loopback host, because such machines share one computer; otherwise
+ * `auto`, which is based on the cores.
  */
 function defaultWorkers(host: string): number | "auto" {
   return /^(127\.[\d.]+|::1|localhost)$/.test(host) ? 1 : "auto";
@@ -120,7 +120,10 @@ function withKafka({ flags }: Call, ports: Ports): Ports {
   return { ...others, kafka };
 }
 
-/** Refuses ports that `felix server` would refuse once it adds those of its workers. */
+/**
+ * Refuses `ports` if a port derived from them for an additional worker is taken or above 65,535, as
+ * `felix server` would.
+ */
 function checkWorkerPorts(ports: Ports, machines: readonly Machine[]): void {
   const { client, peer, brokerMetrics, kafka } = ports;
   const taken = new Set(Object.values(ports));

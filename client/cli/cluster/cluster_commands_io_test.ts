@@ -45,7 +45,7 @@ Deno.test("init gives no machine an administrator secret, and overwrites nothing
   ) assertStringIncludes(await fails(felix, 2, `cluster ${line}`), advice);
 });
 
-Deno.test("init selects TCP and automatic workers, but one worker on loopback hosts", async () => {
+Deno.test("init picks TCP between brokers, and `auto` workers except on loopback", async () => {
   await using folder = await temporaryFolder();
   const written = async (out: string, flags: string) => {
     const printed = await done(felixIn(folder.path), `cluster init --out ${out} ${flags}`);
@@ -70,7 +70,7 @@ Deno.test("init writes a Kafka port only on request", async () => {
   }
 });
 
-Deno.test("status reports missing replicas only if there are machines for them", () => {
+Deno.test("status reports missing replicas only if there are enough machines to hold them", () => {
   const problems = (members: readonly string[], shard: Partial<ShardCopies> = {}) => {
     const broker = { id: "node", state: "live" };
     const machines = members.map((member) => ({ host: "host", member, broker, reason: "why" }));

@@ -17,7 +17,10 @@ import type { Expected } from "./served_certificates.ts";
 
 const DAY_MS = 86_400_000;
 const SAFARI_MAX_DAYS = 825;
-/** Twice the interval at which servers read their certificate files. */
+/**
+ * Default wait for machines to serve new certificates: twice the interval at which servers read
+ * their certificate files.
+ */
 const WAIT_SECONDS = 60;
 const POLL_MS = 500;
 
@@ -50,7 +53,8 @@ const switchCa: Step = async (call, cluster, now) => {
         "the files with felix cluster renew FILE..., distribute them, and repeat this with --yes",
     );
   }
-  // A certificate issued after the next CA was created shows that its machine has the new ca.pem.
+  // Wait until every machine serves a certificate issued after the next CA was created, which shows
+  // that it has the new ca.pem.
   await awaitMachines(call, cluster, { ca: signing.cert, startMs: validityOf(next.cert).startMs });
   return { signing: next, next: null, previous: [signing.cert, ...previous] };
 };

@@ -57,7 +57,7 @@ Deno.test("renew needs only admin/, and no certificate outlives the CA", async (
   assertStringIncludes(await fails(felix, 2, `${renew} --days 0`), "--days");
 });
 
-Deno.test("the steps that replace the CA can be repeated, and not skipped", async () => {
+Deno.test("each step of a CA rotation can be repeated, but none can be skipped", async () => {
   await using folder = await temporaryFolder();
   const { felix, renew, read, isSignedBy } = await initIn(folder.path);
   const refused = async (flags: string, advice: string): Promise<void> =>

@@ -24,7 +24,7 @@ export async function laggingMachines(cluster: ClusterFile, expected: Expected):
     const [member, broker] = await Promise.all(
       [api, client].map((port) => problemAt(machine, port, expected)),
     );
-    // A broker may run without a TCP listener.
+    // Ignore a refused connection to the broker's port: a broker may run without a TCP listener.
     const problem = member ?? (broker === "ECONNREFUSED" ? null : broker);
     return problem ? [`${nodeName(machine)} (${machine.host}): ${problem}`] : [];
   }));

@@ -13,7 +13,7 @@ export interface RecoveryRequest {
   readonly machines: readonly number[];
   /** The credential of the machine's broker. */
   readonly credential: { readonly tenant: string; readonly secret: string };
-  /** Node ids of the other brokers that still have their data. */
+  /** Node ids of the other brokers that still have their data and stay in the cluster. */
   readonly keep: readonly string[];
   /**
    * Stores the cluster's new id in the machine's directory. If absent, the recovery is a dry run.

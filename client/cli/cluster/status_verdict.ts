@@ -38,7 +38,9 @@ export interface Verdict {
   readonly summary: string;
 }
 
-/** Codes of notices that prevent reporting that any one machine may be stopped. */
+/**
+ * If a notice has one of these codes, the verdict does not say that it is safe to stop a machine.
+ */
 const LIMITS = ["few_machines", "few_replicas", "checks_incomplete"];
 
 /** Evaluates a cluster's health. `felix` is the command prefix, with flags, to use in advice. */
@@ -66,7 +68,10 @@ export function verdictOf(state: ClusterState, felix: string): Verdict {
   return { problems, notices, canStopMachine, summary };
 }
 
-/** Counts shards by health. A shard lacks replicas only if there are enough machines for more. */
+/**
+ * Counts shards by health. Missing replicas count only if the cluster has enough machines to hold
+ * them.
+ */
 export function countsOf(
   { machines, shards }: ClusterState,
 ): { total: number; unavailable: number; lacking: number } {

@@ -25,7 +25,7 @@ Deno.test("the status is `All is well` only if it is safe to stop a machine", ()
   assertEquals(outcome(null), [0, false], "a control plane without findings proves too little");
 });
 
-Deno.test("a failed member is reported once; advice includes the caller's --context", () => {
+Deno.test("a failed control-plane member is listed once; advised commands keep --context", () => {
   const { problems } = judged([
     { code: "member_unreachable", severity: "warning", host: "h2" },
     { code: "ca_expiring", severity: "warning", command: "felix cluster renew" },

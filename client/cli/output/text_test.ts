@@ -40,7 +40,7 @@ async function batches(...pieces: string[]): Promise<string[][]> {
   return all.map((batch) => batch.map((record) => decoder.decode(record)));
 }
 
-Deno.test("lines that arrive together are one batch", async () => {
+Deno.test("input lines that arrive together form one batch", async () => {
   assertEquals(await batches("a\nb\n\nc", "d", "e\nf"), [["a", "b", ""], ["cde"], ["f"]]);
   assertEquals(await batches("a\n"), [["a"]]);
   assertEquals(await batches(), []);
@@ -49,7 +49,7 @@ Deno.test("lines that arrive together are one batch", async () => {
   assertEquals((await batches("x\n".repeat(2500))).map(({ length }) => length), [1000, 1000, 500]);
 });
 
-Deno.test("repeated records are split into bounded batches", () => {
+Deno.test("repeating a record yields batches that are limited in count and bytes", () => {
   assertEquals([...repeated(bytes("a"), 2500)].map(({ length }) => length), [1000, 1000, 500]);
   assertEquals([...repeated(new Uint8Array(2 ** 21), 2)].map(({ length }) => length), [1, 1]);
 });

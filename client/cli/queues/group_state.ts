@@ -84,7 +84,8 @@ async function list(call: Call): Promise<void> {
 async function describe(call: Call): Promise<void> {
   const [stream, name] = call.args as [string, string];
   await using client = await call.connect();
-  // Describe first: it gives the clearer error when the stream or a permission is missing.
+  // Call `describe` before listing the groups: it gives the clearer error if the stream does not
+  // exist or a permission is missing.
   const { shards } = await client.group(stream, name, shardsOf(call.flags)).describe();
   const listed = await client.stream(stream).groups().catch((error: unknown) => {
     if (error instanceof UnsupportedError) return null;

@@ -1,5 +1,5 @@
-// `felix stream trim`. A trim must state the shard's next offset; without `--expect`, the command
-// takes it from the mismatch error and retries.
+// `felix stream trim`. A trim request must state the shard's next offset; without `--expect`, the
+// command takes that offset from the broker's mismatch error and retries.
 
 import { OffsetMismatchError } from "../../errors/classes.ts";
 import { EXPECT, SHARD, YES } from "../arguments.ts";

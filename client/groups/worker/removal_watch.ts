@@ -25,7 +25,7 @@ interface SeenShard {
   position: Offset | null;
   /** The broker that reported `position`. */
   broker: string;
-  /** Highest offset received. */
+  /** Highest offset that the worker has received from this shard. */
   newest: Offset;
   lookedMs: number;
 }
@@ -85,7 +85,8 @@ export class RemovalWatch {
       Object.assign(seen, reported);
       seen.newest = claims.reduce((newest, { offset }) => offset > newest ? offset : newest, -1n);
     } catch (error) {
-      // Without the permission or broker support for the check, keep consuming.
+      // If the client lacks the permission, or the broker the support, to check for deletion, keep
+      // consuming.
       const isRefused = error instanceof AuthError && !error.retryable;
       if (isRefused || error instanceof UnsupportedError) return;
       for (const claim of claims) claim.release().catch(() => undefined);
@@ -109,6 +110,7 @@ export class RemovalWatch {
  */
 function isBehind(claim: HeldClaim, position: Offset, newest: Offset): boolean {
   const { offset, attempts, isLimited } = claim;
-  // In a group with keys or priorities, out-of-order delivery is normal.
+  // Out-of-order delivery is no sign of a restart in a group with keys or priorities, where it is
+  // normal.
   return offset < position || (attempts === 1 && offset <= newest && !isLimited);
 }

@@ -32,7 +32,7 @@ Deno.test("a group counts as deleted if the same broker stops reporting its posi
   assertEquals(error.code, "group_removed");
 });
 
-Deno.test("a missing position on another broker does not count as a deletion", async () => {
+Deno.test("a group is not seen as deleted if only another broker has no position", async () => {
   const polled = await watching({ position: null, broker: "b2" });
   assertEquals(await polled(), 2);
 });

@@ -18,9 +18,9 @@ import type { Settlement } from "./worker_verdict.ts";
 
 /** Interval of the checks for extensions, expiries and polls that are due. */
 const TICK_MS = 100;
-/** How long a stopping worker waits for its releases to be answered. */
+/** How long a stopping worker waits for the broker to confirm the release of its records. */
 const SETTLE_MS = 2000;
-/** If a response has at least this many records, the next poll is sent before they are handled. */
+/** If a poll returns at least this many records, the next poll is sent before they are handled. */
 const MANY_RECORDS = 128;
 /**
  * A prefetched record that has not started within this time is released. Brokers rely on this limit
@@ -215,7 +215,7 @@ export class ClaimWorker implements GroupWorker {
       if (this.#stopping !== null) this.#returnWaiting(plan);
       else if (fresh >= MANY_RECORDS && fresh > this.#settings.concurrency) this.#sendPollsFirst();
     } catch (error) {
-      // An overdue poll has been replaced, so only its replacement's failure counts.
+      // Ignore the failure of an overdue poll: another poll has already replaced it.
       if (!late) this.#failed(plan, shard, error);
     }
     this.#pump();
@@ -241,7 +241,8 @@ export class ClaimWorker implements GroupWorker {
   #receive(claim: HeldClaim, nowMs: number): boolean {
     const key = keyOf(claim);
     const known = this.#jobs.get(key);
-    // After a lossy failover or in a recreated stream, the offset may hold another record.
+    // Compare payloads: after a lossy failover or in a recreated stream, the same offset may hold
+    // another record.
     const isSame = known !== undefined && hasSamePayload(known.claim, claim);
     if (isSame && known.state !== "returning" && !known.isAborted) {
       known.adopt(claim, nowMs);

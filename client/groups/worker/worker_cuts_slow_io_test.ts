@@ -36,7 +36,7 @@ function cutter(broker: () => ScriptedBroker): { cuts: number; message: typeof m
       return true;
     }
     if (point < 0.6) {
-      // The request is applied and its response lost; a long poll is interrupted instead.
+      // Apply the request but lose its response. A long poll is cut off while it waits.
       const served = broker().memory.message(stream, message);
       stream.connection.close();
       await served;

@@ -104,7 +104,7 @@ Deno.test("claims are kept alive while their handlers run", async () => {
   assertEquals(runs, 1);
 });
 
-Deno.test("claims are extended in time if the broker's default is short", async () => {
+Deno.test("claims are extended in time if the broker's default duration is short", async () => {
   const { broker, group } = await start(["slow", "next"]);
   await using _broker = broker;
   broker.memory.groups.visibilityMs = 2000;
@@ -121,7 +121,7 @@ Deno.test("claims are extended in time if the broker's default is short", async 
   await until(() => group.committed === 2);
 });
 
-Deno.test("claims are extended in time if the broker grants a shorter duration", async () => {
+Deno.test("claims are extended in time if granted for less time than requested", async () => {
   const { broker, group } = await start(["slow"]);
   await using _broker = broker;
   broker.memory.groups.maxVisibilityMs = 1500;
@@ -157,7 +157,7 @@ Deno.test("claims are still extended after the wall clock is set back", async ()
   }
 });
 
-Deno.test("a lost claim aborts the handler's signal and settles nothing", async () => {
+Deno.test("losing a claim aborts the handler's signal, and that attempt is not acked", async () => {
   const { broker, group } = await start(["a"]);
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -238,7 +238,7 @@ Deno.test("closing releases records whose handlers do not finish in time", async
   assertEquals(broker.of("group_nack").length, 1);
 });
 
-Deno.test("a permanent failure rejects `done`", async () => {
+Deno.test("a permanent failure rejects a worker's `done` promise", async () => {
   const { broker } = await start([]);
   await using _broker = broker;
   await using client = await connectTo(broker);
@@ -275,7 +275,7 @@ Deno.test("a worker does not reprocess a group that is deleted while it runs", a
   assertEquals([(await ended).code, runs], ["group_removed", 19]);
 });
 
-Deno.test("with an older broker the client waits, then nacks without a delay", async () => {
+Deno.test("a worker retries failed records on a broker that cannot delay a nack", async () => {
   const features = FEATURE_ERROR_CODES | FEATURE_CONSUMER_GROUP | FEATURE_STREAM_SHARDS;
   const { broker, group } = await start(["a"], { features });
   await using _broker = broker;
@@ -308,7 +308,7 @@ Deno.test("a record redelivered while it is still held is not run twice", async 
   assertEquals(runs, 1);
 });
 
-Deno.test("a silent connection is replaced, and its acks are resent", async () => {
+Deno.test("a worker replaces an unresponsive connection, and resends its acks", async () => {
   const { broker, group } = await start(numbers(40));
   await using _broker = broker;
   await using client = await connectTo(broker);

@@ -13,12 +13,12 @@ import type { AckWith, Settlement } from "./worker_verdict.ts";
 const SETTLE_AGAIN_MS = 250;
 /** A handler is not started with less than this fraction of the claim's duration left. */
 const WORTH_BEGINNING = 0.2;
-/** The signal fires this long before the claim expires: two ticks of the worker. */
+/** A handler's abort signal fires this long before its claim expires: two ticks of the worker. */
 const LAPSE_MARGIN_MS = 200;
 
 /**
  * Maximum delay before a claim's first extension. The extension reports that the handler has
- * started, and its response gives the claim duration of older brokers.
+ * started, and on older brokers its response reveals the claim's duration.
  */
 const FIRST_EXTEND_MS = 500;
 
@@ -42,7 +42,7 @@ export class WorkerJob {
   onSettled: ((done: Settlement["kind"] | "stale" | "lapsed") => Promise<void>) | undefined;
   /** The broker has rejected the claim as stale. */
   isRefused = false;
-  /** Created on demand: most handlers never read their signal. */
+  /** Controls the handler's abort signal. Created on demand: most handlers never read it. */
   #abort: AbortController | undefined;
   /** The abort reason, stored even if the signal has not been created. */
   #reason: unknown;
@@ -69,14 +69,14 @@ export class WorkerJob {
     return this.#abort.signal;
   }
 
-  /** Whether the handler has a signal that has fired. */
+  /** Whether the handler's abort signal has been created and has fired. */
   get isAborted(): boolean {
     return this.#abort?.signal.aborted ?? false;
   }
 
   /**
-   * Whether the claim has a fencing token. Such a broker rejects stale acks and nacks, and counts
-   * only attempts whose handler started.
+   * Whether the claim has a fencing token. A broker that issues such tokens rejects stale acks and
+   * nacks, and counts only attempts whose handler started.
    */
   get isFenced(): boolean {
     return this.claim.token !== undefined;
@@ -140,12 +140,12 @@ export class WorkerJob {
       this.#isConfirmed ||= hasStarted;
       const hasStartedSince = this.isFenced && !hasStarted && this.state === "running";
       this.#extendAtMs = nowMs + (hasStartedSince ? 0 : this.#lifeMs / 3);
-      // The claim survived a broker outage and the handler has not seen the abort, so undo the
-      // abort.
+      // Undo a pending abort: the claim survived a broker outage, and the handler has not seen its
+      // signal fire.
       if (heartbeat && this.state === "running" && !this.isAborted) this.#reason = undefined;
       return "extended";
     } catch (error) {
-      // A failure of a claim that has since been replaced or settled is irrelevant.
+      // Ignore the failed extension if the claim has since been replaced or settled.
       if (claim !== this.claim || claim.settled) return "failed";
       this.#extendAtMs = error instanceof UnsupportedError
         ? Infinity
@@ -201,7 +201,8 @@ export class WorkerJob {
     } catch (error) {
       if (!(error instanceof UnsupportedError)) throw error;
     }
-    // Older broker: apply the delay here, and leave dead-lettering to its attempt limit.
+    // The broker is too old for this request: sleep for the delay here and then nack, leaving
+    // dead-lettering to the broker's attempt limit.
     const leftMs = claim.lapsesMs - monotonicMs() - SETTLE_AGAIN_MS;
     await sleep(Math.max(0, Math.min(delayMs, leftMs)));
     await claim.nack();

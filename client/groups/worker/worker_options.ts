@@ -7,7 +7,7 @@ import type { ResolvedRetry } from "./worker_verdict.ts";
 /** Settings with their defaults; `visibilityMs` 0 = the broker's. */
 export interface WorkerSettings {
   readonly concurrency: number;
-  /** `null`: adapts to the speed of the handlers. */
+  /** Records to hold beyond those being handled; `null` adapts it to the speed of the handlers. */
   readonly prefetch: number | null;
   readonly waitMs: number;
   readonly visibilityMs: number;

@@ -35,7 +35,10 @@ export interface PollOrder {
   readonly maxRecords: number;
   /** How many of the `maxRecords` records could start immediately. */
   readonly free: number;
-  /** False if a long poll would tie up capacity that other shards could use. */
+  /**
+   * Whether this may be a long poll; false if waiting would tie up capacity that other shards could
+   * use.
+   */
   readonly mayWait: boolean;
 }
 
@@ -138,7 +141,8 @@ export class WorkerPlan {
     const orders: PollOrder[] = [];
     for (const [shard, plan] of this.#shards) {
       if (plan.asked > 0 || nowMs < plan.dueMs) continue;
-      // An idle shard's poll is usually empty, so it reserves no capacity.
+      // Shards with a backlog divide the free capacity among them. An idle shard's poll is usually
+      // empty, so its share is not deducted from theirs.
       const share = plan.busy ? (capacity - promised) / busy-- : capacity / size;
       if (share <= 0) continue;
       const maxRecords = plan.asked = Math.min(MAX_POLL_RECORDS, Math.ceil(share));
@@ -216,6 +220,7 @@ export class WorkerPlan {
 /** Whether the failure of a poll is transient. */
 export function isPassing(error: unknown): boolean {
   if (!(error instanceof FelixError)) return true;
-  // `revoked` is transient: the next stream requests a new token, and fails if there is none.
+  // Retry after a revoked token too: the next stream requests a new token, and fails if there is
+  // none.
   return error.retryable || error.outcomeUnknown || ["timeout", "revoked"].includes(error.code);
 }

@@ -18,7 +18,7 @@ Deno.test("a single shard is polled for all free capacity, one poll at a time", 
   assertEquals(plan.held, 8);
 });
 
-Deno.test("free capacity accumulates before a poll unless handlers would idle", () => {
+Deno.test("a worker delays its next poll until half of its prefetched records are used", () => {
   const plan = new WorkerPlan(4, 4, [0]);
   plan.polls(0);
   plan.answered(0, 8);
@@ -29,7 +29,7 @@ Deno.test("free capacity accumulates before a poll unless handlers would idle", 
   assertEquals(plan.polls(0), [{ shard: 0, maxRecords: 2, free: 0, mayWait: true }]);
 });
 
-Deno.test("fast handlers prefetch, slow ones do not", () => {
+Deno.test("a worker prefetches records for fast handlers, but not for slow ones", () => {
   const askedAfter = (handlerMs: number): number => {
     const plan = new WorkerPlan(2, null, [0]);
     let nowMs = 0;
@@ -48,7 +48,7 @@ Deno.test("fast handlers prefetch, slow ones do not", () => {
   assert(askedAfter(200) <= 2, `${askedAfter(200)} records ahead of slow handlers`);
 });
 
-Deno.test("prefetch ignores broker latency, and resets if a record is released", () => {
+Deno.test("prefetch grows regardless of broker latency, and resets after an overestimate", () => {
   const plan = new WorkerPlan(1, null, [0]);
   const round = (nowMs: number): number => {
     const [{ maxRecords }] = plan.polls(nowMs) as [PollOrder];
@@ -135,7 +135,7 @@ Deno.test("a handler's outcome becomes an ack, a nack with backoff, or a dead le
   ]);
 });
 
-Deno.test("an overdue poll is replaced, and may still deliver records", () => {
+Deno.test("an overdue poll is replaced by a new one, and may still deliver records", () => {
   const plan = new WorkerPlan(2, 0, [0]);
   plan.polls(0);
   plan.overdue(0);

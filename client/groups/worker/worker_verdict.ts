@@ -18,7 +18,10 @@ export type Settlement =
 export class Park {
   readonly kind = "park";
 
-  /** `send` sends the request that parks the job, once, under the given claim. */
+  /**
+   * `send` sends the request that parks the job (suspends it at the broker), once, under the given
+   * claim.
+   */
   constructor(readonly send: (claim: HeldClaim) => Promise<unknown>) {}
 }
 
