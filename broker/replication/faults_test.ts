@@ -253,7 +253,7 @@ Deno.test("faults: a follower counts only for records that it has fsynced [CD6]"
   assertEquals(answer, { kind: "stored", durable: logOf(c).durable });
 });
 
-Deno.test("faults: after a switch to quorum, the high watermark passes expired records", async () => {
+Deno.test("faults: after a switch to quorum, expired records count as committed", async () => {
   const { brokers, pass, a } = await three(false);
   await pass("a");
   await write(a, "y");

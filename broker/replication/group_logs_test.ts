@@ -99,7 +99,7 @@ Deno.test("group logs: a cursor is replicated only after the dead letters before
   assertEquals([await cursorsOf(b), b.driver.logOf(SHARD, LETTERS)!.tail], ["!x", 2]);
 });
 
-Deno.test("group logs: a follower gets cursors even if dead letters it missed were compacted away", async () => {
+Deno.test("group logs: a follower gets cursors though dead letters were compacted away", async () => {
   const { pass, a, b } = await three(false);
   await pass("b");
   await a.write(record("dead, and discarded"), LETTERS);

@@ -163,7 +163,7 @@ Deno.test("a retry that differs from a partly written batch is refused as sequen
   assertEquals(shard.publish(offer(1n, 0, "a", "b", "x")).kind, "resume");
 });
 
-Deno.test("a resent batch is appended in full if another record followed its partial first attempt", () => {
+Deno.test("a resent batch is appended in full if a record followed its partial attempt", () => {
   const followers: NewRecord[] = [
     { payload: text("plain") },
     { payload: text("generation"), kind: RecordKind.generationStart },

@@ -283,7 +283,7 @@ Deno.test("delayed jobs, schedules, claims and results survive a broker kill", a
   assertEquals(await queue.counts(), { ...EMPTY, waiting: 1, active: 2 });
 });
 
-Deno.test("delayed jobs beyond the memory limit are refused, and metrics show pending jobs", async () => {
+Deno.test("delayed jobs over the memory limit are refused; metrics show pending jobs", async () => {
   const env = { FELIX_JOB_MEMORY_BYTES: "65536" };
   await using broker = await DevBroker.start({ durable: true, env });
   await using client = await connectTo(broker);
