@@ -28,8 +28,8 @@ export const REPLICA_FILE = "replica";
 
 export const BALLOT_FILE = "ballot";
 
-/** Minimum interval between writes of the commit offset. */
-const SAVE_MICROS = 1_000_000;
+/** Minimum interval between writes of the commit offset; each costs a rename and two fsyncs. */
+const SAVE_MICROS = 5_000_000;
 
 /** A replica's ballot for its highest accepted generation, and its commit offset. */
 export interface BallotAndCommit extends Ballot {

@@ -365,9 +365,10 @@ Deno.test("the commit offset is saved periodically, never ahead of the log", asy
     };
     assertEquals(await crashed(), fsync === "none" ? [0, 0] : [4, 2]);
     const { operations } = disk;
+    now += 4_999_999;
     await log.generations.advance(4);
     assertEquals([log.generations.commit, disk.operations], [4, operations], "not each time");
-    now += 1_000_000;
+    now += 1;
     await append(1)(log, nothing());
     await log.generations.advance(5);
     assertEquals(await crashed(), fsync === "none" ? [0, 0] : [5, 5]);
