@@ -107,8 +107,9 @@ export function allGrants(grants: Grants): AllGrants {
     credentialIds: grants.credentialIds,
     viewsCluster: grants.viewsCluster ?? false,
     managesCluster: grants.managesCluster ?? false,
-    // Custom grants may predate the narrower actions and might allow any unknown action, so ask
-    // them about the broader action instead.
+    // Ask an embedder's own grants about the broader action, such as `stream.publish` for
+    // `stream.append`. They may predate the narrower actions, and might allow any action that they
+    // do not know.
     allows: (action, object) =>
       grants.allows(grants instanceof TokenGrants ? action : BROADER[action] ?? action, object),
     allowsGroup: (action, stream, group) =>

@@ -72,7 +72,8 @@ async function loadOrJoin(args: readonly string[]): Promise<LoadOutcome> {
     if (settings.isSet("FELIX_NODE_ID") || settings.isSet("FELIX_CATALOG_FILE")) throw error;
     const member = await (await import("./dev/local_member.ts")).claimLocalMember();
     if (member === null) throw error;
-    // The listener also keeps the lock file from being garbage-collected, which would unlock it.
+    // This listener also keeps a reference to the lock file, which garbage collection would
+    // otherwise close and unlock.
     addEventListener("unload", () => member.lock.close());
     const defaults = Object.entries(member.env).filter(([name]) => !settings.isSet(name));
     stderr(`felix-broker: joining the control plane in .felix as ${member.env["FELIX_NODE_ID"]}\n`);

@@ -1,5 +1,5 @@
-// The `Grants` interface, which is all that the server knows about a token. An `AuthRefused` error
-// carries a reason from a fixed list, and never any part of the token.
+// The `Grants` interface: the permissions and identity that the server gets from a verified token.
+// An `AuthRefused` error carries a reason from a fixed list, and never any part of the token.
 
 /**
  * Why a token was refused. Used as a log field and a metric label. Of these reasons, only `revoked`

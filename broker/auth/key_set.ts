@@ -15,9 +15,9 @@ export interface VerificationKey {
 
 /** A tenant's keys. When the keys change, the object is replaced. */
 export interface KeySet {
-  /** Keys in the document's order. */
+  /** The usable keys, in the order of the JWKS document. */
   readonly keys: readonly VerificationKey[];
-  /** How many keys were skipped. */
+  /** Number of keys in the JWKS document that were skipped as malformed or not Ed25519. */
   readonly malformed: number;
   /** Identifies the JWKS document: equal documents have equal fingerprints. */
   readonly fingerprint: string;

@@ -27,7 +27,7 @@ async function settle(): Promise<void> {
   await new Promise((resolve) => setTimeout(resolve, 0));
 }
 
-Deno.test("a thousand streams of an unknown tenant cost one fetch", async () => {
+Deno.test("a thousand concurrent checks for an unknown tenant cause one key fetch", async () => {
   const lab = createLab();
   const token = await labToken(key);
   const outcomes = await Promise.all(Array.from({ length: 1000 }, () => outcome(lab, token)));
@@ -35,7 +35,7 @@ Deno.test("a thousand streams of an unknown tenant cost one fetch", async () => 
   assertEquals(lab.server.asked.length, 1);
 });
 
-Deno.test("a failure is remembered for five seconds", async () => {
+Deno.test("a failed key fetch is not retried for five seconds", async () => {
   const lab = createLab();
   const token = await labToken(key);
   lab.server.goDown();

@@ -145,7 +145,10 @@ class ObjectPatterns {
     if (keys !== null) this.keys.set(cache, [...this.keys.get(cache) ?? [], keys]);
   }
 
-  /** Whether a pattern of the same kind could match some object that begins with `prefix`. */
+  /**
+   * Whether a granted pattern could match an object that begins with `prefix`. Only patterns of the
+   * same kind (the part before `:`, such as `group`) count.
+   */
   reachesInto(prefix: string): boolean {
     const kind = prefix.slice(0, prefix.indexOf(":") + 1);
     for (const object of this.#exact) if (object.startsWith(prefix)) return true;

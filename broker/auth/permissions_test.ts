@@ -67,7 +67,7 @@ Deno.test("an unknown permission is counted and does not affect the others", () 
   assertEquals(grants.allows("", "o"), false);
 });
 
-Deno.test("cached results equal computed ones, also beyond the cache's limit", () => {
+Deno.test("cached permission checks equal computed ones, also beyond the cache's limit", () => {
   const one = grants("stream.publish:stream:t1/n/s1*");
   for (let round = 0; round < 2; round++) {
     for (let index = 0; index < 600; index++) {
@@ -99,7 +99,7 @@ Deno.test("the matcher agrees with the reference matcher", () => {
   );
 });
 
-Deno.test("a name with a slash never matches another stream's permission", () => {
+Deno.test("a slash in a name does not make another stream's permission match", () => {
   const may = (permission: string, ...path: [string, string, string]) =>
     grants(permission).allows("stream.publish", `stream:${objectPath(...path)}`);
   assertEquals(may("stream.publish:stream:t1/a/b/c", "t1", "a", "b/c"), true);

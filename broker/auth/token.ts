@@ -23,7 +23,8 @@ export function readHeader(token: string): TokenHeader {
     throw new AuthRefused("token_too_large", "the token is larger than 64 KiB");
   }
   const { header, signature } = splitToken(token, malformed);
-  // An `alg: none` token also has an empty signature; report the algorithm as the cause.
+  // Check the algorithm first: an `alg: none` token also has an empty signature, but the algorithm
+  // is the cause to report.
   const { alg, kid } = header;
   if (!ALGORITHMS.includes(alg)) {
     throw new AuthRefused("bad_algorithm", "the algorithm is neither EdDSA nor Ed25519");

@@ -293,7 +293,7 @@ Deno.test("one tenant's token is never accepted for another tenant", async () =>
   assertEquals(await refusal(verifier.verify("t2", claims)), "tenant_mismatch");
 });
 
-Deno.test("no refusal quotes the token", async () => {
+Deno.test("an authentication error never quotes the token", async () => {
   const { verifier, server } = createLab();
   server.serve(labKeySet(key));
   const token = await labToken(key, { aud: "secret-audience" });

@@ -83,7 +83,8 @@ export class UrlKeySource implements KeySource {
     try {
       return await this.#fetchShared(tenant);
     } catch (error) {
-      // The fetch has already removed the keys if the server said that they are gone.
+      // Look the keys up again: the failed fetch removed them if the server reported that they are
+      // gone.
       const cached = this.#cached.get(tenant);
       if (cached === undefined) throw error;
       const later = this.#options.clock.monotonicMs();
@@ -165,7 +166,8 @@ export class UrlKeySource implements KeySource {
       });
     const now = clock.monotonicMs();
     metrics.keySetFailures++;
-    // The server responded that the tenant has no usable key.
+    // Drop the cached keys if the server responded that the tenant has no usable key, but not if it
+    // was only unreachable.
     if (refused.reason !== "keys_unavailable") this.#cached.delete(tenant);
     remember(this.#failures, tenant, { atMs: now, reason: refused.reason });
     const fields = { tenant, reason: refused.reason, error: reasonOf(refused.cause ?? refused) };
@@ -189,7 +191,7 @@ export class UrlKeySource implements KeySource {
     await new Promise<void>((resolve) => this.#waiting.push(resolve));
   }
 
-  /** Passes the fetch slot to the oldest waiter. */
+  /** Ends a fetch: passes its concurrency slot to the fetch that has waited longest. */
   #leave(): void {
     const next = this.#waiting.shift();
     if (next === undefined) this.#fetches--;

@@ -1,6 +1,6 @@
-// An LRU cache of verified tokens, so that the forty streams of one client cost one signature check
-// (spec/wire.md §1.8). A verdict is valid until its token expires or the tenant's keys change.
-// Bounded in entries and in token bytes.
+// An LRU cache of verified tokens, so that a client that sends one token on many streams costs one
+// signature check (spec/wire.md §1.8). An entry (verdict) is valid until its token expires or the
+// tenant's keys change. Bounded in entries and in token bytes.
 
 import { hasExpired } from "./grants.ts";
 import type { Grants } from "./grants.ts";
@@ -53,7 +53,7 @@ export class Verdicts {
   }
 }
 
-/** A tenant id has no line break, so two pairs never share a key. */
+/** The cache key of a tenant and token. It is unique, because a tenant id has no line break. */
 function keyOf(tenant: string, token: string): string {
   return `${tenant}\n${token}`;
 }

@@ -15,7 +15,7 @@ const GRANTS: Grants = {
   sees: () => false,
 };
 
-Deno.test("the least recently used verdict is evicted first", () => {
+Deno.test("the token cache evicts the least recently used token first", () => {
   const verdicts = new Verdicts(2, 1000);
   verdicts.add("t", "a", KEYS, GRANTS);
   verdicts.add("t", "b", KEYS, GRANTS);
@@ -26,7 +26,7 @@ Deno.test("the least recently used verdict is evicted first", () => {
   assertEquals(verdicts.find("t", "c", KEYS, 0), GRANTS);
 });
 
-Deno.test("the cache of token verdicts is bounded in bytes, not only in entries", () => {
+Deno.test("the token cache is bounded in bytes, not only in entries", () => {
   const verdicts = new Verdicts(100, 1000);
   for (let index = 0; index < 50; index++) {
     verdicts.add("t", `${index}`.padEnd(300, "x"), KEYS, GRANTS);
@@ -36,7 +36,7 @@ Deno.test("the cache of token verdicts is bounded in bytes, not only in entries"
   assertEquals(verdicts.count, 0, "one that never fits is not kept");
 });
 
-Deno.test("expired verdicts and those of replaced keys are dropped", () => {
+Deno.test("the token cache drops expired tokens and those verified with replaced keys", () => {
   const verdicts = new Verdicts(100, 1000);
   verdicts.add("t", "a", KEYS, GRANTS);
   assertEquals(verdicts.find("t", "a", KEYS, 160), GRANTS);

@@ -25,10 +25,10 @@ export class CacheShardLogs implements CacheOnLogs {
   /** Whether the counter log (`#sums`) has been replayed and accepts writes. */
   #areSumsOpen = false;
   #turn: Promise<void> = Promise.resolve();
-  /** Resolves when all write pauses that began before the shard was served have ended. */
+  /** Resolves when the last write pause requested while the shard was not served yet has ended. */
   #pauseEnd: Promise<void> | null = null;
 
-  /** Does not open the logs yet. */
+  /** Creates the shard's state without opening its logs. */
   constructor(options: DurableCachesOptions, key: ShardKey) {
     this.#options = options;
     this.#key = key;
@@ -128,7 +128,7 @@ export class CacheShardLogs implements CacheOnLogs {
     this.#sums = null;
     this.#counters = null;
     this.#areSumsOpen = false;
-    // Answer the writes that were already accepted.
+    // Before closing the logs, wait until the writes that were already accepted have finished.
     if (isServed) await Promise.all([values, sums].map((log) => log?.projection.writes.settled()));
     await values?.close();
     await opening?.catch(() => {});

@@ -78,7 +78,7 @@ export interface CatalogOptions {
   readonly isCopied?: (shard: CatalogShard) => boolean;
 }
 
-/** A catalog that is updated by applying lists. */
+/** A catalog whose streams and caches are set by `apply`, from a file or the control plane. */
 export class ListedCatalog implements Catalog {
   readonly streams: StreamRegistry;
   readonly caches: CacheRegistry;

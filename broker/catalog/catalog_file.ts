@@ -17,15 +17,17 @@ export interface CatalogFile {
   readonly tenants: readonly string[];
   readonly streams: readonly ListedStream[];
   readonly caches: readonly CacheDefinition[];
-  /** For a partial update, the entries that this list replaces; absent: it replaces all. */
+  /**
+   * For a partial update, the previous entries that this catalog replaces; absent: it replaces all.
+   */
   readonly replaces?: Pick<CatalogFile, "streams" | "caches">;
-  /** Deleted since the previous list. Their files are removed too. */
+  /** The streams and caches deleted since the previous catalog. Their files are removed too. */
   readonly deleted?: readonly (StreamDefinition | CacheDefinition)[];
   /**
    * Gives each tenant, in this list and all later ones, the hidden cache that stores Kafka groups.
    */
   readonly enablesKafka?: true;
-  /** The file is blank, as opposed to listing nothing. */
+  /** Set if the catalog file is blank, as opposed to containing an explicit empty list. */
   readonly isBlank?: true;
 }
 

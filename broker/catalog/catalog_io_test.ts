@@ -94,7 +94,7 @@ for (const [text, part] of BAD) {
   });
 }
 
-Deno.test("an alias bomb is refused", () => {
+Deno.test("a YAML catalog with exponentially expanding aliases is refused", () => {
   const levels = Array.from({ length: 9 }, (_, level) => {
     const previous = level === 0 ? '"x"' : `*a${level - 1}`;
     return `a${level}: &a${level} [${Array(9).fill(previous).join(",")}]`;

@@ -83,12 +83,12 @@ Deno.test("the next tick is always in the future, also around a clock change", (
   }
 });
 
-Deno.test("an interval fires at its multiples; an impossible date never fires", () => {
+Deno.test("an interval schedule fires at its multiples; an impossible date never fires", () => {
   assertEquals([999, 1000].map((ms) => nextTick({ every_ms: 1000 }, ms)), [1000, 2000]);
   assertEquals(nextTick({ cron: "0 0 30 2 *" }, Date.UTC(2026, 0)), NEVER_MS);
 });
 
-Deno.test("an invalid rule is refused with the reason", () => {
+Deno.test("an invalid schedule is refused with the reason", () => {
   const rules: [TickRule, string][] = [
     [{}, "pattern or an interval"],
     [{ cron: "* * * * *", every_ms: 1000 }, "pattern or an interval"],

@@ -88,7 +88,10 @@ export class DurableGroups {
     }
   }
 
-  /** By stream, the bytes of finished jobs that no retention limit covers, on shards led here. */
+  /**
+   * By stream, the bytes of finished jobs on this broker's shards that retention will never delete
+   * because no limit is set.
+   */
   unlimitedBytes(): Map<StreamDefinition, number> {
     const sums = new Map<StreamDefinition, number>();
     for (const [shard, groups] of this.open()) {
@@ -151,7 +154,8 @@ export class DurableGroups {
   }
 
   /**
-   * Holds group requests during a handover, because the next leader would not see their effects.
+   * Blocks a shard's group requests for up to `maxMs` during a leadership handover, because the
+   * next leader would not see their effects.
    */
   hold(shard: StreamShard, maxMs: number): void {
     this.release(shard);

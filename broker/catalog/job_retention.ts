@@ -42,7 +42,7 @@ export function guardJobs({ store, after, isReplicated, groupsOf }: JobRetention
     maxBytes: number,
   ): Promise<void> => {
     const moving = groupsOf(key)?.jobs.makeRoom(until, maxBytes).catch((error) => {
-      // The jobs stay where they are, and the next pass tries again.
+      // If moving the unfinished jobs forward fails, the next retention pass tries again.
       if (!(error instanceof StorageError)) throw error;
     });
     if (moving === undefined) return;
@@ -56,9 +56,10 @@ export function guardJobs({ store, after, isReplicated, groupsOf }: JobRetention
     const journal = store.find("groups", key);
     if (journal === null && store.has("groups", key)) return 0;
     const floor = journal && await floorIn(journal);
-    // A follower may have received job records before the journal entries that track them.
+    // Without a journal checkpoint, a replicated shard retains everything from its first job: a
+    // follower may receive job records before the journal entries that track them.
     if (floor === null) return hasHeaders && isReplicated(key) ? firstJobIn(log, until) : until;
-    // The floor (the oldest offset to retain) may rely on journal writes not yet fsynced.
+    // Fsync the journal first: `floor`, the oldest offset to retain, may rely on its latest writes.
     await journal!.flush();
     return floor;
   };

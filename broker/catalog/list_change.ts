@@ -1,4 +1,4 @@
-// Helpers that apply a list to a catalog and record the outcome.
+// Helpers that add and remove a catalog's streams and caches, and record what was refused.
 
 import { StorageError } from "@felix/storage";
 import { CoreError } from "../core/mod.ts";
@@ -8,11 +8,13 @@ import { identityOf } from "./shard_keys.ts";
 export interface RefusedChange {
   readonly name: string;
   readonly error: string;
-  /** The cause was a storage error, so the same definition may be accepted later. */
+  /**
+   * Whether a storage error caused the refusal, so that the same definition may be accepted later.
+   */
   readonly isTransient?: boolean;
 }
 
-/** The outcome so far of applying a list. */
+/** The streams and caches that a catalog update has added, removed and refused so far. */
 export interface Change {
   readonly added: string[];
   readonly removed: string[];

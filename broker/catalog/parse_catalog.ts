@@ -82,7 +82,7 @@ function readYaml(text: string): unknown {
 }
 
 function refusalOf({ issues }: z.ZodError): CatalogError {
-  // Report a misspelt key rather than the missing key that it causes.
+  // Report an unknown key first: a misspelt key also shows up as a missing one.
   const unknown = issues.find((issue) => issue.code === "unrecognized_keys");
   const { path, message } = unknown ?? issues[0]!;
   const steps = unknown === undefined ? path : [...path, unknown.keys[0]];
@@ -98,7 +98,7 @@ function mapOf<Shape extends z.ZodRawShape>(shape: Shape) {
   });
 }
 
-/** A list whose entries have distinct values of `key`. */
+/** The schema of a list whose entries have distinct values of `key`. */
 function listOf<Entry>(entry: z.ZodType<Entry>, key: keyof Entry) {
   return z.array(entry, "must be a list").superRefine((entries, context) => {
     const seen = new Set<unknown>();

@@ -3,7 +3,7 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { unlimitedQueueCheck } from "./unlimited_queues.ts";
 
-Deno.test("a queue above 1 GiB is logged once, with advice on how to fix it", () => {
+Deno.test("a queue without retention above 1 GiB is logged once, with advice", () => {
   const warnings: string[] = [];
   const check = unlimitedQueueCheck((what) => warnings.push(what));
   const mail = { tenant: "t1", namespace: "shop", stream: "mail" };

@@ -22,8 +22,8 @@ export async function awaitCatchUp(options: CatchUpOptions, signal: AbortSignal)
   const deadlineMs = nowMs() + maxWaitMs;
   let reason = "no response from the control plane yet";
   while (nowMs() < deadlineMs) {
-    // Wait before the first request too: the leaders' last reports may be about the previous
-    // process.
+    // Wait before the first poll too: the shard leaders' last reports may describe this broker
+    // before its restart.
     await sleep(Math.min(POLL_MS, deadlineMs - nowMs()), signal);
     if (signal.aborted) return;
     try {

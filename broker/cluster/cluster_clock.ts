@@ -8,8 +8,8 @@ import { elapsedMs, type Instant } from "./lease.ts";
 /** A clock that jumps or differs from the majority by more than this is considered wrong. */
 const TOLERANCE_MS = 5000;
 /**
- * How long an offset must persist before the clock is declared wrong. When all clocks are being
- * corrected, one of them inevitably changes first.
+ * How long the wall clock must differ from the majority before it is declared wrong. The delay
+ * allows for all clocks being corrected, when one inevitably changes first.
  */
 const CONFIRM_MS = 2000;
 /** Heartbeats slower than this are ignored: they would measure latency rather than clock offset. */
@@ -40,11 +40,14 @@ export class ClusterClock implements BrokerClock {
   readonly #wallMs: () => number;
   readonly #monotonicMs: () => number;
   readonly #log: Logger;
-  /** The trusted time minus the monotonic time. */
+  /** What to add to the monotonic clock to get the trusted Unix time, in milliseconds. */
   #baseMs: number;
   /** The wall-clock time of the last check if the clock was correct then; otherwise `NaN`. */
   #checkedMs: number;
-  /** Monotonic time since which every heartbeat has found the clock to differ from the majority. */
+  /**
+   * Monotonic time since which every heartbeat response has reported a wrong clock; else
+   * `Infinity`.
+   */
   #differsSinceMs = Infinity;
   /** Monotonic time at which to stop waiting for the first comparison with the other brokers. */
   #uncheckedUntilMs = Infinity;
@@ -63,8 +66,8 @@ export class ClusterClock implements BrokerClock {
     const wallMs = this.#wallMs();
     if (Math.abs(wallMs - this.#checkedMs) <= TOLERANCE_MS) return wallMs;
     const offsetMs = this.check();
-    // While the state is `doubted`, either time may be wrong, so use the earlier one, which is
-    // safe.
+    // After an unconfirmed clock jump (`doubted`), use the earlier of the wall clock and the time
+    // derived from the monotonic clock, so that nothing expires early.
     const usesWallClock = this.state === "right" || (this.state === "doubted" && offsetMs < 0);
     return usesWallClock ? this.#wallMs() : Math.floor(this.#baseMs + this.#monotonicMs());
   };
@@ -113,7 +116,8 @@ export class ClusterClock implements BrokerClock {
   }
 
   /**
-   * A clock marked as wrong must come within half the tolerance, so that the state does not flap.
+   * Whether `offsetMs` is within the tolerance. For a clock marked as wrong the tolerance is
+   * halved, so that the state does not flap.
    */
   #isTolerated(offsetMs: number): boolean {
     return Math.abs(offsetMs) <= (this.state === "wrong" ? TOLERANCE_MS / 2 : TOLERANCE_MS);

@@ -6,7 +6,7 @@ import { usableLeaseMs } from "./lease.ts";
 
 const LONGEST_RETRY_MS = 30_000;
 
-/** The timing that the control plane requested in its last response. */
+/** The heartbeat interval and expiry timeout from the control plane's last response. */
 export interface HeartbeatTimes {
   readonly heartbeatIntervalMs: number;
   readonly expiryTimeoutMs: number;

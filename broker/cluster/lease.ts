@@ -3,9 +3,9 @@
 
 /** A point in time, read from both the monotonic and the wall clock, in milliseconds. */
 export interface Instant {
-  /** Never goes back, and may stand still while the host sleeps. */
+  /** Monotonic clock reading: never goes back, and may stand still while the host sleeps. */
   readonly monotonicMs: number;
-  /** Advances while the host sleeps, and may be set. */
+  /** Wall clock reading: advances while the host sleeps, and jumps when the clock is set. */
   readonly wallMs: number;
 }
 

@@ -29,7 +29,7 @@ export interface LogCollectorOptions {
   readonly log: Logger;
 }
 
-/** A stream or cache, as the catalog or the record of its deletion names it. */
+/** The name, shard count and incarnation of an existing or deleted stream or cache. */
 interface Resource {
   readonly tenant_id: string;
   readonly namespace: string;
@@ -164,7 +164,10 @@ export class LogCollector {
     }
   }
 
-  /** Whether the members of `listed` hold every committed record of this broker's log. */
+  /**
+   * Whether the shard's new replicas (`listed`) hold every committed record of this broker's log,
+   * so that the log may be deleted.
+   */
   async #isContinued(shard: CatalogShard, listed: Assignment & ShardAssignment): Promise<boolean> {
     const { store, map } = this.#options;
     const kind = `${shard.kind}s` as const;
@@ -175,7 +178,8 @@ export class LogCollector {
     try {
       const { history, accepted, commit } = (await store.openLog(kind, shard)).generations;
       const written = history.at(-1)?.generation ?? 0;
-      // The generation and offset checks catch metadata that was restored from an older backup.
+      // Also compare the generation and the committed offset, in case the control plane's metadata
+      // was restored from an older backup.
       return written > (listed.abandoned_generation ?? -1) && accepted < listed.generation &&
         listed.copies!.some(({ durable_offset = 0 }) => durable_offset >= commit);
     } catch (error) {
@@ -200,8 +204,9 @@ export class LogCollector {
   }
 
   /**
-   * Whether the replica set includes this broker's node id or its store id. The store may be listed
-   * under another node id, which an operator could still assign to this broker.
+   * Whether the shard's replica set includes this broker's node id or the id of its data directory.
+   * The directory may be listed under another node id, which an operator could still give this
+   * broker.
    */
   #isMember({ set, stores }: AssignedShard): boolean {
     const { map, storeId } = this.#options;

@@ -61,7 +61,7 @@ Deno.test("collector: a replica replaced while its broker was down is deleted", 
   assertEquals(await (await broker()).after(AT_B), [0, 0]);
 });
 
-Deno.test("collector: a log is set aside if the new replicas may lack its records", async () => {
+Deno.test("collector: a log is moved aside if the new replicas may lack its records", async () => {
   for (const doubt of ["abandoned", "older metadata", "shorter logs", "earlier release"]) {
     const { after, warned, log, store } = await broker();
     if (doubt === "older metadata") await log.generations.accept(5);
@@ -74,7 +74,7 @@ Deno.test("collector: a log is set aside if the new replicas may lack its record
   }
 });
 
-Deno.test("collector: a directory listed under another node id is left alone", async () => {
+Deno.test("collector: logs stay if their data directory is assigned to another id", async () => {
   const { after } = await broker();
   assertEquals(await after({ ...AT_B, stores: { b: "disk" } }), [2, 0]);
 });

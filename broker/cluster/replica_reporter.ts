@@ -96,8 +96,8 @@ export class ReplicaReporter {
   }
 
   /**
-   * Sends the changes that the control plane acts on at once: a new leadership, a halt, a drained
-   * shard.
+   * Reports only the changes that the control plane acts on at once: a new leadership, a halted
+   * follower, a drained shard.
    */
   async reportUrgent(signal: AbortSignal): Promise<void> {
     const changed = byName(this.#options.reported.takeReports());
@@ -118,8 +118,9 @@ export class ReplicaReporter {
     this.#sent = new Map([...this.#sent].filter(([name]) => all.has(name)));
     const due = [...all].filter(([name, status]) => {
       const sent = this.#sent.get(name);
-      // A status without `leader_offset` means "cannot lead". Always resend it, because a
-      // registration clears it at the control plane and may arrive after it.
+      // Always resend a status without `leader_offset`, which means "this broker cannot lead the
+      // shard". The broker's registration clears that status at the control plane, and may arrive
+      // after it.
       if (status.leader_offset === undefined) return true;
       return sent?.text !== JSON.stringify(status) || nowMs() - sent.atMs >= this.#repeatMs;
     });

@@ -128,7 +128,7 @@ Deno.test("replica reporter: reports repeat before they go stale, for any timeou
   }
 });
 
-Deno.test("replica reporter: only urgent changes are sent before the next tick", async () => {
+Deno.test("replica reporter: urgent changes are sent at once, offset changes are not", async () => {
   await using reporter = play();
   const { state } = reporter;
   for (const changes of [{}, { leaderOffset: 9 }, { isDrained: true }, { generation: 4 }]) {
@@ -155,7 +155,7 @@ Deno.test("replica reporter: a failed report is sent again, a refused one is not
   assertEquals(reporter.shards(), [[0], [0]]);
 });
 
-Deno.test("replica reporter: it reports at every tick, and when it is woken", async () => {
+Deno.test("replica reporter: it reports periodically, and at once when woken", async () => {
   await using told = play();
   const { state, reporter } = told;
   const stopping = new AbortController();

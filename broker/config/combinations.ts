@@ -1,5 +1,6 @@
 // Checks for combinations of settings that are invalid or only deserve a warning
-// (spec/operations.md §8). Every ordering constraint allows equality. The first error is reported.
+// (spec/operations.md §8). Where one limit must not exceed another, they may be equal. The first
+// error is reported.
 
 import { ConfigError, formatAddress } from "@felix/service";
 import type { ResolvedSettings } from "@felix/service";
@@ -7,7 +8,7 @@ import { suitesToEnforce } from "./cipher_suites.ts";
 
 /** No source of token verification keys is configured. */
 export class NoKeySource extends ConfigError {
-  /** `settings` are the resolved settings, which name no key source. */
+  /** `settings` are the resolved settings, in which no key source is configured. */
   constructor(readonly settings: ResolvedSettings) {
     super(
       "missing",

@@ -46,7 +46,7 @@ export interface LoadedConfig {
   readonly unknown: readonly UnknownVariable[];
   /** Other warnings for the operator. */
   readonly warnings: readonly string[];
-  /** Settings that are set but ignored, because this runtime has no such option. */
+  /** Settings that are set but ignored, because the Deno runtime has no such option. */
   readonly notApplied: readonly string[];
   /** Settings that are set and whose feature is not in this build. */
   readonly absent: readonly string[];
@@ -97,7 +97,10 @@ function withoutEffect(resolved: ResolvedSettings, effect: "accepted" | "absent"
     .map(({ setting }) => setting.name);
 }
 
-/** The window settings that are set but ignored, because the native QUIC engine's are fixed. */
+/**
+ * Names of the receive-window settings that are set but have no effect, because only the native
+ * QUIC engine is in use and its windows are fixed.
+ */
 function ignoredByEngine(resolved: ResolvedSettings): string[] {
   if (resolved.textOrNull("FELIX_QUIC_ENGINE") === "quiche") return [];
   if (resolved.textOrNull("FELIX_TCP_LISTENER") !== "off") return [];

@@ -172,7 +172,7 @@ Deno.test("a long keep-alive interval and a missing catalog each cause a warning
   assertStringIncludes(warnings[1]!, "FELIX_CATALOG_FILE is not set");
 });
 
-Deno.test("a limit may equal the limit that it must not exceed", () => {
+Deno.test("related limits may be equal, such as a per-connection limit and its total", () => {
   load({
     env: {
       FELIX_EVENT_BATCH_MAX_BYTES: "16777216",
@@ -204,7 +204,7 @@ Deno.test("help and version need no settings", () => {
   assertThrows(() => loadConfig({ ...input, args: [] }), ConfigError);
 });
 
-Deno.test("receive windows are reported as ignored unless the engine applies them", () => {
+Deno.test("receive-window settings are reported as ignored unless a listener uses them", () => {
   const env = {
     FELIX_BROKER_PUB_CONN_RECV_WINDOW: "33554432",
     FELIX_BROKER_PUB_STREAM_RECV_WINDOW: "33554432",

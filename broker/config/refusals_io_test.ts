@@ -5,7 +5,7 @@ import { assertEquals, assertStringIncludes } from "@std/assert";
 import { refusal } from "./testing/config_fixture.ts";
 import type { LoadOptions } from "./testing/config_fixture.ts";
 
-/** Name, settings, code, and a part of the message. */
+/** The cases: test name, settings, expected error code, and part of the expected message. */
 const REFUSED: readonly [string, LoadOptions, ConfigErrorCode, string][] = [
   ["no key source", { bare: true }, "missing", "FELIX_CONTROLPLANE_URL must be set for auth"],
   ["bad number", { env: { FELIX_BROKER_PUB_QUEUE_DEPTH: "many" } }, "bad_value", "whole number"],

@@ -53,7 +53,7 @@ export const LIMITS = {
 /** The limits that apply to one client; 0 is unlimited. */
 export type QuotaLimits = Values<typeof LIMITS>;
 
-/** One limit that differs from the default. */
+/** A quota limit that is set for one tenant or principal, in place of the default. */
 interface Override {
   /** `TENANT` or `TENANT/SUBJECT`. */
   readonly target: string;

@@ -21,7 +21,7 @@ export interface QuorumCommitter extends Committer {
   readonly isQuorum: boolean;
   /** Whether the followers have stopped responding. New writes are refused until they respond. */
   readonly isStalled: boolean;
-  /** A majority has every offset below this, whatever the consistency. */
+  /** A majority of the replicas has every offset below this, even with `leader` consistency. */
   readonly replicated?: number;
   /** Resolves when `replicated` reaches `next`, without a timeout. @throws {CommitUnknownError} */
   replicate?(next: number): Promise<void>;
@@ -44,7 +44,10 @@ export interface QuorumCommitter extends Committer {
    * timeout also covers `work`, which waits for the same followers. @throws {CommitUnknownError}
    */
   confirm(work?: Promise<unknown>): Promise<void>;
-  /** Whether a value that was just read from the cache may be returned without `confirm`. */
+  /**
+   * Whether a value just read from the cache may be returned without `confirm`: true under a read
+   * lease, or if the shard does not require a quorum.
+   */
   tryConfirm?(): boolean;
 }
 

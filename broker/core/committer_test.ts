@@ -107,7 +107,7 @@ Deno.test("nothing is acknowledged or read before it is committed", async () => 
   assertEquals([outcomes.length, drain(subscriber)], [2, ["1:b"]]);
 });
 
-Deno.test("a resent batch is answered when the original is committed", async () => {
+Deno.test("a duplicate batch is acknowledged only once the original is committed", async () => {
   const { committer, outcomes, publish } = await open();
   publish("a", 0n);
   publish("a", 0n);
@@ -119,7 +119,7 @@ Deno.test("a resent batch is answered when the original is committed", async () 
   assertEquals(outcomes, [written, written]);
 });
 
-Deno.test("a lost leadership gives an unknown outcome and delivers nothing", async () => {
+Deno.test("on leadership loss, a pending publish gets outcome unknown, undelivered", async () => {
   const { committer, shard, outcomes, publish } = await open();
   const subscriber = subscribed(shard);
   publish("a");
@@ -158,7 +158,7 @@ Deno.test("a record that commits after its timeout is delivered without an ack",
   assertEquals([outcomes.length, drain(subscriber)], [1, ["0:a"]]);
 });
 
-Deno.test("a stalled shard writes nothing and refuses queued publishes", async () => {
+Deno.test("queued and new publishes are refused while followers do not respond", async () => {
   const { committer, log, shard, outcomes, publish } = await open();
   // Publish one more than the in-flight limit, so that the last one waits in the queue.
   for (let at = 0; at < 33; at++) publish(`${at}`);
@@ -177,7 +177,7 @@ Deno.test("a stalled shard writes nothing and refuses queued publishes", async (
   assertEquals([outcomes.length, shard.tail], [35, 33]);
 });
 
-Deno.test("a shard keeps serving when it gains replicas, and then waits for them", async () => {
+Deno.test("a shard that gains replicas keeps serving; its acks then wait for them", async () => {
   const { committer, log, shard, outcomes, publish } = await open();
   shard.log!.setCommitter(log);
   publish("a");

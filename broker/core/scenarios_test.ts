@@ -97,7 +97,7 @@ Deno.test("ST5: a blocked `block` subscriber holds up its shard and no other", (
   assertEquals([drain(blocker), blocker.dropped], [["1:x", "2:x"], 0]);
 });
 
-Deno.test("ST6: drop_old discards the new batch and counts it as emulated", () => {
+Deno.test("ST6: drop_old drops the new batch like drop_new, and counts it separately", () => {
   const counters = noDeliveries();
   const shard = streamIn(new StreamRegistry({ deliveryCounters: counters })).shards[0]!;
   const slow = subscribed(shard, "latest", { policy: "drop_old", capacityEnvelopes: 1 });
@@ -154,7 +154,7 @@ Deno.test("ST20: events are delivered in batches of at most 64 events and 64 KiB
   assertEquals(sizes(bytes, 65_536), [32, 32, 32, 32, 32, 32, 8]);
 });
 
-Deno.test("ST21: unacked publishes beyond the queue's limits are dropped and counted", () => {
+Deno.test("ST21: fire-and-forget publishes beyond the queue's limits are dropped, counted", () => {
   for (const settings of [{ queueDepth: 4, executors: 2 }, { connectionInflightBytes: 40 }]) {
     const { pipeline, counters, budget } = newPipeline(settings);
     const shard = newShard();
@@ -177,7 +177,7 @@ Deno.test("ST21: unacked publishes beyond the queue's limits are dropped and cou
   }
 });
 
-Deno.test("ST22: without waiting, an acked publish at a full queue is overloaded at once", () => {
+Deno.test("ST22: with no queue wait, a publish at a full queue gets overloaded at once", () => {
   const { pipeline, budget } = newPipeline({ queueDepth: 1, executors: 2, queueWaitMs: 0 });
   const shard = newShard();
   blockShard(shard);
@@ -243,7 +243,7 @@ Deno.test("ST24: while one tenant floods, another is admitted and served within 
   assert(servedBefore <= 6, `${servedBefore} publishes were served first`);
 });
 
-Deno.test("ST25: tenants with 1 MB and 1 KB jobs are served nearly equal bytes", () => {
+Deno.test("ST25: tenants with 1 MB and 1 KB publishes are served nearly equal bytes", () => {
   const { pipeline, budget } = newPipeline({
     queueDepth: 4096,
     inflightBytes: 1e9,
@@ -260,7 +260,7 @@ Deno.test("ST25: tenants with 1 MB and 1 KB jobs are served nearly equal bytes",
     for (let sent = 0; sent < total; sent += bytes) {
       const job = new TestPublish(shard, blankBatch(bytes), budget);
       job.onSettle = () => {
-        // Beyond this point only one of the two is backlogged.
+        // Measure fairness only while both tenants still have a backlog.
         if (left[0]! > 0 && left[1]! > 0) {
           lead += at === 0 ? bytes : -bytes;
           lowest = Math.min(lowest, lead);

@@ -4,7 +4,7 @@
 
 const FIRST_SLAB_BYTES = 4 * 1024;
 const LARGEST_SLAB_BYTES = 256 * 1024;
-/** From this size on an allocation gets a buffer of its own. */
+/** An allocation of at least this size gets its own buffer instead of a shared one. */
 const OWN_BUFFER_BYTES = 64 * 1024;
 
 /** Allocates views of shared buffers. Memory is never reused. */
@@ -32,7 +32,10 @@ export class Slab {
 
 const TRANSIENT = new Slab();
 
-/** Zeroed memory for short-lived bytes: a view that is retained pins its whole slab. */
+/**
+ * Returns zeroed memory for short-lived bytes. Do not retain the view: it keeps a whole shared
+ * buffer alive.
+ */
 export function transientBytes(bytes: number): Uint8Array<ArrayBuffer> {
   return TRANSIENT.allocate(bytes);
 }

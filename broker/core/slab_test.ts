@@ -4,7 +4,7 @@ import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { Slab } from "./slab.ts";
 
-Deno.test("views are zeroed, of the size asked for, and never overlap", () => {
+Deno.test("slab allocations are zeroed, have the requested size, and never overlap", () => {
   const sizes = fc.array(
     fc.oneof(fc.integer({ min: 1, max: 600 }), fc.integer({ min: 1, max: 80_000 })),
     { maxLength: 60, size: "max" },

@@ -1,5 +1,6 @@
-// Keeps the ALPN port of a development broker across restarts, so that running programs find it
-// again. The port is remembered in the state directory and reused while it is free.
+// Keeps a development broker's ALPN port, its second QUIC port for clients that offer ALPN, the
+// same across restarts, so that running programs find it again. The port is remembered in the state
+// directory and reused while it is free.
 
 import { readFileOrNull } from "@felix/service";
 import { createSocket } from "node:dgram";

@@ -17,9 +17,15 @@ export interface ChildPlan {
   readonly env: Readonly<Record<string, string>>;
 }
 
-/** Variables that the broker's libraries read. They are unset, but denying access would throw. */
+/**
+ * Environment variables that the broker's libraries read. The broker is allowed to read them,
+ * although they are unset, because a denied read throws.
+ */
 const LIBRARY_VARIABLES = ["LOG_STREAM", "LOG_TOKENS"];
-/** If any of these is set, no ALPN listener is added, because it conflicts with some values. */
+/**
+ * If the user sets any of these variables, the launcher adds no second QUIC listener for ALPN
+ * clients, which would conflict with some of their values.
+ */
 const LISTENER_VARIABLES = [
   "FELIX_QUIC_ALPN_BIND",
   "FELIX_QUIC_ENGINE",
@@ -119,7 +125,10 @@ function ownSettings(
   return { ...own, ...webSettings(env) };
 }
 
-/** The names for `dev.json`: all, or only the first if they do not fit into one variable. */
+/**
+ * The stream and cache names for `dev.json`: all of them, or only the first `FIRST_NAMES` of each
+ * if they do not fit into one environment variable.
+ */
 function listedNames({ streams, caches }: DevelopmentState): object {
   const bytes = new TextEncoder().encode(JSON.stringify([streams, caches])).length;
   const count = bytes > MAX_NAMES_BYTES ? FIRST_NAMES : Infinity;

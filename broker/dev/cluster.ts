@@ -88,7 +88,7 @@ async function startCluster(
     "felix-broker": planes.clientTokenFile,
     "felix-controlplane": planes.tokenFile,
   };
-  // Serves until this process ends.
+  // The console is never closed; it serves until this process ends.
   const site = serveLocalConsole({
     controlPlanes: controlplanes,
     caCerts: [await Deno.readTextFile(caFile)],

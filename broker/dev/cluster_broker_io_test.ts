@@ -9,7 +9,10 @@ import type { BrokerPlan, RunningBroker } from "./cluster_broker.ts";
 const directory = Deno.makeTempDirSync();
 Deno.test.afterAll(() => Deno.removeSync(directory, { recursive: true }));
 
-/** Reports its configured port, or port 7, and exits when its input ends. */
+/**
+ * Source of a fake broker: it writes its configured address (default port 7) to a file, and exits
+ * when its stdin ends.
+ */
 const SERVES = `
   const broker = Deno.env.get("FELIX_QUIC_BIND") ?? "127.0.0.1:7";
   const metrics = "http://" + (Deno.env.get("FELIX_BROKER_METRICS_BIND") ?? "127.0.0.1:8");

@@ -130,7 +130,8 @@ async function runChild(
   );
   catalog.reloadBroker = async () => {
     await started;
-    // The broker rewrites its file once it has applied the catalog.
+    // The broker rewrites `dev.json` once it has applied the catalog, so wait for that file to
+    // change.
     const before = fileVersion(state.devFile);
     child.signal("SIGHUP");
     while (!child.hasExited && fileVersion(state.devFile) === before) await sleep(POLL_MS);

@@ -36,7 +36,10 @@ function adminOf(dev: ClusterFile) {
   return topicAdminOf({ ...settings, devInfo: JSON.stringify(dev) }, fetch);
 }
 
-/** Creates the topic and writes to it, and checks that native requests miss the hidden cache. */
+/**
+ * Creates a topic and publishes to it, and checks that Felix clients cannot reach the hidden cache
+ * of Kafka groups.
+ */
 async function useTopic(dev: ClusterFile): Promise<void> {
   const token = tokenIn(dev.tokenFile);
   assertEquals((await adminOf(dev).create("abc", TOPIC)).kind, "forbidden");

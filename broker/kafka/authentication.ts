@@ -46,7 +46,7 @@ export class Authentication {
   readonly #onRefused: (reason: string) => void;
   readonly #seats = new ConnectionSeats();
   readonly #openedMs: number;
-  /** Set between a handshake and its SaslAuthenticate. */
+  /** The SASL mechanism that SaslHandshake chose, until the SaslAuthenticate that follows it. */
   #mechanism: string | null = null;
   #tokens: CredentialTokens | null = null;
   #renewMs = Infinity;
@@ -94,7 +94,8 @@ export class Authentication {
         : parseSasl(mechanism, authBytes);
       if (typeof claim === "string") throw new Refused(claim);
       const { grants } = await this.#accept(claim);
-      // Report no session lifetime for a credential: the broker renews its token itself.
+      // Report no session lifetime to a client that logged in with a credential rather than a
+      // token: the broker renews that token itself.
       const leftMs = Math.floor(grants.expiresAtSeconds * 1000 - this.#broker.wallMs());
       return { sessionLifetimeMs: this.#tokens === null ? Math.max(1000, leftMs) : 0 };
     } catch (error) {
@@ -173,7 +174,7 @@ export class Authentication {
       const { allowedGroup: _, ...rest } = caller;
       if (this.caller === caller && grants !== caller.grants) this.caller = { ...rest, grants };
     } catch {
-      // The connection keeps its token until that expires.
+      // If the renewal fails, the connection keeps its current token until that expires.
     }
     if (this.#tokens === tokens) this.#renewMs = this.#broker.nowMs() + RENEW_MS;
   }

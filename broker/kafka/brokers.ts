@@ -16,7 +16,10 @@ export interface Placement {
 /** A snapshot of the cluster, with addresses that one particular client can reach. */
 export interface BrokerList {
   readonly live: readonly KafkaBroker[];
-  /** This broker's Kafka id, or another broker's until it has been assigned one; -1: none. */
+  /**
+   * This broker's Kafka id. Until it has been assigned one, another broker's id, or -1 if there is
+   * none.
+   */
   readonly ownId: number;
   placementOf(shard: NamedShard): Placement;
 }

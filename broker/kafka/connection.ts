@@ -263,7 +263,7 @@ export class KafkaConnection implements SocketReceiver, Link {
 }
 
 function badLength(length: number, maxBytes: number): string {
-  // The first bytes of a TLS handshake.
+  // 0x16 0x03 are the first bytes of a TLS handshake.
   if (length >>> 16 === 0x1603) return "it uses TLS, but the listener is in plain text";
   return `a request of ${length} bytes; the limit is ${maxBytes}`;
 }

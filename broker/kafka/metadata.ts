@@ -32,7 +32,8 @@ export async function metadata(
   const topics = Array.from(names, (name): TopicResponse => {
     const topic = findTopic(call, ANY_ACTION, name);
     if (!("errorCode" in topic)) return describeTopic(topic, list);
-    // A broker that runs on its saved catalog may not know a topic that exists.
+    // Return a retryable error if the topic may exist: it was just created, or this broker is
+    // running on cached metadata.
     const mayExist = topic.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION &&
       (created.has(name) || broker.cluster?.isStale);
     return { name, errorCode: mayExist ? ErrorCode.LEADER_NOT_AVAILABLE : topic.errorCode };

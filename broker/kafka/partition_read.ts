@@ -118,7 +118,8 @@ export class PartitionRead {
   async #addPage(budget: ResponseBudget, end: number): Promise<void> {
     const { shard, log } = this.partition!;
     const leftBytes = Math.min(budget.bytes, this.#maxBytes - this.sizeBytes);
-    // Once there are records, read the log again only if over half of the size limit remains.
+    // Once the response has records, another disk read is worthwhile only if over half of the size
+    // limit remains.
     const isWorthIt = leftBytes > (this.count > 0 ? this.#maxBytes / 2 : 0);
     if (this.#next >= shard.oldest && (leftBytes > 0 || budget.isEmpty)) {
       const deliveries = shard.recentFrom(this.#next, end);
@@ -127,13 +128,14 @@ export class PartitionRead {
     if (!isWorthIt && !budget.isEmpty) return void (this.#isFull = true);
     const pageBytes = Math.max(1, Math.min(leftBytes, PAGE_BYTES));
     const { envelopes, next } = await log.read(this.#next, end, true, pageBytes);
-    // After a change of leader the log may already hold other records.
+    // Discard the read if this broker lost the shard meanwhile: the log may already hold another
+    // leader's records.
     if (!shard.active) return;
     if (next <= this.#next) this.#isFull = true;
     else this.#addAll(envelopes, budget, end, next);
   }
 
-  /** Adds records below `end`. If all fit, the read continues at `next`. */
+  /** Adds the records below `end` to the response. If all fit, the next read starts at `next`. */
   #addAll(
     deliveries: readonly Delivery[],
     budget: ResponseBudget,

@@ -140,8 +140,8 @@ function prepare(
       producerId: BigInt(producerId),
       sequence: packSequence({ epoch, first }),
       kafka: {
-        // A getter, evaluated at append time, because an earlier batch may fail while this one is
-        // queued.
+        // False if this producer's previous batch on the connection was not appended. It is a
+        // getter, evaluated at append time, because that batch may fail while this one is queued.
         get mayResume(): boolean {
           return link.failedProducers.get(partition) !== producerId;
         },

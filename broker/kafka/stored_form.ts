@@ -143,7 +143,10 @@ function isReserved(bytes: Uint8Array, start: number, end: number): boolean {
   return end - start >= RESERVED_BYTES && matches(bytes, start, RESERVED_BYTES);
 }
 
-/** Whether the `length` bytes at `start` are the first ones of `NAME`. */
+/**
+ * Whether the `length` bytes at `start` equal the first `length` bytes of the header name
+ * `felix.kafka`.
+ */
 function matches(bytes: Uint8Array, start: number, length: number): boolean {
   for (let at = 0; at < length; at++) if (bytes[start + at] !== NAME[at]) return false;
   return true;

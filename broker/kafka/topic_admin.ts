@@ -56,11 +56,16 @@ interface Answer {
   readonly status: number;
   readonly code: string;
   readonly message: string;
-  /** An earlier attempt may have made the change. */
+  /**
+   * Whether this is the reply to a retry, in which case an earlier attempt may have made the
+   * change.
+   */
   readonly isRetry: boolean;
 }
 
-/** Timeout per control plane; longer than a new cluster waits for its first brokers. */
+/**
+ * Timeout of a request to one control plane; longer than a new cluster waits for its first brokers.
+ */
 const ATTEMPT_TIMEOUT_MS = 10_000;
 const TOTAL_TIMEOUT_MS = 25_000;
 const DONE: Outcome = { kind: "done", message: "" };

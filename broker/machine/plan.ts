@@ -6,9 +6,12 @@ import { ConfigError, formatAddress, MAX_WORKERS, workerDirectory, workerId } fr
 import { join } from "@std/path";
 import { z } from "zod";
 
-/** The distance between two workers' ports, which leaves room for those of `--base-port`. */
+/**
+ * The step between consecutive workers' ports. The gap leaves room for the machine's other ports,
+ * which follow `--base-port`.
+ */
 const PORT_STEP = 10;
-/** The defaults of the broker's budgets that a machine's workers share. */
+/** Default memory and compaction limits of a whole machine, which are divided among its workers. */
 const SHARED_BUDGETS = {
   FELIX_CACHE_MEMORY_BYTES: 2 ** 28,
   FELIX_STORAGE_COMPACTION_BYTES_PER_SEC: 2 ** 26,
@@ -144,7 +147,8 @@ export function memberVariables(machine: Machine, env: Readonly<Variables>): Var
     FELIX_DEFAULT_REPLICATION_FACTOR: "3",
     FELIX_CONTROLPLANE_METRICS_BIND: at(bind, ports.controlPlaneMetrics),
     ...env,
-    // No delay before draining: the local broker has drained, and clients try the other members.
+    // The control plane stops without a pre-drain delay: the local broker has already drained, and
+    // clients try the other members.
     FELIX_SHUTDOWN_PREDRAIN_MS: "0",
     FELIX_CONTROLPLANE_BIND: at(bind, ports.api),
     ...tls("FELIX_CONTROLPLANE_TLS", directory),

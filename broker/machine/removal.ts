@@ -38,7 +38,7 @@ async function groupAt(
 ): Promise<z.infer<typeof Group> | null> {
   let timer: ReturnType<typeof setTimeout> | undefined;
   try {
-    // Not `fetch`, which would go through a configured proxy.
+    // Use `node:https` instead of `fetch`, which would go through a configured proxy.
     const text = await new Promise<string>((resolve, reject) => {
       const url = `https://${address}/v1/system/members`;
       const request = get(url, { agent: false, ca, signal }, (response) => {

@@ -43,7 +43,7 @@ export function askAsMachine(
     read: () => parseCredentialSecret(path, readText(path)),
     controlPlane: new ControlPlane({ urls, token: null, fetch }),
     counters: { refreshes: { ok: 0, rejected: 0, unavailable: 0 } },
-    // The first worker uses the same credential, and logs its faults.
+    // Log nothing here: the first worker uses the same credential and already logs its errors.
     log: { error: () => {} },
     nowMs: () => Date.now(),
   });
@@ -61,7 +61,8 @@ export function askAsMachine(
 export async function retireSurplus(retirement: Retirement): Promise<void> {
   const local = surplusWorkers(retirement.machine);
   const others = async (): Promise<unknown> => {
-    // After a disk was replaced, the control plane knows workers that have no directory.
+    // Also retire the surplus workers that the control plane lists but that have no data directory
+    // here, as after a disk replacement.
     const registered = await registeredSurplus(retirement);
     const lost = registered.filter((worker) => !local.includes(worker));
     return Promise.all(lost.map((worker) => retire(retirement, worker)));

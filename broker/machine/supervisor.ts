@@ -58,7 +58,8 @@ export async function supervise(
   const ready = (bind: string, waiting: string) => untilReady(bind, stopping, () => print(waiting));
   const others = machine.cluster.machines.map(({ host }) => host)
     .filter((host) => host !== ownHost(machine.cluster)).join(", ");
-  // Later starts do not wait: a broker can serve from cached metadata without a control plane.
+  // Only the cluster's first start waits for the control plane. After that, a broker can serve from
+  // cached metadata without one.
   if (machine.mayFound) {
     const waiting = `waiting for ${
       others || "the control plane"
@@ -114,7 +115,7 @@ function endFounding({ directory }: Machine, print: (line: string) => void): voi
 
 /** Polls `/ready` at `bind`; false if `signal` ended the wait. */
 async function untilReady(bind: string, signal: AbortSignal, remind: () => void): Promise<boolean> {
-  // Not `fetch`, which would go through a configured proxy.
+  // Use `node:http` instead of `fetch`, which would go through a configured proxy.
   const isReady = () =>
     new Promise<boolean>((resolve) => {
       const limit = AbortSignal.any([signal, AbortSignal.timeout(1000)]);

@@ -30,7 +30,10 @@ export function countWorkers(wanted: string | number, resources: () => Resources
   throw new ConfigError("bad_argument", `--workers takes 1 to ${MAX_WORKERS}, or auto`);
 }
 
-/** The workers above the machine's count that still have a data directory. */
+/**
+ * The numbers of the workers that are beyond the machine's configured count but still have a data
+ * directory.
+ */
 export function surplusWorkers({ workers, dataDirectory }: Machine): number[] {
   return Array.from({ length: MAX_WORKERS - workers }, (_, at) => workers + 1 + at)
     .filter((worker) => existsSync(join(dataDirectory, workerDirectory(worker))));

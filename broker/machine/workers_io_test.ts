@@ -13,7 +13,7 @@ function machineIn(directory: string): Machine {
   return { cluster: { id: 1 }, directory, dataDirectory: directory, workers: 1 } as Machine;
 }
 
-Deno.test("a certificate that predates workers is refused, with the command to run", async () => {
+Deno.test("a certificate lacking a worker's name is refused, with the command to run", async () => {
   await using folder = await temporaryFolder();
   const ca = await createCertificateAuthority("test");
   const { cert } = await issueCertificate(ca, { names: ["node-1"] });

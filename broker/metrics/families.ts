@@ -158,7 +158,10 @@ function ingressFamilies(
   ];
 }
 
-/** Appends counted by their exact size, regrouped into buckets at scrape. */
+/**
+ * The histogram of publishes per append. `appends[n]` counts the appends of exactly n publishes,
+ * and is regrouped into buckets on each scrape.
+ */
 function appendFamily(appends: Float64Array): Family {
   const name = "felix_broker_publish_claim_jobs";
   const bounds = COUNT_BOUNDS.filter((bound) => bound <= MAX_APPEND_JOBS);

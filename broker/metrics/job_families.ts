@@ -4,7 +4,9 @@ import { counter, type Family, gauge, labelled } from "@felix/service";
 import type { DurableGroups } from "../catalog/durable_groups.ts";
 import type { JobEnvironment, ShardGroups } from "../core/mod.ts";
 
-/** Maximum shards per family; those with the highest values are reported. */
+/**
+ * Maximum shards reported in each per-shard job metric; those with the highest values are chosen.
+ */
 const MAX_SHARDS = 100;
 
 export function jobFamilies(groups: DurableGroups | null): Family[] {

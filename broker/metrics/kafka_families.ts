@@ -6,7 +6,10 @@ import { type Family, gauge, labelled, type Sample, samples } from "@felix/servi
 import type { Stream, StreamShard } from "../core/mod.ts";
 import type { KafkaMetrics } from "./counters.ts";
 
-/** Maximum series of one family; the first by their labels are chosen, for stability. */
+/**
+ * Maximum series in one metric family. The first in label order are reported, so that the choice is
+ * stable.
+ */
 const MAX_SERIES = 5000;
 
 /** The offset that a Kafka consumer commits once it has read everything. */

@@ -5,7 +5,10 @@ import { type Family, type Sample, samples } from "@felix/service";
 import type { DurableGroups } from "../catalog/durable_groups.ts";
 import type { StreamDefinition } from "../core/mod.ts";
 
-/** Maximum queues with their own series; the first by name are chosen, for stability. */
+/**
+ * Maximum queues with their own series. The first in name order are chosen, so that the choice is
+ * stable.
+ */
 const MAX_QUEUES = 500;
 /** The `queue` label of all other queues. It cannot collide: real labels contain slashes. */
 const OTHER = "other";

@@ -41,7 +41,7 @@ async function relayed(cluster: TestCluster, handshakeTimeoutMs: number) {
   return { a, seen, host, reset, stop };
 }
 
-clusterTest("gone: a broker whose host refuses TCP is reported at once", async (cluster) => {
+clusterTest("gone: a broker whose host refuses TCP is reported dead at once", async (cluster) => {
   const { a, seen, stop } = await relayed(cluster, 600_000);
   await stop();
   // This request waits for a dial that fell back to QUIC, and fails when the peer is reported dead.

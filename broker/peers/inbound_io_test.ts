@@ -40,7 +40,7 @@ clusterTest("an authenticated peer gets a response to each frame [PT3]", async (
   assertEquals((await raw.connection.closed).applicationCode, 3);
 });
 
-clusterTest("a proof meant for another broker is rejected", async (cluster) => {
+clusterTest("an authentication proof computed for another broker is rejected", async (cluster) => {
   const b = await cluster.start("broker-b");
   await using raw = await RawBroker.dial(cluster, "broker-r", "broker-b");
   assertEquals(await raw.prove("broker-r", "broker-c"), null);
@@ -92,7 +92,7 @@ clusterTest("a silent peer is rejected at the handshake timeout", async (cluster
   assertEquals(b.peers.counters.rejected.unproven, 1);
 });
 
-clusterTest("an unknown ticket is refused without revealing anything", async (cluster) => {
+clusterTest("an unknown authentication ticket gets only a generic refusal", async (cluster) => {
   await cluster.start("broker-b");
   await using raw = await RawBroker.dial(cluster, "broker-r", "broker-b");
   const [ticket, challenge] = [new Uint8Array(16), new Uint8Array(32)];

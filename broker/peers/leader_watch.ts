@@ -14,7 +14,8 @@ export class LeaderWatch {
 
   /** Replaces the watched leaders; a new one's silence is measured from now. */
   watch(leaders: Iterable<string>, nowMs: number): void {
-    // If this broker was itself paused, the silence proves nothing, so restart all windows.
+    // If this broker was itself paused for longer than the timeout, the leaders' silence proves
+    // nothing, so restart all their timeouts.
     const isAwake = nowMs - this.#lookedMs <= this.#windowMs;
     const heardMs = (node: string) => (isAwake ? this.#heardMs.get(node) : undefined) ?? nowMs;
     this.#heardMs = new Map(Array.from(leaders, (node) => [node, heardMs(node)]));

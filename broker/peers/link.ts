@@ -36,8 +36,8 @@ export class Link {
   readonly ready: Promise<boolean>;
   isReady = false;
   /**
-   * Resolves when the connection ends: `true` if it was a TCP connection that ended without a
-   * close.
+   * Resolves when the connection ends: `true` if it was a TCP connection that was reset or dropped
+   * rather than closed cleanly.
    */
   wasReset: Promise<boolean> = Promise.resolve(false);
   /** Time of the last request. */

@@ -12,7 +12,10 @@ import type { PeerMessage } from "./protocol/mod.ts";
 import type { PeerSetup } from "./setup.ts";
 import type { Tickets } from "./tickets.ts";
 
-/** How long new requests are held back so that a QUIC connection can drain. */
+/**
+ * When switching from QUIC to TCP, how long new requests wait for those in flight to finish, and
+ * how often that is checked.
+ */
 const DRAIN = { maxMs: 250, pollMs: 5 };
 
 /** Sends requests to one other broker. */
@@ -27,7 +30,10 @@ export class Peer {
   #notBeforeMs = -Infinity;
   #cancelIdle: (() => void) | null = null;
   #cancelTcpRetry: (() => void) | null = null;
-  /** Set while the connection drains; requests wait for it, which keeps them in order. */
+  /**
+   * Set while in-flight QUIC requests finish before a switch to TCP. New requests wait for it,
+   * which keeps them in order.
+   */
   #draining: Promise<void> | null = null;
   /** Set while the peer's process is known to be dead; requests then do not wait for a dial. */
   #isGone = false;
@@ -70,7 +76,8 @@ export class Peer {
     const { handshakeTimeoutMs } = this.#setup.settings;
     const message = { kind: Kind.challenge, ticket, challenge };
     for (const timeoutMs of [handshakeTimeoutMs / 4, handshakeTimeoutMs]) {
-      // The peer just contacted this broker, so a connection that gets no response is stale.
+      // The peer has just contacted this broker, so it is up: clear the reconnect back-off, and
+      // treat a connection that gets no response as stale.
       this.heard();
       const link = this.#link ?? this.#dial();
       if (link === null || !await link.reached) continue;
@@ -134,7 +141,8 @@ export class Peer {
     const isGone = await probeTcp(this.#setup, this.#node, address, signal) === "refused";
     if (!isGone || this.#link?.isReady) return;
     this.#isGone = true;
-    // Close a dial that fell back to QUIC, or its requests would wait until it times out.
+    // Abort any connection attempt that has fallen back to QUIC; otherwise its requests would wait
+    // until it times out.
     this.#link?.close("gone");
     this.#setup.tcp!.onGone?.(this.#node);
   }

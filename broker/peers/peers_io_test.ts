@@ -178,7 +178,7 @@ clusterTest(
   },
 );
 
-clusterTest("requests above the cap are shed [PT5]", async (cluster) => {
+clusterTest("requests beyond a peer's in-flight limit fail at once [PT5]", async (cluster) => {
   const a = await cluster.start("broker-a", { settings: { maxInFlight: 2 } });
   const b = await cluster.start("broker-b");
   b.answer = () => new Promise(() => {});

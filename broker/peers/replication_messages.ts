@@ -96,7 +96,8 @@ export function answerMessage({ ref, log }: ReplicationRequest, answer: LogAnswe
       return { kind: Kind.replicateOk, durable: answer.durable };
     case "fenced": {
       const { end, lastGeneration, isUnverified } = answer;
-      // A commit offset past the end signals that the replica may lack committed records.
+      // On the wire, a commit offset past the log's end encodes that the replica may lack committed
+      // records.
       const commit = isUnverified ? end + 1 : answer.commit;
       const kind = answer.isLeaseGranted ? Kind.leaseGranted : Kind.fenceOk;
       return { kind, end, commit, lastGeneration: lastGeneration ?? LOST };
@@ -136,8 +137,8 @@ export function readAnswer(message: PeerMessage): LogAnswer | null {
 }
 
 /**
- * Chooses the message kind for a batch. Records that need the extended kind are written only after
- * every broker supports it.
+ * Chooses the message kind for a batch of records. No capability check is needed: records that
+ * require the extended kind are written only once every broker supports it.
  */
 function kindFor({ records }: Pick<ReplicateRecords, "records">): ReplicateRecords["kind"] {
   const isExtended = records.version >= EXTENDED_VERSION;

@@ -46,7 +46,7 @@ function dialTcp(to: TestBroker, clientCertificate?: PeerCertificate): Promise<C
 }
 
 clusterTest(
-  "tcp: the certificate authenticates a broker without UDP or a dial-back",
+  "tcp: a client certificate authenticates a broker, with no connection back",
   async (cluster) => {
     const withoutUdp = { transport: { ...nativeTransport, connect: blocked } };
     const a = await cluster.start("broker-a", { ...overTcp(), ...withoutUdp });
@@ -80,7 +80,7 @@ for (const [name, connect] of Object.entries({ refused: tcpTransport.connect, bl
   }
 }
 
-clusterTest("tcp: works where only one direction is open", async (cluster) => {
+clusterTest("tcp: brokers connect if TCP is blocked in one direction", async (cluster) => {
   const settings = { handshakeTimeoutMs: 4000 };
   const a = await cluster.start("broker-a", { ...overTcp(blocked), settings });
   const b = await cluster.start("broker-b", overTcp());
@@ -103,7 +103,7 @@ clusterTest("tcp: a peer that refused TCP while starting ends up on TCP", async 
   await poll(() => b.peers.counters.inbound === 1, { what: "the end of the QUIC connection" });
 });
 
-clusterTest("tcp: a broker switches back from QUIC under load without errors", async (cluster) => {
+clusterTest("tcp: switching from QUIC back to TCP fails no request", async (cluster) => {
   let isOpen = false;
   const options = overTcp((options) =>
     isOpen ? tcpTransport.connect(options) : Promise.reject(new TransportError("dial_failed", "no"))

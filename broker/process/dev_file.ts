@@ -44,7 +44,7 @@ export function touchRunning({ devFile }: BrokerSettings): void {
   try {
     if (devFile !== null) replaceFile(devFile, Deno.readTextFileSync(devFile), 0o644);
   } catch {
-    // The file is gone, because the broker is stopping.
+    // Ignore a missing file: it was removed because the broker is stopping.
   }
 }
 

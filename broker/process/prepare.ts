@@ -70,7 +70,8 @@ async function checkNodeToken(settings: BrokerSettings, isStart: boolean): Promi
   const name = "FELIX_NODE_REFRESH_TOKEN_FILE";
   const text = readText(name, refreshFile);
   if (text.trim() === "") throw new ConfigError("bad_file", `${name}: ${refreshFile} is empty`);
-  // A mere check must not write the file: a running broker may be using it.
+  // `--check` and `--print-config` stop here without rewriting the refresh token file, which a
+  // running broker may be using.
   if (!isStart) return;
   try {
     await replaceSecret(refreshFile, text);

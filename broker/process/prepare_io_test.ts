@@ -94,7 +94,7 @@ Deno.test("a member that could not renew its token does not start", async () => 
   Deno.writeTextFileSync(file, "kept\n");
   await prepare(load(renewing), true);
   assertEquals(Deno.readTextFileSync(file), "kept\n");
-  // Block the temporary file's name with a directory.
+  // Make the replacement fail: create a directory with the name of its temporary file.
   Deno.mkdirSync(`${file}.${Deno.pid}.tmp`);
   await refused(renewing, "cannot be replaced");
   assertEquals(Deno.readTextFileSync(file), "kept\n");

@@ -84,7 +84,8 @@ async function drained(
   over.abort();
   if (forced !== null) return forced;
   await options.close().catch(() => {});
-  // Closing makes the drain return its unfinished subsystems.
+  // Closing should make the drain resolve with its unfinished subsystems; wait up to `GRACE_MS` for
+  // that.
   const returned = new AbortController();
   const never = options.sleep(GRACE_MS, returned.signal).then(() => ["connections"]);
   return await Promise.race([draining, never]).finally(() => returned.abort());

@@ -54,7 +54,10 @@ function faultyFile(file: DiskFile, faults: StorageFaults): DiskFile {
 /** Reads the fault file and tracks which one-shot faults have fired. */
 class StorageFaults {
   readonly #path: string;
-  /** The generation values of the one-shot faults that last fired. */
+  /**
+   * The `generation` value in the fault file when a one-shot sync or write fault last fired, so
+   * that each fires only once.
+   */
   #failedSync: string | null = null;
   #failedWrite: string | null = null;
 

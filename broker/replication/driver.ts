@@ -26,7 +26,10 @@ const QUIESCE_MS = 1000;
 /** How long a broker that shuts down then waits for the control plane to name new leaders. */
 const HAND_OVER_MS = 3000;
 const POLL_MS = 20;
-/** How long a leader tolerates silent followers if the broker has not had a lease yet. */
+/**
+ * How long a leader keeps serving while its followers are silent, if the broker has never had a
+ * control plane lease to derive that time from.
+ */
 const DEFAULT_SILENCE_MS = 3000;
 
 export interface DriverSetup extends ReplicaSetup {
@@ -93,7 +96,8 @@ export class ReplicationDriver {
     const { self } = this.#setup;
     const { leader, followers } = assigned.set;
     if (leader !== self && !followers.includes(self)) return;
-    // A shard without followers needs no replica object, unless its log lacks the new generation.
+    // A shard without followers needs no replica object, unless the start of the new generation
+    // still has to be recorded in its log.
     const isAlone = followers.length === 0;
     if (isAlone && (!await this.#lacksGeneration(shard.kind, assigned) || this.#isStopped)) return;
     const replica: Replica = new Replica(this.#setup, shard.kind, assigned, this.#grants, () => {
@@ -213,9 +217,10 @@ export class ReplicationDriver {
   }
 
   /**
-   * Suspends shards that another broker may have taken over. Call several times per quarter lease.
-   * With `isStrict`, shards of `Leader` consistency stop as soon as the lease lapses, even if their
-   * followers still respond.
+   * Stops serving the shards that another broker may have taken over because this broker's lease
+   * has lapsed. Call it several times per quarter of the lease's duration. With `isStrict`, shards
+   * of `Leader` consistency stop as soon as the lease lapses, even if their followers still
+   * respond.
    */
   checkLease({ isValid, usableMs }: KnownLease, nowMs: number, isStrict: boolean): void {
     if (isValid && this.#lapse === null) return;
@@ -274,8 +279,9 @@ export class ReplicationDriver {
   }
 
   /**
-   * Whether a log ends in an earlier generation. Appended records would be attributed to that
-   * generation, and could conflict with those that a former member holds for it.
+   * Whether the shard's log has not recorded the assignment's generation yet. Records appended now
+   * would be attributed to an earlier generation, and could conflict with those that a former
+   * replica holds for it.
    */
   async #lacksGeneration(kind: ReplicatedShard["kind"], assigned: AssignedShard): Promise<boolean> {
     const { store, self, storeId, retentionOf } = this.#setup;

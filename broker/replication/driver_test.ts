@@ -58,7 +58,7 @@ Deno.test("driver: a replica in another data directory is not opened or reported
   assertEquals((await a!.write([record("x")])).next, 1, "two of three are enough");
 });
 
-Deno.test("driver: a broker accepts no fence for a shard that it does not know", async () => {
+Deno.test("driver: a broker refuses a new leader for a shard that it does not know", async () => {
   const [brokers, , b] = await three();
   assertEquals(await refusalOf(b!, "a", 1), "unavailable");
   await brokers.assign({});
@@ -66,7 +66,7 @@ Deno.test("driver: a broker accepts no fence for a shard that it does not know",
   assertEquals(await refusalOf(b!, "a", 1, { ...SHARD, incarnation: 6 }), "stale_route");
 });
 
-Deno.test("driver: a fenced replica lets the new leader fetch before it is assigned", async () => {
+Deno.test("driver: a replica lets a leader it voted for fetch before the assignment", async () => {
   const [brokers, a] = await three();
   await brokers.assign({});
   await a!.write([record("x")]);
@@ -80,7 +80,7 @@ Deno.test("driver: a fenced replica lets the new leader fetch before it is assig
   assertEquals(await ask({ kind: "rebuild", base: 0 }), "stale_route");
 });
 
-Deno.test("driver: a removed replica closes its log and still knows the leader", async () => {
+Deno.test("driver: a removed replica closes its log and still refuses old leaders", async () => {
   const [brokers, a, b, c] = await three();
   await brokers.assign({});
   await brokers.assign({ generation: 2, leader: "b", replicas: ["c"] });

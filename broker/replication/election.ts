@@ -32,13 +32,14 @@ export async function elect(
   const leadership = { node: self, generation: set.generation };
   const { isUnverified } = logs;
   const { generations } = logs.main.log;
-  // Do not wait for the previous leader, which is usually the broker that failed.
+  // Once a majority has voted, wait briefly for the other voters, but not for the previous leader,
+  // which is usually the broker that failed.
   const stragglers: Stragglers = { later, except: generations.leader };
   const electFor = async (name: ShardLogName): Promise<StartedLog | LostElection | null> => {
     const direct = askAbout(shard, leadership, name);
     const ask = isGroupLog(name) ? toleratingOlderBrokers(direct) : direct;
-    // With learners, always create the journal: a stale journal on a learner is replaced only by a
-    // newer one.
+    // If there are learners, create the group journal even when no voter has one: a learner's stale
+    // journal is discarded only when a newer one replaces it.
     const isNeeded = name === "group_cursors" && set.learners.length > 0;
     if (!logs.exists(name) && !isNeeded) {
       const own = { ...EMPTY_LOG, node: self, isUnverified };
@@ -79,8 +80,9 @@ export async function startGroupLog(
 }
 
 /**
- * Wraps `ask` so that an older broker's refusal to fence a consumer group log counts as an empty
- * log. The fence of the stream's log covers it.
+ * Wraps `ask` so that an older broker's refusal of an election request (fence) for a consumer group
+ * log counts as an empty log. That is safe because its vote on the stream's log covers the group
+ * logs.
  */
 function toleratingOlderBrokers(ask: AskReplica): AskReplica {
   return async (node, request) => {

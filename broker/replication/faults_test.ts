@@ -120,7 +120,7 @@ Deno.test("faults: after any change of leader, earlier leaders are refused [FE4]
   }
 });
 
-Deno.test("faults: a batch racing a fence is refused or counted in its reply [FE8]", async () => {
+Deno.test("faults: a batch racing a vote is refused or counted in its reply [FE8]", async () => {
   const seen = new Set<string>();
   for (let turns = 0; !seen.has("stored 2"); turns++) {
     assert(turns < 500);
@@ -147,7 +147,7 @@ Deno.test("faults: replication resumes after a follower restarts, even empty [SH
     await brokers.assign({});
     await pass();
     assertEquals(await held(again), expected += "yz");
-    // As if it had stored a batch whose answer was lost.
+    // Append to the follower directly, as if it had stored a batch whose response was lost.
     await logOf(again).append(RecordRun.of(recordOf("w")));
     await write(a, "w");
     await pass();
@@ -196,7 +196,7 @@ Deno.test("faults: a replica that has committed different records stays halted [
   assertEquals([tail, c.logged, a.throttle.rebuilding], [2, ["replica_damaged"], 0]);
 });
 
-Deno.test("faults: only Quorum shards hold back retention for a majority [SH6]", async () => {
+Deno.test("faults: only Quorum shards retain records until a majority has them [SH6]", async () => {
   for (const isQuorum of [true, false]) {
     const { pass, a } = await three(isQuorum);
     await pass("a");
@@ -245,7 +245,8 @@ Deno.test("faults: a follower whose fsync failed counts only once reopened [CD6]
 
 Deno.test("faults: a follower counts only for records that it has fsynced [CD6]", async () => {
   const { a, c } = await three();
-  // Like a leader that is replaced while its disk is slow.
+  // Give `c` a record that is written but not fsynced, like a leader that was replaced while its
+  // disk was slow.
   await logOf(c).stage(RecordRun.of(recordOf("y")));
   await logOf(a).append(recordOf("y"));
   const request = { kind: "records", batch: await new ReplicaLog(logOf(a)).read(1, 99) } as const;
@@ -253,7 +254,7 @@ Deno.test("faults: a follower counts only for records that it has fsynced [CD6]"
   assertEquals(answer, { kind: "stored", durable: logOf(c).durable });
 });
 
-Deno.test("faults: after a switch to quorum, expired records count as committed", async () => {
+Deno.test("faults: after a switch to Quorum, expired records count as committed", async () => {
   const { brokers, pass, a } = await three(false);
   await pass("a");
   await write(a, "y");

@@ -18,7 +18,10 @@ export interface Fenced extends LogEnd {
  */
 const STRAGGLER_MS = 100;
 
-/** Makes a fence wait briefly for every voter but `except`. */
+/**
+ * Makes an election that has its majority wait briefly for the remaining voters, other than
+ * `except`.
+ */
 export interface Stragglers {
   readonly later: Later;
   readonly except: string | null;

@@ -99,7 +99,7 @@ Deno.test("group logs: a cursor is replicated only after the dead letters before
   assertEquals([await cursorsOf(b), b.driver.logOf(SHARD, LETTERS)!.tail], ["!x", 2]);
 });
 
-Deno.test("group logs: a follower gets cursors though dead letters were compacted away", async () => {
+Deno.test("group logs: a follower that missed compacted dead letters gets cursors", async () => {
   const { pass, a, b } = await three(false);
   await pass("b");
   await a.write(record("dead, and discarded"), LETTERS);
@@ -123,7 +123,8 @@ Deno.test("group logs: followers drop what the leader has compacted", async () =
     await pass("c");
     assertEquals([replica.tail, replica.base <= cursors.base], [cursors.tail, true]);
   }
-  // The follower lags one compaction, because its segment boundaries differ.
+  // The follower's log starts one compaction earlier than the leader's, because its segment
+  // boundaries differ.
   assertEquals([cursors.base, replica.base], [44, 34]);
   await pass();
   assertEquals(await cursorsOf(c), "live", "a replica that is too far behind is rebuilt");

@@ -70,7 +70,8 @@ for (const [what, lose] of Object.entries(LOSSES)) {
     const disk = lose(b.disk, backup);
     await restart("b", disk);
     await brokers.assign(disk === backup ? { copies: [{ node_id: "b", durable_offset: 2 }] } : {});
-    // After a restart the loss is undetectable, but the replica must still count as incomplete.
+    // Restart again: the data loss can no longer be detected, but the replica must still count as
+    // incomplete.
     const again = await restart("b", brokers.of("b").disk);
     await brokers.assign({});
     assertEquals([again.logged, again.driver.ailments().unverified], [["replica_unverified"], 1]);
@@ -86,7 +87,7 @@ for (const [what, lose] of Object.entries(LOSSES)) {
   });
 }
 
-Deno.test("health: if all replicas were restored, an election needs them all", async () => {
+Deno.test("health: replicas that were all restored from backup can elect a leader", async () => {
   const { brokers, pass, restart } = await three();
   for (const id of "abc") await restart(id, brokers.of(id).disk);
   await brokers.assign({ copies: [..."abc"].map((node_id) => ({ node_id, durable_offset: 9 })) });
@@ -198,7 +199,7 @@ Deno.test("health: a leader that cannot be replaced serves reads from its full d
   assertEquals(a.leader?.isServing, true);
 });
 
-Deno.test("a restarted leader needs a new generation with Leader consistency too", async () => {
+Deno.test("a restarted leader awaits a new generation, also with Leader consistency", async () => {
   const { brokers, pass, restart, a, b } = await three(false);
   const synced = a.disk.afterCrash(WHOLE);
   await pass("c");

@@ -25,7 +25,10 @@ export class LeaseGrants {
     this.#unknownUntilMs = nowMs() + GRANT_MS;
   }
 
-  /** Replaces any earlier grant: `holder` is serving, so its predecessors' leases are over. */
+  /**
+   * Records a read lease granted to `holder`. It replaces any earlier grant: `holder` is serving,
+   * so its predecessors' leases are over.
+   */
   grant(shard: ReplicatedShard, holder: Leadership): void {
     this.#grants.set(labelOf(shard), { holder, untilMs: this.#nowMs() + GRANT_MS });
   }

@@ -58,13 +58,14 @@ export async function takeLead(
       if (failure !== null) return { kind: "failed", reason: failure };
     }
     if (!isCurrent()) return { kind: "superseded" };
-    // A log that was reset received no records, and so no commit offset. Until its base is known
-    // to be committed, no follower can be bootstrapped from it, and nothing would ever commit.
+    // Mark the log's start offset as committed, as far as any voter knows it to be. A log that was
+    // reset received no records, and so no commit offset; without one, no follower could be reset
+    // to that start, and nothing would ever commit.
     if (log.generations.floor < log.base) {
       await log.generations.advance(Math.min(log.base, Math.max(...logs.map((it) => it.commit))));
     }
-    // A batch that a crash left incomplete was never acknowledged, and its producer resends all of
-    // it.
+    // Truncate a producer's batch that a crash left incomplete: it was never acknowledged, and its
+    // producer resends all of it.
     const torn = log.producers?.openBatch(log.tail)?.first ?? -1;
     if (logs.every(({ commit }) => commit <= torn)) await log.truncate(torn);
     if (!isCurrent()) return { kind: "superseded" };
@@ -85,7 +86,8 @@ async function takeOver(
 ): Promise<string | null> {
   const { log } = replica;
   const { end } = best;
-  // Records after the end of a newer generation's log were never acknowledged.
+  // Truncate the local records beyond the end of the best log. That log has a newer generation, so
+  // they were never acknowledged.
   if (log.tail > end) await log.truncate(end);
   const { commit, history } = log.generations;
   // Fetching one record is enough to learn the generation history of the best replica's log.
@@ -93,7 +95,8 @@ async function takeOver(
   const probe = (from: number) => ask(best.node, { kind: "fetch", from, maxBytes: 1 });
   let known = await probe(first);
   if (known?.kind === "refused" && known.code === "log_gap") known = await probe(known.expected);
-  // Without the best log's history, a reset could discard records that count towards a majority.
+  // Give up without the best log's generation history: resetting the local log blindly could
+  // discard records that count towards a majority.
   if (known?.kind !== "fetched") return `${best.node} did not send its log`;
   let next = Math.max(first, sameUntil(history, known.batch.epochs, [log.tail, end]));
   while (next < end) {

@@ -93,7 +93,10 @@ export class Replica {
   #spentGeneration = -1;
   /** Ticks until the replica may lead again after a storage error. */
   #faultTicks = 0;
-  /** Writers of a stream that wait for its next leader. */
+  /**
+   * Set while a stream's writers are blocked until its next leader is known: the function that
+   * releases them, and the ticks left to wait.
+   */
   #hold: { readonly release: () => void; ticks: number } | null = null;
   /** Calls of `server.leave` that have not finished. */
   #leaving = 0;
@@ -259,7 +262,8 @@ export class Replica {
     for (const { log } of logs.all.values()) problem = log.takeWriteFailure()?.message ?? problem;
     if (problem !== null) {
       this.#noteFault(problem);
-      // Resign only if replaceable: otherwise reads still work, and retention may free the disk.
+      // On a disk problem, a leader resigns only if its followers could elect another. Otherwise it
+      // stays, since reads still work and retention may free the disk.
       const mayYield = state.kind === "leader" ? state.leader.isReplaceable : this.#isNamedLeader;
       if (mayYield && this.#hasPeers) this.#resign(logs);
     }
@@ -355,7 +359,7 @@ export class Replica {
     if (fault === null || this.#state.kind === "stopped") return false;
     this.#fail(fault);
     void this.#step(() => logs.close());
-    // Only reopening a log reveals what it holds.
+    // Reopen the logs, which is the only way to learn what a failed log really holds.
     this.#reconcile();
     return true;
   }
@@ -388,7 +392,8 @@ export class Replica {
     const { set, stores } = this.#assigned;
     const refused = stores[self] === storeId && checkSender(set, self, sender, kind);
     if (refused) return refused;
-    // Only a voter reports its storage error, which halts it. A learner will be rebuilt anyway.
+    // Only a voter reports its storage error, which makes the leader halt replication to it. A
+    // learner answers `unavailable`, since it will be rebuilt anyway.
     const isVoter = sender.generation === set.generation && !set.learners.includes(self);
     if (this.#state.kind !== "failed" || !isVoter) {
       return refusal("unavailable", "this broker has no open replica of the shard");
@@ -423,10 +428,12 @@ export class Replica {
   }
 
   get #mayOpen(): boolean {
-    // P5: rebuild only as a learner, since a voter that lacks records could cause their loss.
+    // P5: a damaged replica is rebuilt only as a learner, because a voter that lacks committed
+    // records could cause their loss.
     const damage = this.#damage;
     const mayRebuild = damage === null || this.set.learners.includes(this.#setup.self) ||
-      // A sole voter sets a damaged journal aside, so that it does not take the stream down.
+      // Exception: a sole voter moves a damaged group journal aside and reopens, so that the stream
+      // stays available.
       !this.#hasPeers && isGroupLog(damage.name);
     return this.isMember && mayRebuild && this.#state.kind !== "stopped";
   }
@@ -444,7 +451,8 @@ export class Replica {
       if (this.#state === before) this.#fail(logs.fault(true) ?? { name: this.shard.kind, error });
     }
     if (this.#state !== before) return await logs.close();
-    // P4: never lead the last accepted generation again; followers may hold records lost here.
+    // P4: never lead again in the generation that was last accepted; followers may hold records of
+    // it that this replica has lost.
     const { accepted, leader } = logs.main.log.generations;
     const led = accepted > 0 || leader !== null ? accepted : -1;
     this.#spentGeneration = Math.max(led, logs.isUnverified ? generation : -1);
@@ -488,7 +496,8 @@ export class Replica {
       this.#resign(logs);
       return true;
     }
-    // No other broker can have led between two consecutive generations.
+    // If this broker led the previous generation, no other broker can have led in between, so it
+    // normally needs no election.
     const isNext = before?.generation === set.generation - 1;
     if (!isNext || before.isDraining && !set.isDraining) this.#become({ kind: "candidate", logs });
     if (!isNext && this.#hold !== null) this.#leave();
@@ -503,7 +512,8 @@ export class Replica {
       if (this.#state !== state) return true;
       if (outcome === "no_majority") return false;
       if (outcome !== "superseded") this.#begin(logs, set, outcome);
-      // A restored control plane may have forgotten the newer generation, so ask for another.
+      // A voter knows a newer generation, which a restored control plane may have forgotten, so
+      // resign to get a new assignment.
       else if (logs.isUnverified) this.#resign(logs);
       else this.#stepDown();
       return true;

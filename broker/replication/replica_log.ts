@@ -47,7 +47,8 @@ export class ReplicaLog {
   get end(): LogEnd {
     const { generations: { history, isLost, commit, floor }, base, tail } = this.log;
     const lastGeneration = isLost ? null : history.at(-1)?.generation ?? 0;
-    // If retention waits for a majority, everything below the base was committed.
+    // If retention deletes only records that a majority has, everything below the log's start
+    // counts as committed.
     const known = floor === Infinity ? commit : Math.max(commit, base);
     return { lastGeneration, end: tail, commit: known };
   }
@@ -144,8 +145,8 @@ export class ReplicaLog {
     if (verdict.kind === "gap") {
       return refusal("log_gap", `resend from offset ${verdict.expected}`, verdict.expected);
     }
-    // A generation begun on an empty log has no start record, so detect a conflict from the
-    // history.
+    // A generation that began on an empty log has no start record, so use the generation history to
+    // detect that the leader's log replaces this one from offset 0.
     const [oldest] = batch.epochs;
     const isReplaced = first === 0 && held.base === 0 && held.newest > 0 && oldest?.start === 0 &&
       oldest.generation > held.newest && held.verified === 0 && held.commit === 0;
@@ -165,7 +166,7 @@ export class ReplicaLog {
     if (!this.#accepts(from)) return this.#fenced();
     const compared = Math.max(end, held.verified);
     this.#compared = { generation: from.generation, end: compared };
-    // The commit offset is persisted lazily.
+    // Do not wait for the commit offset to be persisted.
     log.generations.advance(Math.min(batch.commit, end)).catch(() => undefined);
     return { kind: "stored", durable: end };
   }
@@ -175,7 +176,8 @@ export class ReplicaLog {
     const { log } = this;
     const at = log.tail;
     const end = first + records.length;
-    // Elections and trims have to succeed on a full disk.
+    // Skip the free-space check for generation-start and trim records, because elections and trims
+    // must succeed on a full disk.
     const isControl = records.kinds?.slice(at - first).every((kind) =>
       kind === RecordKind.generationStart || kind === RecordKind.trim
     );
@@ -211,9 +213,11 @@ export class ReplicaLog {
       await log.reset(base);
     }
     const { commit, verified, newest } = this.#held(generation, []);
-    // Records below the leader's base cannot be compared, so they must be known to match.
+    // Records below the leader's start offset cannot be compared, so accept that offset only if
+    // they are already known to match.
     const isKnown = newest === generation || Math.max(commit, verified, log.base) >= base;
-    // This log is compacted beyond the leader's base, and its rewritten records are committed.
+    // Accept if this log is already compacted past the leader's start offset, and the records that
+    // compaction rewrote are committed.
     if (this.#isCompacted && base < log.base && log.base <= Math.max(commit, verified)) {
       return { kind: "stored", durable: log.tail };
     }

@@ -26,7 +26,8 @@ Deno.test("a follower acknowledges only up to the end of the batch that it was s
 });
 
 Deno.test("a former leader's writes are never attributed to its successor", async () => {
-  // Try every count of writes that are waiting for a segment roll when the new leader's arrives.
+  // Vary how many of the old leader's writes are waiting for a segment roll when the new leader's
+  // batch arrives.
   for (let waiting = 0; waiting < 12; waiting++) {
     const disk = new SimulatedDisk();
     const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });

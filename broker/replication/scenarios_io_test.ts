@@ -5,7 +5,10 @@ import { assertEquals } from "@std/assert";
 import { Scenario } from "./testing/scenario_fixture.ts";
 
 const FOLDER = new URL("./testdata/", import.meta.url);
-/** The scenarios of spec/cluster-tests.md §5 that have a file. */
+/**
+ * Maps a scenario file to the ids of the spec/cluster-tests.md §5 tests that it covers, which are
+ * appended to its test name.
+ */
 const SHOWN: Readonly<Record<string, string>> = {
   "a_copy_that_is_too_old_begins_anew.txt": " [SH5]",
   "a_promise_binds.txt": " [FE2]",

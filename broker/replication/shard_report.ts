@@ -52,8 +52,8 @@ export function reportOf(
   // Omit a caught-up learner that may have lost data, so that it is not promoted until verified.
   const isAwaited = (isUnverified: boolean | undefined, held: number): boolean =>
     isUnverified === true && held >= shippers[0]!.inherited;
-  // The control plane changes the set by these offsets, so a follower is listed only if it has the
-  // other logs too.
+  // List a follower only if it has also caught up on the shard's other logs, because the control
+  // plane changes the replica set based on these offsets.
   const reached = followers.filter(({ node, isReached, isUnverified, cursor }) =>
     !halts.has(node) && !isAwaited(isUnverified, cursor.confirmed) && cursor.halted === null &&
     (isReached || kept === 0) &&
@@ -80,8 +80,8 @@ export function reportOf(
 
 function haltOf(follower: FollowerState): HaltedReplica["reason"] | null {
   const { cursor: { halted }, endRebuild, isQueued, isFailing, isVoter } = follower;
-  // A follower that is being rebuilt is not reported, or it would be replaced just before it
-  // recovers.
+  // Do not report a follower as halted while it is being rebuilt, or the control plane would
+  // replace it just before it recovers.
   const isRecovering = endRebuild || isQueued && !isVoter;
   if (halted !== null && halted !== "fenced" && !isRecovering) return halted;
   return isFailing && isVoter ? "needs_bootstrap" : null;
@@ -104,8 +104,8 @@ export function reportOfLost(
 }
 
 /**
- * The report of an assigned leader that needs a new generation. Its end offset distinguishes it
- * from one that cannot lead at all.
+ * The report of an assigned leader that can lead only in a new generation. Unlike the report of one
+ * that cannot lead at all, it includes the log's end offset.
  */
 export function reportOfRestart(assigned: AssignedShard, tail: number): ShardReport {
   return { ...reportOfLost(assigned), offsets: { [assigned.set.leader]: tail } };

@@ -66,8 +66,9 @@ export interface ClusterView {
    */
   kafkaBrokers?(): readonly KafkaBroker[];
   /**
-   * The incarnation to store with a stream's committed Kafka offsets; 0 if it has none. A restore
-   * gives a stream a new incarnation, but keeps this one if it restores the Kafka groups too.
+   * The stream incarnation to store with committed Kafka offsets; 0 if the stream has none. A
+   * restore gives the stream a new incarnation, but leaves this value unchanged if it also restores
+   * the Kafka groups.
    */
   offsetIncarnationOf?(stream: Omit<NamedShard, "kind" | "shard">): number;
   /** The node ids of a shard's replicas, leader first; empty if it is not assigned. */

@@ -35,7 +35,10 @@ const CLOSE_UNAUTHENTICATED = 1;
 
 const EXPIRED: Refusal = { code: "revoked", message: "the token has expired" };
 const REVOKED: Refusal = { code: "revoked", message: CREDENTIAL_DELETED };
-/** Refuses a revoked token. On this code a client fetches one new token, then gives up. */
+/**
+ * The refusal of an `auth` message with a revoked token. On this error code a client fetches a new
+ * token once, then gives up.
+ */
 const REVOKED_AT_AUTH: Refusal = { code: "unauthenticated", message: CREDENTIAL_DELETED };
 
 /**
@@ -52,9 +55,14 @@ const REVOKED_MS = 2000;
 /** How long a client may take to grant the credit for an event stream. */
 const OPEN_STREAM_MS = 5_000;
 
-/** The most idle readers of a connection that are probed in one sweep. */
+/**
+ * Maximum idle event streams of a connection that one sweep writes to, to detect closed readers.
+ */
 const MAX_PROBES = 1000;
-/** The timeout for probing all readers, and the minimum interval between such rounds. */
+/**
+ * The timeout for writing to all of a connection's event streams to detect closed readers, and the
+ * minimum interval between such rounds.
+ */
 const PROBE_MS = 1_000;
 /** How long to wait after a probe for clients to signal that they have stopped reading. */
 const ANSWER_MS = 100;
@@ -118,10 +126,13 @@ export class ClientConnection {
   readonly #reserved = new Map<bigint, ClientQuota | null>();
   #seats: ConnectionSeats | null = null;
   readonly #clients = new Map<string, ClientInfo>();
-  /** Whether `#clients` has evicted any, and so no longer lists every user of the connection. */
+  /**
+   * Whether an entry was evicted from `#clients`, which then no longer lists every user of the
+   * connection.
+   */
   #hasEvictedClients = false;
   #isGone = false;
-  /** The latest round of probes, and when it began. */
+  /** The latest check of all event streams for closed readers, and when it began. */
   #probing: Promise<void> | null = null;
   #probedMs = -Infinity;
   #authTimer: ReturnType<typeof setTimeout> | undefined;
@@ -237,12 +248,16 @@ export class ClientConnection {
     return null;
   }
 
-  /** At the subscription limit, probes the readers to free the subscriptions that they closed. */
+  /**
+   * If the connection is at its subscription limit, writes to its event streams to detect and free
+   * those that the client has closed.
+   */
   awaitCapacity({ grants }: ClientInfo): Promise<void> | null {
     const quota = this.#context.quotas?.of(grants);
     const isFull = (): boolean => this.#isFull || quota?.isFull("maxSubscriptions") === true;
     if (!isFull()) return null;
-    // Rate-limited, so that repeated refusals do not probe every reader each time.
+    // Probe at most once per `PROBE_MS`, so that repeated subscribe requests do not each probe
+    // every reader.
     const nowMs = this.#context.nowMs();
     if (nowMs - this.#probedMs >= PROBE_MS) {
       this.#probedMs = nowMs;
@@ -256,7 +271,8 @@ export class ClientConnection {
   }
 
   async #probeAll(isFull: () => boolean): Promise<void> {
-    // A probe takes two writes: see `QuietReader`.
+    // Write twice if necessary: a blocked client may signal that it stopped reading only after it
+    // receives the first write.
     await this.#writeToAll();
     if (isFull()) {
       await new Promise((resolve) => setTimeout(resolve, ANSWER_MS));

@@ -50,8 +50,8 @@ export class LogIdentity {
   }
 
   /**
-   * Ignores later generations, because this broker may start following another leader while events
-   * are still queued.
+   * Fixes the log id at the current generation, because this broker may start following another
+   * leader while events are still queued.
    */
   freeze(): void {
     this.#generations &&= { history: [], latest: this.#generations.latest };

@@ -55,7 +55,7 @@ const HIGH_FEATURES = wire.FEATURE_HI_STREAM_DELETED | wire.FEATURE_HI_EXPLICIT_
 
 /** The settings that affect the advertised bits. */
 export interface AdvertiseSettings {
-  /** The most unanswered acked publishes per stream; 0 disables pipelining. */
+  /** Maximum publishes awaiting their ack on one stream; 0 disables pipelining. */
   readonly publishWindow: number;
   /** Whether a publish is acked after it is written, rather than on enqueue. */
   readonly ackOnCommit: boolean;
@@ -168,8 +168,8 @@ export function authOk(
     features |= BROKER_BASELINE.features;
     high |= BROKER_BASELINE.high;
   }
-  // Offer headers while the fleet features are still unknown: the stream keeps this negotiation
-  // result after a new cluster has enabled them.
+  // Advertise record headers even while the fleet features are still unknown: a stream negotiates
+  // only once, and a new cluster is about to enable them.
   const takesHeaders = client.readsHeaders &&
     (cluster?.awaitsFeatures || (cluster?.features?.has("record_headers") ?? true));
   return {

@@ -21,7 +21,7 @@ Deno.test("open and concurrently read streams are limited before authentication"
   assertEquals(excesses, ["too many streams before authentication"]);
 });
 
-Deno.test("ended streams free their slots, and the setting raises the limit", () => {
+Deno.test("ended streams free their pre-auth slots, and a setting raises the limit", () => {
   const { gate, excesses } = gateOf(16);
   for (let index = 0; index < 1000; index++) {
     enter(gate, 1);
@@ -39,7 +39,7 @@ Deno.test("the pre-auth limits no longer apply once a token is accepted", () => 
   assertEquals([gate.isShut, excesses], [false, []]);
 });
 
-Deno.test("repeated refused tokens close the connection once", () => {
+Deno.test("repeated refused tokens close an unauthenticated connection, only once", () => {
   const { gate, excesses } = gateOf(16);
   for (let index = 1; index < MAX_REFUSED_TOKENS; index++) gate.refused();
   assertEquals([gate.isShut, excesses], [false, []]);

@@ -62,7 +62,10 @@ export function principalOf({ subject }: Grants): string | null {
   return bytes === 0 || bytes > MAX_PUBLISHER_BYTES ? null : subject;
 }
 
-/** The publisher to record. It is omitted for live readers too if the log cannot store it. */
+/**
+ * The publisher name to attach to new records; `null` if the shard's log may not store it yet, in
+ * which case live subscribers do not get it either.
+ */
 export function publisherOn(
   context: FormContext,
   { log }: StreamShard,

@@ -142,7 +142,8 @@ class BrokerServer implements RunningBroker {
       inflightBytes: settings.publishInflightBytes,
       connectionInflightBytes: settings.publishConnInflightBytes,
       ingressWait: settings.pubIngressWait,
-      // With acks on enqueue, a publish is refused at once if the queue is full.
+      // If publishes are acked on enqueue rather than on commit, refuse at once when the queue is
+      // full.
       queueWaitMs: settings.ackOnCommit ? settings.publishQueueWaitMs : 0,
       ackWaitMs: settings.ackWaitTimeoutMs,
     }, metrics.pipeline);
@@ -329,7 +330,8 @@ class BrokerServer implements RunningBroker {
     try {
       connection = await incoming.accept();
     } catch (error) {
-      // An HTTP connection counts as a handshake for as long as it is open.
+      // Do not count the end of an HTTP connection as a failed handshake: `accept` stays pending
+      // for as long as such a connection is open, and then rejects.
       if ((error as TransportError).code !== "connection_closed" || this.#http === undefined) {
         metrics.connections.handshakeFailures++;
         log.debug("handshake failed", { error: String(error) });

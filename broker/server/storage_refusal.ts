@@ -36,7 +36,10 @@ export function storageRefusal(
   return { code: "storage", message, ...(unsure ? {} : { retry: "retry" }) };
 }
 
-/** The refusal of an idempotent request, for which a leader change is retryable. */
+/**
+ * Converts an error to a refusal for a request that is safe to repeat, so that a change of leader
+ * is reported as retryable.
+ */
 export function repeatableRefusal(
   context: BrokerContext,
   operation: string,

@@ -79,7 +79,7 @@ export class LabClock {
 export class LabKeyServer {
   /** URLs asked for, in order. */
   readonly asked: string[] = [];
-  /** The response to the next requests. */
+  /** Produces the fake key server's response to each request from now on. */
   answer: (url: string) => Response | Promise<Response> = () => new Response("", { status: 404 });
   /** Requests that have not been answered. */
   open = 0;

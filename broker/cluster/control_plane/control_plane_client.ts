@@ -4,7 +4,7 @@
 
 import { reasonOf } from "@felix/service";
 
-/** The runtime's timers fire at once if they are given a longer delay. */
+/** The longest timer delay; the runtime fires a timer with a longer one at once. */
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
 /** A request that was refused, or that no instance responded to. */

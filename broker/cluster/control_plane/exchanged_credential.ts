@@ -38,7 +38,7 @@ export function parseCredentialSecret(path: string, text: string): CredentialSec
       return { tenant, name, secret };
     }
   } catch {
-    // Reported below, without the parser's message, which quotes the text.
+    // Invalid JSON is reported below, without the parser's message, which could quote the secret.
   }
   const advice = "write one with `felix credential create NAME --node ID`";
   throw new ConfigError(
@@ -110,7 +110,8 @@ export class ExchangedCredential {
           hint: "`felix credential rotate` or `create --node ID` writes a new file for it",
         });
       }
-      // Report a refusal as 401, which callers retry: an operator may still replace the file.
+      // If the control plane refused the secret, report 401, which callers retry: an operator may
+      // still replace the credentials file.
       this.#failure = new ControlPlaneError((error as Error).message, isRefused ? 401 : null);
     }
     this.#lastExchangeMs = nowMs();

@@ -28,7 +28,9 @@ export interface RefreshTokenFile {
 export interface CredentialCounters {
   /** Renewals with the refresh token. */
   readonly refreshes: { ok: number; rejected: number; unavailable: number };
-  /** Tokens that replaced the configured one, as when its file was rewritten. */
+  /**
+   * Counts of changes to the configured token, as when its file is rewritten: adopted and rejected.
+   */
   readonly rotations: { ok: number; rejected: number };
 }
 
@@ -57,8 +59,9 @@ const CHECK_MS = 30_000;
 const FIRST_RETRY_MS = 1000;
 const LAST_RETRY_MS = 60_000;
 /**
- * Timeouts for one instance and for all. A request that timed out may have spent the refresh token,
- * so the retry must fall within `FELIX_REFRESH_REUSE_GRACE_SECONDS` (30 s by default).
+ * Timeouts of a token renewal, for one control plane instance and for all. A request that timed out
+ * may have spent the refresh token, so the retry must fall within
+ * `FELIX_REFRESH_REUSE_GRACE_SECONDS` (30 s by default).
  */
 const ANSWER_MS = 5000;
 const RENEWAL_MS = 15_000;
@@ -73,7 +76,7 @@ export class NodeCredential {
   /** When the token expires, by this machine's clock. */
   #endMs = Infinity;
   #dueMs = Infinity;
-  /** A renewal whose refresh token is not stored yet. */
+  /** The result of a renewal whose new refresh token has not been written to its file yet. */
   #unstored: Renewed | null = null;
   /** A refresh token that the control plane has rejected. */
   #refused: string | null = null;

@@ -18,7 +18,7 @@ export interface CatalogChange {
 }
 
 export class CatalogTable<Item extends object> implements FollowedTable<Item, CatalogChange> {
-  /** Whether there was a change since this was last set to `false`. */
+  /** Set on every change to the table; the consumer resets it to `false`. */
   changed = false;
   readonly #kind: Kind;
   /** Records that the control plane has deleted since the last `takeDeleted`. */

@@ -58,9 +58,12 @@ export interface KnownBroker extends BrokerAddress {
   readonly store_id?: string;
   /** The address that other brokers connect to. */
   readonly peer_addr?: string;
-  /** The broker's region; absent if the control plane does not report bridges. */
+  /**
+   * The broker's region; absent if the control plane does not report which regions may exchange
+   * traffic (bridges).
+   */
   readonly region?: string;
-  /** The regions that have a bridge to the broker's region. */
+  /** The regions whose brokers may forward requests to this broker's region (bridges). */
   readonly bridged_from?: readonly string[];
   /** The broker's Kafka listener; absent if it has none, or has no Kafka broker id yet. */
   readonly kafka?: { readonly id: number; readonly addr: string; readonly zone: string | null };
@@ -167,7 +170,10 @@ export class ClusterMap implements ClusterView {
       this.#isReady(shard, assignment);
   }
 
-  /** Whether a shard can be served: if it is replicated, once a majority follows this broker. */
+  /**
+   * Whether this broker is ready to serve a shard. A replicated shard is ready once a majority of
+   * its replicas follow this broker.
+   */
   #isReady(shard: NamedShard, { replicas }: Assignment): boolean {
     if (this.replicasOf(shard) === null) return true;
     const isReplicated = replicas.length > 0 || this.replicas?.has(shard) === true;
@@ -282,7 +288,10 @@ export class ClusterMap implements ClusterView {
     return { node_id: leader, addr: broker.addr, generation };
   }
 
-  /** The changes since the last call, in the catalog's form. */
+  /**
+   * The streams and caches that changed since the last call, as a partial update for
+   * `Catalog.apply`.
+   */
   takeCatalog(): CatalogFile {
     const streams = this.streams.takeChanged();
     const caches = this.caches.takeChanged();
@@ -306,8 +315,8 @@ export class ClusterMap implements ClusterView {
   }
 
   /**
-   * Marks shards as changed if their consistency was raised to `Quorum`, which does not change
-   * their assignments.
+   * Marks a stream's or cache's shards as changed if its consistency was raised to `Quorum`, so
+   * that they are placed again although their assignments are the same.
    */
   #noteRaised(
     kind: AssignmentKey["kind"],

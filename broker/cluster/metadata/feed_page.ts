@@ -22,8 +22,8 @@ export function checkPage(
   const first = items[0]?.seq ?? next_seq;
   if (since === null || first > since) return "gap_in_history";
   if (next_seq < since) return "sequence_reset";
-  // A page does not say whether it is complete, so continue after its last entry until one is
-  // empty.
+  // The response does not say whether more changes exist, so continue after its last entry until a
+  // page is empty.
   const last = items.at(-1);
   return last === undefined
     ? { next: next_seq, hasMore: false }

@@ -38,7 +38,8 @@ export async function followFeed<Item, Change extends { readonly seq: number }>(
     if (fault !== null) return fault;
     fault = outcome;
     const isReset = outcome === "sequence_reset";
-    // With `min_seq`, a lagging instance waits until it has caught up with this broker.
+    // `min_seq` makes a lagging control plane instance catch up with this table's position before
+    // it returns a snapshot.
     await snapshot(isReset ? "" : `?min_seq=${table.next}`, isReset);
   }
 }

@@ -60,7 +60,7 @@ const step: fc.Arbitrary<Step> = fc.record({
   id: fc.integer({ min: 0, max: 4 }),
 });
 
-Deno.test("following a feed misses no change", async () => {
+Deno.test("a table that follows a change feed ends up with the feed's state", async () => {
   await fc.assert(
     fc.asyncProperty(
       fc.array(step, { maxLength: 40 }),
@@ -78,7 +78,8 @@ Deno.test("following a feed misses no change", async () => {
           } else if (kind === "evict") server.evicted = Math.max(0, server.next - id);
           else if (kind === "follow") await followFeed(server.ask, "tenants", table, 0);
           else if (server.next > (table.next ?? 0) || server.next === 0) {
-            // A reset can only be detected while the new numbering is below the known position.
+            // Skip a feed reset that the table could not detect, which requires the new sequence
+            // numbers to stay below the table's position.
             continue;
           } else {
             server.changes = [];

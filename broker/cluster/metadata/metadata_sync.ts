@@ -18,7 +18,7 @@ export interface MetadataSyncOptions {
   readonly map: ClusterMap;
   readonly memory: MetadataCache;
   readonly controlPlane: ControlPlane;
-  /** Milliseconds between two rounds when nothing changes. */
+  /** Milliseconds between two syncs with the control plane when nothing changes. */
   readonly syncIntervalMs: number;
   /** Applies catalog changes locally; returns those that were refused. */
   readonly apply: (file: CatalogFile) => Promise<readonly RefusedChange[]>;
@@ -33,7 +33,9 @@ export interface MetadataSyncOptions {
 
 /** Minimum interval between two saves of the map. */
 const SAVE_MS = 5000;
-/** Pause between two rounds, so that a burst of changes is applied together. */
+/**
+ * Pause between two syncs with the control plane, so that a burst of changes is applied together.
+ */
 const PAUSE_MS = 25;
 /** Request timeout, on top of the long-poll wait. */
 const TIMEOUT_MS = 5000;
@@ -64,7 +66,8 @@ export class MetadataSync {
   #savedMs = -Infinity;
   #isUnreachable = false;
   /**
-   * The last logged number of shards that are not served because another data directory has them.
+   * The number of shards last logged as unserved because their records are in another data
+   * directory.
    */
   #refused = 0;
   /** Keys of shards that could not be opened. */
@@ -178,7 +181,8 @@ export class MetadataSync {
         }
       } catch (error) {
         if (!(error instanceof StorageError)) throw error;
-        // Other errors are retried in every round, but corruption does not heal by itself.
+        // Do not retry opening a corrupt shard, which cannot heal by itself. Other errors are
+        // retried in every sync.
         if (error.code === "corruption") assignments.changed.delete(key);
         if (this.#unopened.has(key)) continue;
         this.#unopened.add(key);

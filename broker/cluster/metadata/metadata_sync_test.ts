@@ -140,7 +140,7 @@ Deno.test("adding or deleting one stream does not touch the others", async () =>
 
 Deno.test("a stream that the broker cannot create is retried on every catalog change", async () => {
   const { start, change } = world();
-  // `s` is durable, and the catalog has no store.
+  // The broker cannot create stream `s`: it is durable, and this catalog has no log store.
   const { applied, follow } = await start();
   await follow();
   for (const name of ["a", "b", "s", "c"]) {
@@ -213,7 +213,7 @@ Deno.test("no file is removed if the control plane has lost its state", async ()
   assertEquals([applied, deleted], [[[]], []]);
 });
 
-Deno.test("shards stored in a missing data directory are refused", async () => {
+Deno.test("a broker refuses to serve shards assigned to another data directory", async () => {
   const { start, state } = world();
   const stores = (me: string) => [assignmentOf("s", { leader: "me", stores: { me } })];
   state.answers["shard-assignments"] = stores("disk 1");

@@ -56,7 +56,7 @@ function roleOf(known: KnownShard): Partial<ShardView> {
   if (phase === "fencing" && replica?.lead && leaseMs === 0) {
     return { role, phase: "active", reason: "lease_lapsed" };
   }
-  // An active leader that does not serve yet is still loading a cache.
+  // Report `opening` for a leader that is active but not serving yet: it is still loading a cache.
   const reason = phase === "active" ? "opening" : phase;
   return { role, phase: reason, reason };
 }

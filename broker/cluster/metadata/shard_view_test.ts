@@ -42,7 +42,7 @@ Deno.test("a shard view reports role, phase and reason", () => {
   }
 });
 
-Deno.test("a view distinguishes learners and halted replicas from followers", () => {
+Deno.test("a shard view distinguishes learners and halted replicas from followers", () => {
   const cursor = { next: 4, confirmed: 4, halted: null };
   const followers = [
     { node: "b", isVoter: false, isReached: true, cursor },

@@ -21,7 +21,10 @@ export interface CacheDefinition {
   readonly incarnation?: number;
 }
 
-/** A log that this broker leads, with its committers. */
+/**
+ * One log of a cache shard that this broker leads, and the objects that commit its writes and
+ * confirm the leadership.
+ */
 export interface LedLog {
   readonly log: SegmentLog;
   readonly committer: LogCommitter;
@@ -54,7 +57,7 @@ export interface CacheOnLogs {
   follow(cache: SegmentLog, counters: SegmentLog): void;
   /** Pauses writes to one of the shard's logs. Returns a function that resumes them. */
   pause(log: "cache" | "counters"): () => void;
-  /** Ends watches and compactions; with `isLeft` the logs are closed as well. */
+  /** Ends the shard's watches and compactions; if `isLeft` is true, also closes its logs. */
   leave(isLeft: boolean): Promise<void>;
 }
 
@@ -64,7 +67,7 @@ export class Cache {
   readonly shards: CacheStore[] = [];
   /** `false` once the cache has been removed from the registry. */
   active = true;
-  /** Shards that other brokers serve. */
+  /** Indexes of the cache's shards that other brokers serve. */
   readonly elsewhere: Set<number> = new Set();
 
   /** Use `CacheRegistry.register`. `logs` are the shards of a durable cache; `null`: in memory. */
@@ -79,7 +82,9 @@ export class CacheRegistry {
   /** The memory that all in-memory caches share. */
   readonly memory: CacheMemory;
   readonly #caches = new Map<string, Cache>();
-  /** The position of the next sweep: cache and shard, in order of registration. */
+  /**
+   * The cache and shard at which the next expiry sweep starts, as indexes in registration order.
+   */
   #sweepCache = 0;
   #sweepShard = 0;
 
@@ -142,7 +147,10 @@ export class CacheRegistry {
     }
   }
 
-  /** Sweeps up to `maxEntries` of the next in-memory shard; returns how many it removed. */
+  /**
+   * Checks up to `maxEntries` entries of the next in-memory shard; returns how many expired ones it
+   * removed.
+   */
   sweep(wallMs: number, maxEntries: number): number {
     const caches = this.list();
     const cache = caches[this.#sweepCache];

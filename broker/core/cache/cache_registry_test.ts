@@ -6,7 +6,7 @@ import { CoreError } from "../core_error.ts";
 
 const definition = { tenant: "acme", namespace: "main", cache: "users", shards: 2 };
 
-Deno.test("the same definition returns the same cache; another shard count is refused", () => {
+Deno.test("registering a cache again returns it, unless the shard count differs", () => {
   const registry = new CacheRegistry({ budgetBytes: 10_000 });
   const cache = registry.register(definition);
   assertStrictEquals(registry.register({ ...definition }), cache);

@@ -9,14 +9,17 @@ import { CacheLimitError, invariant } from "../core_error.ts";
 /** Bytes charged per entry beyond its key and value: its row, hash slots and unused capacity. */
 export const ENTRY_OVERHEAD_BYTES = 160;
 
-/** The columns of an entry. `EXPIRY`: milliseconds since the Unix epoch; 0 = never. */
+/**
+ * The numeric fields of an entry's table row. `EXPIRY`: milliseconds since the Unix epoch; 0 =
+ * never.
+ */
 const [EXPIRY, VERSION, COST] = [0, 1, 2];
 const COLUMNS = 3;
 
 export class CacheMemory {
   evicted = 0;
   expired = 0;
-  /** The values of all entries, in their order of use; for `CacheStore`. */
+  /** The values of all in-memory caches, in LRU order. Only `CacheStore` uses this. */
   readonly held: HeldValues = new HeldValues();
 
   /** `budgetBytes`: 0 or more. */
@@ -47,12 +50,15 @@ export class CacheMemory {
 export class CacheStore {
   readonly #memory: CacheMemory;
   readonly #table: KeyTable;
-  /** The row at which the next sweep continues. */
+  /** The table row at which the next sweep for expired entries continues. */
   #sweepRow = 0;
   /** Number of entries with a TTL; if there is none, a sweep has nothing to do. */
   #expiring = 0;
   #bytes = 0;
-  /** The newest version: no less than the time in microseconds, so that a restart repeats none. */
+  /**
+   * The last version given to a value. It is at least the Unix time in microseconds, so that
+   * versions are not reused after a restart.
+   */
   #version = 0;
 
   /** `memory` is shared by every store of the broker. */
@@ -66,7 +72,9 @@ export class CacheStore {
     return this.#table.size;
   }
 
-  /** The entries whose keys are in `range`, expired or not. Nothing may change meanwhile. */
+  /**
+   * The entries whose keys are in `range`, expired or not. Do not change the store while iterating.
+   */
   *entries(range?: KeyRange): Generator<{ readonly key: string; readonly expiresAtMs: number }> {
     const table = this.#table;
     for (let row = 0; row < table.size; row++) {
@@ -113,7 +121,7 @@ export class CacheStore {
     return row === -1 || this.#isExpired(row, wallMs) ? null : this.#table.get(row, VERSION);
   }
 
-  /** Whether a write under `condition` may be done now. */
+  /** Whether the key's current entry satisfies the `condition` of a conditional write. */
   meets(key: string, condition: CacheCondition, wallMs: number): boolean {
     return this.versionOf(key, wallMs) === (condition === "absent" ? null : condition.version);
   }
@@ -154,11 +162,12 @@ export class CacheStore {
     const table = this.#table;
     const memory = this.#memory;
     const bytes = costOf(key, value);
-    // Drop the key's old value only once the new one is sure to fit.
+    // For a value that can never fit, `makeRoom` throws here, before the key's old value is
+    // dropped.
     if (bytes > memory.budgetBytes) memory.makeRoom(bytes);
     if (known !== -1) table.drop(known);
     memory.makeRoom(bytes);
-    // An eviction may have moved the key's row.
+    // Look up the key's row again, because an eviction may have moved it.
     const row = table.add(key);
     this.#bytes += bytes - table.get(row, COST);
     table.set(row, COST, bytes);

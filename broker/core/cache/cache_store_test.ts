@@ -150,7 +150,7 @@ Deno.test("B11: two stores that share a memory budget behave as one LRU map", ()
           store === each.store && expiresAtMs !== 0 && expiresAtMs <= nowMs
         );
         assert(removed <= expired.length);
-        // Sweep the rest as well, so that both hold the same entries again.
+        // Remove the remaining expired entries too, so that the store and the model match again.
         for (let round = 0; round < 4; round++) stores[each.store]!.sweep(nowMs, 100);
         model.entries = entries.filter((entry) => !expired.includes(entry));
       } else {

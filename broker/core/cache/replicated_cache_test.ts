@@ -22,7 +22,7 @@ function newCache(isInMemory: boolean) {
   return { cache, state };
 }
 
-Deno.test("a cached read under a read lease needs no timer and no quorum check", async () => {
+Deno.test("a read from memory under a read lease needs no timer and no quorum check", async () => {
   const { cache, state } = newCache(true);
   assertEquals([await cache.get("key", 0), state.calls], [FOUND, []]);
 });

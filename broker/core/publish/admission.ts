@@ -49,7 +49,10 @@ export class Admission {
     return "room";
   }
 
-  /** Charges bytes that are held outside the queue, if they fit and no publish is waiting. */
+  /**
+   * Charges the budgets for bytes that bypass the queue, such as forwarded publishes, if they fit
+   * and no publish is waiting.
+   */
   charge(budget: ConnectionBudget, bytes: number): boolean {
     const connectionBytes = Math.min(bytes, budget.limitBytes);
     const processBytes = Math.min(bytes, this.#limitBytes);

@@ -4,10 +4,16 @@
 import { DONE } from "./queued_publish.ts";
 import type { QueuedPublish } from "./queued_publish.ts";
 
-/** Entries of finished publishes are removed once the list has doubled, plus this many. */
+/**
+ * Finished publishes are pruned from the deadline list when it reaches twice its last pruned size
+ * plus this many.
+ */
 const SLACK = 64;
 
-/** Deadlines of acked publishes that got no outcome in the event-loop turn of their arrival. */
+/**
+ * Deadlines of publishes that expect an ack and were not answered in the event-loop turn in which
+ * they arrived.
+ */
 export class Deadlines {
   #timed: QueuedPublish[] = [];
   #sweepAt = SLACK;

@@ -36,11 +36,14 @@ export class TenantQueue<Job extends QueuedJob> {
   readonly ready: Ring<Lane<Job>> = new Ring<Lane<Job>>();
   /** Number of jobs that the tenant has queued, over all shards. */
   queued = 0;
-  /** Credit in cost units; negative after taking more than was earned. */
+  /** The tenant's remaining round-robin credit, in about bytes; negative if it has overspent. */
   deficit = 0;
   /** Whether the tenant has received its credit (`QUANTUM`) for the current round-robin turn. */
   granted = false;
-  /** Jobs that wait for a slot outside the queue; maintained by `Admission`. */
+  /**
+   * Number of the tenant's publishes that are waiting to enter the queue; maintained by
+   * `Admission`.
+   */
   waiting = 0;
 
   /** Made by `FairQueue.lane`. */
@@ -74,8 +77,8 @@ export class FairQueue<Job extends QueuedJob> {
   }
 
   /**
-   * Whether `tenant` may queue another job. It may exceed its guaranteed slots as long as that many
-   * slots stay free for other tenants.
+   * Whether `tenant` may queue another job. It may exceed its guaranteed slots as long as one
+   * tenant's worth of slots stays free for the others.
    */
   admits(tenant: TenantQueue<Job>): boolean {
     if (this.queued >= this.#capacity) return false;
@@ -119,7 +122,8 @@ export class FairQueue<Job extends QueuedJob> {
   }
 
   /**
-   * Takes another job from the lane that the caller is running, even if its tenant goes into debt.
+   * Takes another job from the lane that the caller is running, even if that overspends the
+   * tenant's round-robin credit.
    */
   takeMore(lane: Lane<Job>): Job {
     invariant(lane.state === BUSY, "B8: more is taken only from a lane that is held");

@@ -20,7 +20,7 @@ function runNext(queue: FairQueue<TestJob>): { lane: Lane<TestJob>; job: TestJob
   return { lane, job };
 }
 
-Deno.test("a tenant is guaranteed its share and may borrow all but the last share", () => {
+Deno.test("a tenant may exceed its queue share, but leaves one share free for others", () => {
   const queue = new FairQueue<TestJob>({ share: 3, executors: 3 });
   const [noisy, quiet] = [queue.lane("noisy"), queue.lane("quiet")];
   let admitted = 0;

@@ -50,7 +50,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   },
 );
 
-/** The records of a batch: always the same for the same number. */
+/** The records of a producer's batch; a resend with the same sequence number gets the same ones. */
 const textsOf = (producer: number, sequence: number) =>
   Array.from({ length: 1 + (producer + sequence) % 3 }, (_, at) => `${producer}.${sequence}.${at}`);
 

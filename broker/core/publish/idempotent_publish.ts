@@ -92,7 +92,8 @@ function append(
   try {
     shard.append([rest]);
   } finally {
-    // Once offsets are taken the records exist, even if something failed afterwards.
+    // If the tail advanced, the records exist even if the append then threw, so record them in the
+    // producer table.
     if (shard.tail !== offset) {
       const records = markedRecords(recordsAt(rest.body, 0, rest.count), part);
       records.forEach((record, at) => shard.producers.observe(offset + at, record));

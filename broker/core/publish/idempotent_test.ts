@@ -149,7 +149,7 @@ Deno.test("ID10: resending a partly stored batch appends only the rest", async (
   assertEquals(await again.send(7, 2, "too far"), "sequence_gap 1");
 });
 
-Deno.test("ID10: a partial batch followed by other records is not a duplicate", async () => {
+Deno.test("ID10: a resent batch is appended whole if records followed its first part", async () => {
   const first = await durable();
   const tag = { producerId: 7n, sequence: 0n, length: 2 };
   await first.log!.append([{ payload: new TextEncoder().encode("half"), tag }]);

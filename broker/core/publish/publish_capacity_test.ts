@@ -32,7 +32,7 @@ Deno.test("a burst larger than the queue is accepted while its shard keeps up", 
   assertEquals(counters.ingressDropped + counters.queueFull + counters.connBytesFull, 0);
 });
 
-Deno.test("each refused publish is counted under the limit that it hit, and its tenant", () => {
+Deno.test("a refused publish is counted under the limit that it hit, and under its tenant", () => {
   const settings = {
     queueDepth: 2,
     executors: 2,
@@ -118,7 +118,7 @@ Deno.test("no publish overtakes a large one that waits for the process byte budg
   assertEquals([large.admissions, small.admissions, small.result], [1, 1, "written 0"]);
 });
 
-Deno.test("no publish overtakes one that waits for a slot of its tenant", () => {
+Deno.test("no publish overtakes one that waits for a slot in its tenant's queue", () => {
   const { pipeline, budget } = newPipeline({ queueDepth: 1, executors: 2 });
   const shard = newShard();
   const blocker = blockShard(shard);
@@ -147,7 +147,7 @@ Deno.test("a publish that stops waiting for admission unblocks later ones", () =
   assertEquals(behind.admissions, 1);
 });
 
-Deno.test("with ingressWait an unacked publish waits until its connection ends", () => {
+Deno.test("with ingressWait a fire-and-forget publish waits until its connection ends", () => {
   const { pipeline, counters, budget } = newPipeline({
     ingressWait: true,
     connectionInflightBytes: 20,

@@ -13,8 +13,9 @@ import type { AppendDone } from "../stream/shard_log.ts";
 import type { StreamShard } from "../stream/stream_shard.ts";
 
 /**
- * A write to a durable shard that must begin at offset `expected`. For a commit or a trim, the
- * batch is that record's single payload. `before` is at most `expected`.
+ * A write to a durable shard that must begin at offset `expected`. For an atomic commit or a trim,
+ * the batch holds that one record's payload. A trim hides the records below `before`, which is at
+ * most `expected`.
  */
 export type LogCondition =
   | { readonly kind: "batch"; readonly expected: number }

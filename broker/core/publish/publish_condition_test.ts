@@ -37,7 +37,7 @@ Deno.test("only one of several publishes that expect an offset is written", asyn
   }
 });
 
-Deno.test("a refusal waits until the records that caused it are committed", async () => {
+Deno.test("an offset mismatch is reported only once the conflicting record commits", async () => {
   const { disk, publish, publishAt } = await durableWorld();
   let release = () => {};
   disk.beforeSync = () => new Promise((resolve) => release = resolve);

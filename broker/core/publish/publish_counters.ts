@@ -3,22 +3,22 @@
 
 /** Maximum number of publishes in one append. */
 export const MAX_APPEND_JOBS = 64;
-/** The label shared by tenants beyond the limit. */
+/** The metric label shared by all tenants beyond the cardinality limit. */
 export const OVERFLOW_TENANT = "_overflow";
 
-/** Publishes of one tenant that found no capacity. */
+/** Counts of one tenant's publishes that were refused or dropped for lack of capacity. */
 export interface QueueFullRow {
-  /** Acked publishes that were answered with `overloaded`. */
+  /** Publishes that expected an ack and were answered with `overloaded`. */
   refused: number;
-  /** Unacked publishes that were dropped. */
+  /** Fire-and-forget publishes that were dropped. */
   dropped: number;
 }
 
 /** The pipeline's counters. */
 export class PublishCounters {
-  /** Unacked publishes that were dropped for lack of capacity. */
+  /** Fire-and-forget publishes that were dropped for lack of capacity. */
   ingressDropped = 0;
-  /** Acked publishes that were refused for lack of capacity. */
+  /** Publishes that expected an ack and were refused for lack of capacity. */
   ingressRejected = 0;
   /** Publishes that had to wait for capacity. */
   ingressWaited = 0;
@@ -27,7 +27,7 @@ export class PublishCounters {
   bytesFull = 0;
   /** Times that a connection's byte budget was exhausted. */
   connBytesFull = 0;
-  /** Publishes that were waiting when their connection ended. */
+  /** Publishes that were still waiting for capacity when their connection ended. */
   backpressureCancelled = 0;
   /** Number of appends or callbacks that threw without stopping the shard's publishes. */
   workerRestarts = 0;
@@ -39,7 +39,7 @@ export class PublishCounters {
   readonly tenantQueueFull: Map<string, QueueFullRow> = new Map();
   readonly #maxTenants: number;
 
-  /** `maxTenants`: tenants with a row of their own. */
+  /** `maxTenants`: how many tenants are counted separately; the rest share one label. */
   constructor(maxTenants = 100) {
     this.#maxTenants = maxTenants;
   }

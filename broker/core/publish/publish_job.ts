@@ -8,7 +8,7 @@ import type { StreamShard } from "../stream/stream_shard.ts";
 
 /** The outcome of a publish (spec/semantics.md §3.1, §2.1). */
 export type PublishOutcome =
-  /** Appended and fanned out; `offset` = sequence of the job's first record. */
+  /** Appended and passed to subscribers; `offset` is that of the publish's first record. */
   | { readonly kind: "written"; readonly offset: number; readonly durable: boolean }
   /** Nothing was appended: capacity was unavailable, or the wait for it timed out. */
   | {
@@ -28,7 +28,7 @@ export type PublishOutcome =
   /** Nothing was appended: the expected offset did not match, or the trim is not allowed. */
   | OffsetRefusal
   | TrimRefusal
-  /** An unacked publish was dropped; nothing was appended. */
+  /** A fire-and-forget publish was dropped for lack of capacity; nothing was appended. */
   | { readonly kind: "shed" }
   /** No result arrived in time. The records may have been appended, or may be later. */
   | {
@@ -37,7 +37,10 @@ export type PublishOutcome =
   }
   /** The append failed; nothing was appended. */
   | { readonly kind: "failed"; readonly code: "internal"; readonly message: string }
-  /** The log refused it and nothing was appended; or, with `unsure`, its fsync failed. */
+  /**
+   * A storage error. Nothing was appended, unless `unsure` is set: then the fsync failed and the
+   * records may be stored.
+   */
   | {
     readonly kind: "failed";
     readonly code: "storage";
@@ -92,10 +95,10 @@ export interface PipelineSettings {
   readonly inflightBytes: number;
   /** Bytes queued or being processed for one connection. */
   readonly connectionInflightBytes: number;
-  /** Unacked publishes wait for capacity instead of being shed. */
+  /** Whether fire-and-forget publishes wait for capacity instead of being dropped. */
   readonly ingressWait: boolean;
-  /** How long an acked publish waits for capacity; 0 = it is refused at once. */
+  /** How long a publish that expects an ack waits for capacity; 0 = it is refused at once. */
   readonly queueWaitMs: number;
-  /** How long a queued acked publish may stay unanswered. */
+  /** How long a queued publish that expects an ack may stay unanswered. */
   readonly ackWaitMs: number;
 }

@@ -21,7 +21,7 @@ const NOT_SERVED: PublishOutcome = Object.freeze({ kind: "refused", code: "not_s
 const STALLED: PublishOutcome = Object.freeze({ kind: "refused", code: "stalled" });
 /** The shard is still moving to another broker: nothing was written. */
 export const MOVING: PublishOutcome = Object.freeze({ kind: "refused", code: "moving" });
-/** An unacked publish was dropped. */
+/** A fire-and-forget publish was dropped for lack of capacity. */
 export const SHED: PublishOutcome = Object.freeze({ kind: "shed" });
 /** The outcome is unknown: the records may have been appended, or may be later. */
 export const UNKNOWN: PublishOutcome = Object.freeze({ kind: "unknown", code: "unacknowledged" });

@@ -23,7 +23,7 @@ import { ShardLanes } from "./shard_lanes.ts";
 import type { StreamShard } from "../stream/stream_shard.ts";
 import { StorageError } from "@felix/storage";
 
-/** Maximum bytes that further publishes may add to an append's first publish. */
+/** When publishes are combined into one append, the maximum bytes added after the first publish. */
 const MAX_EXTRA_APPEND_BYTES: number = 1024 * 1024;
 
 /** Result of `submit`. On `waiting`, pause the client's stream until `onAdmitted` or `settle`. */
@@ -50,7 +50,7 @@ export class PublishPipeline {
   #recent: QueuedPublish[] = [];
   /** The publishes of the next append. */
   readonly #taken: QueuedPublish[] = [];
-  /** Publishes whose append waits for its flush. */
+  /** Number of publishes that were passed to a durable log and are waiting for their commit. */
   #staged = 0;
   #pumping = false;
   #fault: { readonly error: unknown } | null = null;
@@ -115,7 +115,8 @@ export class PublishPipeline {
     const publish = new QueuedPublish(job, this.#lanes.of(shard, job.tenant), deadlineMs);
     let admission = this.admission.enter(publish);
     if (admission !== "room" && !this.#pumping) {
-      // Run what is queued before refusing: a burst within one read is not a backlog.
+      // Before refusing, run the queued publishes and try again: a burst from one socket read can
+      // fill the queue although the shards keep up.
       this.#run();
       admission = this.admission.enter(publish);
     }
@@ -161,7 +162,9 @@ export class PublishPipeline {
     return this.#deadlines.nextMs();
   }
 
-  /** Answers acked publishes that were not admitted, or got no outcome, before their deadline. */
+  /**
+   * Times out the publishes that expect an ack and were not admitted or finished by their deadline.
+   */
   expire(nowMs: number): void {
     this.#deadlines.expire(nowMs, this.#expired);
     if (this.#backpressure.release(nowMs) || this.admission.freed) this.pump();
@@ -260,7 +263,10 @@ export class PublishPipeline {
     taken.length = 0;
   }
 
-  /** Appends to a durable shard. Its next append waits for the offsets, but not for the fsync. */
+  /**
+   * Appends to a durable shard. The shard's next append waits until these records have their
+   * offsets, but not for their fsync.
+   */
   #stage(lane: Lane<QueuedPublish>, shard: StreamShard, taken: QueuedPublish[]): void {
     this.#counters.claimJobs[taken.length]!++;
     const first = shard.log!.tail;
@@ -276,7 +282,8 @@ export class PublishPipeline {
   }
 
   /**
-   * Runs a conditional publish. The shard's next publish waits until it has offsets or is refused.
+   * Runs a conditional publish. The shard's next publish waits until this one is appended or
+   * refused.
    */
   #runUnder(lane: Lane<QueuedPublish>, shard: StreamShard, publish: QueuedPublish): void {
     const { tail } = shard;
@@ -315,7 +322,8 @@ export class PublishPipeline {
   }
 
   /**
-   * Reports the outcome to the publishes of an append at offset `first`; `failure` may be `null`.
+   * Reports the outcome to each publish of one append: `failure`, or if that is `null`, its offset,
+   * counted from `first`.
    */
   #finish(
     taken: readonly QueuedPublish[],
@@ -368,7 +376,7 @@ export class PublishPipeline {
   /** The outcome of an append that threw; `tail` is the shard's tail before the append. */
   #threw(shard: StreamShard, tail: number, error: unknown): PublishOutcome {
     this.#failed(error);
-    // Once offsets are taken the records exist, even if something failed afterwards.
+    // If the tail advanced, the records exist although the append threw, so the outcome is unknown.
     return shard.tail !== tail ? UNKNOWN : APPEND_FAILED;
   }
 

@@ -73,7 +73,9 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   },
 );
 
-/** A publish with its originating client stream. Its records carry its number. */
+/**
+ * A publish with its originating client stream. Each of its records contains the publish's number.
+ */
 interface Sent {
   readonly job: TestPublish;
   readonly number: number;

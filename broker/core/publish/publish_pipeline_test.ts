@@ -34,7 +34,7 @@ Deno.test("an append takes at most 64 publishes", () => {
 Deno.test("an append takes at most 1 MiB after its first publish", () => {
   const { pipeline, counters, budget } = newPipeline();
   const shard = newShard();
-  // A record of four bytes less than half a MiB takes half a MiB with its length.
+  // With its four-byte length prefix, a record of this size takes exactly half a MiB.
   const half = 512 * 1024 - 4;
   const sizes = [2 * half, half, half, 1];
   for (const size of sizes) pipeline.submit(new TestPublish(shard, blankBatch(size), budget), 0);
@@ -128,7 +128,7 @@ Deno.test("publishes to a removed stream are refused, even those that were block
   assertEquals([pipeline.queuedJobs, budget.used], [0, 0]);
 });
 
-Deno.test("a shard that reuses a removed shard's handle gets a new publish queue", () => {
+Deno.test("a new shard does not inherit the publish queue of a removed one with its handle", () => {
   const { pipeline, budget } = newPipeline();
   const registry = new StreamRegistry();
   const old = streamIn(registry, "old").shards[0]!;

@@ -42,7 +42,7 @@ export class QueuedPublish implements RecordBatch, QueuedJob {
   waited = false;
   /** Whether `body` is the pipeline's own copy, rather than a view of the read buffer. */
   owned = false;
-  /** When an acked job times out; `Infinity` = never. */
+  /** When the publish times out, if it expects an ack; `Infinity` = never. */
   deadlineMs: number;
 
   /** Wraps a job that will wait in `lane`, its shard's queue. */

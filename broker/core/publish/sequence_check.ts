@@ -1,5 +1,5 @@
-// The outcomes of a conditional batch. Rule: an outcome that depends on existing records is given
-// only once those are committed (B13).
+// The outcomes of an idempotent or conditional publish. Rule: an outcome that depends on existing
+// records is reported only once those are committed (B13).
 
 import type { CommitFailure } from "../committer.ts";
 import type { ShardLog } from "../stream/shard_log.ts";

@@ -1,7 +1,7 @@
-// Delays publishes while a `block` subscriber lags (spec/semantics.md §4.2), since a long queue
-// would add latency for every subscriber of the shard. Rules: only publishes that would not be shed
-// wait, and acked ones for at most half of their timeout; once such a wait has timed out, no
-// publish waits until a subscriber makes progress.
+// Delays publishes while a subscriber with the `block` policy lags (spec/semantics.md §4.2), since
+// a long queue would add latency for every subscriber of the shard. Rules: a publish that would be
+// dropped under load does not wait; one that expects an ack waits for at most half of its timeout;
+// once such a wait has timed out, no publish waits until a subscriber makes progress.
 
 import type { FairQueue, Lane } from "./fair_queue.ts";
 import type { PipelineSettings } from "./publish_job.ts";

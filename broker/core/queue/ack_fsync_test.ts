@@ -14,7 +14,7 @@ async function work(world: GroupWorld, jobs: number): Promise<void> {
   for (let done = 0; done < jobs; done++) await world.group().ack(first + done);
 }
 
-test("acks are answered before their fsync", 4, async (world) => {
+test("with periodic fsync, a consumer's ack is answered before it is fsynced", 4, async (world) => {
   world.disk.beforeSync = () => new Promise(() => {});
   await work(world, 4);
   assertEquals(world.journal.cursor("workers"), 4);
@@ -38,7 +38,7 @@ test(
   },
 );
 
-test("a dead letter fsyncs the acks before it", 4, async (world) => {
+test("dead-lettering a record also fsyncs the earlier acks", 4, async (world) => {
   await work(world, 2);
   await world.poll(1);
   await world.group().deadLetter(2);
@@ -69,7 +69,7 @@ test("an operator's command is fsynced before it is answered", 4, async (world) 
 });
 
 test(
-  "a cursor reset to the end of a truncated log survives a second power loss",
+  "a cursor moved back after a log truncation survives a second power loss",
   0,
   async (world) => {
     await world.append(2);

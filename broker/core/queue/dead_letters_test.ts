@@ -60,7 +60,7 @@ groupTest("QU29, QU33, QU35 invalid redrives, discards and dead letters fail", 4
   assertEquals(await resultOf(() => group.discard(2)), refused, "redriven");
 });
 
-groupTest("QU30, QU34 the cursor waits for a redriven record", 2, async (world) => {
+groupTest("QU30, QU34 a group's cursor does not pass a redriven record", 2, async (world) => {
   const group = world.group();
   await world.poll(2);
   await group.deadLetter(1);
@@ -123,7 +123,7 @@ groupTest("a poll for one job skips generation-start records to find one", 1, as
   assertEquals([await world.poll(1), await world.poll(1)], ["0#1", "3#1+2"]);
 });
 
-groupTest("a generation start appended while the shard is served is skipped", 2, async (world) => {
+groupTest("readers skip a generation-start record added while serving", 2, async (world) => {
   const subscriber = subscribed(world.shard, "earliest");
   world.shard.log!.pause();
   await world.log.beginGeneration(7);
@@ -209,7 +209,7 @@ groupTest("QU64, QU65 a named member reclaims the records that it held", 4, asyn
   assertEquals(await world.poll(4, member(3)), "", "once per connection");
 });
 
-groupTest("a cursor and dead letters past a truncated log are removed", 8, async (world) => {
+groupTest("a group's state past the end of a truncated log is removed", 8, async (world) => {
   await world.poll(8);
   for (let offset = 0; offset < 7; offset++) await world.group().ack(offset);
   await world.group().deadLetter(7);
@@ -233,7 +233,7 @@ groupTest("QU63 unused groups are evicted from memory", 2, async (world) => {
   assertEquals(await world.poll(2, { group: "long" }), "1#1", "its claim stands");
 });
 
-groupTest("finished groups use no more memory than their cursors", 1, async (world) => {
+groupTest("at most 4096 groups with nothing in flight stay in memory", 1, async (world) => {
   const groups = Array.from({ length: 20_000 }, (_, at) => `group ${at}`);
   await Promise.all(groups.map(async (group) => {
     await world.poll(1, { group });

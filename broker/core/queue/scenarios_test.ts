@@ -18,7 +18,7 @@ groupTest("QU2 a claim that lapses is handed out again", 3, async (world) => {
   assertEquals(await world.poll(3), "0#2 1#2 2#2");
 });
 
-groupTest("QU3 the cursor is written when it moves", 4, async (world) => {
+groupTest("QU3 the cursor is journaled each time an ack advances it", 4, async (world) => {
   await world.poll(4);
   const written = [];
   for (const offset of [1, 3, 0, 2]) {
@@ -35,7 +35,7 @@ groupTest("QU4 a record acked above the cursor is not redelivered", 3, async (wo
   assertEquals(await world.poll(3), "0#2 1#2");
 });
 
-groupTest("QU5 a restart preserves acks above a gap", 4, async (world) => {
+groupTest("QU5 a restart preserves acks above an unacked record", 4, async (world) => {
   await world.poll(4);
   for (const offset of [1, 2, 3]) await world.group().ack(offset);
   await world.restart();
@@ -161,7 +161,7 @@ groupTest(
   },
 );
 
-groupTest("QU20 a poll may ask for a longer claim", 1, async (world) => {
+groupTest("QU20 a poll may ask for a longer visibility timeout", 1, async (world) => {
   await world.poll(1, { visibilityMs: 300_000 });
   await world.time.pass(299_999);
   assertEquals(await world.poll(1), "");
@@ -215,7 +215,7 @@ groupTest(
   { maxAttempts: 1 },
 );
 
-groupTest("QU25 a dead letter that cannot be written changes nothing", 2, async (world) => {
+groupTest("QU25 a record is not dead-lettered while the journal write fails", 2, async (world) => {
   await world.poll(1);
   world.disk.fail({ operation: "write", code: "io" });
   assertEquals(await resultOf(() => world.group().nack(0, 0, 0)), "storage io");

@@ -337,8 +337,8 @@ async function clamp(
     if (position !== null && finished.runs(tail).length > 0) {
       report(`group ${name} had acknowledged records past the end of the log at ${tail}`);
       finished.delete(tail, Infinity);
-      // Rewrite the page at the end of the log before deleting the later pages. Those may be the
-      // only record that some earlier offsets are finished.
+      // Rewrite the bitmap of finished offsets that covers the end of the log before deleting the
+      // later bitmaps, which may be the only record that some earlier offsets are finished.
       const last = pageOf(tail - 1);
       if (last >= 0) await journal.setPage(name, position.epoch, last, finished);
       const pages = past(group.pages, last + 1);

@@ -9,7 +9,10 @@ export const GROUP_LINGER_MS = 60_000;
 
 interface Entry {
   readonly tenant: string;
-  /** The creating principal; `null` if the group was found in storage, which records none. */
+  /**
+   * The principal that created the group; `null` if the group was loaded from storage, which does
+   * not record it.
+   */
   readonly creator: string | null;
   usedMs: number;
 }
@@ -35,12 +38,18 @@ export class GroupCensus {
     this.#count(entry, 1);
   }
 
-  /** A group was deleted on one shard: from now on it counts only while it has state. */
+  /**
+   * Notes that a group was deleted on one shard. From now on it counts against the quota only while
+   * some shard stores state for it.
+   */
   deleted(id: string): void {
     this.use(id, -Infinity);
   }
 
-  /** Brings the counts in line with `stored`: the tenant of every group that has state, by id. */
+  /**
+   * Updates the group counts from `stored`, which maps the id of every group with stored state to
+   * its tenant.
+   */
   reconcile(stored: ReadonlyMap<string, string>, nowMs: number): void {
     for (const [id, entry] of this.#entries) {
       if (stored.has(id) || nowMs - entry.usedMs < GROUP_LINGER_MS) continue;

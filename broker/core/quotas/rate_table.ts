@@ -6,7 +6,7 @@
 export interface RateLimits {
   readonly publishMsgsPerSec: number;
   readonly publishBytesPerSec: number;
-  /** A bucket's capacity, as time at its rate. */
+  /** The allowed burst: each token bucket holds this many milliseconds' worth of its rate. */
   readonly publishBurstMs: number;
 }
 
@@ -16,7 +16,10 @@ export interface RateExcess {
   readonly waitMs: number;
 }
 
-/** The deficit of each bucket at `atMs`, expressed as the time needed to refill it. */
+/**
+ * For a key's message and byte buckets, the milliseconds that each needed at `atMs` to be full
+ * again.
+ */
 interface Buckets {
   messagesMs: number;
   bytesMs: number;
@@ -29,7 +32,10 @@ export class RateTable {
   readonly #maxKeys: number;
   readonly #maxDebtMs: number;
 
-  /** Past `maxKeys` the oldest key is forgotten; debt past `maxDebtMs` is forgiven. */
+  /**
+   * Beyond `maxKeys` keys, the oldest is forgotten. `maxDebtMs` caps how long an oversized write
+   * can delay later ones.
+   */
   constructor(maxKeys: number, maxDebtMs: number) {
     this.#maxKeys = maxKeys;
     this.#maxDebtMs = maxDebtMs;

@@ -93,7 +93,7 @@ Deno.test("appends that wait for a segment roll keep their order [ST32]", async 
   assert(log.segments > 1);
 });
 
-Deno.test("a replay that turns live delivers every offset exactly once [ST10, ST15]", async () => {
+Deno.test("a replay followed by live delivery yields each offset once [ST10, ST15]", async () => {
   const { shard, publish } = await world(new SimulatedDisk(), 300);
   const texts = Array.from({ length: 100 }, (_, at) => `record ${at}`);
   const expected = texts.map((text, at) => `${at}:${text}`);
@@ -112,7 +112,7 @@ Deno.test("a replay that turns live delivers every offset exactly once [ST10, ST
   }
 });
 
-Deno.test("an unread replay holds little memory, for any record size", async () => {
+Deno.test("a replay that the subscriber does not read holds little memory", async () => {
   const { shard, publish } = await world(new SimulatedDisk(), 1 << 30);
   const empty = Array.from({ length: 1000 }, () => "");
   for (let at = 0; at < 200; at++) await publish(...empty);
@@ -162,7 +162,7 @@ Deno.test("ST16: records that overflow the queue during replay are read from the
   assertEquals(seen, Array.from({ length: published }, (_, at) => text(at)));
 });
 
-Deno.test("ST16: after eight catch-ups from the log, the overflow policy applies", async () => {
+Deno.test("ST16: a replaying subscriber drops records only from its ninth overflow", async () => {
   const { shard, publish } = await world();
   for (const text of ["a", "b"]) await publish(text);
   const subscriber = subscribed(shard, "earliest", { capacityEnvelopes: 1 });
@@ -206,7 +206,7 @@ Deno.test("a subscriber that ends at its first drop gets nothing after it [ST8, 
   assertEquals(await everything(subscribed(shard, { offset: 2 })), ["2:c", "3:d"]);
 });
 
-Deno.test("a full `block` subscriber holds back committed records", async () => {
+Deno.test("a `block` subscriber with a one-batch queue gets every committed record", async () => {
   const { shard, publish } = await world();
   const options = { policy: "block", capacityEnvelopes: 1 } as const;
   const subscriber = subscribed(shard, "latest", options);
@@ -234,7 +234,7 @@ Deno.test("a subscriber whose end offset is already reached gets no live records
   assertEquals([await everything(far), far.isComplete], [["0:a"], true]);
 });
 
-Deno.test("ST17: removed history is a typed error, never a silent skip", async () => {
+Deno.test("ST17: replaying removed history is a typed error, not a silent skip", async () => {
   const { log, shard, publish } = await world(new SimulatedDisk(), 200);
   for (let at = 0; at < 40; at++) await publish(`record ${at}`);
   const subscriber = subscribed(shard, "earliest");
@@ -245,7 +245,7 @@ Deno.test("ST17: removed history is a typed error, never a silent skip", async (
   assertEquals(result, { kind: "too_old", requested: 0, available: log.base });
 });
 
-Deno.test("readers get a commit record's event, but no generation start [ST18]", async () => {
+Deno.test("readers see atomic commit events but not generation-start records [ST18]", async () => {
   const first = await world();
   const bytes = (text: string) => new TextEncoder().encode(text);
   await first.publish("before");

@@ -18,12 +18,13 @@ export const HEADROOM_BYTES: number = BODY_HEADROOM_BYTES;
 export type FrameShape = "plain" | "offsets";
 
 /**
- * Encodes one frame of an envelope. For one shape only, it may write the header into the first
- * `HEADROOM_BYTES` of `storage` and return a view. It never writes to the body.
+ * Encodes an event frame for a batch (envelope). For at most one of the two shapes, it may write
+ * the frame header into the first `HEADROOM_BYTES` of `storage` and return a view. It never writes
+ * to the records.
  */
 export type FrameEncoder = (envelope: Envelope, shape: FrameShape) => Uint8Array;
 
-/** Counts encoding (a test and a metric show that a batch is encoded once). */
+/** Counts how often event frames are encoded and reused, to show that a batch is encoded once. */
 export interface EncodeStats {
   encodes: number;
   /** Times that an encoded frame was reused (`felix_sub_shared_batch_handles_total`). */
@@ -41,7 +42,7 @@ export interface Delivery {
   /** Offset of the first record. */
   readonly base: number;
   readonly count: number;
-  /** Bytes of those records without their lengths. */
+  /** Total payload bytes of the delivered records, excluding their length prefixes. */
   readonly payloadBytes: number;
   /** The keys and headers of the delivered records, as in a `RecordBatch`. */
   readonly blocks: Uint8Array | null;
@@ -92,7 +93,10 @@ export class Envelope implements Delivery {
     return new Envelope(base, count, payloadBytes, storage, stats, micros, blocks, publisher);
   }
 
-  /** The cached frame with keys and headers; `null` if it was encoded with different `flags`. */
+  /**
+   * Returns the event frame that includes keys and headers, encoding it on first use; `null` if it
+   * was already encoded with different `flags`.
+   */
   extendedFrame(
     flags: number,
     encoder: (envelope: Envelope, flags: number) => Uint8Array,
@@ -125,7 +129,9 @@ export class Envelope implements Delivery {
   }
 }
 
-/** An envelope without its first records: where a backlog begins inside a batch. */
+/**
+ * A view of a batch without its first records, for a replay that starts in the middle of the batch.
+ */
 export class EnvelopeTail implements Delivery {
   readonly bodyStart: number;
   readonly base: number;

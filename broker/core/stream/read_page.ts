@@ -104,7 +104,8 @@ export async function offsetForTime(shard: StreamShard, micros: number): Promise
         if (isLater) high = middle;
         else low = middle + 1;
       }
-      // The search may have ended on a generation start or a trim.
+      // Read on to the next event, because the search may have ended on a generation-start or trim
+      // record.
       const page = await read(shard, { from: low, end: tail, maxRecords: 1, maxBytes: 1 }, tail);
       return page.records[0]?.offset ?? null;
     } catch (error) {

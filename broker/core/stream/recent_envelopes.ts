@@ -66,7 +66,8 @@ export class RecentEnvelopes {
     }
     const envelope = this.#ring.at(low)!;
     const { base: first, count, storage, timestampMicros, publisher } = envelope;
-    // Generation starts and trims are only in the log.
+    // An offset between two batches holds a generation-start or trim record, which is only in the
+    // log.
     if (offset >= first + count) return null;
     const payloads = recordsAt(storage, HEADROOM_BYTES, count);
     const blocks = envelope.blocks && recordsAt(envelope.blocks, 0, count);

@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { recordBatchOf, recordsAt, skipRecords } from "./record_batch.ts";
 
-Deno.test("the layout is a big-endian u32 length and the bytes, back to back", () => {
+Deno.test("a batch stores each record as a big-endian u32 length and its bytes", () => {
   const batch = recordBatchOf([Uint8Array.of(7, 8), new Uint8Array(0), Uint8Array.of(9)]);
   assertEquals([...batch.body], [0, 0, 0, 2, 7, 8, 0, 0, 0, 0, 0, 0, 0, 1, 9]);
   assertEquals([batch.count, batch.payloadBytes], [3, 3]);

@@ -168,7 +168,10 @@ export class ShardLog {
     return this.#log.bytesFrom(this.base);
   }
 
-  /** Headers of the trim that set `base`, sent to readers of trimmed offsets; `null` if none. */
+  /**
+   * Headers of the trim record that set the oldest offset (`base`). They are sent to readers that
+   * ask for trimmed offsets; `null` if none.
+   */
   get trimHeaders(): Uint8Array | null {
     const trim = this.#trim;
     return trim !== null && trim.before >= this.#log.base ? trim.headers : null;
@@ -340,7 +343,8 @@ export class ShardLog {
 
   #stage(envelope: Envelope, form: StoredForm | null): StagedAppend | Promise<StagedAppend> {
     this.#log.checkSpace(envelope.payloadBytes);
-    // Pass `base`, the offset to acknowledge, so that the log refuses if another record took it.
+    // Pass the expected offset, `base`, so that the log refuses the append if another record took
+    // that offset.
     const { base, storage, count } = envelope;
     return form !== null && "commit" in form
       ? this.#log.stage([commitRecord(envelope, form.commit)], base)

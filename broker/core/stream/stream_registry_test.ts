@@ -61,7 +61,7 @@ Deno.test("B7: shard handles are consecutive, and a reused one has a new generat
   assertEquals(generations.sort(), ["0/2", "1/2", "4/1"]);
 });
 
-Deno.test("removal notifies listeners once; subscribers keep their queued events", () => {
+Deno.test("removing a stream notifies listeners once; subscribers keep queued events", () => {
   const registry = new StreamRegistry();
   const stream = streamIn(registry);
   const shard = stream.shards[0]!;
@@ -78,7 +78,7 @@ Deno.test("removal notifies listeners once; subscribers keep their queued events
   assertEquals(shard.ringBytes, 0);
 });
 
-Deno.test("a shard that moved away refuses late publishes, and is reset on return", () => {
+Deno.test("an in-memory shard is inactive once it moves away, and empty when it returns", () => {
   const registry = new StreamRegistry();
   const stream = streamIn(registry, "events", { shards: 2 });
   const [left, stays] = stream.shards as [StreamShard, StreamShard];

@@ -29,7 +29,9 @@ export type SubscribeResult =
     readonly subscriber: Subscriber;
     /** Offset of the first record that the subscriber will receive. */
     readonly start: number;
-    /** The offset after the newest event at registration: records from here on are live. */
+    /**
+     * The offset after the newest event at the time of subscribing: records from here on are live.
+     */
     readonly live: number;
   }
   | {
@@ -129,7 +131,9 @@ export class StreamShard implements SubscribedShard {
     return this.#recent.oldest(this.tail);
   }
 
-  /** `tail`, or the end of the log if no event lies between them. */
+  /**
+   * The end offset to report to readers: `tail`, extended past trailing records that hold no event.
+   */
   get end(): number {
     return this.log?.endAfter(this.tail) ?? this.tail;
   }
@@ -209,7 +213,8 @@ export class StreamShard implements SubscribedShard {
 
   /** Makes an append visible: buffers it and offers it to every subscriber, synchronously. */
   #publish(envelope: Envelope): void {
-    // Offsets without an event may lie between two appends.
+    // Allow a gap: offsets without an event, such as generation-start records, may lie between two
+    // appends.
     invariant(envelope.base >= this.tail, "B1: appends become visible in append order");
     this.tail = this.#eventsEnd = envelope.base + envelope.count;
     this.#recent.keep(envelope, this.tail);
@@ -219,7 +224,8 @@ export class StreamShard implements SubscribedShard {
   }
 
   /**
-   * Advances the tail past a committed trim record, so that the new base is not beyond the tail.
+   * Advances the tail past a committed trim record, so that the oldest offset that the trim sets is
+   * never beyond the tail.
    */
   #pass(next: number): void {
     this.tail = next;
@@ -365,7 +371,8 @@ export class StreamShard implements SubscribedShard {
   }
 
   #forget(subscriber: Subscriber): void {
-    // A subscriber that is still reading history is not in the list.
+    // Nothing to remove: a subscriber that is still reading history is not in the list of live
+    // subscribers.
     if (subscriber.slot < 0) return;
     const last = this.#subscribers.pop()!;
     if (last !== subscriber) {

@@ -18,8 +18,9 @@ export const DEFAULT_SUBSCRIBER_BYTES: number = 16 * 1024 * 1024;
 const BEHIND_BYTES = 512 * 1024;
 
 /**
- * The next page of history is read when the queue is below both limits. A page stays in memory
- * until its last record is sent, so without the record limit, pages of tiny records would pile up.
+ * A subscriber's next page of history is read only when its queue is below both this byte limit and
+ * a record limit. A page stays in memory until its last record is sent, so without the record
+ * limit, pages of tiny records would pile up.
  */
 const HISTORY_AHEAD_BYTES = 512 * 1024;
 const HISTORY_AHEAD_RECORDS = 8192;
@@ -52,7 +53,7 @@ export interface SubscriberOptions {
 export interface DeliveryCounters {
   /** Records dropped for slow subscribers. */
   dropped: number;
-  /** Dropped records whose subscriber had the `drop_old` policy. */
+  /** Dropped records whose subscriber asked for `drop_old`, which is implemented as `drop_new`. */
   dropOldEmulated: number;
   /** Batches put into subscriber queues, backlog included. */
   enqueued: number;
@@ -124,7 +125,10 @@ export class Subscriber {
   readonly #endsAtDrop: boolean;
   readonly #queue = new Ring<Delivery>();
   readonly #counters: DeliveryCounters;
-  /** How many of the queued deliveries are backlog, and their bytes: outside the bounds. */
+  /**
+   * Number and size of the queued batches that are replayed history; the queue's limits do not
+   * count them.
+   */
   #backlogEnvelopes = 0;
   #backlogBytes = 0;
   /** Whether the shard counts this queue as full. */
@@ -241,7 +245,8 @@ export class Subscriber {
   }
 
   /**
-   * Reclassifies the whole queue as backlog; `envelope` and later ones will be read from the log.
+   * Switches an overflowing subscriber back to replay: the queued batches stop counting against its
+   * limits, and `envelope` and later batches will be read from the log.
    */
   #return(envelope: Envelope): void {
     this.#returns++;
@@ -278,7 +283,10 @@ export class Subscriber {
       this.queuedBytes - this.#backlogBytes + bytes <= this.budgetBytes;
   }
 
-  /** Whether a `block` queue lets its shard append; one append may exceed the bytes (B3). */
+  /**
+   * Whether a `block` subscriber's queue is below its limits, so that the shard may append. That
+   * append may take it over the byte limit (B3).
+   */
   #hasCapacity(): boolean {
     return this.#queue.length - this.#backlogEnvelopes < this.capacityEnvelopes &&
       this.queuedBytes - this.#backlogBytes < this.budgetBytes;

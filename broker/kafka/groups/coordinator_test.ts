@@ -9,7 +9,7 @@ import type { GroupShard } from "./group_shard.ts";
 
 const DAY_MS = 86_400_000;
 
-Deno.test("an empty group expires after seven days of a trusted clock", async () => {
+Deno.test("an empty Kafka group expires after seven days, if the clock is trusted", async () => {
   const options = { disk: new SimulatedDisk(), root: "/data", nowMicros: () => 1, owner: "test" };
   const store = await LogStore.open({ ...options, settings: {} });
   const catalog = freshCatalog(store);

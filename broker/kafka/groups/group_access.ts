@@ -33,7 +33,8 @@ export function allowsOn(
 export function allows(call: Call, action: GroupAction, group: string): boolean {
   const { caller, kafka } = call;
   if (action === "group.consume" && caller.allowedGroup === group) return true;
-  // Try `*` first, which a permission on all topics matches even if no topic exists.
+  // First check the literal topic `*`, which a permission on all topics matches even if no topic
+  // exists.
   const isAllowed = allowsOn(call, action, "*", group) ||
     topicsOf(kafka.broker, caller).some(({ definition }) =>
       allowsOn(call, action, definition.stream, group)

@@ -34,7 +34,7 @@ export class Group {
   readonly offsets: Map<string, Map<number, CommittedOffset>> = new Map();
   /** Unix time of the group's last offset commit or stored change of membership. */
   activeMs = 0;
-  /** The group's state machine. Only `GroupShard` sets this and the following fields. */
+  /** The group's membership state machine. Only `GroupShard` sets it, its size and its timer. */
   machine!: ConsumerGroup;
   machineBytes = 0;
   timer: ReturnType<typeof setTimeout> | undefined;
@@ -160,7 +160,8 @@ export class GroupShard {
   async #load(): Promise<void> {
     const { cache } = this;
     const log = cache instanceof ReplicatedCache ? cache.log : cache;
-    // Wait for pending writes first: those whose outcome was unknown may have been committed.
+    // This read waits for the pending writes, because those whose outcome was unknown may have been
+    // committed.
     await cache.getInOrder("", this.#broker.wallMs());
     const entries = [...log.entries()];
     const values = await log.valuesAt(entries);

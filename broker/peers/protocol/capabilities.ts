@@ -7,7 +7,10 @@ import { Kind } from "./kinds.ts";
 /** The peer grants read leases. */
 export const READ_LEASE: bigint = 1n << 33n;
 
-/** Downgrades a lease message to a plain fence if the peer's capabilities lack `READ_LEASE`. */
+/**
+ * Returns `message`, but turns a read lease request or release into a plain fence request if the
+ * peer's capability `bits` lack `READ_LEASE`.
+ */
 export function readableBy(bits: bigint, message: PeerMessage): PeerMessage {
   const isLease = message.kind === Kind.leaseRequest || message.kind === Kind.leaseRelease;
   return isLease && (bits & READ_LEASE) === 0n ? { ...message, kind: Kind.fence } : message;

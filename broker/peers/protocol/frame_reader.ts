@@ -21,7 +21,7 @@ export class PeerFrameReader {
   /** Unparsed bytes lie between `#start` and `#end`. */
   #start = 0;
   #end = 0;
-  /** Whether returned frames reference the buffer, which a read would detach. */
+  /** Whether returned frames still reference the buffer, so that a read must not detach it. */
   #isShared = false;
   /** Largest complete frame so far; later frames may preallocate this much. */
   #largest = TRUSTED_BYTES;

@@ -127,10 +127,13 @@ const MEMBERS:
     [[1005], { shard, log, first: safe, records: extendedRecords, commit: safe, epochs }],
   ];
 
-/** Record kinds that this implementation does not send; tested only against the spec's vectors. */
+/**
+ * Message kinds for record batches that this broker never sends; tested only against the spec's
+ * vectors.
+ */
 const OTHER_RECORDS = [7, 14, 16, 18, 20, 25, 26, 32];
 
-Deno.test("the generators cover every message kind", () => {
+Deno.test("the property test's generators cover every message kind", () => {
   const tried = [...MEMBERS.flatMap(([kinds]) => kinds), ...OTHER_RECORDS, 40];
   const known = new Set(VECTORS.map(({ kind }) => kind));
   assertEquals(new Set(tried), known);

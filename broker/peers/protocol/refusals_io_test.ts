@@ -70,7 +70,7 @@ for (const [what, frame] of REFUSED) {
   });
 }
 
-Deno.test("only shard requests may be wrapped with an incarnation number", () => {
+Deno.test("only shard requests may carry a stream's or cache's incarnation number", () => {
   for (const what of ["ReplicateOk durable 102", "FenceOk end 102 commit 101 lastgen 7", "Pong"]) {
     const { kind, body } = corrupted(what);
     const wrapped = Uint8Array.of(
@@ -135,7 +135,7 @@ Deno.test("an invalid message is not encoded and leaves no partial output", () =
   }
 });
 
-Deno.test("an overlong detail is truncated at a character boundary", () => {
+Deno.test("an overlong error detail is truncated at a character boundary", () => {
   const out = new ByteWriter();
   encodeFrame(out, 1, { kind: 3, code: "malformed", detail: "a" + "é".repeat(400) });
   const { message } = decodeFrame({ kind: 3, body: out.take().subarray(12) });

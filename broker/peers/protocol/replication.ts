@@ -31,8 +31,9 @@ export interface ReplicateRebuild {
 }
 
 /**
- * Fences older leaders, and may request or release a read lease. The `inSync` kind instead tells a
- * replica that it holds all committed records.
+ * A leader's request that a replica reject older leaders from now on. It may also request or
+ * release a read lease. The `inSync` kind instead tells a replica that it holds all committed
+ * records.
  */
 export interface Fence {
   readonly kind:
@@ -70,7 +71,10 @@ export interface ReplicateError {
   readonly detail: string;
 }
 
-/** Confirms a fence, or grants a read lease, and reports the state of the replica's log. */
+/**
+ * A replica's confirmation that it now rejects older leaders, with the state of its log. One kind
+ * also grants a read lease.
+ */
 export interface FenceOk {
   readonly kind: typeof Kind.fenceOk | typeof Kind.leaseGranted;
   readonly end: number;

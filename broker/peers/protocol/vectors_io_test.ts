@@ -159,7 +159,7 @@ const MESSAGES: readonly PeerMessage[] = [
   { kind: 1012, shard: orders, log: "cache" },
 ];
 
-Deno.test("every frame of the specification has its message here", () => {
+Deno.test("every test vector in the specification has an expected message", () => {
   assertEquals(VECTORS.length, MESSAGES.length);
 });
 

@@ -26,7 +26,7 @@ export function followCaFile(initial: string, path: string): CaFileFetch {
       ca = next;
       replaced.close();
     } catch {
-      // The file may be half written; a later request retries.
+      // Keep the current CAs, since the file may be half written; a later request reads it again.
     }
   };
   return {

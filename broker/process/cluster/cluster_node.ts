@@ -162,7 +162,7 @@ export class ClusterLink {
       log,
     });
     if (identity === null) {
-      // In-memory data is never replicated anyway.
+      // Warn only if there is a data directory, because in-memory data is never replicated anyway.
       const level = this.#storeId === null ? "debug" : "warn";
       log[level]("durable streams are not replicated to or from this broker", {
         hint: "set FELIX_INTERNAL_TLS_CERT, FELIX_INTERNAL_TLS_KEY and FELIX_INTERNAL_TLS_CA",
@@ -393,8 +393,9 @@ function clientAddressOf(settings: BrokerSettings, port: number): string {
 }
 
 /**
- * The address advertised to other brokers. The configured port is replaced by the listener's if it
- * is the client port, as earlier releases allowed, or if the listener fell back to another port.
+ * The address advertised to other brokers: the configured one, but with the peer listener's actual
+ * port if the configured port is the client port (as earlier releases allowed) or the listener fell
+ * back to another port.
  */
 export function peerAddressOf(
   { nodeAdvertiseAddr, internal }: Pick<BrokerSettings, "nodeAdvertiseAddr" | "internal">,

@@ -35,7 +35,7 @@ async function linesOf(storeId: string | null): Promise<[level: string, hint: st
   return lines.map((line) => JSON.parse(line)).map(({ level, hint }) => [level, hint]);
 }
 
-Deno.test("a member without certificates warns if it stores durable data", async () => {
+Deno.test("a cluster member without peer certificates warns if it has durable data", async () => {
   const [[level, hint], ...more] = await linesOf("its directory") as [[string, string]];
   assertEquals([level, more], ["warn", []]);
   for (const end of ["CERT", "KEY", "CA"]) assertStringIncludes(hint, `FELIX_INTERNAL_TLS_${end}`);

@@ -94,7 +94,8 @@ export class Forwarding implements ForwardLinks {
     const message = forwardMessage(shard, generation, token, request);
     const answer = answerIn(await peers().forward(node, message, incarnation, timeoutMs));
     const isOurs = answer.kind === "not_leader" && answer.leader.node === map.self.node_id;
-    // A redirect to this broker means that its own map is stale and will soon be updated.
+    // A redirect back to this broker means that its own assignments are stale and will soon be
+    // updated, so report `stale_route`.
     return isOurs ? { kind: "refused", code: "stale_route", detail: "this broker leads" } : answer;
   }
 

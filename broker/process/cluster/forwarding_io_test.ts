@@ -171,8 +171,8 @@ Deno.test("forwarding: the leader enforces key-scoped permissions", async () => 
   }
 });
 
-Deno.test("forwarding: an unanswered write is never reported as failed [RO5]", async () => {
-  // An unanswered request times out somewhat later than this.
+Deno.test("forwarding: an unanswered write is reported as outcome unknown [RO5]", async () => {
+  // Shorten the quorum timeout, because a forwarded request times out somewhat after it.
   const env = { FELIX_PUBLISH_QUORUM_TIMEOUT_MS: "1" };
   const { all, brokers: [a, b] } = await LinkedBrokers.start(["a", "b"], { env });
   await using _ = all;
@@ -192,7 +192,7 @@ Deno.test("forwarding: an unanswered write is never reported as failed [RO5]", a
   assertEquals([forwards.indeterminate, forwardRetries], [1, 0]);
 });
 
-Deno.test("forwarding: brokers that disagree do not cause a routing loop [RO4]", async () => {
+Deno.test("forwarding: brokers that disagree about the leader do not loop [RO4]", async () => {
   const { all, brokers: [a] } = await LinkedBrokers.start(["a", "b", "c"]);
   await using _ = all;
   await all.assignLeaders({ a: "b", b: "c", c: "b" });
@@ -202,7 +202,7 @@ Deno.test("forwarding: brokers that disagree do not cause a routing loop [RO4]",
   assertEquals((await stream.ask(get))["code"], "shard_unavailable");
   const { forwards, forwardRetries } = a!.link.counters;
   assertEquals([forwards.refused, forwardRetries], [1, 1]);
-  // The newer assignment wins, and a broker with a stale one is redirected.
+  // `c` leads at generation 2, and `b` redirects `a`, whose assignment is stale, to it.
   await all.assignLeaders({ a: "b", b: "c 2", c: "c 2" });
   assertEquals((await stream.ask(get))["type"], "cache_value");
   await all.assignLeaders({ a: "c 3", b: "c 2", c: "c 2" });
@@ -211,7 +211,7 @@ Deno.test("forwarding: brokers that disagree do not cause a routing loop [RO4]",
   assertEquals((await waiting)["type"], "cache_value");
 });
 
-Deno.test("forwarding: nothing is written under an older or a newer generation [RO3]", async () => {
+Deno.test("forwarding: the leader refuses a write with another generation [RO3]", async () => {
   const env = { FELIX_SHARD_MOVE_HOLD_MS: "1" };
   const { all, brokers: [a] } = await LinkedBrokers.start(["a", "b"], { env });
   await using _ = all;
@@ -226,7 +226,7 @@ Deno.test("forwarding: nothing is written under an older or a newer generation [
   assertEquals(await ask(2), { kind: "published", first: 0 });
 });
 
-Deno.test("forwarding: readers get a redirect that they understand [RO9 RO10]", async () => {
+Deno.test("forwarding: readers are redirected in a form that they support [RO9 RO10]", async () => {
   const { all, brokers: [a, b] } = await LinkedBrokers.start(["a", "b"]);
   await using _ = all;
   await all.assignLeaders({ a: "b", b: "b" });
@@ -257,7 +257,7 @@ for (const isRequired of [false, true]) {
   });
 }
 
-Deno.test("forwarding: a request leaves its region only if a bridge allows it", async () => {
+Deno.test("forwarding: a request enters another region only if that region allows it", async () => {
   const { all, brokers: [a] } = await LinkedBrokers.start(["a", "b"]);
   await using _ = all;
   await all.assignLeaders({ a: "b", b: "b" });

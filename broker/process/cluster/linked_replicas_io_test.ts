@@ -58,7 +58,7 @@ async function produce(broker: LinkedBroker, sequence: bigint, payloads: string[
 }
 
 for (const isOnCommit of [true, false]) {
-  Deno.test("a forward waits for a majority [FO12 RO1], ack on commit " + isOnCommit, async () => {
+  Deno.test("forwarded writes need a quorum [FO12 RO1], ack on commit " + isOnCommit, async () => {
     const { all, a, b, c } = await three("Quorum", { FELIX_ACK_ON_COMMIT: `${isOnCommit}` });
     await using _ = all;
     holdUp(b);
@@ -119,7 +119,7 @@ Deno.test("a stopping leader does not wait for its followers indefinitely", asyn
 Deno.test("a batch that is sent again after a failover is stored once [IP1]", async () => {
   const { all, a, b } = await three("Quorum");
   await using _ = all;
-  // The next leader has to fetch the producer's state.
+  // Block replication to `b`, so that as the next leader it has to fetch the producer's state.
   holdUp(b);
   assertEquals([await produce(a, 0n, ["p"]), await produce(a, 1n, ["q", "r"])], [0, 1]);
   replicasOf(a).stop();

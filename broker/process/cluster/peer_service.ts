@@ -135,7 +135,8 @@ export class PeerLink {
       const nodes = this.replicas.peers();
       watch.watch(nodes, performance.now());
       for (const node of nodes) {
-        // A busy broker may respond late, which still counts as alive.
+        // Count any response within the suspicion timeout as alive, because a busy broker may
+        // respond late.
         void this.#peers!.ping(node, suspectAfterMs).then((isThere) => {
           if (isThere) watch.heard(node, performance.now());
         });

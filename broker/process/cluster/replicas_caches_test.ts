@@ -126,7 +126,8 @@ Deno.test("caches: compaction reaches every replica and loses no value", async (
   const put = (key: string) => shardOf(a).served!.put(key, value, null, 0);
   await put("kept");
   const baseOf = (broker: Broker) => broker.replicas.logOf(CACHE_SHARD)!.base;
-  // A follower rolls its own segments, and deletes one once the leader has compacted past its end.
+  // Keep writing until every replica has dropped old records. A follower deletes a segment only
+  // once the leader has compacted past its end.
   await poll(async () => {
     await Promise.all(Array.from({ length: 8 }, (_, at) => put(`${at}`)));
     return baseOf(a) > 0 && baseOf(b) > 0 && baseOf(c) > 0;

@@ -71,7 +71,7 @@ async function three(holdMs: number) {
   };
 }
 
-Deno.test("clients: a write waits while the new leader is still fencing [FE9]", async () => {
+Deno.test("clients: a write waits while the new leader's election is running [FE9]", async () => {
   await using all = await three(60_000);
   all.brokers.isSilent = true;
   await all.brokers.assignLeaders({ replicas: ["b", "c"] });

@@ -35,7 +35,7 @@ class Link {
       } else if (report.type === "metrics") this.#scrapes.shift()?.(report.values);
       else ended.resolve(report);
     };
-    // The worker failed to load; it reports later errors itself.
+    // This fires only if the worker fails to load; once running, it reports its errors by message.
     this.#worker.onerror = (event) => {
       event.preventDefault();
       onError(event.message);

@@ -62,8 +62,8 @@ export class CommitTracker implements QuorumCommitter {
   readonly #reads: ConfirmedReads;
   #isStalled = false;
   /**
-   * The latest leadership confirmation, whose timer is shared by requests that wait for the same
-   * one.
+   * The latest leadership confirmation. Requests that wait for the same confirmation share its
+   * timeout timer.
    */
   #last: { round: Promise<void>; work: unknown; done: Promise<void> } | null = null;
 
@@ -145,7 +145,8 @@ export class CommitTracker implements QuorumCommitter {
   }
 
   confirm(work?: Promise<unknown>): Promise<void> {
-    // With `Leader` consistency skip the check: the lease limits how long a deposed leader answers.
+    // With `Leader` consistency, do not ask the followers: the broker's control plane lease limits
+    // how long a deposed leader can respond.
     if (!this.#leader.isQuorum) return Promise.resolve();
     this.#reads.round++;
     const round = this.#leader.confirm();

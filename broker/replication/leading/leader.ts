@@ -87,7 +87,10 @@ export class Leader implements ShardLeader {
    * `settling`: no majority holds the logs yet. `suspended`: another broker may have taken over.
    */
   #phase: "settling" | "serving" | "suspended" | "draining" | "ended" = "settling";
-  /** While the broker's lease is lapsed: when the last successful leadership confirmation began. */
+  /**
+   * Set while the broker's control plane lease is lapsed: when the last successful leadership
+   * confirmation began, and whether another is in flight.
+   */
   #doubt: { confirmedMs: number; isAsking: boolean } | null = null;
   #endSleep: (() => void) | null = null;
   #isOpeningDeferred = false;
@@ -201,8 +204,9 @@ export class Leader implements ShardLeader {
 
   async open(name: ShardLogName): Promise<SegmentLog> {
     const { replica, waiters } = await this.#started(name);
-    // Wait until a majority has the log's first record, so that every later leader finds the log
-    // and supersedes a deposed leader's entries. With two voters, an election reads both anyway.
+    // Wait until a majority has this group log's first record, so that every later leader finds the
+    // log and overrides a deposed leader's entries. With only two voters this is unnecessary, since
+    // an election reads both.
     if (votingFollowers(this.#set).length > 1) await waiters.wait(1);
     return replica.log;
   }
@@ -259,7 +263,8 @@ export class Leader implements ShardLeader {
     if (lapsed === null) this.#doubt = null;
     const isCutOff = lapsed !== null && this.#isCutOff(lapsed);
     if (isCutOff && this.#phase === "serving") this.#enter("suspended");
-    // Readers start at the end of the log, so all of it has to be committed first.
+    // Resume serving only once every log is fully committed, because new readers start at the end
+    // of the log.
     const mayResume = !isCutOff && this.#phase === "suspended" && !this.#isOpeningDeferred &&
       this.#logs.entries().every(([name, { replica }]) => this.committed(name) >= replica.log.tail);
     if (mayResume) this.#enter("serving");
@@ -277,7 +282,8 @@ export class Leader implements ShardLeader {
   }
 
   /**
-   * Probes caught-up followers that may have lost data at once, since they cannot vote until then.
+   * Immediately asks for the log end of each follower that may have lost data but has now caught
+   * up, because it cannot vote until that is verified.
    */
   #probeUnverified(): void {
     const { shipper } = this.#logs.get(this.#shard.kind)!;
@@ -303,7 +309,7 @@ export class Leader implements ShardLeader {
     const doubt = this.#doubt ??= { confirmedMs: nowMs, isAsking: false };
     if (!doubt.isAsking) {
       doubt.isAsking = true;
-      // A confirmation fails only when the leadership has ended.
+      // Ignore a rejection: a confirmation fails only when the leadership has ended.
       this.confirm().then(
         () => Object.assign(doubt, { confirmedMs: nowMs, isAsking: false }),
         () => {},
@@ -311,7 +317,8 @@ export class Leader implements ShardLeader {
     }
     const isSilent = nowMs - doubt.confirmedMs > maxSilenceMs;
     if (!this.isQuorum) return isStrict || isSilent;
-    // Quorum commits are safe regardless, so suspend only if a majority is silent, not merely slow.
+    // Suspend a `Quorum` shard only if a majority is silent, not merely slow: its commits are safe
+    // even if another leader exists.
     const voters = votingFollowers(this.#set);
     const heard = voters.filter((node) => nowMs - heardMs(node) <= maxSilenceMs);
     return isSilent && heard.length + 1 < majorityOf(voters.length + 1);
@@ -347,7 +354,8 @@ export class Leader implements ShardLeader {
         this.#logs.get("group_dead_letters")?.shipper.isInSync(node) !== false,
       onHighWatermark: (watermark) => {
         invariant(watermark <= log.tail, "P2: the leader holds every committed record");
-        // Group logs record no commit offset: a leader of the previous release overwrites them.
+        // Store the commit offset, except for group logs: a leader running the previous release
+        // overwrites those logs.
         if (!isGroupLog(name)) log.generations.advance(watermark).catch(() => {});
         waiters.raise(watermark);
         this.#settle();
@@ -358,7 +366,8 @@ export class Leader implements ShardLeader {
         this.#events.onProgress();
       },
       onFull: () => {
-        // A write that no majority can store would only time out, with an unknown outcome.
+        // Refuse writes up front if too few replicas have disk space for a majority; they would
+        // only time out, with an unknown outcome.
         const voters = shipper.followers.filter(({ isVoter }) => isVoter);
         const withSpace = 1 + voters.filter(({ isFull }) => !isFull).length;
         log.areReplicasFull = this.isQuorum && withSpace < majorityOf(voters.length + 1);
@@ -398,7 +407,8 @@ export class Leader implements ShardLeader {
       const needed = { promises: majorityOf(voters.length + 1), logs: 0 };
       const own = { node: this.#setup.self, ...this.#logs.get(kind)!.replica.end };
       let ask = this.#askAbout(kind);
-      // No read lease with one follower: it may take over without an election, ignoring its grant.
+      // Request a read lease only with at least two voting followers. A sole follower may take over
+      // without an election, ignoring the lease that it granted.
       if (voters.length > 1) ask = this.#readLease?.requesting(ask, needed.promises - 1) ?? ask;
       const answer = await fenceMajority(own, voters, needed, ask);
       isConfirmed = typeof answer !== "string";

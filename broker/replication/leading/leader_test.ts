@@ -117,7 +117,7 @@ Deno.test("lease: a suspended shard resumes only when all of its log is committe
   assert(await serves(7000, true));
 });
 
-Deno.test("lease: a suspension ends with its leadership", async () => {
+Deno.test("lease: a shard suspended by a lapsed lease is served after a new election", async () => {
   const { brokers, serves } = await open({ isQuorum: false });
   brokers.cutOff = ["a"];
   assertEquals([await serves(0), await serves(5000)], [true, false]);
@@ -126,7 +126,7 @@ Deno.test("lease: a suspension ends with its leadership", async () => {
   assert(await serves(60_000));
 });
 
-Deno.test("serving does not start while a generation start is being appended", async () => {
+Deno.test("a shard is not served while its generation-start record is being appended", async () => {
   const { brokers, a, serves } = await open();
   brokers.cutOff = ["a"];
   assertEquals([await serves(0), await serves(5000)], [true, false]);
@@ -140,7 +140,7 @@ Deno.test("serving does not start while a generation start is being appended", a
   assert(await serves(7000, true));
 });
 
-Deno.test("a shard is not served while a second generation start is pending", async () => {
+Deno.test("a shard is not served while a second generation-start record is unsynced", async () => {
   const { brokers, a } = await open();
   await a.write(RECORD);
   brokers.intercept = (_, __, { kind }) => kind === "records" ? null : undefined;

@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { LeadershipRounds } from "./leadership_rounds.ts";
 
-Deno.test("leadership rounds: a call during a round waits for the next one", async () => {
+Deno.test("a leadership check requested during a running one waits for the next", async () => {
   const rounds: PromiseWithResolvers<boolean>[] = [];
   const its = new LeadershipRounds(() => {
     rounds.push(Promise.withResolvers<boolean>());

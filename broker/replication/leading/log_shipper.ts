@@ -44,7 +44,9 @@ export interface ShipperSetup {
   readonly mayShip?: (node: string) => boolean;
   /** Limits rebuilds and transfers to learners. */
   readonly pace: ReplicationThrottle;
-  /** Whether a move waits for this transfer, which is then not throttled. */
+  /**
+   * Whether a shard move is waiting for this replication to finish, so that it is not throttled.
+   */
   readonly isUrgent?: boolean;
   /** Called after each response or failure: a follower's position may have changed. */
   readonly onAnswer: () => void;
@@ -69,7 +71,7 @@ interface Follower extends FollowerName {
    * Whether the follower may have lost records it confirmed. True for a learner until it is probed.
    */
   isUnverified: boolean;
-  /** The latest base offset that the leader has sent to this follower. */
+  /** The log start offset that the leader last told this follower to trim or reset its log to. */
   base: number;
   /** Releases the follower's rebuild slot; `null`: it is not being rebuilt. */
   endRebuild: (() => void) | null;
@@ -200,7 +202,8 @@ export class LogShipper {
     }
     const end = answer?.kind === "fenced" ? answer : null;
     if (end !== null) follower.isUnverified = end.isUnverified === true;
-    // While records are being shipped, their responses take precedence over this probe's.
+    // Apply the probe's result only if no records were shipped meanwhile, because their responses
+    // are more recent.
     if (follower.cursor === cursor && !follower.isShipping && this.isInSync(node)) {
       if (code !== "malformed") follower.isReached = end !== null;
       if (answer !== null) follower.isFailing = code === "storage_failed";
@@ -216,7 +219,8 @@ export class LogShipper {
       this.wake();
     }
     onAnswer();
-    // Require a last record of this generation: a restored log may be long and still differ.
+    // Count the follower as caught up only if its last record is of this generation: a log restored
+    // from backup may be long enough and still differ.
     const isCurrent = needed <= log.base || end?.lastGeneration === log.generations.accepted;
     return end?.isUnverified && isCurrent && end.end >= needed ? "caught_up" : null;
   }
@@ -339,7 +343,8 @@ export class LogShipper {
 
   #batchAt(from: number, until: number, isWhole: boolean): Reading["batch"] {
     const { copy } = this.#setup;
-    // Bypass memory if the log has failed, since its reads withhold records that are not fsynced.
+    // Read from the log instead of the in-memory records if the log has failed, because only its
+    // reads withhold the records that were not fsynced.
     const records = copy.log.failure === null ? this.#recent.read(from, BATCH_BYTES) : null;
     return records === null
       ? copy.read(from, BATCH_BYTES, { until, isWhole })
@@ -372,7 +377,7 @@ export class LogShipper {
         this.#setup.onFenced();
         return false;
       }
-      // A follower that halts again during its rebuild backs off.
+      // A follower that halts again during its rebuild is retried after a back-off, not at once.
       const isAgain = follower.endRebuild !== null && follower.cursor.halted !== null;
       if (follower.cursor !== cursor && !isAgain) {
         if (follower.cursor.halted !== null) follower.failures = 0;
@@ -429,8 +434,8 @@ function movedBy(cursor: Cursor, request: LogRequest, durable: number): Cursor {
     case "rebuild":
       return { next: durable, confirmed: 0, halted: null };
     default:
-      // A follower already past the leader's first offset was only told about it, so keep its
-      // cursor.
+      // If the follower was already at or past the leader's first offset, the request only told it
+      // to trim, so its cursor stays.
       return "base" in request && cursor.next >= request.base
         ? cursor
         : afterBootstrap(cursor, durable);

@@ -100,7 +100,7 @@ Deno.test("a failed read is retried while other followers are being shipped to",
   };
   await write();
   assertEquals(lead.isInSync("prompt"), true);
-  // The next record is not kept in memory.
+  // Stop caching appends in memory, so that the next record must be read from the log.
   log.onAppend = null;
   replica.fails = true;
   await write();

@@ -36,7 +36,8 @@ export class ReadLease {
   covers(): boolean {
     if (this.#isReleased) return false;
     const { nowMs, wallMs } = this.#clocks;
-    // The monotonic clock may stand still while the host is suspended.
+    // Take the larger age by the two clocks, because the monotonic clock may stand still while the
+    // host is suspended.
     const ageMs = Math.max(nowMs() - this.#sentMs, wallMs() - this.#sentWallMs);
     if (ageMs >= LEASE_MS) {
       this.#isWanted = true;
@@ -78,13 +79,14 @@ export class ReadLease {
   release(): boolean {
     if (this.#isReleased) return false;
     this.#isReleased = true;
-    // A grant starts when the request arrives, which may be much later than it was sent.
+    // Allow twice the grant's duration, because a follower's grant starts when the request arrives,
+    // which may be much later than it was sent.
     return this.#clocks.nowMs() - this.#requestedMs < 2 * GRANT_MS;
   }
 
   #renew(): void {
     this.#isWanted = this.#isRenewing = true;
-    // A leadership confirmation fails only when the leadership has ended.
+    // Ignore a rejection: a leadership confirmation fails only when the leadership has ended.
     this.#runRound().then(() => this.#isRenewing = false, () => {});
   }
 }

@@ -25,7 +25,7 @@ Deno.test("a read lease expires before the followers' grants, despite 10 % clock
   assert(LEASE_MS / 0.9 < GRANT_MS / 1.1);
 });
 
-Deno.test("a read lease needs a majority of grants; a plain fence reply is no grant", async () => {
+Deno.test("a read lease needs grants from a majority, not merely replies", async () => {
   const { lease } = newLease();
   const ask = lease.requesting(
     (node, request) => node === "older" ? Promise.resolve(EMPTY_LOG) : granting(node, request),

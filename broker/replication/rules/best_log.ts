@@ -27,8 +27,9 @@ export function furthest<Log extends LogEnd>(logs: readonly Log[]): Log | undefi
 }
 
 /**
- * Whether the most advanced log may lack committed records. That is so if a reset log knows of a
- * higher commit offset, or if a longer damaged log is needed to make up the majority.
+ * Whether the most advanced of these logs may lack committed records. That is so if an empty
+ * (reset) log knows of a commit offset beyond its end, or if the majority depends on a log with a
+ * damaged history and one such log is longer.
  */
 export function isShort(logs: readonly LogEnd[], majority: number): boolean {
   const reached = furthest(logs)?.end ?? 0;
@@ -44,9 +45,15 @@ function isAhead(one: LogEnd, other: LogEnd): boolean {
 
 /** How many replicas have to answer before one can lead. */
 export interface Needed {
-  /** Accepted fences: a majority, so that no older leader can commit any more. */
+  /**
+   * Replicas that must promise to reject older leaders: a majority, so that no older leader can
+   * commit any more.
+   */
   readonly promises: number;
-  /** Comparable logs: enough to overlap every majority that may have acknowledged a write. */
+  /**
+   * Replicas whose logs must be compared: enough to overlap every majority that may have
+   * acknowledged a write.
+   */
   readonly logs: number;
 }
 

@@ -56,7 +56,10 @@ export function checkDifference(held: HeldLog, generation: number, offset: numbe
 export type RebuildVerdict =
   /** The log has no committed record at or after `base`, so it is reset to `base`. */
   | { readonly kind: "reset"; readonly base: number }
-  /** Committed records stay, and are compared from `next` on. */
+  /**
+   * Keep the committed records, truncate the log at `cut`, and compare with the leader's from
+   * `next` on.
+   */
   | { readonly kind: "keep"; readonly cut: number; readonly next: number };
 
 /** Decides how to rebuild when the leader's log begins at `base` (spec/replication.md §7.3). */

@@ -31,8 +31,9 @@ export function checkSender(
   { node, generation }: Leadership,
   kind: LogRequest["kind"],
 ): ReplicationRefusal | null {
-  // A voter accepts its leader at any generation, so that writes continue while a changed set
-  // propagates. A learner does not: another generation might count it as a voter.
+  // A voter accepts the assigned leader at any generation, so that writes continue while a new
+  // replica set propagates. A learner does not, because the leader's generation might count it as a
+  // voter.
   const isVoter = set?.followers.includes(self) && !set.learners.includes(self);
   if (isVoter && set?.leader === node) return null;
   if (set === null || generation > set.generation) {
@@ -42,7 +43,8 @@ export function checkSender(
       : refusal("stale_route", "this broker does not have the assignment yet");
   }
   if (generation < set.generation) {
-    // The leader has not received its own next assignment yet: it is late, not replaced.
+    // The sender is still the leader, but has not received its newer assignment yet, so the refusal
+    // is retryable.
     if (set.leader === node) {
       return refusal("stale_route", "the sender leads at a newer generation");
     }

@@ -34,7 +34,10 @@ export function afterStored(cursor: Cursor, durable: number, end: number): Curso
   return { ...cursor, next: held, confirmed: held };
 }
 
-/** The cursor after a follower reset its empty log to the leader's base, or already covered it. */
+/**
+ * The cursor after the follower was told where the leader's log starts, and either reset its log to
+ * that offset or already covered it.
+ */
 export function afterBootstrap(cursor: Cursor, durable: number): Cursor {
   return { ...cursor, next: durable };
 }
@@ -49,7 +52,8 @@ export function afterRefusal(
     case "log_gap":
       return { ...cursor, next: expected, confirmed: Math.min(cursor.confirmed, expected) };
     case "log_conflict":
-      // A follower that refuses even a rebuild is damaged, whatever halted it first.
+      // A refused bootstrap asks for a rebuild. Any other conflict, including a refused rebuild,
+      // means that the follower has diverged.
       if (cursor.halted === "diverged") return cursor;
       return { ...cursor, halted: asked === "bootstrap" ? "needs_bootstrap" : "diverged" };
     case "fenced_epoch":

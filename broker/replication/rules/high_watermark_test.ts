@@ -8,7 +8,7 @@ Deno.test("a majority is more than half", () => {
   assertEquals([1, 2, 3, 4, 5].map(majorityOf), [1, 2, 2, 3, 3]);
 });
 
-Deno.test("the high watermark is what a majority holds, counting silent voters", () => {
+Deno.test("the high watermark needs a majority of all voters, including silent ones", () => {
   const voters = 3;
   assertEquals(highWatermark({ confirmed: [9, 4, 7], voters, start: 0 }), 7);
   assertEquals(highWatermark({ confirmed: [9], voters, start: 0 }), 0);

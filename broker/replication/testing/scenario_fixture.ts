@@ -101,7 +101,7 @@ async function logOf(stretches: readonly string[]): Promise<SegmentLog> {
   const store = await LogStore.open({
     disk: new SimulatedDisk(),
     root: "/data",
-    // A segment for each record or two, so that a log can be trimmed anywhere.
+    // Use tiny segments of one or two records, so that a log can be trimmed anywhere.
     settings: { segmentBytes: 70 },
     nowMicros: () => 1,
     owner: null,

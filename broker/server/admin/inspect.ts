@@ -80,7 +80,8 @@ function viewOf(context: BrokerContext, named: NamedShard, listed: Listed): Shar
   const { shards, ends, failure } = listed;
   const known = { node_id: cluster?.nodeId ?? "", shards, replicas: [], ...ends };
   const view = cluster?.inspect?.(named) ?? {};
-  // A reason from the cluster takes precedence, because it explains the catalog's state.
+  // If the cluster metadata gives a reason for not serving the shard, report that: it is the cause
+  // of whatever the catalog shows.
   if (view.reason !== undefined || cluster?.serves(named) === false) {
     const elsewhere = { role: "none", phase: "unassigned", reason: "not_assigned_here" };
     return { ...known, ...elsewhere, ...view, serving: false };

@@ -98,8 +98,9 @@ export class Upload {
     const epochs = given.map(({ generation, start }) => {
       return { generation: Number(generation), start: Number(start) };
     });
-    // A standalone broker has no incarnations, so a new generation signals to readers that the log
-    // was rewound. Deriving it from the time makes it differ from those of earlier restores.
+    // Start a new generation in a standalone broker's restored log, which tells readers that it was
+    // rewound (a cluster uses a new incarnation for that). Deriving the generation from the time
+    // makes it differ from those of earlier restores.
     const generation = this.#isStandalone && log === `${this.#shard.kind}s`
       ? Math.max(Math.floor(this.#context.wallMs() / 1000), (epochs.at(-1)?.generation ?? 0) + 1)
       : undefined;

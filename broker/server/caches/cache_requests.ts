@@ -72,7 +72,7 @@ export class CacheRequests {
     if (cache.elsewhere.has(shard) || this.#forwards?.isBusy) return false;
     if (isRedirectedForShutdown(this.#context, this.#client)) return false;
     if (cache.logs !== null) return this.#quickOnLog(cache.logs[shard]!, quick, payload);
-    // Earlier responses are pending, and must be sent first.
+    // Leave the fast path if earlier responses are pending, because they must be sent first.
     if (this.#answers.owed > 0) return false;
     const store = cache.shards[shard]!;
     const now = this.#context.wallMs();

@@ -28,7 +28,8 @@ interface Wanted {
 
 /**
  * Serves one `cache_watch`; the request stream carries nothing after it. Never rejects. No closure
- * in here may use `outbox`: a watch would keep its request stream in memory, as in `subscribe`.
+ * in this function may use `outbox`, or V8 would keep the request stream in memory for as long as
+ * the watch lives.
  */
 export async function watchCache(
   context: BrokerContext,

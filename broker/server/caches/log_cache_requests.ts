@@ -90,7 +90,8 @@ export class LogCacheRequests {
     const entry = log.find(key, this.#context.wallMs());
     if (entry !== null && entry.value === null) return undefined;
     const value = entry === null ? null : log.valueOf(entry) as Uint8Array;
-    // Confirm leadership after the read, because the process may be paused at any point.
+    // Check the read lease after the read, not before, because the process may be paused at any
+    // point.
     if (isReplicated && !served.quorum.tryConfirm?.()) return undefined;
     this.#countGet(value);
     return { value, version: this.#versions ? entry?.version ?? null : null };
@@ -185,7 +186,8 @@ export class LogCacheRequests {
   #get(log: ServedCache, request: CacheGetMessage): void {
     const now = this.#context.wallMs();
     const { key } = request;
-    // With no response pending, this stream has no write to wait for.
+    // Read at once if no response is pending; otherwise wait for this client stream's earlier
+    // writes.
     const read = this.#answers.owed === 0 ? log.get(key, now) : log.getInOrder(key, now);
     this.#add("cache get", ANSWER_BYTES, read, (found) => {
       this.#countGet(found?.value ?? null);
@@ -211,7 +213,8 @@ export class LogCacheRequests {
         const message = "counter add not served: the sum would overflow 64 bits";
         return this.#fail({ code: "invalid_request", message });
       }
-      // The response needs a number, so a client that may not read the counter gets its own delta.
+      // The response must contain a number, so a client that may not read the counter gets back the
+      // delta that it sent.
       if (!mayRead) return this.#send(counterValue(request_id, delta));
       const remainingMs = type === "counter_add" ? null : remainingMsOf(state, now);
       this.#send(counterValue(request_id, state.sum, remainingMs));

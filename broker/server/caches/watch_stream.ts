@@ -26,8 +26,8 @@ const BEGINNING = ((): Uint8Array => {
   return out.written().subarray(0, -4);
 })();
 /**
- * Bytes of `BEGINNING` that idle probes leave unsent, for when a connection is at its subscription
- * limit.
+ * Header bytes that periodic probes of an idle reader leave unsent, so that the reader can still be
+ * probed when its connection reaches the subscription limit.
  */
 const RETAINED_BYTES = 2;
 
@@ -124,7 +124,8 @@ export class WatchStream implements Deliverer, Feed {
   }
 
   /**
-   * Writes a byte to detect a closed reader; `null` if a write is in progress or no byte is left.
+   * Sends one byte of the next frame's header early, to detect a closed reader; `null` if a write
+   * is in progress or all such bytes are sent.
    */
   probe(): Promise<void> | null {
     if (this.#busy || this.#ended || this.#ahead === BEGINNING.length) return null;
@@ -208,7 +209,7 @@ export class WatchStream implements Deliverer, Feed {
     encodeMessage(last, out);
     await this.#write(out);
     if (this.#ended) return;
-    // The client may have stopped reading already, which is harmless.
+    // Ignore errors: the client may have stopped reading already, which is harmless.
     await this.#stream.finish().catch(() => {});
     this.abandon();
   }

@@ -80,7 +80,10 @@ export class CacheForwards {
     encodeMessage(errorMessage(refusal, this.#client.readsCodes), this.#outbox.writer);
   }
 
-  /** Client metrics are counted on the broker that the client is connected to. */
+  /**
+   * Updates the cache metrics for a forwarded request, which is counted on the broker that the
+   * client is connected to.
+   */
   #count({ type }: LogCacheRequest, result: Forwarded): void {
     const { cache } = this.#context.metrics;
     if (type === "counter_add" || type === "deno.counter_add_expiring") cache.counterAdds++;
@@ -146,7 +149,8 @@ function answerTo(request: LogCacheRequest, result: Forwarded, mayRead: boolean)
       return conditionResult(request.request_id, isApplied, version);
     case "counter_add":
     case "deno.counter_add_expiring": {
-      // The response needs a number, so a client that may not read the counter gets its own delta.
+      // The response must contain a number, so a client that may not read the counter gets back the
+      // delta that it sent.
       const sum = mayRead && value !== null ? numberIn(value) : request.delta;
       const remainingMs = mayRead && value?.length === 16 ? numberIn(value.subarray(8)) : null;
       return counterValue(request.request_id, sum, remainingMs);

@@ -67,7 +67,8 @@ function finalRefusal(answer: Failure, isRead: boolean): ForwardStep | null {
   const { code, detail: message } = answer;
   switch (code) {
     case "unauthorized": {
-      // A redirected client authenticates at the leader with its current token.
+      // If the leader found the token expired, redirect the client, which then authenticates there
+      // with its current token.
       if (message === "expired") return { kind: "refuse", outcome: "refused", refusal: null };
       const refusal: Refusal = { code: "forbidden", message: `forbidden: ${message}` };
       return { kind: "refuse", outcome: "refused", refusal };

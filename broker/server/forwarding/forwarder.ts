@@ -33,7 +33,8 @@ export class Forwards {
   constructor(options: ForwardsOptions) {
     this.#options = options;
     const { quorumTimeoutMs, moveHoldMs } = options.settings.internal;
-    // Outlast the leader's own quorum timeout and handover hold, so that its error arrives in time.
+    // Wait longer than the leader's own quorum timeout plus its pause during a handover, so that
+    // the leader's error arrives before this timeout.
     this.#budgetMs = quorumTimeoutMs + moveHoldMs + MARGIN_MS;
   }
 

@@ -22,7 +22,7 @@ const OVERHEAD_BYTES = 256;
 
 interface Waiting {
   readonly request: PublishRequest;
-  /** A copy, because the stream reuses its read buffer. */
+  /** The publish's records, copied because the client stream reuses its read buffer. */
   readonly body: Uint8Array;
   /**
    * Whether this publish counts towards pausing the client stream. Other publishes are shed when
@@ -115,7 +115,8 @@ export class PublishForwards {
       }
       offset += request.batch.count;
     }
-    // Other publishes may be waiting for the released budget.
+    // Run the publish pipeline again, because other publishes may be waiting for the bytes just
+    // released.
     turn.pumpLater();
   }
 }

@@ -79,12 +79,16 @@ async function servePublish(
   const isStored = shard.served && shard.log !== null;
   const overQuota = isStored ? chargeStored(context, grants, bytes, acked) : null;
   if (overQuota !== null) return overQuota;
-  // The peer link already bounds the bytes in flight from each broker.
+  // Give each request its own byte budget: the peer connection already bounds the bytes in flight
+  // from each broker.
   const budget = context.pipeline.createBudget();
   return answerTo(await submitAlone(context, { shard, batch, budget, acked }));
 }
 
-/** Only the quota of stored bytes applies here: the forwarding broker has charged the rates. */
+/**
+ * Charges a forwarded write to the storage quota only, because the forwarding broker has already
+ * charged the rate limits.
+ */
 function chargeStored(
   { quotas }: BrokerContext,
   grants: Grants,
@@ -140,7 +144,8 @@ async function serveCache(
   const log = logs[shard]?.served;
   if (!log) return MOVED;
   const { operation } = request;
-  // The forwarding broker may have learned first that the feature is enabled.
+  // Refuse with a retryable error: the forwarding broker may have learned before this one that the
+  // feature is enabled.
   if (operation.startsWith("deno.") && !writes(context, "deno_counter_expiry")) {
     return refused("unavailable", "deno_counter_expiry is not enabled here yet");
   }
@@ -234,7 +239,7 @@ function inMemory(
 ): Served {
   if (store === undefined) return MOVED;
   const version = () => store.versionOf(key, now);
-  // A copy: the store changes its values in place.
+  // Copy the value, because the store overwrites its values in place.
   if (operation === "get") return done(store.get(key, now)?.slice() ?? null, version());
   if (operation !== "put" && operation !== "delete") {
     return refused("malformed", `${operation} not served: the cache is in memory`);

@@ -39,7 +39,10 @@ export interface CacheForward {
   readonly ttlMs: number | null;
   /** The value of a put, or the delta of an add as a signed 8-byte integer. */
   readonly value: Uint8Array;
-  /** `null`: unconditional. `told`: unconditional, and the response includes the version. */
+  /**
+   * The write's precondition: `absent`, a required version, or `null` for none. `told` means no
+   * precondition, but the response includes the version.
+   */
   readonly condition: "absent" | "told" | { readonly version: bigint } | null;
 }
 

@@ -27,7 +27,7 @@ Deno.test("on the ALPN port, all advertised broker ports are shifted by the same
   assertEquals(context.cluster!.replicasOf, undefined);
 });
 
-Deno.test("an owner without an address is left unchanged", () => {
+Deno.test("the ALPN port leaves a shard owner that has no address unchanged", () => {
   const owner = { generation: 0n, unavailable: "not_assigned" };
   const context = atDistance(contextOf({ ownerOf: () => owner }), 1);
   assertEquals(context.cluster!.ownerOf(SHARD), owner);
@@ -40,7 +40,7 @@ Deno.test("fleet features apply on the ALPN port, including those enabled later"
   assertEquals(context.cluster!.features, cluster.features);
 });
 
-Deno.test("revocations apply on the ALPN port", () => {
+Deno.test("token revocations also apply to clients of the ALPN port", () => {
   const context = atDistance(contextOf({ isRevoked: (id) => id === "a" }), 1);
   assertEquals(context.cluster!.isRevoked!("a"), true);
 });

@@ -121,7 +121,8 @@ function webSocketOptions(
     origins: webOrigins?.split(",") ?? [],
     plaintext: webPlaintext,
     trustedProxies: webTrustedProxies?.split(",") ?? [],
-    // Browsers hide the reason from the page, so this line is where a developer finds it.
+    // Log each refused origin, rate-limited: browsers hide the reason from the page, so the log is
+    // where a developer finds it.
     onRefusedOrigin(origin) {
       if (!gate.open(performance.now())) return;
       log.warn("origin refused", {

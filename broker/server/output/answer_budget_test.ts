@@ -58,7 +58,7 @@ Deno.test("pending response bytes are counted across a connection's streams", as
   assertEquals(budget.owedBytes, 0);
 });
 
-Deno.test("below the limit, waiting for the budget resolves at once", async () => {
+Deno.test("waiting for the response byte budget resolves at once below the limit", async () => {
   const budget = new AnswerBudget(10);
   budget.change(9);
   await budget.room();

@@ -115,7 +115,8 @@ export async function nack(request: GroupNackMessage, { context, groups }: Journ
   const { attempts, token, reason, exact: isExact } = request;
   const [group, offset] = [groups.group(request.group), Number(request.offset)];
   const delayMs = Math.min(Number(request.delay_ms), JOB_LIMITS.timeMs);
-  // A delay above the maximum visibility timeout survives a restart only in journal version 4.
+  // Upgrade the journal for a delay above the maximum visibility timeout, which survives a restart
+  // only in journal version 4.
   const isLong = isExact && delayMs > group.visibilityFor(delayMs);
   if (isLong && !groups.jobs.isEnabled && groups.jobs.mayRecord) await groups.jobs.enable();
   const report = { token, reason: shortened(reason), detail: shortened(request.detail), isExact };

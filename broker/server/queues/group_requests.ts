@@ -47,7 +47,10 @@ interface Target {
   readonly stream: string;
   readonly index: number;
   readonly group: string | undefined;
-  /** The client's permissions. */
+  /**
+   * Whether the client has `group.read` on the group; the next three fields hold its other
+   * permissions.
+   */
   readonly "group.read": boolean;
   readonly "group.consume": boolean;
   readonly "group.manage": boolean;

@@ -268,7 +268,8 @@ function entryOf(job: JobView): wire.JobEntry {
   const { dueMs, addedMs, startedMs, finishedMs, resultError, state, ...rest } = timed;
   return {
     ...rest,
-    // Older clients refuse a state that they do not know.
+    // Report a suspended job as `retrying` with a flag, because older clients reject a state that
+    // they do not know.
     ...state === "parked" ? { state: "retrying", parked: true } : { state },
     priority,
     attempts,

@@ -74,7 +74,7 @@ export function listKafkaEnds(request: KafkaEndsMessage, { context, client }: Ca
 }
 
 function entriesOf({ name: group, state, members, positions }: KafkaGroupView): KafkaGroupEntry[] {
-  // Kafka clients commit -1 for "no offset".
+  // Leave out negative offsets, which Kafka clients commit to mean "no offset".
   const topics = Map.groupBy(positions.filter(({ offset }) => offset >= 0), ({ topic }) => topic);
   if (topics.size === 0) topics.set("", []);
   return [...topics].map(([topic, own]) => {

@@ -30,8 +30,8 @@ export interface QuotaLedger extends Readonly<Record<Held, ByScope<Tally>>> {
 const SCOPES = ["principal", "tenant"] as const;
 
 /**
- * A throttled client is told to wait at least a tenth of the burst, capped at this value, so that
- * it is refused less often.
+ * Cap on the minimum retry delay given to a throttled client. That minimum is a tenth of the burst
+ * duration, so that the client is refused less often.
  */
 const PAUSE_MS = 100;
 
@@ -128,7 +128,8 @@ export class ClientQuota {
     const { groups } = this.#ledger;
     const nowMs = this.#ledger.nowMs();
     if (groups.use(id, nowMs)) return null;
-    // The group may exist without having been counted, if its shard has just moved to this broker.
+    // Enforce the limit only for a new group. An existing one may be uncounted because its shard
+    // has just moved to this broker.
     const isNew = !exists();
     const tallies = { tenant: groups.tenants, principal: groups.creators };
     const full = isNew ? this.#fullScope(tallies, "maxGroups", SCOPES) : undefined;
@@ -173,7 +174,7 @@ export class ClientQuota {
   }
 
   #refuse(scope: QuotaScope, limit: Limit, waitMs?: number): Refusal {
-    // Only a tenant has `maxStoredBytes`, and only a tenant is refused for it.
+    // The casts are safe: only a tenant has `maxStoredBytes`, and only a tenant is refused for it.
     const { name: setting, key } = (LIMITS[scope] as typeof LIMITS.tenant)[limit];
     const value = (this.#limits[scope] as QuotaLimits["tenant"])[limit];
     const { quotaRefusals } = this.#row;

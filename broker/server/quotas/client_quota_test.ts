@@ -13,12 +13,12 @@ function quotasOf(env: Record<string, string>, nowMs = () => 0): Quotas | null {
 
 const user = (subject: string, tenant = "t1") => ({ tenant, subject }) as Grants;
 
-Deno.test("quotas: a broker or a client without limits has nothing to check", () => {
+Deno.test("quotas: no quota object exists for a broker or a client without limits", () => {
   assertEquals(quotasOf({}), null);
   assertEquals(quotasOf({ FELIX_TENANT_PUBLISH_QUOTAS: "t1:0:1" })!.of(user("a", "t2")), null);
 });
 
-Deno.test("quotas: a principal's refused writes cost its tenant nothing", () => {
+Deno.test("quotas: a principal's refused writes do not use up its tenant's quota", () => {
   const quotas = quotasOf({
     FELIX_TENANT_PUBLISH_MSGS_PER_SEC: "10",
     FELIX_PRINCIPAL_PUBLISH_MSGS_PER_SEC: "4",

@@ -217,7 +217,7 @@ export class EventStream implements Deliverer, Feed {
     const last = batch.at(-1);
     if (last === undefined || last.base + last.count <= end) return batch;
     const cut = upTo(batch, end);
-    // The next event is past the end offset.
+    // If even the first event is at or past the end offset, mark the subscription as complete.
     if (cut.length === 0) this.#next = end;
     return cut;
   }
@@ -356,7 +356,7 @@ export class EventStream implements Deliverer, Feed {
       await this.#stream.finish();
       this.#context.writers.give(out);
     } catch {
-      // The client stopped reading first, which is harmless.
+      // Ignore errors: the client stopped reading first, which is harmless.
     }
     this.abandon();
   }

@@ -33,7 +33,8 @@ export function encodeAnswer(answer: Answer, client: ClientInfo, out: ByteWriter
   if (refusal === null) {
     const offset = answer.offset < 0 ? {} : { offset: BigInt(answer.offset) };
     const { writtenBy: owner } = answer;
-    // Naming the owner lets the client publish there directly from now on.
+    // Name the broker that wrote a forwarded batch, so that the client can publish there directly
+    // from now on.
     if (answer.binary && owner && (client.flags & FLAG_BINARY_PUBLISH_ACK_OWNER) !== 0) {
       encodePublishAck(out, { requestId, ...offset, owner });
     } else if (answer.binary) encodePublishAck(out, { requestId, ...offset });

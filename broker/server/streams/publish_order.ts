@@ -5,7 +5,7 @@
 import type { ClientInfo } from "../negotiation.ts";
 import type { Answer } from "./publish_answer.ts";
 
-/** Sent answers are removed from the array in chunks of this size. */
+/** Acks that have been sent are removed from the front of the pending array this many at a time. */
 const MAX_GIVEN = 1024;
 
 export class PublishOrder {

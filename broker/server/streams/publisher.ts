@@ -1,6 +1,6 @@
 // Handles the publishes of one stream: decodes and checks them, submits them to the pipeline, and
-// acks them. Every acked publish gets exactly one response with its request id, in the order that
-// `PublishOrder` sets (spec/wire.md §8.3).
+// acks them. Every publish that asks for an ack gets exactly one response with its request id, in
+// the order that `PublishOrder` sets (spec/wire.md §8.3).
 
 import {
   decodePublish,
@@ -79,7 +79,8 @@ export class Publisher {
   #capacityWaiter: (() => void) | null = null;
   #answeredWaiters: (() => void)[] = [];
   /**
-   * Whether the session is handling frames and will flush. Otherwise an answer schedules a flush.
+   * Whether the session is handling frames and will flush the output afterwards. If not, each ack
+   * schedules its own flush.
    */
   inTurn = false;
 
@@ -102,7 +103,7 @@ export class Publisher {
     this.#acksFollowWrite = context.settings.ackOnCommit || offers(client, FEATURE_ACK_ON_COMMIT);
   }
 
-  /** Acked publishes that have not been answered. */
+  /** Number of publishes that asked for an ack and have not been answered. */
   get unanswered(): number {
     return this.#unanswered;
   }
@@ -126,7 +127,7 @@ export class Publisher {
     });
   }
 
-  /** Resolves when every acked publish has been answered. */
+  /** Resolves when every publish that asked for an ack has been answered. */
   async allAnswered(): Promise<void> {
     while (this.#unanswered > 0) {
       await new Promise<void>((resolve) => this.#answeredWaiters.push(resolve));
@@ -167,7 +168,7 @@ export class Publisher {
     return "taken";
   }
 
-  /** Takes one JSON publish; `end` after a refusal that ends the stream. */
+  /** Handles one JSON publish. Returns `end` after a refusal that ends the stream. */
   message(
     message: PublishMessage | PublishBatchMessage | PublishIdempotentMessage,
   ): PublishVerdict {
@@ -205,7 +206,10 @@ export class Publisher {
     return "taken";
   }
 
-  /** The bytes that count towards backpressure: 0 for a publish that would be shed instead. */
+  /**
+   * A publish's bytes that count towards backpressure; 0 if it would be dropped rather than wait
+   * for capacity.
+   */
   #mayWait({ acked, batch }: PublishRequest): number {
     return acked || this.#context.settings.pubIngressWait ? bodyBytes(batch) : 0;
   }
@@ -239,7 +243,8 @@ export class Publisher {
 
   #sendWithinQuota(request: PublishRequest, quota: ClientQuota, mayWait = true): void {
     const { acked, shard, batch } = request;
-    // A redirected publish is counted against quotas by the broker that it is sent to next.
+    // Charge the quota only if this broker writes or forwards the publish. A redirected one is
+    // charged by the broker that the client sends it to next.
     if (shard.served || this.#canForward(request)) {
       if (mayWait && !acked && this.#context.settings.pubIngressWait && quota.waitMs > 0) {
         return void this.#throttle(request, quota);
@@ -251,7 +256,7 @@ export class Publisher {
     this.#send(request, this.#context.nowMs());
   }
 
-  /** Pauses reading the stream until the rate limits admit an unacknowledged publish. */
+  /** Pauses reading the stream until the rate limits admit a fire-and-forget publish. */
   async #throttle(request: PublishRequest, quota: ClientQuota): Promise<void> {
     this.#isThrottled = true;
     quota.countDelay();
@@ -336,7 +341,7 @@ export class Publisher {
       batch.count <= MAX_FORWARDED_RECORDS;
   }
 
-  /** Refuses an acked publish; an unacked one is dropped and counted. */
+  /** Refuses a publish that asked for an ack; a fire-and-forget one is dropped and counted. */
   #reject({ requestId, binary, acked, condition }: PublishHead, refusal: Refusal): void {
     if (acked) this.#refuse(requestId, binary, refusal, condition !== null);
     else this.#context.metrics.publish.result("dropped", 0);

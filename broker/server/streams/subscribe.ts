@@ -143,7 +143,8 @@ function contentFor(
     times: reads(FLAG_EVENT_BATCH_TIMESTAMPS),
     publishers: (client.flags & FLAG_EVENT_BATCH_PUBLISHER) !== 0,
     headers: client.readsHeaders,
-    // A subscriber with an end offset must learn if it stops short of it.
+    // Always report dropped events to a subscriber with an end offset, which must learn if it stops
+    // short of that offset.
     lagged: offsets && (end !== undefined || offers(client, FEATURE_SUBSCRIPTION_LAGGED)),
   };
 }
@@ -170,7 +171,8 @@ function lastMessage(
   sendsOffsets: boolean,
 ): Message | null | "unsayable" {
   if (!shard.stream.active) {
-    // A client that does not know `stream_deleted` interprets a clean end as a deletion.
+    // Send nothing to a client that does not know `stream_deleted`; it takes a clean end to mean
+    // deletion.
     const reads = offersHigh(client, FEATURE_HI_STREAM_DELETED);
     return reads ? { type: "stream_deleted", subscription_id } : null;
   }

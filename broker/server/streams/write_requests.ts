@@ -109,7 +109,8 @@ function writeOf(
   if (writeBytes(request) > MAX_TRIM_HEADER_BYTES) {
     return { code: "limit_exceeded", message: "the headers of a trim are larger than 64 KiB" };
   }
-  // No shard reaches this offset, so a larger trim fails its offset check.
+  // Clamp to a safe integer. No shard reaches that offset, so a larger trim still fails its offset
+  // check.
   const before = Math.min(Number(request.before), Number.MAX_SAFE_INTEGER);
   const payloads = [encodeTrimBody({ before, headers: request.headers ?? null })];
   return { payloads, condition: { kind: "trim", expected, before } };
@@ -142,7 +143,7 @@ async function notWritten(
 ): Promise<Message | Refusal> {
   const refusal = refusalOf(outcome, { shard }, context);
   if (outcome.kind !== "offset_refused") return refusal;
-  // Only a confirmed leader may report the shard's end offset.
+  // Confirm leadership before responding, because the refusal reports the shard's end offset.
   const { refused, message } = refusal;
   const answer = { type: "publish_refused", request_id, reason: refused!, message } as const;
   return await confirmed(shard, Promise.resolve(answer));

@@ -17,9 +17,9 @@ export interface World {
   readonly log: SegmentLog | null;
   readonly shard: StreamShard;
   readonly counters: PublishCounters;
-  /** Queues without running anything. */
+  /** Submits a publish to the pipeline without running it; `run` does that. */
   queue(producer: [id: number, sequence: number] | null, ...texts: string[]): Promise<string>;
-  /** Runs what is queued. */
+  /** Runs the publishes that `queue` submitted. */
   run(): void;
   /** Publishes one batch of a producer and returns the outcome, formatted by `text`. */
   send(id: number, sequence: number, ...texts: string[]): Promise<string>;

@@ -379,7 +379,8 @@ export class Group {
   /** Deletes a dead letter. @throws {GroupRefused} @throws {StorageError} */
   async discard(offset: number): Promise<void> {
     this.#checkDead(offset);
-    // Record a cancellation: a finished job without a stored outcome is reported as completed.
+    // Discard a dead job by cancelling it, which stores an outcome. A finished job without one
+    // would be reported as completed.
     const hasOutcomes = this.policy.isConfigured || this.#on.journal.hasRecords;
     if (hasOutcomes && this.jobs.stateOf(offset) === "dead") await this.cancel(offset);
     else await this.#operate(() => this.#discard(offset));
@@ -562,8 +563,8 @@ export class Group {
     hasResult: boolean,
   ): boolean {
     if (this.#on.journal.hasRecords) return isOpen;
-    // Never replace the outcome of a finished job. An unfinished job may have one too, if a crash
-    // cut a journal append short; that one must be replaced.
+    // Never replace the stored outcome of a finished job. An unfinished job has one only if a crash
+    // cut a journal append short, and that one must be replaced.
     if (!isOpen) return hasResult && !state.hasOldOutcome(offset);
     const mayLookExpired = offset < this.#on.journal.jobs.expiredBelow && this.policy.isConfigured;
     return hasResult || mayLookExpired || state.hasOldOutcome(offset);
@@ -673,8 +674,8 @@ export class Group {
         nowMs: nowMs(),
         tail: shard.tail,
         max: Math.min(request.maxRecords, MAX_RECORDS, policy.allowance()),
-        // The real timeout is set below, just before responding. A claim that expired sooner would
-        // waste an attempt.
+        // Claim without a timeout for now; the real one starts just before the response. A claim
+        // that expired before the client got it would waste an attempt.
         visibilityMs: Infinity,
         holder: request.holder,
         reclaim: request.reclaim,
@@ -701,7 +702,8 @@ export class Group {
         const stored = this.#storeClaims(state, records, visibilityMs, worker);
         // Confirm leadership first: a newer leader may be delivering the same records.
         if (isShared) await shard.log!.confirm(stored);
-        // Check again if nothing was stored: the settings may have made claims durable meanwhile.
+        // If the claims were not journaled above, try again: the group's settings may have switched
+        // to durable claims while leadership was being confirmed.
         await (stored ?? this.#storeClaims(state, records, visibilityMs, worker));
         const startMs = nowMs();
         for (const { offset, attempts } of records) {

@@ -9,9 +9,7 @@ import { SEPARATOR } from "../journal/journal_format.ts";
 import { KeyRate } from "./key_rate.ts";
 
 const DEFAULTS: QueueSettings = {};
-/**
- * A per-key concurrency limit that is never reached. It turns on per-key queues without a limit.
- */
+/** An unreachable per-key concurrency limit, used to get per-key queues without limiting them. */
 const NO_KEY_LIMIT = Number.MAX_SAFE_INTEGER;
 /**
  * How long the journal retains per-key rate data after its window, to allow for clock skew between
@@ -63,8 +61,8 @@ export class GroupPolicy {
   }
 
   /**
-   * Whether jobs are delivered by priority. That costs memory, so it requires a group with
-   * settings.
+   * Whether jobs are delivered by priority. Because that costs memory, only a group that has queue
+   * settings does so.
    */
   get #isRanked(): boolean {
     return this.#on.journal.jobs.hasPriorities && this.isConfigured;

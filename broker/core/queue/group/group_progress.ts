@@ -68,7 +68,9 @@ export class GroupProgress implements TrackerObserver {
   /** Settles when all writes in flight have settled. */
   #writing: Promise<void> | null = null;
   #isReplaced = false;
-  /** The last result of `wallOf`. */
+  /**
+   * The cached result of `wallOf`: a claim's monotonic start time and the same time as Unix time.
+   */
   #converted = { sinceMs: NaN, wallMs: 0 };
 
   /**
@@ -267,8 +269,8 @@ export class GroupProgress implements TrackerObserver {
     for (const offset of this.#retried.keys()) {
       if (offset < base && tracker.stateOf(offset) === "finished") this.finished(offset, false);
     }
-    // Journal the ranges that retention removed as finished. The cursor may not cover them, because
-    // an older job can still be unfinished.
+    // Mark the offsets that retention removed as finished in the journal. The cursor may be below
+    // them, because an older job can still be unfinished.
     for (const [from, to] of tracker.finishedRuns(tracker.committed, base)) {
       if (from >= to || this.#finished.gapFrom(from) >= to) continue;
       this.#finished.add(from, to);

@@ -363,7 +363,7 @@ export class GroupTracker {
     return this.#delayed < MAX_DELAYED;
   }
 
-  /** Raises the delivery limit to at least `maxAttempts`. */
+  /** Raises the maximum number of delivery attempts per record to at least `maxAttempts`. */
   allowAttempts(maxAttempts: number): void {
     this.#maxAttempts = Math.max(this.#maxAttempts, maxAttempts);
   }
@@ -376,8 +376,8 @@ export class GroupTracker {
     let nextSpent = Infinity;
     for (const [offset, held] of this.#held) {
       const { attempts, untilMs, state, started, token } = held;
-      // Only an expired claim can use up the last attempt, never an expired delay. A poll can raise
-      // the attempt limit, but a restart resets it, so a delayed record may be over the limit.
+      // Dead-letter only when a claim expires, never when a delay does. A delayed record can be
+      // over the attempt limit, because a poll may raise that limit and a restart resets it.
       const isLast = state === "claimed" && attempts >= this.#limitOf(offset);
       if (untilMs > nowMs) {
         next = Math.min(next, untilMs);
@@ -450,7 +450,8 @@ export class GroupTracker {
       this.#observer?.returned(offset, attempts, 0);
       give(offset, attempts);
     }
-    // Records that are being dead-lettered do not count against the limit.
+    // Records that have used up their attempts (`exhausted`) do not count against the in-flight
+    // limit.
     const hasCapacity = (): boolean =>
       claims.length < max && this.#freeSlots + exhausted.length > 0;
     while (hasCapacity()) {
@@ -620,7 +621,8 @@ export class GroupTracker {
     for (const offset of spared) {
       const state = offset < base ? this.stateOf(offset) : "finished";
       if (state !== "finished") removed.delete(offset);
-      // The log scan starts at `base` and will not find a spared job, so queue it here.
+      // Queue a waiting job below `base` that is still readable: the log scan starts at `base` and
+      // would miss it.
       const isPlaced = this.#owed.has(offset) && offset < this.#placedBelow;
       if (state === "waiting" && !isPlaced) this.#owe(offset, this.attemptsOf(offset));
     }

@@ -23,7 +23,7 @@ export class KeyRate {
   readonly #times = new Ring<number>();
   readonly #keys = new Ring<number>();
   readonly #counts = new Map<number, number>();
-  /** Number of keys that have reached `max`. */
+  /** Number of keys that are throttled because they have reached `max` deliveries in the window. */
   #spent = 0;
   #nowMs = 0;
   /** The keys of the deliveries that have not been journaled yet. */

@@ -6,7 +6,7 @@ import { GroupWorld } from "../testing/group_fixture.ts";
 import { add, claim, keyed } from "../testing/job_fixture.ts";
 import { KeyRate } from "./key_rate.ts";
 
-Deno.test("a key is throttled exactly when its window is full, also after a restore", () => {
+Deno.test("a key is throttled exactly when its rate window is full, also after a restore", () => {
   const step = fc.tuple(fc.nat(60_000), fc.constantFrom(1, 2, 2 ** 52 - 1), fc.boolean());
   fc.assert(fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
     const [max, perMs] = [2, 100_000];
@@ -30,7 +30,7 @@ Deno.test("a key is throttled exactly when its window is full, also after a rest
   }));
 });
 
-Deno.test("a per-key rate limit survives a power loss; a poll wakes when it reopens", async () => {
+Deno.test("a per-key rate limit survives a power loss; polls resume after its window", async () => {
   const world = await GroupWorld.open();
   await add(world, ...[..."aaab"].map((key, at) => keyed(`${at}`, key)));
   await world.groups.configure("workers", { key_rate_max: 2, key_rate_per_ms: 10_000 });

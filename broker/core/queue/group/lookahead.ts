@@ -88,7 +88,10 @@ export class Lookahead {
     );
   }
 
-  /** The offset to read next; `Infinity` if every quota is used up. */
+  /**
+   * The next log offset that the lookahead needs; `Infinity` if every priority has reached its
+   * limit of loaded jobs.
+   */
   get cursor(): number {
     let lowest = Infinity;
     for (const { cursor, isPaused } of this.#levels) {
@@ -97,17 +100,21 @@ export class Lookahead {
     return Math.max(lowest, this.#lanes.scanned());
   }
 
-  /** The number of jobs that need an `OrderCheck`. */
+  /**
+   * Number of high-priority jobs held back until the log has been searched for earlier jobs with
+   * the same key (`OrderCheck`).
+   */
   get unchecked(): number {
     return this.#unchecked.size;
   }
 
   /**
-   * Processes `jobs`, which must be all waiting jobs in [from, to). `from` must come from `cursor`.
+   * Loads the high-priority jobs among `jobs`, which must be all waiting jobs in [from, to). `from`
+   * must come from `cursor`.
    */
   read(from: number, to: number, jobs: readonly LaneJob[]): void {
-    // Skip any priority that was unpaused while the caller was reading. Its cursor may be below
-    // `from`, and advancing it would miss the jobs in between.
+    // Skip any priority whose cursor is below `from`, which happens if it was unpaused during the
+    // caller's read. Advancing that cursor would miss the jobs in between.
     const scanned = this.#lanes.scanned();
     const reading = this.#levels.map(({ cursor }) => Math.max(cursor, scanned) >= from);
     for (const job of jobs) {
@@ -154,7 +161,7 @@ export class Lookahead {
     return { end, visit, finish };
   }
 
-  /** Whether a job was queued before the main scan reached it. */
+  /** Whether the lookahead has already queued the job at `offset`, ahead of the main log scan. */
   has(offset: number): boolean {
     return (this.#entries.get(offset)?.state ?? "blocked") !== "blocked";
   }
@@ -171,7 +178,9 @@ export class Lookahead {
     if (this.#lanes.scanned() >= this.#front) this.#filter = null;
   }
 
-  /** Reports that a job has left its queue, which frees its share of the quota. */
+  /**
+   * Reports that a job has left its queue, so that the lookahead may load another of its priority.
+   */
   taken(offset: number): void {
     const entry = this.#entries.get(offset);
     if (entry?.state === "placed") this.#release(entry);

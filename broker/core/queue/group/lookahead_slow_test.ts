@@ -90,7 +90,7 @@ Deno.test("the highest priority that key order allows runs next, despite any bac
   }));
 });
 
-Deno.test("with full quotas, retries and cancels, key order holds and no job is lost", async () => {
+Deno.test("key order holds and no job is lost with tiny queues, retries and cancels", async () => {
   const action = fc.constantFrom("add", "add", "add", "take", "take", "finish", "retry", "cancel");
   const steps = fc.array(fc.tuple(action, JOB, fc.nat(99)), { size: "large" });
   await fc.assert(fc.asyncProperty(steps, async (steps) => {
@@ -122,7 +122,7 @@ Deno.test("a backlog of one priority does not delay jobs of a higher priority", 
   assertEquals(order, [7, 3, 0].flatMap((priority) => Array(20).fill(priority)));
 });
 
-Deno.test("an urgent job overtakes 110,000 jobs, but none with its own key", async () => {
+Deno.test("an urgent job overtakes 110,000 jobs, but not one that has the same key", async () => {
   const world = await GroupWorld.open();
   let sequence = 0;
   const add = async (keys: number[], priority: number): Promise<number> => {

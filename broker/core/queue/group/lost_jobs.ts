@@ -5,19 +5,22 @@
 // Does no I/O.
 
 /**
- * Base delay between two redeliveries. It is multiplied by `GAP_FACTOR` for each attempt that the
- * earlier job has used.
+ * Base delay between redeliveries of two jobs whose worker stopped responding. It is multiplied by
+ * `GAP_FACTOR` for each attempt that the earlier job has used.
  */
 const FIRST_GAP_MS = 50;
 const GAP_FACTOR = 5;
 /** The delay between two redeliveries if either is a job's last attempt. */
 const LAST_GAP_MS = 60_000;
 /**
- * Each delay is capped at this time divided by the number of lost jobs, which bounds the total
- * wait. `last` applies if a last attempt is involved.
+ * Total time budget for pacing the redelivery of jobs whose worker stopped responding: each delay
+ * is at most this divided by the number of such jobs. `last` applies if a last attempt is involved.
  */
 const SHARED_MS = { usual: 60_000, last: 600_000 };
-/** A redelivered job is assumed to start after this long, until its worker reports the start. */
+/**
+ * A redelivered job is assumed to start this long after delivery, until its worker reports the
+ * start.
+ */
 const START_MS = 1000;
 
 interface Delivery {

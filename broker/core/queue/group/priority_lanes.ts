@@ -61,7 +61,8 @@ export class Lanes {
   /** Whether any job of the shard has a priority; set by the scan. */
   hasPriorities = (): boolean => false;
   /**
-   * The running search of the log for earlier jobs with the same keys as those in `ahead`, if any.
+   * The search of the log for earlier jobs with the same keys as the high-priority jobs in `ahead`;
+   * `null` if none is running.
    */
   checking: Promise<void> | null = null;
   /**

@@ -16,8 +16,8 @@ import { blockAt, type RecordPage } from "../shared/record_pages.ts";
  */
 const MAX_READS = 256;
 /**
- * Once this many high-priority jobs await the search for earlier jobs with the same key, deliveries
- * wait for that search. With fewer, it runs in the background.
+ * Threshold of high-priority jobs that still need the log searched for earlier jobs with their key.
+ * From this many on, deliveries wait for the search; with fewer, it runs in the background.
  */
 const BULK_CHECK = 1000;
 
@@ -73,7 +73,8 @@ async function lookAhead(
     lanes.checking = null;
   });
   if (ahead.unchecked >= BULK_CHECK || !lanes.hasReady) await checking;
-  // If the key order check fails, the next scan repeats it.
+  // Ignore a failure of the background search for earlier jobs with the same key: the next scan
+  // repeats it.
   else checking.catch(() => {});
 }
 

@@ -93,7 +93,10 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
     const timers = new Map<string, Timer>();
     const seen = new Set<string>();
     const replaced: ArchivedId[] = [];
-    /** For each duplicate job id, the hash of the request that added the original job. */
+    /**
+     * For each job id in this request that is already in use, the hash of the request that first
+     * added it.
+     */
     const requests = new Map<string, number>();
     let present = plainOffsets().length;
     let newBytes = 0;

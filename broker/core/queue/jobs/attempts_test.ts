@@ -81,7 +81,7 @@ Deno.test("a job that crashes its worker never gets another job dead-lettered", 
   }
 });
 
-Deno.test("a slow redelivery delays the next one briefly, and new jobs not at all", async () => {
+Deno.test("a slow job redelivered after a crash delays the next briefly, no new job", async () => {
   const world = await worldWith(2);
   await claim(world, 2);
   await world.time.pass(CLAIM_MS);
@@ -103,7 +103,7 @@ Deno.test("a job whose worker crashed still runs before later jobs with its key"
   assertEquals((await claim(world, 3)).got, "0#1");
 });
 
-Deno.test("a job stays with its worker through a crash of the broker", async () => {
+Deno.test("a worker's claim on a job survives a crash of the broker", async () => {
   const world = await worldWith(3, 1);
   const { token } = await claim(world, 3);
   await start(world, 0, 1, token);
@@ -120,7 +120,7 @@ Deno.test("a job stays with its worker through a crash of the broker", async () 
   assertEquals(world.journal.groups.get("workers")!.claims.size, 0);
 });
 
-Deno.test("a worker's late outcome is accepted until another worker has the job", async () => {
+Deno.test("a worker's late ack or nack is accepted until another worker has the job", async () => {
   const world = await worldWith(3);
   const { token } = await claim(world, 3);
   await world.time.pass(CLAIM_MS);
@@ -154,7 +154,7 @@ Deno.test("a late ack completes a job that was dead-lettered when its claim expi
   assertEquals([state, result], ["completed", Uint8Array.of(7)]);
 });
 
-Deno.test("a prefetched job counts as waiting, can be cancelled, and delays a pause", async () => {
+Deno.test("a prefetched job counts as waiting, is cancellable, delays a queue pause", async () => {
   const world = await worldWith(3);
   const { token } = await claim(world, 3, { free: 1 });
   const group = world.group();
@@ -183,7 +183,7 @@ Deno.test("a back-off lasting days survives a crash, and promote ends it", async
   assertEquals((await claim(world, 1)).got, "0#2");
 });
 
-Deno.test("the workers of a deleted group are refused, polling or not", async () => {
+Deno.test("a deleted group refuses its workers' waiting polls and their later ones", async () => {
   const world = await worldWith(1);
   await claim(world, 1, { id: 1 });
   const waiting = resultOf(() => claim(world, 1, { id: 2, waitMs: 1000 }));

@@ -27,7 +27,7 @@ export class IdArchive {
   readonly #journal: GroupJournal;
   /** Ids that are not committed yet, oldest first. */
   readonly #pending: ArchivedId[] = [];
-  /** The ids of the block that was written last, if it is small. */
+  /** The ids in the last written block, if it is small enough for new ids to be merged into it. */
   #small: readonly ArchivedId[] = [];
   #flushing: Promise<void> = Promise.resolve();
   /** The block that was read last. */
@@ -100,7 +100,7 @@ export class IdArchive {
   async #read(key: string, block: IdBlock): Promise<readonly ArchivedId[]> {
     if (this.#cached?.block === block) return this.#cached.ids;
     const value = (await this.#journal.cache.valuesOf([key])).get(key);
-    // The block may have expired while another block was being read.
+    // A missing value means that the block expired while another block was being read.
     const ids = value === undefined ? [] : decodeBlock(value);
     this.#cached = { block, ids };
     return ids;

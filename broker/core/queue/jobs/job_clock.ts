@@ -56,7 +56,7 @@ export class JobClock {
     return Math.min(this.#firingMs, this.#on.journal.jobs.timers.nextMs, this.#nextTickMs);
   }
 
-  /** Whether a full batch of delayed jobs was due at once since the last call. Resets the flag. */
+  /** Whether, since the last call, enough delayed jobs came due together to fill a batch. */
   takeBurst(): boolean {
     const hadBurst = this.#hadBurst;
     this.#hadBurst = false;
@@ -73,7 +73,8 @@ export class JobClock {
   }
 
   /**
-   * Resets the timeout for the next due job. Call after adding a delayed job or closing the ledger.
+   * Sets the timer for the next due job, or clears it if appends have stopped. Call after adding a
+   * delayed job or closing the `JobLedger`.
    */
   wake(minWaitMs = 0): void {
     this.#cancel?.();
@@ -91,8 +92,8 @@ export class JobClock {
     if (isClockTrusted?.() === false) return this.wake(MAX_WAIT_MS);
     let pauseMs = 0;
     try {
-      // Fire overdue jobs in a loop. Setting a timeout between batches would take as long as a
-      // batch.
+      // Fire batch after batch while jobs are overdue. Waiting on a timer between batches would
+      // take as long as a batch.
       for (let fired = Infinity; fired >= ROUND.timers && this.#ledger.appender.failure === null;) {
         const [nowMs, before] = [wallMs(), timers.size];
         this.#firingMs = Math.min(timers.nextMs, this.#nextTickMs);

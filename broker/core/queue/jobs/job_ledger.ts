@@ -63,8 +63,8 @@ export class JobLedger {
     this.archive = new IdArchive(on.journal);
     this.#applied = Math.min(this.#stored.checkpoint?.applied ?? Infinity, on.shard.tail);
     this.appender = new JobAppender(on.shard, ({ key, stamp }, offset) => {
-      // `link > 0` means that the record comes from a delayed job. Otherwise the id has no delayed
-      // job, because it was locked during the append.
+      // The last argument tells whether the append fired a delayed job (`link > 0`). Otherwise the
+      // id cannot have a delayed job, because it was locked during the append.
       this.#apply(key, stamp, offset, stamp.kind === StampKind.id && stamp.link > 0);
     });
   }
@@ -254,8 +254,8 @@ export class JobLedger {
   #replay(key: string, stamp: Stamp, offset: number): void {
     if (stamp.priority > 0) this.#stored.hasPriorities = true;
     const timer = stamp.kind === StampKind.id ? this.#timerAt(key) : undefined;
-    // If the id's delayed job is not the one that produced this record, it was added later. Do not
-    // let the record overwrite it.
+    // Skip this record if its id now has a different delayed job than the one that produced the
+    // record. That job was added later and must not be overwritten.
     if (timer !== undefined && timer.version !== stamp.link - 1) return;
     this.#apply(key, stamp, offset, timer !== undefined);
   }

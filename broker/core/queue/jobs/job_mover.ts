@@ -56,7 +56,7 @@ export class JobMover {
         if ((turnBytes += value.length) >= TURN_BYTES) await write();
       }
     } catch (error) {
-      // The job was finished and removed meanwhile.
+      // Ignore `TrimmedError`: the job finished and retention removed it in the meantime.
       if (!(error instanceof TrimmedError)) throw error;
     }
     await write();

@@ -68,7 +68,7 @@ Deno.test("a job copied to the journal is queued for its retry after a crash", a
   assertEquals(await world.poll(1), "0=due#2");
 });
 
-Deno.test("a backlog is never copied to the journal, and copies obey the size limit", async () => {
+Deno.test("retention copies dead jobs to the journal up to a limit, not waiting ones", async () => {
   const world = await GroupWorld.open();
   await addNumbered(world, 10);
   await retain(world);
@@ -99,7 +99,7 @@ Deno.test("dead jobs are discarded after their retention, and by default never",
   assertEquals(await listed(world, "cancelled"), [0, 1]);
 });
 
-Deno.test("the stream uses the longest retention of the groups with the keep setting", async () => {
+Deno.test("a stream's retention is the longest among its groups that set `keep`", async () => {
   const world = await GroupWorld.open();
   const retentionMs = () => world.journal.jobs.checkpoint!.retention_ms;
   await world.groups.configure("workers", { retention_ms: 1000 });

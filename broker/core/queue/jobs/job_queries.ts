@@ -89,7 +89,8 @@ export class JobQueries {
       if (found === null || !("id" in found)) return found && this.#inStream(group, found.place);
       const { place: state, id, request } = found;
       if (state === "cancelled") return { state, id, request };
-      // The delayed job may have fired or been cancelled during the lookup. If so, look again.
+      // Read the delayed job if it still exists. If it fired or was cancelled during the lookup,
+      // look again.
       if (this.#ledger.hasTimer(PREFIX.id + id)) return (await this.#delayed([PREFIX.id + id]))[0]!;
     }
   }
@@ -120,7 +121,7 @@ export class JobQueries {
       }
       const { place: state, id, request } = found;
       if (!mayWait || state === "cancelled") return { state, request };
-      // The delayed job may have entered the stream during the lookup.
+      // Repeat the lookup if the delayed job entered the stream in the meantime.
       if (!this.#ledger.hasTimer(PREFIX.id + id)) continue;
       mayWait = await watchers.wait(PREFIX.id + id, endMs - nowMs(), stopWaiting);
     }

@@ -40,7 +40,7 @@ Deno.test("steps survive a power loss, and only the latest claim may store one",
   assertEquals(await stepsOf(world), [1, 2, 3, 5]);
 });
 
-Deno.test("a suspended job resumes the same attempt after its last wake-up", async () => {
+Deno.test("a suspended job resumes the same attempt once all its children wake it", async () => {
   const { world, first } = await claimed();
   await save(world, first);
   await world.group().wake(0, 1);
@@ -54,7 +54,7 @@ Deno.test("a suspended job resumes the same attempt after its last wake-up", asy
   assertEquals((await claim(world, 1)).got, "0#1", "both arrived while it was running");
 });
 
-Deno.test("wake-ups lost in a failover do not delay the parent job", async () => {
+Deno.test("a parent job is not delayed by child wake-ups that a failover lost", async () => {
   const { world, first } = await claimed();
   await save(world, first);
   await world.group().wake(0, 1);
@@ -69,7 +69,7 @@ Deno.test("wake-ups lost in a failover do not delay the parent job", async () =>
   assertEquals(await world.group().wake(0, 1), true);
 });
 
-Deno.test("a sleep survives a power loss, and no wake-up ends it", async () => {
+Deno.test("a job's sleep survives a power loss, and a child's wake-up cannot end it", async () => {
   const { world, first } = await claimed();
   await save(world, first);
   await world.group().park(first, { delayMs: 100_000, wakes: 0 });
@@ -135,7 +135,7 @@ Deno.test("a child's outcome outlasts its TTL until the parent releases it", asy
   assertEquals(await states(), ["expired", "expired", "expired"]);
 });
 
-Deno.test("a reader that has missed state changes is told of the gap", async () => {
+Deno.test("a reader of job state changes is told when it has missed some", async () => {
   const world = await GroupWorld.open();
   const read = (after?: string) =>
     world.groups.queries.changes("workers", world.group(), after, 0, new AbortController().signal);

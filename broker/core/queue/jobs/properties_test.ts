@@ -32,7 +32,7 @@ Deno.test("a job's metadata header round-trips; the key and other headers are un
   }));
 });
 
-Deno.test("a timer is read back as it was written", () => {
+Deno.test("a delayed job round-trips through its journal encoding", () => {
   const [payload, block, publisher] = [fc.uint8Array(), fc.uint8Array(), fc.option(name)];
   const body = fc.record({ payload, block, publisher, priority, attempts });
   const addedMs = fc.option(time, { nil: undefined });
@@ -59,7 +59,7 @@ Deno.test("the timer heap pops in due order, and Smallest finds the lowest items
   }));
 });
 
-Deno.test("no window holds more deliveries than the rate, across changes of leader", () => {
+Deno.test("the rate limit holds in every time window, also across changes of leader", () => {
   const steps = fc.array(fc.tuple(fc.nat(400), fc.nat(6), fc.boolean()), { size: "medium" });
   fc.assert(fc.property(steps, (steps) => {
     const deliveries: number[] = [];
@@ -78,7 +78,7 @@ Deno.test("no window holds more deliveries than the rate, across changes of lead
   }));
 });
 
-Deno.test("a key's oldest job is delivered whenever the key is within its limit", () => {
+Deno.test("a key's oldest job is delivered whenever the key's concurrency limit allows", () => {
   const step = fc.tuple(fc.constantFrom("add", "take", "take", "finish", "return"), fc.nat(99));
   const steps = fc.array(step, { size: "large" });
   fc.assert(fc.property(fc.integer({ min: 1, max: 2 }), steps, (perKey, steps) => {

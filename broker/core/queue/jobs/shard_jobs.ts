@@ -279,7 +279,8 @@ export class ShardJobs {
     const { journal, journal: { jobs: { settings: all } } } = this.#on;
     return this.#change([PREFIX.settings], JOB_BYTES, async () => {
       if (!all.has(group)) checkCount(all.size, MAX_CONFIGURED_GROUPS, "groups with settings");
-      // `retention_ms` implies `keep`; otherwise retention would remove unfinished jobs.
+      // Setting `retention_ms` also turns on `keep`, so that retention spares the group's
+      // unfinished jobs.
       const implied = change.retention_ms ? { keep: true } : {};
       const merged = Object.entries(
         areDefaults
@@ -403,7 +404,7 @@ export class ShardJobs {
     if (this.#clock.takeBurst() && this.#skippedUpkeeps++ < MAX_SKIPPED_UPKEEPS) return;
     this.#skippedUpkeeps = 0;
     await this.ledger.checkpoint();
-    // This broker may have become a follower meanwhile.
+    // Stop if appends have failed: this broker may have become a follower during the checkpoint.
     if (this.ledger.appender.failure !== null) return;
     await this.#sweeper.step();
     await this.#history.step();

@@ -36,7 +36,8 @@ Deno.test("every job enters the stream exactly once, whenever power is lost", as
     job("timer 1", { id: "t1", dueMs }),
     job("timer 2", { id: "t2", dueMs: dueMs + 1000 }),
   ];
-  // The client repeats a request that was not answered.
+  // The client's requests. The script is run again after a crash, as a client repeats an unanswered
+  // request.
   const script = async (world: GroupWorld, untilMs: number) => {
     await schedule(world, { every_ms: 1000, missed: "all" });
     await world.groups.jobs.add({ producer: "p", sequence: 1, jobs }, "workers");
@@ -75,7 +76,7 @@ Deno.test("a clock that is set back fires nothing early and nothing twice", asyn
   await add(world, job("timer", { id: "t", dueMs: world.wallMs + 2500 }));
   await world.time.pass(2000);
   world.wallOffsetMs -= 10_000;
-  // A changed rule, and a restart, must not forget the last tick either.
+  // Change the rule and restart: the schedule must still remember its last tick.
   await schedule(world, { every_ms: 1000, missed: "all" });
   await world.crash();
   await world.time.pass(10_499);
@@ -84,7 +85,7 @@ Deno.test("a clock that is set back fires nothing early and nothing twice", asyn
   assertEquals(await streamOf(world), ["tick", "tick", "timer", "tick"]);
 });
 
-Deno.test("a timer beyond the range of setTimeout fires when the clock reaches it", async () => {
+Deno.test("a job delayed beyond the range of setTimeout fires when it is due", async () => {
   const world = await GroupWorld.open();
   await add(world, job("timer", { id: "t", dueMs: world.wallMs + 1000 * HOUR_MS }));
   await world.time.pass(5000);
@@ -94,7 +95,7 @@ Deno.test("a timer beyond the range of setTimeout fires when the clock reaches i
   assertEquals(await streamOf(world), ["timer"]);
 });
 
-Deno.test("missed ticks are caught up on per the schedule's policy", async () => {
+Deno.test("a schedule's `missed` option decides how many missed ticks add a job", async () => {
   const outages = [["one", 5, 1], ["none", 5, 0], ["all", 5, 5], ["all", 5000, 1000]] as const;
   for (const [missed, hours, expected] of outages) {
     const world = await GroupWorld.open();
@@ -107,7 +108,7 @@ Deno.test("missed ticks are caught up on per the schedule's policy", async () =>
   }
 });
 
-Deno.test("a timer delayed by a full disk fires once space is free", async () => {
+Deno.test("a delayed job that is due on a full disk fires once space is free", async () => {
   const world = await GroupWorld.open();
   await add(world, job("timer", { id: "t", dueMs: world.wallMs + 100 }));
   world.disk.capacityBytes = 0;
@@ -119,7 +120,7 @@ Deno.test("a timer delayed by a full disk fires once space is free", async () =>
   assertEquals([await streamOf(world), world.groups.jobs.lateMs], [["timer"], 0]);
 });
 
-Deno.test("a burst of timers postpones the checkpoint by at most four seconds", async () => {
+Deno.test("a burst of due delayed jobs postpones the checkpoint by at most 4 s", async () => {
   const world = await GroupWorld.open();
   const seconds = [0, 1, 2, 3];
   for (const second of seconds) {
@@ -219,7 +220,7 @@ Deno.test("a key with 100,000 waiting jobs does not starve the others", async ()
   assertEquals([await world.poll(1), await world.poll(1)], ["1=hot#1", "100002=a2#1"]);
 });
 
-Deno.test("a key stays blocked through a back-off, a restart and a stale ack", async () => {
+Deno.test("a key's next job waits through a back-off, a restart and a stale ack", async () => {
   const world = await GroupWorld.open();
   await world.groups.configure("workers", { key_concurrency: 1 });
   await add(world, keyed("0", "k"), keyed("1", "k"));
@@ -235,7 +236,7 @@ Deno.test("a key stays blocked through a back-off, a restart and a stale ack", a
   assertEquals(await world.poll(2), "1#1");
 });
 
-Deno.test("a restart does not reset the rate limit; a poll wakes when it reopens", async () => {
+Deno.test("a restart does not reset the rate limit; a poll wakes when it allows more", async () => {
   const world = await GroupWorld.open(5);
   await world.groups.configure("workers", { rate_max: 2, rate_per_ms: 1000 });
   assertEquals(await world.poll(5), "0#1 1#1");

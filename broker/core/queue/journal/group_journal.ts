@@ -239,12 +239,13 @@ export class GroupJournal {
   }
 
   /**
-   * Returns a group's current epochs, the version numbers that its valid entries carry. Allocates
-   * new ones if the group does not exist.
+   * Returns a group's epochs: the version numbers that tell its valid journal entries from those
+   * before a seek or deletion. Allocates new ones if the group does not exist.
    */
   epochsOf(group: string): Epochs {
     const stored = this.groups.get(group);
-    // In the legacy format, a group can exist with dead letters but no position.
+    // In the legacy format, a group can have dead letters but no stored cursor; it gets the legacy
+    // epochs.
     const isLegacy = stored !== undefined && this.#state.version < Version.unified;
     return stored?.position ?? (isLegacy ? LEGACY_EPOCHS : this.nextEpochs(null));
   }
@@ -403,7 +404,7 @@ export class GroupJournal {
     value: Uint8Array | null,
     ttlMs: number | null = null,
   ): Promise<WriteResult> {
-    // This broker may have become a follower meanwhile.
+    // Refuse the write once the journal is closed: this broker may have become a follower.
     if (this.#isClosed) {
       return Promise.reject(new StorageError("stale_generation", "the group journal is closed"));
     }

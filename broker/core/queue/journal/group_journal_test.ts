@@ -76,7 +76,7 @@ groupTest(
   },
 );
 
-groupTest("a wrong clock delays a retry by at most the maximum nack delay", 1, async (world) => {
+groupTest("a clock set back delays a retry by at most the maximum nack delay", 1, async (world) => {
   await world.poll(1);
   await world.group().nack(0, 1, 10);
   world.wallOffsetMs = 0;
@@ -86,7 +86,7 @@ groupTest("a wrong clock delays a retry by at most the maximum nack delay", 1, a
   assertEquals(await world.poll(1), "0#2");
 }, { maxVisibilityMs: 60_000 });
 
-groupTest("a restart does not dead-letter a job under a raised attempt limit", 1, async (world) => {
+groupTest("a restart does not dead-letter a job allowed extra attempts", 1, async (world) => {
   await world.poll(1, { maxAttempts: 3 });
   await world.group().nack(0, 1, 1000);
   await world.restart();
@@ -187,7 +187,7 @@ async function busyWorld(options: GroupWorldOptions = {}): Promise<GroupWorld> {
   return world;
 }
 
-Deno.test("every prefix of the journal holds an operation entirely or not at all", async () => {
+Deno.test("a crash after any journal record leaves an operation complete or undone", async () => {
   const operations: [(world: GroupWorld) => Promise<unknown>, after: string][] = [
     [(world) => world.group().ack(0), "1#2 4#1 | 3#1:bad"],
     [(world) => world.group().ack(1), "0#2 4#1 | 3#1:bad"],

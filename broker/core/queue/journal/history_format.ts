@@ -31,7 +31,7 @@ export interface Part {
   /** The order in which history entries were written. A higher number means newer events. */
   readonly sequence: number;
   readonly kinds: number;
-  /** The offsets of the part's events lie in [from, to). */
+  /** The lowest offset that has an event in this history entry; `to` is one past the highest. */
   readonly from: number;
   readonly to: number;
   readonly newestMs: number;

@@ -13,7 +13,7 @@ const STORED = Uint8Array.fromHex(
     "00000000000b00000007000000086f726465722d323600000000000000000008000000076772c3b6c39f65",
 );
 
-Deno.test("a block that another process wrote finds its ids, and not others", () => {
+Deno.test("a stored block of archived job ids decodes, and its Bloom filter matches them", () => {
   const { filter } = describeBlock(STORED);
   const ids = ["order-26", "größe", "order-27"];
   assertEquals(ids.map((id) => mayHold(filter, idHash(id))), [true, true, false]);

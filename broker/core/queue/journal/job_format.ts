@@ -73,7 +73,10 @@ export interface TickRule {
   readonly time_zone?: string;
   readonly every_ms?: number;
   readonly missed?: "one" | "none" | "all";
-  /** This field and the next three need journal version 4. */
+  /**
+   * Unix time at which the schedule starts. `start_ms`, `end_ms`, `count` and `skip_overlap` need
+   * journal version 4.
+   */
   readonly start_ms?: number;
   readonly end_ms?: number;
   readonly count?: number;
@@ -142,7 +145,10 @@ export interface Checkpoint {
    * 4.
    */
   readonly recorded?: number;
-  /** Age at which records below `floor` are removed. Needs journal version 4. */
+  /**
+   * Age at which retention removes finished jobs' records, those below `floor`. Needs journal
+   * version 4.
+   */
   readonly retention_ms?: number;
 }
 

@@ -46,7 +46,7 @@ Deno.test("a job history entry round-trips its events", () => {
   }));
 });
 
-Deno.test("a job has its times, attempts and last five errors in every state", async () => {
+Deno.test("a job's times, attempts and last five errors survive a crash", async () => {
   const world = await GroupWorld.open();
   await addNumbered(world, 1, { attempts: 8 });
   for (const attempt of range(7, 1)) await fail(world, 0, `error ${attempt}`);
@@ -144,7 +144,7 @@ Deno.test("a dead letter is never stored without its last error", async () => {
   }
 });
 
-Deno.test("a seek keeps earlier results, and skipped jobs are not completed", async () => {
+Deno.test("after a seek, earlier results remain and skipped jobs report expired", async () => {
   const world = await GroupWorld.open(2);
   await addNumbered(world, 2);
   await claim(world, 1);
@@ -168,7 +168,7 @@ Deno.test("a deleted group's history is swept, and a new group has none", async 
   assertEquals(partsIn(world), []);
 });
 
-Deno.test("a journal stays at version 3 until all brokers read 4, then upgrades", async () => {
+Deno.test("a journal upgrades to version 4 only once all brokers can read it", async () => {
   const world = await GroupWorld.open(0, { mayRecord: false });
   const version = async () =>
     (await world.journal.cache.valuesOf([VERSION_KEY])).get(VERSION_KEY)![0];
@@ -244,7 +244,7 @@ for (const next of ["delayed", "cancelled"]) {
   });
 }
 
-Deno.test("ids that are archived one by one share blocks", async () => {
+Deno.test("job ids that are archived one by one are merged into shared blocks", async () => {
   const world = await GroupWorld.open();
   for (let count = 0; count < 40; count++) {
     await add(world, job("", { id: "a", dueMs: world.wallMs + 5000 }));
@@ -253,7 +253,7 @@ Deno.test("ids that are archived one by one share blocks", async () => {
   assertEquals(world.journal.jobs.idBlocks.size, 1);
 });
 
-Deno.test("a drain cancels what is not running, and frees the ids", async () => {
+Deno.test("draining a queue cancels jobs that are not running, and frees their ids", async () => {
   const world = await GroupWorld.open();
   const withId = (id: string, dueMs: number | null = null) => job(id, { id, dueMs, dedupeMs: 1e6 });
   const ids = ["active", "retrying", "waiting"];

@@ -51,8 +51,8 @@ export class JournalState {
   lastEpoch = 0;
   readonly groups = new Map<string, StoredGroup>();
   /**
-   * Called with the key of each entry that becomes obsolete. It is `null` during replay, because an
-   * entry may then be read before the group position that makes it valid.
+   * Called with the key of each entry that becomes obsolete. It is `null` during replay, when an
+   * entry may look obsolete only because its group's cursor entry has not been read yet.
    */
   #onObsolete: ((key: string) => void) | null = null;
 

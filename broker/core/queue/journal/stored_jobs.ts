@@ -37,8 +37,8 @@ export class StoredJobs {
   /** Offsets of the child jobs that still have an id entry. Their outcomes must not expire yet. */
   readonly children = new Set<number>();
   /**
-   * The delayed jobs. Replay fills this and the next two fields. After that, `JobLedger` updates
-   * them directly, so they can be ahead of the journal.
+   * The delayed jobs. Replay fills `timers`, `entries` and `schedules`. After that, `JobLedger`
+   * updates them directly, so they can be ahead of the journal.
    */
   readonly timers: TimerHeap = new TimerHeap();
   readonly entries = new Map<string, Entry>();

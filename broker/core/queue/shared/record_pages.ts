@@ -80,7 +80,7 @@ export class RecordPages {
   async #readOnce(first: number): Promise<RecordPage> {
     const running = this.#reading;
     if (running !== null && running.first <= first && first < running.first + NEAR_RECORDS) {
-      // If the read in flight fails, read again: its error may concern other records.
+      // If the shared read fails, start a new one: its error may concern other records.
       const page = await running.page.catch(() => null);
       return page !== null && holds(page, first) ? page : await this.at(first);
     }

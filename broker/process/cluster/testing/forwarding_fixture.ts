@@ -34,7 +34,8 @@ Deno.test.afterAll(() => Deno.removeSync(directory, { recursive: true }));
  */
 const tokens: (node: string) => TokenVerifier = (node) => ({
   verify: (tenant, token) => {
-    // The token is rejected only by the leader, not by the broker that the client connected to.
+    // Only `a`, which the client connects to, accepts the token `late`; the leader rejects it as
+    // expired.
     const isRefused = token === "late" && node !== "a";
     if (isRefused) return Promise.reject(new AuthRefused("expired", "the token has expired"));
     const allows = (action: string) =>
